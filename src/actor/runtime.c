@@ -433,9 +433,7 @@ typedef struct external_spawn {
 
 static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    external_spawn_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
     troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
     troupe_err_t err = TROUPE_ESTOPPED;
     if (guardian != NULL) {
@@ -448,10 +446,8 @@ static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
 
 static void external_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    external_spawn_t order;
     (void)d;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
     trp_spawn_waiter_done(order.waiter, TROUPE_ESTOPPED);
 }
 
@@ -462,18 +458,17 @@ troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
     if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
-    trp_spawn_waiter_t waiter;
-    trp_spawn_waiter_init(&waiter);
+    trp_spawn_waiter_t waiter = {.err = TROUPE_OK};
     external_spawn_t order = {guardian, behavior, options, &waiter};
     trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
     troupe_err_t err = trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
     if (err == TROUPE_OK) {
-        err = trp_spawn_waiter_wait(&waiter);
+        (void)trp_latch_wait(&waiter.done, TRP_CLOCK_NEVER);
+        err = waiter.err;
     }
     if (err == TROUPE_OK && ret_ref != NULL) {
         *ret_ref = waiter.ref;
     }
-    trp_spawn_waiter_fini(&waiter);
     return err;
 }
 
@@ -550,9 +545,7 @@ const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)
 
 void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_node_down_t down;
-    TRP_ASSERT(size == sizeof(down));
-    memcpy(&down, payload, sizeof(down));
+    trp_node_down_t down = TRP_PAYLOAD(trp_node_down_t, payload, size);
     trp_asks_node_down(d, down.uid, down.reason);
     trp_watch_node_down(d, down.uid, down.reason);
 }

@@ -79,6 +79,14 @@ static inline bool trp_latch_rouse(trp_latch_t *latch)
  * another use of it looks again. */
 void trp_latch_wake(const trp_latch_t *latch);
 
+/* Sets it and wakes the sleeper. */
+static inline void trp_latch_open(trp_latch_t *latch)
+{
+    if (trp_latch_set(latch)) {
+        trp_latch_wake(latch);
+    }
+}
+
 /* Sleeps until it is set or the deadline has passed; returns whether it is set. */
 bool trp_latch_wait(trp_latch_t *latch, uint64_t deadline_ns);
 /* The same, and returns as well once it was roused. */

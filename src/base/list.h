@@ -79,6 +79,14 @@ static inline void trp_list_remove(trp_node_link_t *link)
     trp_list_link_init(link);
 }
 
+/* The same for a link that may be in no list. */
+static inline void trp_list_unlink(trp_node_link_t *link)
+{
+    if (trp_list_is_linked(link)) {
+        trp_list_remove(link);
+    }
+}
+
 /* The first or last link; NULL when the list is empty. */
 static inline trp_node_link_t *trp_list_first(trp_list_t *list)
 {

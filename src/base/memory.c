@@ -164,6 +164,12 @@ void *trp_alloc_aligned(size_t align, size_t size)
     return memory_count(block);
 }
 
+void *trp_calloc_aligned(size_t size)
+{
+    void *block = trp_alloc_aligned(TRP_CACHE_LINE, size);
+    return block != NULL ? memset(block, 0, size) : NULL;
+}
+
 void *trp_alloc_large(size_t size)
 {
     if (size < MEMORY_LARGE) {

@@ -25,6 +25,8 @@ void *trp_realloc(void *block, size_t size) TRP_MUST_USE;
 
 /* `size` bytes, not zeroed, aligned to `align`, a power of two and a multiple of sizeof(void *). */
 void *trp_alloc_aligned(size_t align, size_t size) TRP_MALLOC;
+/* Zeroed, and aligned to a cache line. */
+void *trp_calloc_aligned(size_t size) TRP_MALLOC;
 
 /* As trp_alloc, at a cache line, for blocks of which most bytes will be written: from 2 MiB on the kernel
  * is asked for huge pages (madvise(2), MADV_HUGEPAGE), as faulting a small page in costs more than

@@ -170,9 +170,7 @@ static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d)
 
 static void driver_drain_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_cluster_t *cluster = NULL;
-    TRP_ASSERT(size == sizeof(cluster));
-    memcpy(&cluster, payload, sizeof(cluster));
+    trp_cluster_t *cluster = TRP_PAYLOAD(trp_cluster_t *, payload, size);
     pthread_mutex_lock(&cluster->mutex);
     cluster->is_polled = false;
     pthread_mutex_unlock(&cluster->mutex);

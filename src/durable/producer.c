@@ -211,9 +211,7 @@ troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
                                    troupe_ref_t *ret_producer)
 {
     trp_durable_client_t client;
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &client;
-    spawn.args_size = sizeof(client);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(client);
     spawn.place = TROUPE_PLACE_SAME;
     troupe_err_t err = trp_is_here(self)
                            ? trp_durable_client_init(&client, troupe_actor_node(self), topic)
@@ -269,9 +267,7 @@ troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32
     producer->window = window != 0 ? window : PRODUCER_WINDOW;
     trp_buf_init(&producer->entry, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&producer->scratch, TRP_DURABLE_FRAME_SIZE_MAX);
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &producer->client;
-    spawn.args_size = sizeof(producer->client);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(producer->client);
     troupe_err_t err = trp_durable_client_init(&producer->client, node, topic);
     err = err == TROUPE_OK ? trp_durable_client_open(&producer->client, &producer->inbox) : err;
     err = err == TROUPE_OK ? troupe_port_open(node, &producer->port) : err;

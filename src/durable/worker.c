@@ -251,9 +251,7 @@ troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_o
 {
     worker_t worker;
     troupe_ref_t child;
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &worker;
-    spawn.args_size = sizeof(worker);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(worker);
     spawn.place = TROUPE_PLACE_SAME;
     troupe_err_t err = trp_is_here(self) ? worker_init(&worker, troupe_actor_node(self), options)
                                          : trp_here_error(self);

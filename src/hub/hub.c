@@ -180,10 +180,8 @@ static troupe_err_t hub_open_topic(troupe_hub_t *hub)
 
 static troupe_err_t hub_start(troupe_hub_t *hub)
 {
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(hub);
     options.name = hub->options.name;
-    options.args = &hub;
-    options.args_size = sizeof(hub);
     troupe_ref_t root_actor;
     troupe_err_t err =
         troupe_node_spawn(hub->runtime->node, &trp_hub_root_actor_behavior, &options, &root_actor);

@@ -17,9 +17,7 @@ typedef struct root_actor {
 
 static troupe_err_t root_actor_spawn_shard_actors(troupe_actor_t *self, troupe_hub_t *hub)
 {
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    options.args = &hub;
-    options.args_size = sizeof(hub);
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(hub);
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; err == TROUPE_OK && i < hub->shard_actors_len; i++) {
         options.place = TROUPE_PLACE(i);

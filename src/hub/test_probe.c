@@ -69,9 +69,7 @@ static letter_t *letter_create(troupe_text_t text)
 /* The probe may be gone as soon as it is unlocked. */
 static void probe_unlock_and_tell(troupe_hub_probe_t *probe)
 {
-    if (trp_latch_set(&probe->news)) {
-        trp_latch_wake(&probe->news);
-    }
+    trp_latch_open(&probe->news);
     (void)pthread_mutex_unlock(&probe->mutex);
 }
 

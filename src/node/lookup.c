@@ -277,10 +277,8 @@ troupe_err_t trp_lookup_init(trp_node_t *node)
 
 troupe_err_t trp_lookup_start(trp_node_t *node)
 {
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(node);
     options.name = "lookup";
-    options.args = &node;
-    options.args_size = sizeof(node);
     return trp_runtime_spawn_system(node->base.runtime, &lookup_behavior, &options, &node->lookup);
 }
 

@@ -131,8 +131,7 @@ static void cluster_on_hand_over_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 static void cluster_await_hand_over(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_node_cluster_t *own = NULL;
-    memcpy(&own, payload, size);
+    trp_node_cluster_t *own = TRP_PAYLOAD(trp_node_cluster_t *, payload, size);
     own->hand_over.fn = cluster_on_hand_over_alarm;
     own->hand_over_until = trp_clock_now() + trp_clock_from_ms(CLUSTER_HAND_OVER_MAX_MS);
     cluster_on_hand_over_alarm(d, &own->hand_over);

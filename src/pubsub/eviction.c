@@ -3,8 +3,6 @@
 
 #include "pubsub/eviction.h"
 
-#include <string.h>
-
 #include "base/memory.h"
 #include "base/tsan.h"
 #include "pubsub/shard.h"
@@ -30,9 +28,7 @@ static void eviction_unref(eviction_t *eviction, bool has_failed)
 
 static eviction_t *eviction_of(const void *payload)
 {
-    eviction_t *eviction = NULL;
-    memcpy(&eviction, payload, sizeof(eviction));
-    return eviction;
+    return *(eviction_t *const *)payload;
 }
 
 static void eviction_on_marker(trp_dispatcher_t *d, void *payload, size_t size)

@@ -261,9 +261,7 @@ static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_l
         trp_balance_take(d, TRP_USER);
     }
     bool is_seen = pubsub_hooks_expand(shard, in, &what, keys);
-    if (what.shared != NULL) {
-        trp_body_unref(what.shared);
-    }
+    trp_body_unref(what.shared);
     return is_seen;
 }
 

@@ -4,8 +4,6 @@
 /* Sending by path: a path is a topic of its own space, whose only subscriber on a node is the actor
  * that was put under it. */
 
-#include <string.h>
-
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/sized.h"
@@ -89,13 +87,11 @@ static void path_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 static troupe_err_t path_large(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                trp_publication_t *what, const path_send_t *send)
 {
-    trp_body_t *body = trp_body_new(shard->d->runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_copy(shard->d->runtime->depot, what->type, what->data, what->size);
     if (body == NULL) {
         trp_events_overload(shard->d);
         return TROUPE_EOVERLOAD;
     }
-    body->type = what->type;
-    memcpy(body->data, what->data, what->size);
     what->data = NULL;
     what->shared = body;
     path_go(shard, topic, what, send);

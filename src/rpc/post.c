@@ -3,10 +3,7 @@
 
 /* Sends requests from application threads, and watches the deadlines of calls that no thread waits for. */
 
-#include <string.h>
-
 #include "actor/api/threads.h"
-#include "base/assert.h"
 #include "base/clock.h"
 #include "net/link/send/external_outbox.h"
 #include "rpc/internal.h"
@@ -34,9 +31,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
 
 static void sweep_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_rpc_t *rpc = NULL;
-    TRP_ASSERT(size == sizeof(rpc));
-    memcpy(&rpc, payload, sizeof(rpc));
+    trp_rpc_t *rpc = TRP_PAYLOAD(trp_rpc_t *, payload, size);
     uint64_t at = atomic_load(&rpc->sweep_ns);
     if (at != TRP_CLOCK_NEVER) {
         trp_alarm_set(d, &rpc->sweep, at);

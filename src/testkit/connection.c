@@ -214,9 +214,7 @@ static void connections_end(const trp_mock_socket_t *socket, const trp_process_t
 
 void trp_connections_end_socket(trp_mock_socket_t *socket)
 {
-    if (trp_list_is_linked(&socket->bound_link)) {
-        trp_list_remove(&socket->bound_link);
-    }
+    trp_list_unlink(&socket->bound_link);
     if (socket->type == ZMQ_ROUTER || socket->end != NULL) {
         connections_end(socket, NULL);
     }

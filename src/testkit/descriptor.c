@@ -42,9 +42,7 @@ trp_descriptor_t *trp_descriptor_open(trp_descriptor_kind_t kind)
 
 static void descriptor_unwatch(trp_descriptor_t *descriptor)
 {
-    if (trp_list_is_linked(&descriptor->link)) {
-        trp_list_remove(&descriptor->link);
-    }
+    trp_list_unlink(&descriptor->link);
     descriptor->epoll = NULL;
 }
 

@@ -161,6 +161,12 @@ static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 
 /* ---- life cycle ------------------------------------------------------------------------------ */
 
+/* The default options of a spawn, with a variable as the args. */
+#define TRP_SPAWN_WITH(variable)                                                                   \
+    ((troupe_spawn_options_t){.size = sizeof(troupe_spawn_options_t),                              \
+                              .args = &(variable),                                                 \
+                              .args_size = sizeof(variable)})
+
 /* troupe_spawn, also outside the parent's callbacks. */
 troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
                        const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);

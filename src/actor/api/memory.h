@@ -166,6 +166,8 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
 /* A new body with one reference and room for `size` bytes, all else zero. NULL at the ceiling or
  * without memory. Any thread. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
+/* The same with a copy of a user message's bytes. */
+trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size);
 /* Attaches an object to an empty body, and charges its weight. The caller owns the object until it
  * sets `free_object`. Returns false at the memory limit, and then changes nothing. */
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight);
@@ -173,7 +175,7 @@ bool trp_body_set_object(trp_body_t *body, void *object, size_t weight);
  * many clients wait. Entering returns true for the first client. */
 bool trp_body_enter_output(trp_body_t *body);
 void trp_body_leave_output(trp_body_t *body);
-/* Drops one reference; the last one ends the body. Any thread. */
+/* Drops one reference; the last one ends the body. NULL is allowed. */
 void trp_body_unref(trp_body_t *body);
 
 #endif

@@ -15,10 +15,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <troupe/ref.h>
 
 #include "actor/api/memory.h"
+#include "base/assert.h"
 
 /* Flags of a message. */
 enum {
@@ -66,6 +68,22 @@ static inline uint64_t *trp_message_extension(trp_message_t *message)
 static inline void *trp_message_payload(trp_message_t *message)
 {
     return trp_message_extension(message) + trp_message_words(message);
+}
+
+/* Copies a value out of the payload of a task or a system message, whose size must match. */
+#define TRP_PAYLOAD(type, payload, size)                                                           \
+    (*(type *)trp_payload_copy(&(type){0}, sizeof(type), payload, size))
+
+static inline void *trp_payload_copy(void *to, size_t to_size, const void *payload, size_t size)
+{
+    TRP_ASSERT(size == to_size);
+    return memcpy(to, payload, to_size);
+}
+
+/* Of a message with TRP_MESSAGE_SHARED. */
+static inline trp_body_t *trp_message_body(trp_message_t *message)
+{
+    return *(trp_body_t **)trp_message_payload(message);
 }
 
 /* ---- ids: dispatcher 8 | slot 24 | generation 32 --------------------------------------------- */

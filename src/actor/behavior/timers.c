@@ -37,7 +37,7 @@ static trp_actor_timer_t *timer_of(trp_table_entry_t *entry)
 
 static trp_actor_timer_t *timer_find(const troupe_actor_t *cell, uint64_t key)
 {
-    if (cell->extra == NULL || !cell->extra->has_timers) {
+    if (cell->extra == NULL) {
         return NULL;
     }
     return timer_of(trp_table_find(&cell->extra->timers, &key, sizeof(key)));
@@ -134,9 +134,8 @@ static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t
 
 static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_actor_timer_t *timer)
 {
-    if (!extra->has_timers) {
+    if (extra->timers.len_max == 0) {
         trp_table_init(&extra->timers, trp_random_next(&d->random), TRP_TIMERS_MAX);
-        extra->has_timers = true;
     }
     return trp_table_add(&extra->timers, &timer->entry, &timer->key, sizeof(timer->key));
 }
@@ -228,14 +227,10 @@ bool troupe_timer_is_active(const troupe_actor_t *self, uint64_t key)
 
 static void keyed_cancel_all(trp_dispatcher_t *d, trp_extra_t *extra)
 {
-    if (!extra->has_timers) {
-        return;
-    }
     TRP_TABLE_FOREACH (entry, &extra->timers) {
         timer_end(d, timer_of(entry));
     }
     trp_table_fini(&extra->timers);
-    extra->has_timers = false;
 }
 
 void troupe_timer_cancel_all(troupe_actor_t *self)

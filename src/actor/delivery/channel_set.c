@@ -214,15 +214,6 @@ void trp_task_abandon(trp_dispatcher_t *d, trp_message_t *message)
 
 /* ---- channel sets of other threads -------------------------------------------------------------- */
 
-static trp_channel_t *channel_new(void)
-{
-    trp_channel_t *channel = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*channel));
-    if (channel != NULL) {
-        memset(channel, 0, sizeof(*channel));
-    }
-    return channel;
-}
-
 troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;
@@ -233,7 +224,7 @@ troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
         }
         /* A channel stays when its producer goes: what is in it is still delivered. */
         if (core->channels[channel_set->index][to] == NULL) {
-            trp_channel_t *channel = channel_new();
+            trp_channel_t *channel = trp_calloc_aligned(sizeof(*channel));
             if (channel == NULL) {
                 return TROUPE_ENOMEM;
             }

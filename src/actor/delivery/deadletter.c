@@ -9,7 +9,6 @@
 #include "actor/api/stats.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
-#include "base/assert.h"
 #include "base/text.h"
 
 static const char *const drop_texts[TROUPE_DROP_LEN] = {

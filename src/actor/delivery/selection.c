@@ -10,7 +10,6 @@
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/cell_extra.h"
-#include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"
@@ -113,9 +112,7 @@ static bool child_matches(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t ch
 
 void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    selection_t selection;
-    TRP_ASSERT(message->size == sizeof(selection));
-    memcpy(&selection, trp_message_payload(message), sizeof(selection));
+    selection_t selection = TRP_PAYLOAD(selection_t, trp_message_payload(message), message->size);
     const char *pattern = search_of(&selection)->pattern;
     const char *component = pattern + selection.at;
     const char *rest = component;
@@ -135,9 +132,7 @@ void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t
 
 void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message)
 {
-    selection_t selection;
-    TRP_ASSERT(message->size == sizeof(selection));
-    memcpy(&selection, trp_message_payload(message), sizeof(selection));
+    selection_t selection = TRP_PAYLOAD(selection_t, trp_message_payload(message), message->size);
     selection_end(d, &selection);
     trp_balance_take(d, TRP_SYSTEM);
     trp_message_free(&d->pool, message);
@@ -169,12 +164,8 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
     selection->body = trp_body_new(depot, spec->size, false);
     selection->search = trp_body_new(depot, sizeof(search_t) + size, false);
     if (selection->body == NULL || selection->search == NULL) {
-        if (selection->body != NULL) {
-            trp_body_unref(selection->body);
-        }
-        if (selection->search != NULL) {
-            trp_body_unref(selection->search);
-        }
+        trp_body_unref(selection->body);
+        trp_body_unref(selection->search);
         return TROUPE_EOVERLOAD;
     }
     selection->body->type = spec->type.id;

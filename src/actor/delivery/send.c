@@ -81,12 +81,10 @@ static inline bool spec_lacks_body(const trp_letter_spec_t *spec)
 
 static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
-    trp_body_t *body = trp_body_new(d->runtime->depot, spec->size, false);
+    trp_body_t *body = trp_body_copy(d->runtime->depot, spec->type.id, spec->body, spec->size);
     if (body == NULL) {
         return send_refused(d);
     }
-    body->type = spec->type.id;
-    memcpy(body->data, spec->body, spec->size);
     troupe_err_t err = trp_send_shared(d, spec->to, spec->sender, body);
     trp_body_unref(body);
     return err;
@@ -207,9 +205,7 @@ void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
     }
     memcpy(copy, message, block);
     if ((copy->flags & TRP_MESSAGE_SHARED) != 0) {
-        trp_body_t *body = NULL;
-        memcpy(&body, trp_message_payload(copy), sizeof(body));
-        (void)trp_body_ref(body);
+        (void)trp_body_ref(trp_message_body(copy));
     }
     trp_send_on(d, copy, to);
 }
@@ -349,13 +345,9 @@ troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type, const 
     if (!trp_types_fits(d->types, type, size)) {
         return trp_types_check(d->types, type, size);
     }
-    trp_body_t *body = trp_body_new(d->runtime->depot, size, false);
+    trp_body_t *body = trp_body_copy(d->runtime->depot, type.id, data, size);
     if (body == NULL) {
         return memory_refused(d);
-    }
-    body->type = type.id;
-    if (size > 0) {
-        memcpy(body->data, data, size);
     }
     *ret_body = body;
     return TROUPE_OK;
@@ -368,10 +360,8 @@ troupe_body_t *troupe_body_ref(troupe_body_t *body)
 
 void troupe_body_unref(troupe_body_t **body)
 {
-    if (*body != NULL) {
-        trp_body_unref(*body);
-        *body = NULL;
-    }
+    trp_body_unref(*body);
+    *body = NULL;
 }
 
 troupe_err_t troupe_tell_shared(troupe_actor_t *self, troupe_ref_t to, troupe_body_t *body)

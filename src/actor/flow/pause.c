@@ -220,8 +220,7 @@ typedef struct pause_order {
 
 static void pause_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    pause_order_t order;
-    memcpy(&order, payload, size);
+    pause_order_t order = TRP_PAYLOAD(pause_order_t, payload, size);
     pause_take(d, order.sender, trp_dispatcher_ref(d, order.receiver), &order.notice);
 }
 

@@ -4,12 +4,10 @@
 /* Guardians: the actors at the top of the tree, and who may end them and what is the node's own. */
 
 #include <sched.h>
-#include <string.h>
 #include <time.h>
 
 #include "actor/events.h"
 #include "actor/lifecycle/spawn.h"
-#include "base/assert.h"
 #include "base/clock.h"
 #include "base/cond.h"
 
@@ -73,9 +71,7 @@ static void guardian_kill(trp_dispatcher_t *d, uint64_t guardian)
 
 static void guardian_kill_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t guardian = 0;
-    TRP_ASSERT(size == sizeof(guardian));
-    memcpy(&guardian, payload, sizeof(guardian));
+    uint64_t guardian = TRP_PAYLOAD(uint64_t, payload, size);
     guardian_kill(d, guardian);
 }
 

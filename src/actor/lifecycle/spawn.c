@@ -43,37 +43,10 @@ _Static_assert(sizeof(spawn_order_t) <= TRP_TASK_SIZE_MAX, "an order fits a task
 
 /* ---- waiters --------------------------------------------------------------------------------- */
 
-void trp_spawn_waiter_init(trp_spawn_waiter_t *waiter)
-{
-    memset(waiter, 0, sizeof(*waiter));
-    (void)pthread_mutex_init(&waiter->mutex, NULL);
-    (void)pthread_cond_init(&waiter->done, NULL);
-}
-
-void trp_spawn_waiter_fini(trp_spawn_waiter_t *waiter)
-{
-    (void)pthread_cond_destroy(&waiter->done);
-    (void)pthread_mutex_destroy(&waiter->mutex);
-}
-
 void trp_spawn_waiter_done(trp_spawn_waiter_t *waiter, troupe_err_t err)
 {
-    pthread_mutex_lock(&waiter->mutex);
     waiter->err = err;
-    waiter->is_done = true;
-    pthread_cond_signal(&waiter->done);
-    pthread_mutex_unlock(&waiter->mutex);
-}
-
-troupe_err_t trp_spawn_waiter_wait(trp_spawn_waiter_t *waiter)
-{
-    pthread_mutex_lock(&waiter->mutex);
-    while (!waiter->is_done) {
-        (void)pthread_cond_wait(&waiter->done, &waiter->mutex);
-    }
-    troupe_err_t err = waiter->err;
-    pthread_mutex_unlock(&waiter->mutex);
-    return err;
+    trp_latch_open(&waiter->done);
 }
 
 /* ---- wishes ---------------------------------------------------------------------------------- */

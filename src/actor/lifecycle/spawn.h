@@ -7,26 +7,20 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_SPAWN_H
 #define TROUPE_ACTOR_LIFECYCLE_SPAWN_H
 
-#include <pthread.h>
 #include <stdbool.h>
 
 #include "actor/scheduler/dispatcher.h"
+#include "base/latch.h"
 
 /* A plain thread that waits for an init. */
 typedef struct trp_spawn_waiter {
-    pthread_mutex_t mutex;
-    pthread_cond_t done;
-    bool is_done;
+    trp_latch_t done; /* Needs no deadline: a dispatcher that lives always answers. */
     troupe_err_t err;
     troupe_ref_t ref; /* The actor's, also when its init fails. */
 } trp_spawn_waiter_t;
 
-void trp_spawn_waiter_init(trp_spawn_waiter_t *waiter);
-void trp_spawn_waiter_fini(trp_spawn_waiter_t *waiter);
 /* Any thread; the waiter may be gone as soon as this has returned. */
 void trp_spawn_waiter_done(trp_spawn_waiter_t *waiter, troupe_err_t err);
-/* Waits without a deadline: a dispatcher that lives always answers. */
-troupe_err_t trp_spawn_waiter_wait(trp_spawn_waiter_t *waiter);
 
 /* Makes a child of `parent`, told to `waiter` (may be NULL) after its init. That may be before this
  * returns, and with it the waiter's memory may end: what lies there is no place for `ret_ref`. */

@@ -27,9 +27,6 @@ static uint64_t restarts_key(const trp_extra_t *extra, uint64_t child)
 
 static trp_restart_window_t *restarts_find(trp_extra_t *extra, uint64_t key)
 {
-    if (!extra->has_restarts) {
-        return NULL;
-    }
     return restarts_of(trp_table_find(&extra->restarts, &key, sizeof(key)));
 }
 
@@ -39,9 +36,8 @@ static trp_restart_window_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extr
     if (restarts != NULL) {
         return restarts;
     }
-    if (!extra->has_restarts) {
+    if (extra->restarts.len_max == 0) {
         trp_table_init(&extra->restarts, trp_random_next(&d->random), TRP_RESTARTS_LEN_MAX);
-        extra->has_restarts = true;
     }
     restarts = trp_calloc(1, sizeof(*restarts));
     if (restarts == NULL) {
@@ -65,14 +61,10 @@ static void restarts_forget(trp_extra_t *extra, trp_restart_window_t *restarts)
 
 void trp_supervise_fini(trp_extra_t *extra)
 {
-    if (!extra->has_restarts) {
-        return;
-    }
     TRP_TABLE_FOREACH (entry, &extra->restarts) {
         restarts_forget(extra, restarts_of(entry));
     }
     trp_table_fini(&extra->restarts);
-    extra->has_restarts = false;
 }
 
 /* ---- deciding -------------------------------------------------------------------------------- */

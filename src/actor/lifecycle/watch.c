@@ -3,14 +3,11 @@
 
 #include "actor/lifecycle/watch.h"
 
-#include <string.h>
-
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/system_message.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/remote_watch.h"
 #include "base/array.h"
-#include "base/assert.h"
 #include "base/memory.h"
 
 #define WATCHING_MAX (1u << 22) /* Of one actor. */
@@ -190,7 +187,7 @@ static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_r
 
 static trp_watching_t *watching_find(troupe_actor_t *cell, troupe_ref_t who)
 {
-    if (cell->extra == NULL || !cell->extra->has_watching) {
+    if (cell->extra == NULL) {
         return NULL;
     }
     return watching_of(trp_table_find(&cell->extra->watching, &who, sizeof(who)));
@@ -218,9 +215,8 @@ troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who)
     if (watching_find(self, who) != NULL) {
         return TROUPE_OK;
     }
-    if (!extra->has_watching) {
+    if (extra->watching.len_max == 0) {
         trp_table_init(&extra->watching, trp_random_next(&d->random), WATCHING_MAX);
-        extra->has_watching = true;
     }
     trp_watching_t *watching = trp_calloc(1, sizeof(*watching));
     if (watching == NULL) {
@@ -256,9 +252,8 @@ void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who)
 
 troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    trp_terminated_t terminated;
-    TRP_ASSERT(message->size == sizeof(terminated));
-    memcpy(&terminated, trp_message_payload(message), sizeof(terminated));
+    trp_terminated_t terminated =
+        TRP_PAYLOAD(trp_terminated_t, trp_message_payload(message), message->size);
     /* A peer may speak for its own actors only. */
     troupe_ref_t sender = trp_message_sender(d, message);
     bool is_credible = sender.node == terminated.who.node || sender.node == 0 ||
@@ -300,16 +295,12 @@ void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reaso
         tell_terminated(d, extra->watchers.refs[i], self, reason);
     }
     extra->watchers.len = 0;
-    if (!extra->has_watching) {
-        return;
-    }
     TRP_TABLE_FOREACH (entry, &extra->watching) {
         trp_watching_t *watching = watching_of(entry);
         watching_end(d, cell->id, watching->who);
         watching_remove(cell, watching);
     }
     trp_table_fini(&extra->watching);
-    extra->has_watching = false;
 }
 
 /* ---- a node goes ----------------------------------------------------------------------------- */
@@ -324,9 +315,6 @@ static void cell_node_down(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t n
         } else {
             i++;
         }
-    }
-    if (!cell->extra->has_watching) {
-        return;
     }
     TRP_TABLE_FOREACH (entry, &cell->extra->watching) {
         troupe_ref_t who = watching_of(entry)->who;
@@ -376,7 +364,7 @@ void trp_watch_again(trp_dispatcher_t *d, uint64_t node)
 {
     troupe_actor_t *cell = NULL;
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
-        if (cell->extra == NULL || !cell->extra->has_watching) {
+        if (cell->extra == NULL) {
             continue;
         }
         TRP_TABLE_FOREACH (watched, &cell->extra->watching) {

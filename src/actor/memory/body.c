@@ -6,6 +6,7 @@
 #include "actor/api/message.h"
 #include "actor/memory/pool.h"
 #include "base/assert.h"
+#include "base/copy.h"
 #include "base/memory.h"
 #include "base/tsan.h"
 
@@ -79,9 +80,7 @@ static void body_free(trp_body_t *body)
     if (body->is_object) {
         body_end_object(body);
     }
-    if (body->twin != NULL) {
-        trp_body_unref(body->twin);
-    }
+    trp_body_unref(body->twin);
     if (body->release != NULL) {
         body->release(body->release_context);
     }
@@ -97,14 +96,22 @@ static void body_free(trp_body_t *body)
 
 void trp_body_unref(trp_body_t *body)
 {
-    if (trp_refs_drop(&body->refs)) {
+    if (body != NULL && trp_refs_drop(&body->refs)) {
         body_free(body);
     }
 }
 
+trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size)
+{
+    trp_body_t *body = trp_body_new(depot, size, false);
+    if (body != NULL) {
+        body->type = type;
+        trp_copy(body->data, data, size);
+    }
+    return body;
+}
+
 TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)
 {
-    trp_body_t *body = NULL;
-    memcpy(&body, trp_message_payload(message), sizeof(body));
-    trp_body_unref(body);
+    trp_body_unref(trp_message_body(message));
 }

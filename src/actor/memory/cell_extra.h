@@ -72,7 +72,6 @@ struct trp_extra {
     /* lifecycle/children.c, lifecycle/supervise.c, lifecycle/lifecycle.c */
     trp_children_t children;
     trp_table_t restarts; /* trp_restart_window_t by child, see lifecycle/supervise.h. */
-    bool has_restarts;
     trp_verdict_t verdict;
     uint32_t token_next;
     uint64_t restart_delay_ns;
@@ -82,10 +81,8 @@ struct trp_extra {
     /* lifecycle/watch.c */
     trp_watchers_t watchers;
     trp_table_t watching; /* trp_watching_t by reference. */
-    bool has_watching;
     /* behavior/timers.c */
     trp_table_t timers; /* trp_actor_timer_t by key. */
-    bool has_timers;
     uint64_t timer_turn;
     uint64_t idle_timeout_ns;
     trp_alarm_t idle;

@@ -5,7 +5,6 @@
 
 #include "actor/scheduler/dispatcher.h"
 
-#include <string.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
@@ -61,12 +60,11 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
                                    trp_dispatcher_t **ret_dispatcher)
 {
-    trp_dispatcher_t *d = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(trp_dispatcher_core_t));
+    trp_dispatcher_t *d = trp_calloc_aligned(sizeof(trp_dispatcher_core_t));
     trp_dispatcher_core_t *core = trp_core(d);
     if (d == NULL) {
         return TROUPE_ENOMEM;
     }
-    memset(d, 0, sizeof(trp_dispatcher_core_t));
     uint64_t seed = 0;
     d->runtime = runtime;
     core->channel_set.runtime = runtime;

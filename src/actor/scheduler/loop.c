@@ -22,7 +22,6 @@
 #define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
 #define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
 #define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
-#define SLEEP_MS_MAX 60000
 #define POLL_WARM_SIZE 448u
 #define EVENTS_LEN 64
 
@@ -397,15 +396,7 @@ static int sleep_timeout_ms(trp_dispatcher_t *d)
     if (core->wheel_next != TRP_CLOCK_NEVER) { /* Its alarm may have been moved or cancelled. */
         core->wheel_next = trp_wheel_next(&core->wheel);
     }
-    if (core->wheel_next == TRP_CLOCK_NEVER) {
-        return -1;
-    }
-    uint64_t now = trp_clock_now();
-    if (core->wheel_next <= now) {
-        return 0;
-    }
-    uint64_t wait_ms = (core->wheel_next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    return wait_ms > SLEEP_MS_MAX ? SLEEP_MS_MAX : (int)wait_ms;
+    return trp_clock_poll_ms(core->wheel_next);
 }
 
 static void dispatcher_sleep(trp_dispatcher_t *d)

@@ -110,14 +110,7 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
 
 static trp_body_t *external_body(trp_runtime_t *runtime, const trp_external_letter_t *letter)
 {
-    trp_body_t *body = trp_body_new(runtime->depot, letter->size, false);
-    if (body != NULL) {
-        body->type = letter->type.id;
-        if (letter->size > 0) {
-            memcpy(body->data, letter->body, letter->size);
-        }
-    }
-    return body;
+    return trp_body_copy(runtime->depot, letter->type.id, letter->body, letter->size);
 }
 
 /* What is sent in an actor's name (an inbox's) goes by that actor's dispatcher, so that it keeps its order
@@ -182,18 +175,14 @@ static void remote_end(const trp_runtime_t *runtime, const remote_order_t *order
 
 static void remote_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    remote_order_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    remote_order_t order = TRP_PAYLOAD(remote_order_t, payload, size);
     (void)!trp_send_shared(d, order.to, order.from, order.body);
     remote_end(d->runtime, &order);
 }
 
 static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    remote_order_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    remote_order_t order = TRP_PAYLOAD(remote_order_t, payload, size);
     remote_end(d->runtime, &order);
 }
 
@@ -281,9 +270,7 @@ typedef struct system_order {
 
 static void system_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    system_order_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    system_order_t order = TRP_PAYLOAD(system_order_t, payload, size);
     trp_system_send(d, order.to, (trp_system_kind_t)order.kind, order.sender, NULL, 0);
 }
 

@@ -61,9 +61,7 @@ static void inbox_signal(const troupe_inbox_t *inbox, bool is_readable)
 
 static troupe_inbox_t *inbox_of(const void *state)
 {
-    troupe_inbox_t *inbox = NULL;
-    memcpy(&inbox, state, sizeof(inbox));
-    return inbox;
+    return *(troupe_inbox_t *const *)state;
 }
 
 static bool inbox_has_room(const troupe_inbox_t *inbox, uint32_t more_len, size_t more_size)
@@ -148,8 +146,7 @@ static void inbox_refill(troupe_actor_t *self, void *context)
 
 static void inbox_on_room(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t id = 0;
-    memcpy(&id, payload, size);
+    uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
     troupe_actor_t *cell = trp_cell_find(d, id);
     if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
         trp_activation_call(d, cell, false, inbox_refill, NULL);
@@ -223,10 +220,8 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
     if (inbox == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(inbox);
     spawn.name = options->name;
-    spawn.args = &inbox;
-    spawn.args_size = sizeof(inbox);
     troupe_err_t err =
         trp_runtime_spawn(runtime, runtime->guardian_user, &inbox_behavior, &spawn, &inbox->ref);
     if (err != TROUPE_OK) {

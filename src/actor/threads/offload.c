@@ -323,10 +323,7 @@ troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_do
 
 static offload_job_t *job_of(trp_message_t *message)
 {
-    offload_job_t *job = NULL;
-    TRP_ASSERT(message->size == sizeof(job));
-    memcpy(&job, trp_message_payload(message), sizeof(job));
-    return job;
+    return TRP_PAYLOAD(offload_job_t *, trp_message_payload(message), message->size);
 }
 
 troupe_err_t trp_offload_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)

@@ -41,9 +41,7 @@ static void asker_settle(ask_wait_t *asker, troupe_err_t err)
         asker->err = err;
     }
     pthread_mutex_unlock(&asker->mutex);
-    if (trp_latch_set(&asker->latch)) {
-        trp_latch_wake(&asker->latch);
-    }
+    trp_latch_open(&asker->latch);
     asker_unref(asker);
 }
 
@@ -147,8 +145,7 @@ static void asker_on_task(trp_dispatcher_t *d, void *payload, size_t size)
 
 static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    ask_wait_t *asker = NULL;
-    memcpy(&asker, payload, size);
+    ask_wait_t *asker = TRP_PAYLOAD(ask_wait_t *, payload, size);
     asker_on_abandon(d, asker);
 }
 

@@ -254,9 +254,7 @@ troupe_err_t trp_durable_offer(troupe_node_t *node)
 {
     const trp_kind_extension_t extension = {.on_cell = topic_on_cell};
     troupe_type_t type;
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &type;
-    spawn.args_size = sizeof(type);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(type);
     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
     options.name = TRP_DURABLE_KIND;
     options.behavior = &topic_behavior;

@@ -118,16 +118,14 @@ static troupe_err_t reads_ask(reads_group_t *group)
 
 static void reads_on_done(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_read_t *read = NULL;
-    memcpy(&read, payload, size);
+    trp_read_t *read = TRP_PAYLOAD(trp_read_t *, payload, size);
     read->done(d, read);
 }
 
 static void reads_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_read_t *read = NULL;
     (void)d;
-    memcpy(&read, payload, size);
+    trp_read_t *read = TRP_PAYLOAD(trp_read_t *, payload, size);
     trp_read_destroy(read);
 }
 

@@ -113,9 +113,7 @@ static void *writer_run(void *context)
 
 static void writer_wake(trp_writer_t *writer)
 {
-    if (trp_latch_set(&writer->wake)) {
-        trp_latch_wake(&writer->wake);
-    }
+    trp_latch_open(&writer->wake);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

@@ -140,8 +140,7 @@ static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind
 
 void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint32_t index = 0;
-    memcpy(&index, payload, size);
+    uint32_t index = TRP_PAYLOAD(uint32_t, payload, size);
     trp_local_t *local = trp_local_of(d);
     trp_kind_lane_t *lane = local->kinds[index].lane;
     if (lane == NULL || lane->host == NULL) {

@@ -416,8 +416,7 @@ static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t sha
 
 void trp_router_on_offers(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_routes_change_t change;
-    memcpy(&change, payload, size);
+    trp_routes_change_t change = TRP_PAYLOAD(trp_routes_change_t, payload, size);
     trp_local_t *local = trp_local_of(d);
     trp_routes_t *routes = local->kinds[change.kind].routes;
     for (uint32_t shard = 0; routes != NULL && shard < TROUPE_KIND_SHARDS; shard++) {

@@ -240,12 +240,7 @@ static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *
     if (out->shared != NULL) {
         return trp_body_ref(out->shared);
     }
-    trp_body_t *body = trp_body_new(d->runtime->depot, out->size, false);
-    if (body != NULL) {
-        body->type = out->type;
-        memcpy(body->data, out->data, out->size);
-    }
-    return body;
+    return trp_body_copy(d->runtime->depot, out->type, out->data, out->size);
 }
 
 troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)

@@ -101,9 +101,7 @@ static bool host_change(trp_bridge_t *bridge, bool is_connected)
 static void host_announce(trp_bridge_t *bridge)
 {
     trp_inbound_actor_wake(bridge);
-    if (trp_latch_set(&bridge->tried)) {
-        trp_latch_wake(&bridge->tried);
-    }
+    trp_latch_open(&bridge->tried);
 }
 
 /* It may hold a broker's words. */

@@ -4,8 +4,6 @@
 /* The Redis backplane: its options, and the thread that holds one session with the server after another. Of the hub
  * it knows no more than <troupe/backplane.h> says. */
 
-#include <string.h>
-
 #include <troupe/redis.h>
 
 #include "base/backoff.h"

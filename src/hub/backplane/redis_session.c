@@ -75,9 +75,7 @@ static void watch_stop(redis_watch_t *watch)
 {
     if (watch->is_running) {
         atomic_store(&watch->is_over, true);
-        if (trp_latch_set(&watch->end)) {
-            trp_latch_wake(&watch->end);
-        }
+        trp_latch_open(&watch->end);
         (void)pthread_join(watch->thread, NULL);
     }
 }

@@ -288,9 +288,7 @@ static void deadline_set(trp_hub_connection_t *connection)
 void trp_hub_deadline_cancel(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;
-    if (trp_list_is_linked(&connection->debtor)) {
-        trp_list_remove(&connection->debtor);
-    }
+    trp_list_unlink(&connection->debtor);
     if (trp_list_is_empty(&shard->debtors)) {
         trp_alarm_cancel(shard->d, &shard->dunning);
     }

@@ -4,8 +4,6 @@
 /* A client: its options, the three ways to call, and its supervisor, the actor that is the parent of its connectors
  * and whose end is the client's. */
 
-#include <string.h>
-
 #include <troupe/hub_client.h>
 #include <troupe/inbox.h>
 
@@ -225,9 +223,7 @@ static troupe_err_t client_start(troupe_hub_client_t *client,
         return err;
     }
     const supervisor_t args = {client};
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &args;
-    spawn.args_size = sizeof(args);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(args);
     spawn.supervision.directive = TROUPE_STOP;
     return troupe_node_spawn(client->runtime->node, &supervisor_behavior, &spawn, &client->ref);
 }
@@ -309,9 +305,7 @@ typedef struct order {
 
 static trp_hubc_call_t *order_call(const void *payload, size_t size)
 {
-    order_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
+    order_t order = TRP_PAYLOAD(order_t, payload, size);
     return order.call;
 }
 
@@ -368,9 +362,7 @@ static void waiter_keep(trp_dispatcher_t *d, void *context, const troupe_hub_rep
     (void)d;
     client_waiter_t *waiter = context;
     waiter->reply = *reply;
-    if (trp_latch_set(&waiter->done)) {
-        trp_latch_wake(&waiter->done);
-    }
+    trp_latch_open(&waiter->done);
 }
 
 /* The call has its own deadlines, and ends with the node at the latest. */

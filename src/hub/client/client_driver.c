@@ -24,9 +24,7 @@ static trp_hubc_outcome_t driver_reason(const troupe_hub_client_t *client)
 
 static void driver_connect(troupe_hub_client_t *client)
 {
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &client->connect;
-    spawn.args_size = sizeof(client->connect);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(client->connect);
     spawn.place = TROUPE_PLACE_SAME;
     spawn.supervision.directive = TROUPE_STOP;
     driver_set_reason(client, TROUPE_OK, "");

@@ -3,10 +3,7 @@
 
 #include "net/gateway/drain.h"
 
-#include <string.h>
-
 #include "actor/api/send.h"
-#include "base/assert.h"
 #include "base/clock.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/session/bytes_readable.h"
@@ -208,9 +205,7 @@ static void step_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 static void step_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    trp_drain_gate_t *drain_gate = NULL;
-    TRP_ASSERT(size == sizeof(drain_gate));
-    memcpy(&drain_gate, payload, sizeof(drain_gate));
+    trp_drain_gate_t *drain_gate = TRP_PAYLOAD(trp_drain_gate_t *, payload, size);
     trp_drain_gate_step(drain_gate, -1);
 }
 

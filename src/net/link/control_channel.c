@@ -100,9 +100,7 @@ static void control_free(control_task_t *task)
 
 static void control_run(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)size;
-    control_task_t *task = NULL;
-    memcpy(&task, payload, sizeof(task));
+    control_task_t *task = TRP_PAYLOAD(control_task_t *, payload, size);
     task->fn(task->context, d, task->peer->uid, trp_view_make(task->data, task->size));
     control_free(task);
 }
@@ -110,9 +108,7 @@ static void control_run(trp_dispatcher_t *d, void *payload, size_t size)
 static void control_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    (void)size;
-    control_task_t *task = NULL;
-    memcpy(&task, payload, sizeof(task));
+    control_task_t *task = TRP_PAYLOAD(control_task_t *, payload, size);
     control_free(task);
 }
 

@@ -69,9 +69,7 @@ static void event_free(trp_event_task_t *task)
 
 static void event_run(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)size;
-    trp_event_task_t *task = NULL;
-    memcpy(&task, payload, sizeof(task));
+    trp_event_task_t *task = TRP_PAYLOAD(trp_event_task_t *, payload, size);
     task->fn(task->context, d, &task->event);
     event_free(task);
 }
@@ -79,9 +77,7 @@ static void event_run(trp_dispatcher_t *d, void *payload, size_t size)
 static void event_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    (void)size;
-    trp_event_task_t *task = NULL;
-    memcpy(&task, payload, sizeof(task));
+    trp_event_task_t *task = TRP_PAYLOAD(trp_event_task_t *, payload, size);
     event_free(task);
 }
 

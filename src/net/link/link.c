@@ -202,11 +202,10 @@ troupe_err_t trp_link_create(const trp_link_options_t *options, trp_link_t **ret
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_link_t *link = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*link));
+    trp_link_t *link = trp_calloc_aligned(sizeof(*link));
     if (link == NULL) {
         return TROUPE_ENOMEM;
     }
-    memset(link, 0, sizeof(*link));
     link_copy_options(link, options);
     err = link_init_state(link);
     if (err != TROUPE_OK) {

@@ -5,8 +5,6 @@
 
 #include "net/protocol/scratch.h"
 
-#include <string.h>
-
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/tsan.h"
@@ -24,11 +22,10 @@ static void scratch_destroy(trp_scratch_t *scratch)
 troupe_err_t trp_scratch_pool_init(trp_scratch_pool_t *pool)
 {
     size_t size = TRP_PROTOCOL_SCRATCHES * sizeof(*pool->places);
-    pool->places = trp_alloc_aligned(TRP_CACHE_LINE, size);
+    pool->places = trp_calloc_aligned(size);
     if (pool->places == NULL) {
         return TROUPE_ENOMEM;
     }
-    memset((void *)pool->places, 0, size);
     return TROUPE_OK;
 }
 

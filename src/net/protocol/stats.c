@@ -25,12 +25,11 @@ troupe_err_t trp_protocol_stats_init(trp_protocol_stats_t *counts, uint32_t row_
     memset(counts, 0, sizeof(*counts));
     counts->row_len = row_len;
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
-        counts->shards[i] = trp_alloc_aligned(TRP_CACHE_LINE, size);
+        counts->shards[i] = trp_calloc_aligned(size);
         if (counts->shards[i] == NULL) {
             trp_protocol_stats_fini(counts);
             return TROUPE_ENOMEM;
         }
-        memset((void *)counts->shards[i], 0, size);
     }
     return TROUPE_OK;
 }

@@ -232,8 +232,6 @@ troupe_err_t trp_admin_agent_spawn(trp_node_t *node, troupe_ref_t inbox, troupe_
 {
     TRP_ASSERT(node != NULL);
     agent_args_t args = {node, inbox, type};
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    options.args = &args;
-    options.args_size = sizeof(args);
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(args);
     return trp_runtime_spawn_system(node->base.runtime, &agent_behavior, &options, ret_agent);
 }

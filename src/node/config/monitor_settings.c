@@ -3,8 +3,6 @@
 
 #include "node/config/monitor_settings.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "net/gateway/sockaddr.h"
 #include "node/discovery/address.h"

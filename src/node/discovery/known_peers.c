@@ -301,10 +301,8 @@ troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_cluster_t *cluster,
                                   trp_known_peers_t *peers, troupe_ref_t *ret_saver)
 {
     const saver_t saver = {.node = node, .cluster = cluster, .peers = peers};
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(saver);
     options.name = "peers";
-    options.args = &saver;
-    options.args_size = sizeof(saver);
     return trp_runtime_spawn_system(node->base.runtime, &saver_behavior, &options, ret_saver);
 }
 

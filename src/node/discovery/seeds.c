@@ -326,9 +326,7 @@ troupe_err_t trp_seeds_seek(trp_node_t *node, trp_seeds_fn take)
 {
     const seeker_t seeker = {.node = node, .take = take};
     troupe_ref_t ref = troupe_ref_none();
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(seeker);
     options.name = "seeker";
-    options.args = &seeker;
-    options.args_size = sizeof(seeker);
     return trp_runtime_spawn_system(node->base.runtime, &seeker_behavior, &options, &ref);
 }

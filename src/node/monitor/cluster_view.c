@@ -76,7 +76,7 @@ static void view_receive(void *context, trp_dispatcher_t *d, uint64_t uid, trp_v
         peer->is_asked = false;
     }
     pthread_mutex_unlock(&monitor->mutex);
-    trp_monitor_signal(&monitor->answers);
+    trp_latch_open(&monitor->answers);
 }
 
 troupe_err_t trp_cluster_view_init(trp_monitor_t *monitor)

@@ -47,7 +47,7 @@ void trp_monitor_stop(trp_monitor_t *monitor)
     monitor->has_worker = false;
     pthread_mutex_unlock(&monitor->mutex);
     if (has_worker) {
-        trp_monitor_signal(&monitor->work);
+        trp_latch_open(&monitor->work);
         (void)pthread_join(monitor->worker, NULL);
     }
 }

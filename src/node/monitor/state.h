@@ -92,11 +92,4 @@ struct trp_monitor {
     trp_buf_t report;
 };
 
-static inline void trp_monitor_signal(trp_latch_t *latch)
-{
-    if (trp_latch_set(latch)) {
-        trp_latch_wake(latch);
-    }
-}
-
 #endif

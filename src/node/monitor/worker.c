@@ -60,7 +60,7 @@ static troupe_err_t worker_wake(trp_monitor_t *monitor)
         err = trp_thread_start("trp-monitor", worker_run, monitor, &monitor->worker);
         monitor->has_worker = err == TROUPE_OK;
     }
-    trp_monitor_signal(&monitor->work);
+    trp_latch_open(&monitor->work);
     return err;
 }
 

@@ -148,9 +148,7 @@ static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *a
 
 void trp_confirm_answered(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_confirm_answer_t answer;
-    TRP_ASSERT(size == sizeof(answer));
-    memcpy(&answer, payload, sizeof(answer));
+    trp_confirm_answer_t answer = TRP_PAYLOAD(trp_confirm_answer_t, payload, size);
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     if (shard != NULL) {
         confirm_add(shard, &answer);

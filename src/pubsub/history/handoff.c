@@ -111,9 +111,7 @@ static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapsho
 static void handoff_retire(trp_history_owner_t *history_owner)
 {
     history_owner->phase = TRP_HISTORY_OWNER_RETIRED;
-    if (trp_latch_set(&history_owner->retired)) {
-        trp_latch_wake(&history_owner->retired);
-    }
+    trp_latch_open(&history_owner->retired);
 }
 
 /* A history owner that was never used makes nobody pause. */

@@ -5,8 +5,6 @@
 
 #include "pubsub/publish/publish.h"
 
-#include <string.h>
-
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "pubsub/publish/fanout.h"
@@ -83,13 +81,11 @@ static TRP_NOINLINE troupe_err_t publish_large(trp_pubsub_shard_t *shard,
                                                trp_route_cache_topic_t *topic,
                                                trp_publication_t *what)
 {
-    trp_body_t *body = trp_body_new(shard->d->runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_copy(shard->d->runtime->depot, what->type, what->data, what->size);
     if (body == NULL) {
         trp_events_overload(shard->d);
         return TROUPE_EOVERLOAD;
     }
-    body->type = what->type;
-    memcpy(body->data, what->data, what->size);
     what->data = NULL;
     what->shared = body;
     publish_go(shard, topic, what);

@@ -78,11 +78,10 @@ static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
     memset(cache->chunks + before, 0, (cache->chunk_len - before) * sizeof(*cache->chunks));
     if (cache->chunks[chunk] == NULL) {
         size_t size = TRP_ROUTE_CACHE_CHUNK_LEN * sizeof(trp_route_cache_topic_t);
-        cache->chunks[chunk] = trp_alloc_aligned(TRP_CACHE_LINE, size);
+        cache->chunks[chunk] = trp_calloc_aligned(size);
         if (cache->chunks[chunk] == NULL) {
             return TROUPE_ENOMEM;
         }
-        memset(cache->chunks[chunk], 0, size);
     }
     return TROUPE_OK;
 }

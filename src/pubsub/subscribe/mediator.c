@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "pubsub/registry/codec.h"
@@ -147,10 +146,8 @@ static troupe_err_t mediator_place(trp_mediator_t *mediator, const trp_place_mes
 
 void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_place_message_t place;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    TRP_ASSERT(size == sizeof(place));
-    memcpy(&place, payload, sizeof(place));
+    trp_place_message_t place = TRP_PAYLOAD(trp_place_message_t, payload, size);
     if (shard == NULL) {
         return; /* The node stops; its names go with it. */
     }
@@ -173,10 +170,8 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size)
 
 void trp_mediator_applied(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_applied_message_t applied;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    TRP_ASSERT(size == sizeof(applied));
-    memcpy(&applied, payload, sizeof(applied));
+    trp_applied_message_t applied = TRP_PAYLOAD(trp_applied_message_t, payload, size);
     if (shard != NULL) {
         trp_acks_applied(&shard->pubsub->mediator->acks, applied.cache, applied.sequence);
     }
@@ -284,10 +279,8 @@ static void mediator_reachable(trp_mediator_t *mediator, uint64_t uid, bool is_r
 
 void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_node_message_t message;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    TRP_ASSERT(size == sizeof(message));
-    memcpy(&message, payload, sizeof(message));
+    trp_node_message_t message = TRP_PAYLOAD(trp_node_message_t, payload, size);
     if (shard == NULL) {
         return;
     }

@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "pubsub/confirm/confirm.h"
@@ -114,10 +113,8 @@ static void subscribe_wake(trp_pubsub_shard_t *shard, const trp_atom_t *name)
 /* The subscription turns active in the moment in which its acknowledgement enters the mailbox. */
 void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_acked_message_t acked;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    TRP_ASSERT(size == sizeof(acked));
-    memcpy(&acked, payload, sizeof(acked));
+    trp_acked_message_t acked = TRP_PAYLOAD(trp_acked_message_t, payload, size);
     trp_op_t *op = shard != NULL ? op_find(shard, acked.token) : NULL;
     if (op == NULL) {
         return;
@@ -138,11 +135,9 @@ void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
 /* Fetches the newest snapshot of a topic that is used here, and says so. */
 void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_changed_message_t changed;
     trp_resolved_t resolved;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    TRP_ASSERT(size == sizeof(changed));
-    memcpy(&changed, payload, sizeof(changed));
+    trp_changed_message_t changed = TRP_PAYLOAD(trp_changed_message_t, payload, size);
     if (shard == NULL) {
         return;
     }

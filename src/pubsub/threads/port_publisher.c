@@ -87,9 +87,7 @@ static void port_unref(port_publisher_t *publisher)
 
 static port_publisher_t *port_of(const void *state)
 {
-    port_publisher_t *publisher = NULL;
-    memcpy(&publisher, state, sizeof(publisher));
-    return publisher;
+    return *(port_publisher_t *const *)state;
 }
 
 /* Publishes the records, or drops them if the actor is ending. */
@@ -160,8 +158,7 @@ static void port_drain_now(troupe_actor_t *self, void *context)
 /* A buffer has its first record. An actor that cannot run now is sent a message, and drains when it takes that. */
 static void port_on_records(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t id = 0;
-    memcpy(&id, payload, size);
+    uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
     troupe_actor_t *cell = trp_cell_find(d, id);
     if (cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0) {
         return;
@@ -235,9 +232,7 @@ static TRP_NOINLINE troupe_err_t port_open(troupe_port_t *port)
     publisher->runtime = port->runtime;
     publisher->filling = publisher->buffers;
     troupe_ref_t actor = troupe_ref_none();
-    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    spawn.args = &publisher;
-    spawn.args_size = sizeof(publisher);
+    troupe_spawn_options_t spawn = TRP_SPAWN_WITH(publisher);
     troupe_err_t err = trp_runtime_spawn(port->runtime, port->runtime->guardian_user,
                                          &port_behavior, &spawn, &actor);
     if (err != TROUPE_OK) {

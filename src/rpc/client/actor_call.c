@@ -3,10 +3,7 @@
 
 #include "rpc/client/actor_call.h"
 
-#include <string.h>
-
 #include "actor/api/send.h"
-#include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "rpc/cancel.h"
@@ -369,9 +366,7 @@ static void far_count_retries(trp_dispatcher_t *d, const far_answer_t *answer)
 
 static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    far_answer_t answer;
-    TRP_ASSERT(size == sizeof(answer));
-    memcpy(&answer, payload, sizeof(answer));
+    far_answer_t answer = TRP_PAYLOAD(far_answer_t, payload, size);
     const troupe_ref_t asker = {d->uid, answer.ask};
     far_count_retries(d, &answer);
     if (answer.body != NULL) {
@@ -386,25 +381,18 @@ static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 /* The node ends. */
 static void far_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    far_answer_t answer;
     (void)d;
-    TRP_ASSERT(size == sizeof(answer));
-    memcpy(&answer, payload, sizeof(answer));
-    if (answer.body != NULL) {
-        trp_body_unref(answer.body);
-    }
+    far_answer_t answer = TRP_PAYLOAD(far_answer_t, payload, size);
+    trp_body_unref(answer.body);
 }
 
 static far_answer_t far_read(trp_rpc_t *rpc, const troupe_slot_t *slot)
 {
     far_answer_t answer = {slot->attempt.asker, slot->error, slot->underway.tally.retries, NULL};
     if (slot->error == TROUPE_OK) {
-        answer.body = trp_body_new(rpc->runtime->depot, slot->size, false);
+        answer.body = trp_body_copy(rpc->runtime->depot, rpc->answer_type.id, trp_slot_data(slot),
+                                    slot->size);
         answer.error = answer.body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
-    }
-    if (answer.body != NULL) {
-        answer.body->type = rpc->answer_type.id;
-        memcpy(answer.body->data, trp_slot_data(slot), slot->size);
     }
     return answer;
 }

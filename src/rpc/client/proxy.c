@@ -93,11 +93,10 @@ static const trp_client_t *proxy_client(const troupe_node_t *node,
 
 static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const char *token)
 {
-    troupe_proxy_t *proxy = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*proxy));
+    troupe_proxy_t *proxy = trp_calloc_aligned(sizeof(*proxy));
     if (proxy == NULL) {
         return NULL;
     }
-    memset(proxy, 0, sizeof(*proxy));
     atomic_init(&proxy->refs, 1);
     proxy->fork_depth = trp_fork_depth;
     proxy->service = options->service;

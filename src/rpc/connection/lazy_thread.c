@@ -66,9 +66,7 @@ void trp_lazy_thread_stop(trp_lazy_thread_t *lazy_thread)
     (void)pthread_mutex_unlock(&lazy_thread->mutex);
     if (is_started) {
         TRP_ASSERT(!pthread_equal(pthread_self(), lazy_thread->thread));
-        if (trp_latch_set(&lazy_thread->latch)) {
-            trp_latch_wake(&lazy_thread->latch);
-        }
+        trp_latch_open(&lazy_thread->latch);
         (void)pthread_join(lazy_thread->thread, NULL);
     }
 }

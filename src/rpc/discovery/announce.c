@@ -99,9 +99,7 @@ static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 static void announce_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_rpc_t *rpc = NULL;
-    TRP_ASSERT(size == sizeof(rpc));
-    memcpy(&rpc, payload, sizeof(rpc));
+    trp_rpc_t *rpc = TRP_PAYLOAD(trp_rpc_t *, payload, size);
     announce_all(d, rpc);
 }
 

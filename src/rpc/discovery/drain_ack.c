@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/clock.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/endpoint/forward.h"
@@ -69,10 +68,8 @@ static void drain_ack_end(trp_rpc_t *rpc)
 
 static void drain_ack_heard(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    drain_ack_question_t question;
     (void)d;
-    TRP_ASSERT(size == sizeof(question));
-    memcpy(&question, payload, sizeof(question));
+    drain_ack_question_t question = TRP_PAYLOAD(drain_ack_question_t, payload, size);
     trp_quiet_t *quiet = &question.rpc->quiet;
     for (uint32_t i = 0; i < quiet->len; i++) {
         trp_parting_t *parting = &quiet->partings[i];
@@ -87,9 +84,7 @@ static void drain_ack_heard(trp_dispatcher_t *d, void *payload, size_t size)
 /* On each dispatcher. Who has calls there says nothing, and is asked again. */
 static void drain_ack_asked(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    drain_ack_question_t question;
-    TRP_ASSERT(size == sizeof(question));
-    memcpy(&question, payload, sizeof(question));
+    drain_ack_question_t question = TRP_PAYLOAD(drain_ack_question_t, payload, size);
     trp_runtime_t *runtime = question.rpc->runtime;
     if (!trp_asked_are_at(d, question.uid) && !trp_passes_are_at(d, question.uid)) {
         (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), drain_ack_heard,

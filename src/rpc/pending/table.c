@@ -78,11 +78,10 @@ static troupe_slot_t *shard_take_fresh(trp_pending_table_t *pending,
     }
     troupe_slot_t **chunk = &shard->chunks[shard->fresh >> TRP_PENDING_TABLE_CHUNK_BITS];
     if (*chunk == NULL) {
-        *chunk = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(**chunk) * TRP_PENDING_TABLE_CHUNK_LEN);
+        *chunk = trp_calloc_aligned(sizeof(**chunk) * TRP_PENDING_TABLE_CHUNK_LEN);
         if (*chunk == NULL) {
             return NULL;
         }
-        memset(*chunk, 0, sizeof(**chunk) * TRP_PENDING_TABLE_CHUNK_LEN);
     }
     uint32_t index = shard->fresh++;
     troupe_slot_t *slot = trp_pending_table_shard_at(shard, index);
@@ -349,11 +348,10 @@ void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_is_one_
 troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks,
                                       trp_pending_table_t **ret_pending)
 {
-    trp_pending_table_t *pending = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*pending));
+    trp_pending_table_t *pending = trp_calloc_aligned(sizeof(*pending));
     if (pending == NULL) {
         return TROUPE_ENOMEM;
     }
-    memset(pending, 0, sizeof(*pending));
     pending->hooks = *hooks;
     for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
         trp_mutex_init_brief(&pending->shards[i].mutex);

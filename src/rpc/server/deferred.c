@@ -3,8 +3,6 @@
 
 /* Calls that a servant answers later. */
 
-#include <string.h>
-
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -282,10 +280,8 @@ TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, trou
 
 static void dues_on_node_down(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t node = 0;
     const trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
-    TRP_ASSERT(size == sizeof(node));
-    memcpy(&node, payload, sizeof(node));
+    uint64_t node = TRP_PAYLOAD(uint64_t, payload, size);
     TRP_TABLE_FOREACH (entry, &shard->dues_by_caller) {
         trp_due_t *due = TRP_CONTAINER_OF(entry, trp_due_t, entry);
         if (due->call.caller.node == node) {

@@ -159,9 +159,7 @@ void trp_reply_stream_close(trp_due_t *due)
     if (stream == NULL) {
         return;
     }
-    if (trp_list_is_linked(&stream->link)) {
-        trp_list_remove(&stream->link);
-    }
+    trp_list_unlink(&stream->link);
     due->stream = NULL;
     trp_free(stream->items.data);
     trp_free(stream->end.data);

@@ -415,16 +415,15 @@ static troupe_err_t spawn_for_waiter(troupe_actor_t *self, probe_t *probe, void 
 
 static void who_waits_for_an_init_has_the_reference_before_it(void)
 {
-    trp_spawn_waiter_t waiter;
+    trp_spawn_waiter_t waiter = {.err = TROUPE_OK};
     begin(NULL);
-    trp_spawn_waiter_init(&waiter);
     child.context = &waiter;
     child.on_init = look_at_waiter;
     troupe_ref_t who = stage_puppet_at(&stage, &parent, 0);
     CHECK_OK(stage_do(&stage, who, spawn_for_waiter, &waiter));
-    CHECK_OK(trp_spawn_waiter_wait(&waiter));
+    CHECK(trp_latch_wait(&waiter.done, TRP_CLOCK_NEVER));
+    CHECK_OK(waiter.err);
     CHECK_EQ_U64(probe_count(&child, PROBE_INIT), 1);
-    trp_spawn_waiter_fini(&waiter);
     stage_close(&stage);
 }
 

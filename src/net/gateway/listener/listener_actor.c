@@ -75,12 +75,10 @@ static troupe_err_t listener_spawn_acceptors(troupe_actor_t *self, trp_gateway_l
         char name[16];
         troupe_ref_t acceptor;
         trp_acceptor_args_t args = {listener->config.gateway, listener->id, i};
-        troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+        troupe_spawn_options_t options = TRP_SPAWN_WITH(args);
         (void)trp_text_format(name, sizeof(name), "%u", (unsigned)i);
         options.name = name;
         options.place = listener->config.is_system ? TROUPE_PLACE_SAME : TROUPE_PLACE(i);
-        options.args = &args;
-        options.args_size = sizeof(args);
         options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
         err = troupe_spawn(self, behavior, &options, &acceptor);
     }

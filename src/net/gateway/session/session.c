@@ -327,12 +327,8 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
     trp_alarm_cancel(d, &session->deadline);
     trp_input_clear(&session->input, pool);
     trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
-    if (trp_list_is_linked(&session->dirty_link)) {
-        trp_list_remove(&session->dirty_link);
-    }
-    if (trp_list_is_linked(&session->resume_link)) {
-        trp_list_remove(&session->resume_link);
-    }
+    trp_list_unlink(&session->dirty_link);
+    trp_list_unlink(&session->resume_link);
     trp_list_remove(&session->link);
     trp_session_origin_t *source = session->source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(session);

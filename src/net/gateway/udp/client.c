@@ -112,11 +112,9 @@ troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *pa
                                   const trp_sockaddr_t *place)
 {
     const client_args_t args = {connector, *place};
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_spawn_options_t options = TRP_SPAWN_WITH(args);
     troupe_ref_t client;
     options.place = TROUPE_PLACE_SAME;
-    options.args = &args;
-    options.args_size = sizeof(args);
     options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
     connector->udp_error = 0;
     return trp_spawn(parent, &client_behavior, &options, &client);

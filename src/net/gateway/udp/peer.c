@@ -192,9 +192,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
 static void peer_free(trp_datagram_peer_t *peer)
 {
     TRP_ASSERT(!peer->is_open && peer->runs_len == 0);
-    if (trp_list_is_linked(&peer->session.link)) {
-        trp_list_remove(&peer->session.link);
-    }
+    trp_list_unlink(&peer->session.link);
     trp_dispatcher_t *d = peer->session.shard->d;
     trp_session_origin_t *source = peer->session.source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);

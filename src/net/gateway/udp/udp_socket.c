@@ -266,9 +266,7 @@ void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
     if (udp_socket->events != 0) {
         trp_dispatcher_poll_remove(d, &udp_socket->poll);
     }
-    if (trp_list_is_linked(&udp_socket->outbox.link)) {
-        trp_list_remove(&udp_socket->outbox.link);
-    }
+    trp_list_unlink(&udp_socket->outbox.link);
     trp_alarm_cancel(d, &udp_socket->rest);
     trp_alarm_cancel(d, &udp_socket->idle);
     (void)close(udp_socket->poll.fd);

@@ -5,8 +5,6 @@
 
 #include "net/link/peer/peer.h"
 
-#include <string.h>
-
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -14,11 +12,10 @@
 
 trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
 {
-    trp_peer_t *peer = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*peer));
+    trp_peer_t *peer = trp_calloc_aligned(sizeof(*peer));
     if (peer == NULL) {
         return NULL;
     }
-    memset(peer, 0, sizeof(*peer));
     peer->uid = uid;
     peer->link = link;
     atomic_init(&peer->refs, 1);

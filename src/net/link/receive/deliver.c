@@ -229,9 +229,7 @@ static void deliver_unseen(trp_outbox_t *outbox, const trp_received_t *received)
 /* Tasks. The payloads: a pointer to a trp_received_t; a trp_deliver_bulk_t. */
 static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)size;
-    trp_received_t *received = NULL;
-    memcpy(&received, payload, sizeof(received));
+    trp_received_t *received = TRP_PAYLOAD(trp_received_t *, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     if (TRP_LIKELY(outbox != NULL)) {
         deliver_frame(outbox, received);
@@ -248,9 +246,7 @@ static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
 
 static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)size;
-    trp_deliver_bulk_t bulk;
-    memcpy(&bulk, payload, sizeof(bulk));
+    trp_deliver_bulk_t bulk = TRP_PAYLOAD(trp_deliver_bulk_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     if (outbox != NULL) {
         trp_reorder_entry_t *hold = trp_reorder_end(&outbox->holds, bulk.peer->uid, bulk.bulk_id);
@@ -405,10 +401,8 @@ static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WOR
 /* A dispatcher has ended before it came to the frame. */
 static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_received_t *received = NULL;
     (void)d;
-    (void)size;
-    memcpy(&received, payload, sizeof(received));
+    trp_received_t *received = TRP_PAYLOAD(trp_received_t *, payload, size);
     if (received_done(received)) {
         received_give_back(received);
     }
@@ -480,19 +474,15 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
 /* A dispatcher has taken it, or never will. Any thread. */
 static void deliver_bulk_fini(trp_deliver_bulk_t *bulk)
 {
-    if (bulk->body != NULL) {
-        trp_body_unref(bulk->body);
-    }
+    trp_body_unref(bulk->body);
     trp_credit_bulk_taken(bulk->peer, bulk->share);
     trp_peer_unref(&bulk->peer);
 }
 
 static void dispatch_abandon_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_deliver_bulk_t bulk;
     (void)d;
-    (void)size;
-    memcpy(&bulk, payload, sizeof(bulk));
+    trp_deliver_bulk_t bulk = TRP_PAYLOAD(trp_deliver_bulk_t, payload, size);
     deliver_bulk_fini(&bulk);
 }
 

@@ -5,8 +5,6 @@
 
 #include "net/link/receive/envelope_in.h"
 
-#include <string.h>
-
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
@@ -47,12 +45,10 @@ static troupe_drop_t incoming_object(trp_outbox_t *outbox, const trp_envelope_in
 static troupe_drop_t incoming_copy(trp_dispatcher_t *d, uint16_t type, trp_view_t bytes,
                                    trp_body_t **ret_body)
 {
-    trp_body_t *body = trp_body_new(d->runtime->depot, bytes.size, false);
+    trp_body_t *body = trp_body_copy(d->runtime->depot, type, bytes.data, bytes.size);
     if (body == NULL) {
         return TROUPE_DROP_OVERLOAD;
     }
-    memcpy(body->data, bytes.data, bytes.size);
-    body->type = type;
     *ret_body = body;
     return TROUPE_DROP_LEN;
 }
@@ -106,9 +102,7 @@ static void incoming_user(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
         .origin = TRP_RECEIVED,
     };
     trp_deliver_user(d, &in);
-    if (body != NULL) {
-        trp_body_unref(body);
-    }
+    trp_body_unref(body);
 }
 
 trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming)
@@ -163,9 +157,7 @@ static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
     in.shared = body;
     const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
     bool is_seen = hooks->deliver(hooks->context, outbox->d, &in);
-    if (body != NULL) {
-        trp_body_unref(body);
-    }
+    trp_body_unref(body);
     return is_seen;
 }
 

@@ -204,9 +204,7 @@ trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold)
 void trp_held_free(trp_held_t *held)
 {
     held_discharge(held->peer, sizeof(*held) + held->size);
-    if (trp_list_is_linked(&held->standin)) {
-        trp_list_remove(&held->standin);
-    }
+    trp_list_unlink(&held->standin);
     if (held->bulk != NULL) {
         held_discharge(held->peer, held->bulk->size);
         trp_body_unref(held->bulk);

@@ -130,9 +130,7 @@ static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *
     trp_body_t *body = trp_bulk_set_take(&peer->bulk_in, &link->budget, bulk);
     trp_deliver_post_bulk(link, peer, bulk->id, body, bulk->mask);
     trp_credit_look_for_room(link, peer);
-    if (body != NULL) {
-        trp_body_unref(body);
-    }
+    trp_body_unref(body);
 }
 
 troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,

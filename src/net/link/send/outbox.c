@@ -219,9 +219,7 @@ typedef struct outbox_release {
 
 static void outbox_on_release(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)size;
-    outbox_release_t release;
-    memcpy(&release, payload, sizeof(release));
+    outbox_release_t release = TRP_PAYLOAD(outbox_release_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     if (outbox != NULL) {
         trp_out_t *out = outbox_look_up(outbox, release.uid);
@@ -254,9 +252,7 @@ static void outbox_end_frame(trp_outbox_t *outbox, trp_out_t *out)
 
 void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t uid = 0;
-    TRP_ASSERT(size == sizeof(uid));
-    memcpy(&uid, payload, sizeof(uid));
+    uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     trp_out_t *out = outbox != NULL ? outbox_look_up(outbox, uid) : NULL;
     if (out != NULL) { /* Else nothing was sent from here. */

@@ -9,8 +9,7 @@
 
 static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    uint64_t uid = 0;
-    memcpy(&uid, payload, size);
+    uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     const uint64_t *out = outbox != NULL ? trp_map_find(&outbox->outs, uid) : NULL;
     if (out != NULL) {

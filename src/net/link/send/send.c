@@ -3,8 +3,6 @@
 
 /* Writing envelopes: messages, system messages and publishes, with the definitions they need. */
 
-#include <string.h>
-
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
@@ -174,11 +172,7 @@ static trp_body_t *send_bulk_body(trp_outbox_t *outbox, const send_bytes_t *byte
     if (bytes->body != NULL) {
         return trp_body_ref(bytes->body);
     }
-    trp_body_t *body = trp_body_new(outbox->link->runtime->depot, bytes->view.size, false);
-    if (body != NULL) {
-        memcpy(body->data, bytes->view.data, bytes->view.size);
-    }
-    return body;
+    return trp_body_copy(outbox->link->runtime->depot, 0, bytes->view.data, bytes->view.size);
 }
 
 /* Gives a large body to the link thread and writes its stand-in's body. */
@@ -188,9 +182,7 @@ static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_
     trp_body_t *body = send_bulk_body(outbox, bytes);
     trp_bulk_out_t *bulk = trp_alloc(sizeof(*bulk));
     if (bulk == NULL || body == NULL) {
-        if (body != NULL) {
-            trp_body_unref(body);
-        }
+        trp_body_unref(body);
         trp_free(bulk);
         return TROUPE_DROP_OVERLOAD;
     }
@@ -271,9 +263,7 @@ static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
     if (err == TROUPE_DROP_LEN) {
         send_write(outbox, out, publish, envelope, body);
     }
-    if (bytes.body != NULL) {
-        trp_body_unref(bytes.body);
-    }
+    trp_body_unref(bytes.body);
     return err;
 }
 

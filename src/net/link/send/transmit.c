@@ -25,9 +25,7 @@ void trp_transmit_add(trp_link_t *link, trp_peer_t *peer)
 
 void trp_transmit_remove(trp_peer_t *peer)
 {
-    if (trp_list_is_linked(&peer->transmit)) {
-        trp_list_remove(&peer->transmit);
-    }
+    trp_list_unlink(&peer->transmit);
 }
 
 trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)

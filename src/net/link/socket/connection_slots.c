@@ -37,9 +37,7 @@ static void connection_slots_wait(trp_connection_slots_t *connection_slots,
 
 static void connection_slots_stop_checking(trp_connection_slot_t *connection_slot)
 {
-    if (trp_list_is_linked(&connection_slot->unverified)) {
-        trp_list_remove(&connection_slot->unverified);
-    }
+    trp_list_unlink(&connection_slot->unverified);
 }
 
 static void connection_slots_free(trp_connection_slots_t *connection_slots,
@@ -47,9 +45,7 @@ static void connection_slots_free(trp_connection_slots_t *connection_slots,
 {
     connection_slots->len -= connection_slot->is_ending ? 0 : 1;
     connection_slots_stop_checking(connection_slot);
-    if (trp_list_is_linked(&connection_slot->link)) {
-        trp_list_remove(&connection_slot->link);
-    }
+    trp_list_unlink(&connection_slot->link);
     trp_table_remove(&connection_slots->table, &connection_slot->entry);
     trp_free(connection_slot);
 }
@@ -153,9 +149,7 @@ void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd,
     if (connection_slot != NULL && !connection_slot->is_ending) {
         connection_slot->owner = owner;
         connection_slots_stop_checking(connection_slot);
-        if (trp_list_is_linked(&connection_slot->link)) {
-            trp_list_remove(&connection_slot->link);
-        }
+        trp_list_unlink(&connection_slot->link);
     }
 }
 

@@ -170,9 +170,7 @@ troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
 void trp_object_row_fini(trp_object_row_t *row)
 {
     for (uint32_t i = 0; i < row->len; i++) {
-        if (row->items[i] != NULL) {
-            trp_body_unref(row->items[i]);
-        }
+        trp_body_unref(row->items[i]);
     }
     trp_free(row->items);
     *row = (trp_object_row_t){NULL, 0};
