@@ -1,14 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Arrays that grow by doubling. The owner keeps the pointer, the length and the capacity, and frees
- * the array with trp_free. A NULL pointer with a capacity of 0 is an empty array.
+/* Growth and search for plain arrays. The owner keeps the pointer, the length and the capacity, and
+ * frees the array with trp_free. A NULL pointer with a capacity of 0 is an empty array.
  *
  * Thread rule: an array belongs to one thread, or its owner locks. */
 
 #ifndef TROUPE_BASE_ARRAY_H
 #define TROUPE_BASE_ARRAY_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -41,5 +42,16 @@ uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t
         }                                                                                          \
         (at) = low_;                                                                               \
     } while (0)
+
+/* Linear search, for short arrays that are not sorted. */
+static inline bool trp_array_has(const uint64_t *items, size_t len, uint64_t item)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (items[i] == item) {
+            return true;
+        }
+    }
+    return false;
+}
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "cluster/gossip/suspicion.h"
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
@@ -48,16 +49,6 @@ uint64_t trp_suspicion_time(uint64_t base, size_t live_len, size_t reachable_len
     expected = expected < TRP_CONFIRM_MAX - 1 ? expected : TRP_CONFIRM_MAX - 1;
     further = further < TRP_CONFIRM_MAX - 1 ? further : TRP_CONFIRM_MAX - 1;
     return longest - (longest - shortest) / 1000 * suspicion_shares[expected][further];
-}
-
-static bool suspicion_is_confirmed_by(const trp_member_t *member, uint64_t by)
-{
-    for (size_t i = 0; i < member->confirmed_len; i++) {
-        if (member->confirmed_by[i] == by) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* When the next step of a suspicion is due: asking the member, or the end. Confirmations can cut the
@@ -120,7 +111,8 @@ void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint3
     if (member->reach == TRP_REACHABLE) {
         suspicion_begin(core, member);
     }
-    if (member->confirmed_len == TRP_CONFIRM_MAX || suspicion_is_confirmed_by(member, by)) {
+    if (member->confirmed_len == TRP_CONFIRM_MAX ||
+        trp_array_has(member->confirmed_by, member->confirmed_len, by)) {
         return;
     }
     member->confirmed_by[member->confirmed_len] = by;

@@ -83,7 +83,7 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
     return TROUPE_OK;
 }
 
-static troupe_err_t settings_check_exposure(const trp_settings_t *settings, char *ret_problem)
+static troupe_err_t settings_check_exposure(trp_settings_t *settings, char *ret_problem)
 {
     bool is_exposed = settings->has_links && !trp_node_address_is_loopback(&settings->bind);
     if (!is_exposed || settings->has_keys || settings->values.node.insecure) {
@@ -185,7 +185,7 @@ static troupe_err_t settings_take_levels(trp_settings_t *settings, char *ret_pro
     return TROUPE_OK;
 }
 
-static troupe_err_t settings_check_names(const trp_settings_t *settings, char *ret_problem)
+static troupe_err_t settings_check_names(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->name != NULL && strlen(node->name) >= TROUPE_MEMBER_NAME_SIZE) {
@@ -224,7 +224,7 @@ static troupe_err_t settings_check_cluster(const trp_settings_t *settings, char 
 }
 
 /* Senders are parked at twice the window, and what they have sent by then must find room too. */
-static troupe_err_t settings_check_link(const trp_settings_t *settings, char *ret_problem)
+static troupe_err_t settings_check_link(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->memory_size_max != 0 && node->memory_size_max < TRP_SETTINGS_MEMORY_SIZE_MIN) {
@@ -239,7 +239,7 @@ static troupe_err_t settings_check_link(const trp_settings_t *settings, char *re
 }
 
 /* Whoever reaches an endpoint may call, unless a certificate is asked for. */
-static troupe_err_t settings_check_endpoint(const trp_settings_t *settings, char *ret_problem)
+static troupe_err_t settings_check_endpoint(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     bool has_certificate = node->endpoint_certificate_file != NULL;
@@ -289,33 +289,14 @@ static troupe_err_t settings_take_proxies(trp_settings_t *settings, char *ret_pr
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
                                   char *ret_problem)
 {
+    static troupe_err_t (*const steps[])(trp_settings_t *, char *) = {
+        settings_take_addresses, settings_take_keys,      settings_check_exposure,
+        settings_take_groups,    settings_take_levels,    settings_check_names,
+        settings_check_link,     settings_check_endpoint, settings_take_proxies,
+    };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
-    if (err == TROUPE_OK) {
-        err = settings_take_addresses(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_take_keys(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_check_exposure(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_take_groups(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_take_levels(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_check_names(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_check_link(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_check_endpoint(settings, ret_problem);
-    }
-    if (err == TROUPE_OK) {
-        err = settings_take_proxies(settings, ret_problem);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(steps) && err == TROUPE_OK; i++) {
+        err = steps[i](settings, ret_problem);
     }
     if (err == TROUPE_OK) {
         err = trp_monitor_settings_take(&settings->values.node, &settings->arena,

@@ -76,12 +76,9 @@ static void snapshot_builder_add_route_cache(trp_builder_t *builder, uint8_t cac
 static void snapshot_builder_add_node(trp_builder_t *builder, uint64_t node)
 {
     trp_snapshot_parts_t *parts = &builder->parts;
-    for (uint32_t i = 0; i < parts->node_len; i++) {
-        if (builder->nodes[i] == node) {
-            return;
-        }
+    if (!trp_array_has(builder->nodes, parts->node_len, node)) {
+        builder->nodes[parts->node_len++] = node;
     }
-    builder->nodes[parts->node_len++] = node;
 }
 
 static void snapshot_builder_add_plain(trp_builder_t *builder, const trp_places_t *places)

@@ -5,6 +5,7 @@
 
 #include "pubsub/history/handoff.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "pubsub/history/history.h"
 #include "pubsub/history/ownership.h"
@@ -18,7 +19,7 @@ static uint64_t handoff_find_gone(const trp_map_t *nodes, const trp_snapshot_t *
 {
     TRP_MAP_FOREACH(entry, nodes)
     {
-        if (!trp_ownership_has_node(owners, len, entry->key)) {
+        if (!trp_array_has(owners->nodes, len, entry->key)) {
             return entry->key;
         }
     }

@@ -5,6 +5,7 @@
 
 #include "pubsub/history/ownership.h"
 
+#include "base/array.h"
 #include "base/hash.h"
 #include "pubsub/history/history.h"
 #include "pubsub/publish/group.h"
@@ -76,16 +77,6 @@ troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
     return err;
 }
 
-bool trp_ownership_has_node(const trp_snapshot_t *targets, uint32_t len, uint64_t node)
-{
-    for (uint32_t i = 0; i < len; i++) {
-        if (targets->nodes[i] == node) {
-            return true;
-        }
-    }
-    return false;
-}
-
 trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_view_t topic,
                                   bool has_claim)
 {
@@ -104,7 +95,7 @@ static trp_candidate_t ownership_choose(const trp_history_owner_t *history_owner
         const trp_candidate_t next = {
             .node = node,
             .score = trp_choose_score(hash, node, 1),
-            .has_claim = trp_ownership_has_node(claimants, claimants->node_len, node),
+            .has_claim = trp_array_has(claimants->nodes, claimants->node_len, node),
             .is_reachable = i < owners->reachable_len,
         };
         if (trp_candidate_beats(&next, &best) &&

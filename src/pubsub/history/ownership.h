@@ -24,9 +24,6 @@ troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t to
 troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
                                   const trp_snapshot_t **ret_owners);
 
-/* Whether that node is among the first `len` of them. */
-bool trp_ownership_has_node(const trp_snapshot_t *targets, uint32_t len, uint64_t node);
-
 typedef struct trp_candidate {
     uint64_t node; /* 0: nobody. */
     uint64_t score;

@@ -105,16 +105,6 @@ uint32_t trp_registry_acked(const trp_registry_t *registry, uint64_t version, ui
 
 /* ---- members --------------------------------------------------------------------------------- */
 
-static bool registry_is_gone(const trp_registry_t *registry, uint64_t uid)
-{
-    for (uint32_t i = 0; i < TRP_REGISTRY_GONE_MAX; i++) {
-        if (registry->gone[i] == uid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static troupe_err_t registry_make_peer(trp_registry_t *registry, uint64_t uid,
                                        trp_registry_peer_t **ret_peer)
 {
@@ -147,7 +137,7 @@ troupe_err_t trp_registry_add_node(trp_registry_t *registry, uint64_t uid, uint6
     if (trp_registry_peer(registry, uid) != NULL) {
         return TROUPE_EEXIST;
     }
-    if (registry_is_gone(registry, uid)) {
+    if (trp_array_has(registry->gone, TRP_REGISTRY_GONE_MAX, uid)) {
         return TROUPE_EREFUSED;
     }
     if (registry->peer_len >= TRP_REGISTRY_NODES_MAX) {

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/text.h"
 
@@ -45,20 +46,10 @@ trp_peer_t *trp_link_peer_table_find(trp_link_peer_table_t *registry, uint64_t u
     return peer;
 }
 
-static bool registry_is_dead(const trp_link_peer_table_t *registry, uint64_t uid)
-{
-    for (uint32_t i = 0; i < registry->dead_len; i++) {
-        if (registry->dead[i] == uid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid)
 {
     (void)pthread_mutex_lock(&registry->mutex);
-    bool is_dead = registry_is_dead(registry, uid);
+    bool is_dead = trp_array_has(registry->dead, registry->dead_len, uid);
     (void)pthread_mutex_unlock(&registry->mutex);
     return is_dead;
 }
@@ -67,7 +58,7 @@ bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid)
 static troupe_err_t registry_add(trp_link_peer_table_t *registry, trp_link_t *link, uint64_t uid,
                                  trp_peer_t **ret_peer)
 {
-    if (registry_is_dead(registry, uid)) {
+    if (trp_array_has(registry->dead, registry->dead_len, uid)) {
         return TROUPE_ESTOPPED;
     }
     if (trp_table_len(&registry->peers) - registry->unverified_len >= TRP_LINK_PEERS_MAX) {
@@ -178,7 +169,7 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
 
 static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid)
 {
-    if (registry_is_dead(registry, uid)) {
+    if (trp_array_has(registry->dead, registry->dead_len, uid)) {
         return;
     }
     registry->dead[registry->dead_at] = uid;
