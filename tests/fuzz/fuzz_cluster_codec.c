@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "cluster/core/core.h"
 #include "cluster/wire/wire.h"
+#include "support/cluster_core.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,6 +7,7 @@
 
 #include "cluster/wire/wire.h"
 #include "support/check.h"
+#include "support/cluster_core.h"
 #include "world.h"
 
 static uint64_t base_seed(void)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "support/check.h"
+#include "support/cluster_core.h"
 #include "world.h"
 
 static uint64_t base_seed(void)

@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 #include "base/memory.h"
 #include "base/view.h"
+#include "support/cluster_core.h"
 
 /* What goes over the simulated wire: a kind, the sender's and the receiver's uid, then bytes. */
 enum {

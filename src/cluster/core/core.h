@@ -163,8 +163,6 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core);
 
 /* ---- questions -------------------------------------------------------------------------------- */
 
-/* True from its welcome until it is stopped. */
-bool trp_cluster_core_is_member(const trp_cluster_core_t *core);
 /* Whether it has heard of all settled members. A welcome names only who sends it. */
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core);
 size_t trp_cluster_core_len(const trp_cluster_core_t *core);
@@ -172,20 +170,11 @@ size_t trp_cluster_core_len(const trp_cluster_core_t *core);
 const trp_member_t *trp_cluster_core_at(const trp_cluster_core_t *core, size_t index);
 /* NULL when there is none. */
 const trp_member_t *trp_cluster_core_find(const trp_cluster_core_t *core, uint64_t uid);
-const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core,
-                                                  const char *address);
-uint64_t trp_cluster_core_cluster(const trp_cluster_core_t *core);
 /* 0 when there is none. */
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core);
 /* Whether somebody is looked for at the address: a contact, or a member that isn't down. */
 bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address);
-/* Equal on two nodes when their views are: members, states, reachability, settled set. */
-uint64_t trp_cluster_core_digest(trp_cluster_core_t *core);
-/* The epoch of the settled set and its length; 0 before there is one. */
-uint64_t trp_cluster_core_epoch(const trp_cluster_core_t *core);
-size_t trp_cluster_core_settled_len(const trp_cluster_core_t *core);
-bool trp_cluster_core_is_settled(const trp_cluster_core_t *core, uint64_t uid);
 /* 0: this process keeps up well, up to TRP_HEALTH_MAX: it is starved. */
 uint32_t trp_cluster_core_health(const trp_cluster_core_t *core);
 const trp_cluster_stats_t *trp_cluster_core_stats(const trp_cluster_core_t *core);

@@ -525,11 +525,6 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core)
 
 /* Questions to the core. */
 
-bool trp_cluster_core_is_member(const trp_cluster_core_t *core)
-{
-    return core->phase == TRP_PHASE_MEMBER;
-}
-
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core)
 {
     const trp_uids_t *settled = &core->settle.settled;
@@ -560,23 +555,12 @@ const trp_member_t *trp_cluster_core_find(const trp_cluster_core_t *core, uint64
     return trp_members_find(&core->members, uid);
 }
 
-const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core,
-                                                  const char *address)
-{
-    return trp_members_find_address(&core->members, address, 0);
-}
-
 bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address)
 {
     const trp_contact_t *contact = trp_contacts_find(core, address);
     bool is_called =
         contact != NULL && (core->phase == TRP_PHASE_SEEKING || trp_contact_is_seed(contact));
     return is_called || trp_members_find_address(&core->members, address, 0) != NULL;
-}
-
-uint64_t trp_cluster_core_cluster(const trp_cluster_core_t *core)
-{
-    return core->cluster;
 }
 
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core)
@@ -587,26 +571,6 @@ uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core)
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core)
 {
     return core->oldest;
-}
-
-uint64_t trp_cluster_core_digest(trp_cluster_core_t *core)
-{
-    return trp_view_digest(core);
-}
-
-uint64_t trp_cluster_core_epoch(const trp_cluster_core_t *core)
-{
-    return core->settle.epoch;
-}
-
-size_t trp_cluster_core_settled_len(const trp_cluster_core_t *core)
-{
-    return core->settle.settled.len;
-}
-
-bool trp_cluster_core_is_settled(const trp_cluster_core_t *core, uint64_t uid)
-{
-    return core->strategy == TRP_QUORUM_KEEP_ALL || trp_uids_has(&core->settle.settled, uid);
 }
 
 uint32_t trp_cluster_core_health(const trp_cluster_core_t *core)

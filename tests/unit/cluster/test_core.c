@@ -15,6 +15,7 @@
 #include "cluster/limits.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
+#include "support/cluster_core.h"
 
 #define SELF 100
 #define START (1000 * TRP_NS_PER_S)

@@ -10,6 +10,7 @@
 #include "cluster/core/view.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
+#include "support/cluster_core.h"
 #include "support/document.h"
 
 #define DOCUMENT (TROUPE_SOURCE_DIR "/docs/wire-cluster.md")

@@ -10,6 +10,7 @@
 #include "cluster/core/core.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
+#include "support/cluster_core.h"
 
 /* The members of the last view. A uid's last digit is the place of its address. */
 enum { A = 10, B = 11, C = 12, NEXT_INCARNATION = 10 };
