@@ -32,6 +32,7 @@ struct troupe_config {
     trp_arena_t arena;
     trp_config_mark_t *marks; /* One an option, in the table's order. In the store. */
     uint32_t reading;         /* File loads so far. */
+    const char *url_of_file;  /* What store.url_file held when it was last read. */
     size_t problems_len;
     trp_buf_t errors; /* Zero-terminated lines, or empty. */
     trp_buf_t warnings;

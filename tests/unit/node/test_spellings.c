@@ -6,7 +6,9 @@
 #include <troupe/config.h>
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "support/check.h"
 
@@ -113,7 +115,19 @@ static void aliases_are_bounded(void)
     CHECK_EQ_STR(value_of("node.name", "node: {<<: a}", NULL), "refused");
 }
 
+static void a_later_variable_overrides_the_file_of_a_url(void)
+{
+    char file[] = "store.url_file: /tmp/troupe-url-XXXXXX";
+    int fd = mkstemp(strchr(file, '/'));
+    REQUIRE(write(fd, "orders.db\n", 10) == 10 && close(fd) == 0);
+    CHECK_EQ_STR(value_of("store.url", file, NULL), "***");
+    CHECK_EQ_STR(value_of("store.url", file, "TROUPE_STORE_URL="), "");
+    CHECK_EQ_STR(value_of("store.url", file, "TROUPE_STORE_URL_FILE="), "");
+    (void)unlink(strchr(file, '/'));
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_later_variable_overrides_the_file_of_a_url),
     CHECK_CASE(each_spelling_gives_the_clean_value_in_a_file_and_in_a_variable),
     CHECK_CASE(null_is_not_set_unless_it_is_quoted),
     CHECK_CASE(leftovers_of_templates_are_warned_of),
