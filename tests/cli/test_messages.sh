@@ -80,7 +80,7 @@ wait_line "$WORK/said" '"event":"sent","puppet":"deaf"'
 kill -CONT "$SUB"
 ended 0 "$SUB"
 
-# ---- lines and files go through byte for byte, from node to node
+# ---- files, and lines without their ends, go through byte for byte, from node to node
 printf 'one\n\n\0\377\r\nlast' >"$WORK/lines"
 head -c 65536 /dev/zero | tr '\0' '\001' >"$WORK/file"
 "$TROUPE" sub 'pipe.>' --pattern --no-newline --count 5 --timeout 20000 "${P[@]}" >"$WORK/piped" 2>"$WORK/sub2" &
@@ -89,7 +89,7 @@ wait_line "$WORK/sub2" subscribed
 "$TROUPE" pub pipe.lines --lines --confirm "${S[@]}" <"$WORK/lines" >/dev/null || fail "pub --lines"
 run 0 "$TROUPE" pub pipe.file --file "$WORK/file" --type troupe.bytes "${S[@]}"
 ended 0 "$SUB"
-tr -d '\n' <"$WORK/lines" | cat - "$WORK/file" | cmp - "$WORK/piped" || fail "other bytes came out"
+tr -d '\r\n' <"$WORK/lines" | cat - "$WORK/file" | cmp - "$WORK/piped" || fail "other bytes came out"
 echo >>"$WORK/file"
 run 1 "$TROUPE" pub pipe.file --file "$WORK/file" "${S[@]}"
 has ERR "larger than its type allows"
