@@ -86,6 +86,7 @@ TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
 TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);
 TRP_FAKE_SUCCEEDS(pthread_sigmask);
+TRP_FAKE_SUCCEEDS(pthread_atfork); /* A simulated node has no threads, so it survives a fork. */
 
 /* ---- locks ----------------------------------------------------------------------------------- */
 
