@@ -60,12 +60,15 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
                                  const void *body, size_t size)
 {
     static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
+    trp_letter_spec_t spec = {troupe_ref_none(), 0, type, body, size};
+    options = options != NULL ? TRP_SIZED_READ(options) : &defaults;
+    if (TRP_UNLIKELY(!trp_publish_options_are_valid(options) ||
+                     !troupe_ref_is_none(options->from))) {
+        return TROUPE_EINVAL;
+    }
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
-    options = options != NULL ? TRP_SIZED_READ(options) : &defaults;
-    troupe_err_t err = trp_publish_options_are_valid(options) && troupe_ref_is_none(options->from)
-                           ? trp_pubsub_shard_get(self, &shard)
-                           : TROUPE_EINVAL;
+    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
     if (err == TROUPE_OK) {
         err = handle.generation == 0
                   ? TROUPE_ENOENT
@@ -74,7 +77,7 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
     if (err != TROUPE_OK) {
         return err;
     }
-    const trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
+    spec.sender = self->id;
     return request_publish(shard, topic, options, &spec);
 }
 
