@@ -277,8 +277,10 @@ foreach(version old new)
                     "${PROJECT_SOURCE_DIR}/tests/rpc/${version}/shift.troupe")
 endforeach()
 
-troupe_add_driven_program(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/compat/keyed.c")
+troupe_add_driven_program(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/compat/programs/keyed.c")
 troupe_contract(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
+troupe_add_driven_program(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.c")
+troupe_contract(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.troupe")
 
 if(TARGET troupe_sim)
     include(TroupeSimTests)

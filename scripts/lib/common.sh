@@ -55,16 +55,17 @@ configure_and_build() {
     configure "$1" "$2" && build_targets "${@:2}"
 }
 
-# export_release: puts the source of release 0.1.0 into build/0.1.0, unless it is there.
+# export_release VERSION: puts the source of that release into build/VERSION, unless it is there.
 export_release() {
-    local commit=1b27b07
-    [ ! -d build/0.1.0 ] || return 0
+    local commit
+    commit=$(cat "tests/compat/$1/commit")
+    [ ! -d "build/$1" ] || return 0
     if ! git cat-file -e "$commit^{commit}"; then
-        echo "commit $commit (release 0.1.0) is missing: it needs a clone with the whole history"
+        echo "commit $commit (release $1) is missing: it needs a clone with the whole history"
         return 1
     fi
     mkdir -p build
-    git archive --prefix=0.1.0/ "$commit" | tar -x -C build
+    git archive "--prefix=$1/" "$commit" | tar -x -C build
 }
 
 # The value of an attribute of a JUnit file's first element.

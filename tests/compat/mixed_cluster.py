@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""A node of release 0.1.0 and today's node form one cluster, and exchange publishes and calls in both directions.
+"""A node of a release and today's node form one cluster, and exchange publishes and calls in both directions.
 
 `.ci/nightly compat` builds the release and runs this. TROUPE_RELEASE_BUILD names the build of the release, and
 TROUPE_BUILD_DIR today's."""

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Three nodes of release 0.1.0 are replaced by today's, one at a time, while all of them publish.
+"""Three nodes of a release are replaced by today's, one at a time, while all of them publish.
 
 Every process publishes numbered messages to each of the two others. Such a stream has its own topic and one
 subscriber, so a publish has exactly one outcome. A node leaves while streams run to it and from it. Its counters are

@@ -2,13 +2,14 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Today's ABI only adds to that of release 0.1.0, which abi-0.1.0.xml records.
+"""Today's ABI only adds to that of each release, which VERSION/abi.xml records.
 
 abidiff compares probes. A probe is a small library that is compiled from the public headers. It has the soname of
 libtroupe and one variable for each exported symbol, public type and integer constant. So abidiff sees all that a
 program can see, and no private type.
 
     test_abi.py --record INCLUDE_FOLDER LIBRARY >FILE    writes the record of a release
+    test_abi.py --grow INCLUDE_FOLDER                    appends a field to each struct that may grow
 """
 
 import os
@@ -24,7 +25,13 @@ SOURCE = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
 from skips import Skip, need  # noqa: E402
 
-RECORD = Path(__file__).with_name("abi-0.1.0.xml")
+RECORDS = [path.with_name("abi.xml") for path in sorted(Path(__file__).parent.glob("*/commit"))]
+# These structs begin with `size`, but cannot grow.
+FIXED = {f"troupe_{name}" for name in (
+    "framing", "session_options", "listener_options", "hub_name",  # They lie inside other structs.
+    "middleware", "servant",  # Programs pass arrays of them.
+    "behavior", "backplane", "store",  # The library keeps the program's pointer.
+    "handler", "session_info", "tls_info")}  # A callback gets the library's struct, and may pass a copy back.
 # The version, limits and counts may rise. One that sizes an array shows in the array's type.
 MAY_CHANGE = re.compile(r"^TROUPE_VERSION_|_(MAX|LEN|COUNT)$")
 
@@ -80,7 +87,7 @@ def drop_allowed_changes(old, new):
     for struct in structs(new):
         members = struct.findall("data-member")
         size = sizes.get(struct.get("name"))
-        if size is None or members[0].find("var-decl").get("name") != "size":
+        if size is None or struct.get("name") in FIXED or members[0].find("var-decl").get("name") != "size":
             continue
         for member in members:
             if int(member.get("layout-offset-in-bits")) >= int(size):
@@ -88,9 +95,17 @@ def drop_allowed_changes(old, new):
                 struct.set("size-in-bits", size)
 
 
-def breaks(include, soname, symbols):
-    """The report of abidiff; empty when programs that were built for 0.1.0 keep working."""
-    old, new = ElementTree.parse(RECORD).getroot(), ElementTree.fromstring(describe(include, soname, symbols))
+def grow(include):
+    def append(match):
+        return match[0] if match[2] in FIXED else f"{match[1]}\n    size_t grown[8];\n}}"
+
+    for path in Path(include).rglob("*.h"):
+        path.write_text(re.sub(r"(struct (\w+) \{\s+size_t size;.*?)\n\}", append, path.read_text(), flags=re.S))
+
+
+def breaks(include, soname, symbols, record=RECORDS[-1]):
+    """The report of abidiff; empty when programs that were built for the release keep working."""
+    old, new = ElementTree.parse(record).getroot(), ElementTree.fromstring(describe(include, soname, symbols))
     drop_allowed_changes(old, new)
     with tempfile.TemporaryDirectory() as folder:
         for name, abi in (("old", old), ("new", new)):
@@ -118,9 +133,10 @@ def breaks_after(header, pattern, replacement):
         return breaks(folder, *todays_exports())
 
 
-def the_library_keeps_the_abi_of_the_release():
-    report = breaks(SOURCE / "include", *todays_exports())
-    assert not report, report
+def the_library_keeps_the_abi_of_each_release():
+    for record in RECORDS:
+        report = breaks(SOURCE / "include", *todays_exports(), record)
+        assert not report, f"{record}: {report}"
 
 
 def additions_are_allowed():
@@ -136,6 +152,7 @@ def changed_types_and_constants_are_breaks():
     for name, *edit in (
             ("troupe_stats", "stats.h", r"dropped\[(\w+)\]", r"dropped[\1 + 1]"),
             ("troupe_inbox_options", "inbox.h", r"size_t size;", r"\g<0> uint64_t inserted;"),
+            ("troupe_tls_info", "tls.h", r"} troupe_tls_info_t;", r"uint64_t added; \g<0>"),
             ("troupe_part", "send.h", r"} troupe_part_t;", r"uint64_t added; \g<0>"),
             ("troupe_log_level", "log.h", r"TROUPE_LOG_OFF = 6", "TROUPE_INSERTED, TROUPE_LOG_OFF"),
             ("troupe_version_number", "version.h", r"troupe_version_number\(void", "troupe_version_number(int a"),
@@ -152,7 +169,7 @@ def a_lost_symbol_or_another_soname_is_a_break():
 
 
 CASES = [
-    the_library_keeps_the_abi_of_the_release,
+    the_library_keeps_the_abi_of_each_release,
     additions_are_allowed,
     changed_types_and_constants_are_breaks,
     a_lost_symbol_or_another_soname_is_a_break,
@@ -161,6 +178,8 @@ CASES = [
 if __name__ == "__main__":
     if sys.argv[1:2] == ["--record"]:
         sys.stdout.write(describe(sys.argv[2], *exports(sys.argv[3])))
+    elif sys.argv[1:2] == ["--grow"]:
+        grow(sys.argv[2])
     else:
         from fleet import run  # It needs the environment of ctest.
         sys.exit(run(CASES))

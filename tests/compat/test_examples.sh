@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# The examples of release 0.1.0, taken from the git history, compile and run against today's installed library.
+# The examples of a release, taken from the git history, compile and run against today's installed library.
+# TROUPE_RELEASE names the release: 0.1.0 by default, and each one in the nightly run.
 
 # shellcheck source=../cli/common.sh
 . "$(dirname "$0")/../cli/common.sh"
@@ -10,8 +11,9 @@ if [ ! -e "$TROUPE_BUILD_DIR/libtroupe.so" ]; then
     skipped "this build has no shared library"
     exit 77
 fi
-if ! git -C "$TROUPE_SOURCE_DIR" archive --output "$WORK/examples.tar" 1b27b07 examples; then
-    skipped "the git history with commit 1b27b07 (release 0.1.0) is missing"
+commit=$(cat "$TROUPE_SOURCE_DIR/tests/compat/${TROUPE_RELEASE:-0.1.0}/commit")
+if ! git -C "$TROUPE_SOURCE_DIR" archive --output "$WORK/examples.tar" "$commit" examples; then
+    skipped "the git history with commit $commit is missing"
     exit 77
 fi
 tar -xf "$WORK/examples.tar" -C "$WORK"

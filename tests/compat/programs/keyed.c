@@ -38,7 +38,7 @@ static void call_all(troupe_proxy_t *proxy)
 {
     for (uint32_t i = 0; i < KEYS; i++) {
         troupe_call_options_t options = TROUPE_CALL_OPTIONS_INIT;
-        troupe_result_t result;
+        troupe_result_t result = TROUPE_RESULT_INIT;
         options.key = (troupe_text_t){(const char *)&i, sizeof(i)};
         must(load_mirror_echo(proxy, &(load_number_t){.value = 1}, &options, &result), "call");
         (void)printf("%lld ", (long long)load_mirror_echo_result(&result)->value);
