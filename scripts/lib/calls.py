@@ -42,7 +42,7 @@ def read_calls(folder: pathlib.Path) -> Calls:
     for line in table.splitlines():
         path, entry = line.rsplit(": ", 1)
         symbol, kind = entry.split()[:2]
-        if kind == "U":
+        if kind in ("U", "w"):
             uses.append((sources[path], symbol))
         else:
             owners[symbol] = sources[path]

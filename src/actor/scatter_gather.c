@@ -6,6 +6,7 @@
 #include "actor/api/stats.h"
 #include "base/cond.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 void *trp_scatter_gather_new(size_t size, trp_visit_fn visit,
                              void (*fini)(trp_scatter_gather_t *gather))
@@ -24,7 +25,7 @@ void *trp_scatter_gather_new(size_t size, trp_visit_fn visit,
 
 void trp_scatter_gather_unref(trp_scatter_gather_t *gather)
 {
-    if (gather == NULL || atomic_fetch_sub(&gather->refs, 1) > 1) {
+    if (gather == NULL || !trp_refs_drop(&gather->refs)) {
         return;
     }
     if (gather->fini != NULL) {
