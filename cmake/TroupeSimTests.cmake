@@ -31,7 +31,7 @@ foreach(source IN LISTS sources)
 endforeach()
 
 # The program of scripts/sim.
-file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c")
+file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c" "${folder}/program/*.c")
 list(FILTER sources EXCLUDE REGEX "/test_[^/]*$")
 troupe_add_sim_program(troupe-sim ${sources})
 target_include_directories(troupe-sim SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")

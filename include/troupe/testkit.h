@@ -21,7 +21,7 @@
  * or the test waits for a virtual hour in a call that has no timeout, the program aborts.
  *
  * Thread rule: a program has one simulation at a time, and uses it and all of Troupe from one
- * thread. Since 0.2. */
+ * real thread. A call from another one aborts: use troupe_sim_thread. Since 0.2. */
 
 #ifndef TROUPE_TESTKIT_H
 #define TROUPE_TESTKIT_H
@@ -73,7 +73,8 @@ TROUPE_API troupe_err_t troupe_sim_create(const troupe_sim_options_t *options,
  * without a network, so that their actors can stop and free their memory. Not in a callback. */
 TROUPE_API void troupe_sim_destroy(troupe_sim_t **sim);
 
-/* Lets virtual time pass. */
+/* Lets virtual time pass. In a callback, an offloaded job or a simulated thread, only that thread
+ * waits, as if it were slow. */
 TROUPE_API void troupe_sim_sleep(troupe_sim_t *sim, uint64_t duration_ms);
 /* Virtual milliseconds since the simulation was created. */
 TROUPE_API uint64_t troupe_sim_now_ms(const troupe_sim_t *sim);
@@ -100,6 +101,11 @@ TROUPE_API troupe_err_t troupe_sim_start_all(troupe_sim_t *sim);
 /* The node that runs there now, or NULL. The simulation owns it. The pointer is valid until the
  * node crashes, stops, leaves the cluster or rejoins. */
 TROUPE_API troupe_node_t *troupe_sim_node(const troupe_sim_t *sim, uint32_t index);
+/* Runs `run` on a new application thread of the node's process, and does not wait. The thread
+ * pauses and crashes with the process. It must return once the node has stopped: on_stop and the
+ * node's destruction wait for it. ESTOPPED: the node does not run. Also in on_start. Since 0.3. */
+TROUPE_API troupe_err_t troupe_sim_thread(troupe_sim_t *sim, uint32_t index,
+                                          void (*run)(troupe_node_t *node, void *user), void *user);
 /* Creates or replaces a file of that node's host; NULL removes it. Files outlive a restart. */
 TROUPE_API troupe_err_t troupe_sim_write_file(troupe_sim_t *sim, uint32_t index, const char *path,
                                               const char *text);

@@ -106,6 +106,7 @@ TRP_FAKE(pthread_mutex_trylock);
 int trp_fake_pthread_mutex_trylock(pthread_mutex_t *mutex)
 {
     unsigned char *state = (unsigned char *)mutex;
+    trp_fiber_check_thread();
     if (*state != THREAD_MUTEX_FREE) {
         return EBUSY;
     }

@@ -10,6 +10,7 @@
 #include "testkit/fiber.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <setjmp.h>
 #include <sys/mman.h>
 #include <ucontext.h>
@@ -62,6 +63,7 @@ typedef struct fiber_list {
 } fiber_list_t;
 
 typedef struct fiber_scheduler {
+    pthread_t thread; /* The real one. */
     fiber_t test;
     fiber_t *running; /* NULL: there is no simulation. */
     fiber_t *previous;
@@ -79,6 +81,13 @@ static void fiber_list_add(fiber_list_t *list, fiber_t *fiber)
 {
     list->items = trp_world_grow(list->items, list->len, &list->capacity);
     list->items[list->len++] = fiber;
+}
+
+void trp_fiber_check_thread(void)
+{
+    if (trp_world.hosts != NULL && !pthread_equal(pthread_self(), fiber_scheduler.thread)) {
+        trp_world_abort("Troupe was called from a real thread; start it with troupe_sim_thread");
+    }
 }
 
 /* ---- switching ------------------------------------------------------------------------------- */
@@ -211,6 +220,7 @@ void trp_fibers_open(void)
     scheduler->test = (fiber_t){.id = 1, .has_begun = true};
     scheduler->test.tsan = __tsan_get_current_fiber != NULL ? __tsan_get_current_fiber() : NULL;
     scheduler->running = &scheduler->test;
+    scheduler->thread = pthread_self();
     scheduler->reads = 0;
     scheduler->first_here = trp_here;
     for (size_t i = 0; i < FIBER_BUCKETS; i++) {
@@ -236,6 +246,7 @@ void trp_fibers_close(void)
 
 uint32_t trp_fiber_start(trp_process_t *process, void *(*run)(void *), void *argument)
 {
+    trp_fiber_check_thread();
     fiber_t *fiber = trp_world_alloc(sizeof(*fiber));
     fiber->stack_size = FIBER_STACK_SIZE;
     fiber->stack = mmap(NULL, FIBER_STACK_SIZE, PROT_READ | PROT_WRITE,
@@ -263,11 +274,13 @@ void trp_fiber_join(uint32_t id)
 
 uint32_t trp_fiber_id(void)
 {
+    trp_fiber_check_thread();
     return fiber_scheduler.running != NULL ? fiber_scheduler.running->id : 1;
 }
 
 trp_process_t *trp_fiber_process(void)
 {
+    trp_fiber_check_thread();
     return fiber_scheduler.running != NULL ? fiber_scheduler.running->process : NULL;
 }
 
@@ -338,6 +351,7 @@ bool trp_fiber_wait(const void *key, uint64_t deadline_ns)
 
 void trp_fiber_wake(const void *key)
 {
+    trp_fiber_check_thread();
     if (fiber_scheduler.running == NULL) {
         return;
     }
@@ -365,6 +379,7 @@ void trp_fiber_preempt(void)
 
 uint64_t trp_fiber_read_clock(void)
 {
+    trp_fiber_check_thread();
     if (fiber_scheduler.running != NULL && ++fiber_scheduler.reads > FIBER_FREE_READS) {
         trp_world.now += FIBER_READ_NS;
         if (fiber_scheduler.reads > FIBER_READS_PER_TURN) {

@@ -18,6 +18,9 @@ void trp_fibers_open(void);
 /* Waits until all other fibers have ended. */
 void trp_fibers_close(void);
 
+/* Aborts if a simulation runs on another real thread than the caller's. */
+void trp_fiber_check_thread(void);
+
 /* Starts a fiber, and returns its id. */
 uint32_t trp_fiber_start(trp_process_t *process, void *(*run)(void *), void *argument);
 void trp_fiber_join(uint32_t id);

@@ -84,7 +84,9 @@ static troupe_err_t program_run_node(trp_program_t *program, troupe_node_t *node
         err = troupe_node_start(node);
     }
     if (err == TROUPE_OK && options->on_start != NULL) {
+        program->starting = node;
         err = options->on_start(index, node, options->user);
+        program->starting = NULL;
     }
     if (err == TROUPE_OK) {
         program->node = node;
@@ -100,6 +102,9 @@ static troupe_err_t program_run_node(trp_program_t *program, troupe_node_t *node
         (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
     }
     (void)!troupe_node_stop(node, SIMULATION_STOP_MS);
+    while (program->threads > 0) {
+        (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
+    }
     if (options->on_stop != NULL) {
         options->on_stop(index, node, options->user);
     }
@@ -327,4 +332,42 @@ troupe_err_t troupe_sim_pause(troupe_sim_t *sim, uint32_t index, bool is_paused)
         trp_fibers_thaw(&program->process);
     }
     return err;
+}
+
+/* ---- application threads --------------------------------------------------------------------- */
+
+typedef struct simulation_thread {
+    trp_program_t *program;
+    troupe_node_t *node;
+    void (*run)(troupe_node_t *node, void *user);
+    void *user;
+} simulation_thread_t;
+
+static void *simulation_thread_main(void *argument)
+{
+    simulation_thread_t *thread = argument;
+    thread->run(thread->node, thread->user);
+    thread->program->threads--;
+    trp_fiber_wake(thread->program);
+    trp_free(thread);
+    return NULL;
+}
+
+troupe_err_t troupe_sim_thread(troupe_sim_t *sim, uint32_t index,
+                               void (*run)(troupe_node_t *node, void *user), void *user)
+{
+    trp_program_t *program = NULL;
+    troupe_err_t err = run != NULL ? simulation_find(sim, index, &program) : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    troupe_node_t *node = program->node != NULL ? program->node : program->starting;
+    if (node == NULL) {
+        return TROUPE_ESTOPPED;
+    }
+    simulation_thread_t *thread = trp_world_alloc(sizeof(*thread));
+    *thread = (simulation_thread_t){program, node, run, user};
+    program->threads++;
+    (void)trp_fiber_start(&program->process, simulation_thread_main, thread);
+    return TROUPE_OK;
 }

@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "simulator/program/program.h"
 #include "simulator/run.h"
 
 #define MAIN_CPU_S_MAX 60u   /* Of one run. */
@@ -32,6 +33,7 @@ typedef struct options {
     uint64_t failures_max;
     const char *plan;
     const char *plans_file;
+    bool draws_programs;
     bool is_one;
     bool is_verbose;
 } options_t;
@@ -84,7 +86,7 @@ static outcome_t run_in_child(const plan_t *plan, bool is_verbose, int fill)
         if (fill != 0) {
             (void)mallopt(M_PERTURB, fill); /* NOLINT(concurrency-mt-unsafe): one thread. */
         }
-        run_plan(plan, is_verbose, shared);
+        (plan->program ? program_run : run_plan)(plan, is_verbose, shared);
         (void)fflush(stdout);
         if (fill == 0) {
             _exit(EXIT_SUCCESS);
@@ -156,7 +158,8 @@ static void report(const plan_t *plan, const outcome_t *outcome)
     printf("seed %" PRIu64 " FAILED %s at %.3f s: %s\n", plan->seed, outcome->invariant,
            (double)outcome->virtual_ms / 1000, outcome->detail);
     if (options.plan == NULL && options.plans_file == NULL) {
-        printf("replay: scripts/sim --seed %" PRIu64 "\n", plan->seed);
+        printf("replay: scripts/sim %s--seed %" PRIu64 "\n", plan->program ? "--programs " : "",
+               plan->seed);
     }
     printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults_len, small.faults_len);
     plan_print(&small, stdout);
@@ -228,7 +231,8 @@ static void work(time_t end)
         if (index >= options.count) {
             return;
         }
-        const plan_t plan = plan_draw(options.first_seed + index);
+        const plan_t plan =
+            (options.draws_programs ? plan_draw_program : plan_draw)(options.first_seed + index);
         try_plan(&plan);
     }
 }
@@ -284,6 +288,9 @@ static bool parse_option(int letter, const char *value)
     case 'P':
         options.plans_file = value;
         return true;
+    case 'g':
+        options.draws_programs = true;
+        return true;
     case 'l':
         options.is_verbose = true;
         return true;
@@ -294,11 +301,11 @@ static bool parse_option(int letter, const char *value)
 
 static bool parse_options(int argc, char **argv)
 {
-    static const struct option known[] = {{"seed", 1, NULL, 's'},  {"from", 1, NULL, 'f'},
-                                          {"count", 1, NULL, 'c'}, {"minutes", 1, NULL, 'm'},
-                                          {"jobs", 1, NULL, 'j'},  {"failures", 1, NULL, 'x'},
-                                          {"plan", 1, NULL, 'p'},  {"plans", 1, NULL, 'P'},
-                                          {"log", 0, NULL, 'l'},   {NULL, 0, NULL, 0}};
+    static const struct option known[] = {
+        {"seed", 1, NULL, 's'},     {"from", 1, NULL, 'f'},  {"count", 1, NULL, 'c'},
+        {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},  {"failures", 1, NULL, 'x'},
+        {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'}, {"log", 0, NULL, 'l'},
+        {"programs", 0, NULL, 'g'}, {NULL, 0, NULL, 0}};
     if (getrandom(&options.first_seed, sizeof(options.first_seed), 0) < 0) {
         return false;
     }

@@ -14,14 +14,15 @@
 
 #include "base/attr.h"
 #include "base/random.h"
+#include "simulator/program/program.h"
 
 #define PLAN_FORMED_MS 4000u /* Without faults the cluster is up by then. */
 #define PLAN_TIME_MS_MAX 3600000
 
 static const char *const fault_names[FAULT_KINDS] = {
-    "partition", "cut",      "delay",       "bandwidth",    "break",     "silence",
-    "pause",     "crash",    "stop",        "loss",         "late",      "drift",
-    "dns-slow",  "dns-fail", "store-delay", "store-outage", "store-loss"};
+    "partition",   "cut",          "delay",      "bandwidth", "break",  "silence",  "pause",
+    "crash",       "stop",         "loss",       "late",      "drift",  "dns-slow", "dns-fail",
+    "store-delay", "store-outage", "store-loss", "reader",    "sender", "quit"};
 
 static const struct {
     const char *name;
@@ -37,6 +38,7 @@ static const struct {
     {"names", offsetof(plan_t, names), 0, PLAN_NAMES_SEEDS_DNS},
     {"peers_file", offsetof(plan_t, peers_file), 0, 1},
     {"store", offsetof(plan_t, store), 0, 1},
+    {"program", offsetof(plan_t, program), 0, 1},
 };
 
 /* ---- drawing --------------------------------------------------------------------------------- */
@@ -212,6 +214,52 @@ plan_t plan_draw(uint64_t seed)
     return plan;
 }
 
+static void draw_step(trp_random_t *random, plan_t *plan, fault_kind_t kind, uint32_t topic)
+{
+    uint32_t digits[STEP_DIGITS];
+    for (uint32_t i = 0; i < STEP_DIGITS; i++) { /* 0 is the plainest choice. */
+        digits[i] = one_in(random, 3) ? 0 : between(random, 0, step_choices(kind, i) - 1);
+    }
+    digits[STEP_TOPIC] = topic;
+    fault_t step = {.kind = kind, .at_ms = between(random, 200, 3000)};
+    step.duration_ms = between(random, 1, one_in(random, 4) ? 20 : 4000);
+    step.from = 1u << between(random, 0, plan->nodes - 1);
+    if (kind == FAULT_READER && (plan->faults_len == 0 || one_in(random, 3))) {
+        step.at_ms = 0;
+        step.duration_ms = 0;
+    }
+    for (uint32_t i = 0; i < STEP_DIGITS; i++) {
+        step.value = step.value * 10 + (int32_t)digits[i];
+    }
+    plan->faults[plan->faults_len++] = step;
+}
+
+/* Most steps share a topic, so that they meet. */
+plan_t plan_draw_program(uint64_t seed)
+{
+    trp_random_t random;
+    trp_random_seed(&random, ~seed);
+    plan_t plan = {.seed = seed,
+                   .nodes = 3,
+                   .seeds = 3,
+                   .strategy = TROUPE_SPLIT_KEEP_MAJORITY,
+                   .form_quorum = 1,
+                   .dispatchers = between(&random, 1, 3),
+                   .program = 1};
+    const uint32_t topic = between(&random, 0, TOPICS - 1);
+    const uint32_t readers = between(&random, 1, 8);
+    for (uint32_t len = readers + between(&random, 1, 3); plan.faults_len < len;) {
+        draw_step(&random, &plan, plan.faults_len < readers ? FAULT_READER : FAULT_SENDER,
+                  one_in(&random, 6) ? between(&random, 0, TOPICS - 1) : topic);
+    }
+    if (one_in(&random, 3)) {
+        draw_step(&random, &plan, FAULT_QUIT, 0);
+        fault_t *quit = &plan.faults[plan.faults_len - 1];
+        quit->at_ms = quit[-1].at_ms + between(&random, 0, quit[-1].duration_ms); /* Under load. */
+    }
+    return plan;
+}
+
 /* ---- text ------------------------------------------------------------------------------------ */
 
 static void print_nodes(uint32_t nodes, FILE *out)
@@ -298,8 +346,9 @@ bool plan_parse(const char *text, plan_t *ret_plan)
     plan.seed = strtoull(text, &end, 10);
     text = end;
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings) && is_good; i++) {
-        if (settings[i].offset == offsetof(plan_t, store) &&
-            strncmp(text, " store=", strlen(" store=")) != 0) {
+        const char *next = text;
+        if (settings[i].offset >= offsetof(plan_t, store) &&
+            !(take_word(&next, " ") && take_word(&next, settings[i].name) && *next == '=')) {
             continue;
         }
         is_good = take_word(&text, " ") && take_word(&text, settings[i].name) &&
@@ -308,7 +357,9 @@ bool plan_parse(const char *text, plan_t *ret_plan)
     }
     while (is_good && take_word(&text, " ")) {
         is_good = plan.faults_len < PLAN_FAULTS_MAX &&
-                  take_fault(&text, plan.nodes, &plan.faults[plan.faults_len++]);
+                  take_fault(&text, plan.nodes, &plan.faults[plan.faults_len++]) &&
+                  (plan.program ? step_is_valid(&plan.faults[plan.faults_len - 1])
+                                : plan.faults[plan.faults_len - 1].kind < FAULT_READER);
     }
     *ret_plan = plan;
     return is_good && plan.seeds <= plan.nodes && (*text == '\0' || *text == '\n');

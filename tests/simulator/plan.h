@@ -38,6 +38,10 @@ typedef enum fault_kind {
     FAULT_STORE_DELAY, /* VALUE: milliseconds for each call. */
     FAULT_STORE_OUTAGE,
     FAULT_STORE_LOSS, /* VALUE: answers to commits that are lost. */
+                      /* The steps of a program. program/program.h explains their VALUE. */
+    FAULT_READER,
+    FAULT_SENDER,
+    FAULT_QUIT,
     FAULT_KINDS,
 } fault_kind_t;
 
@@ -59,12 +63,14 @@ typedef struct plan {
     uint32_t dispatchers;
     uint32_t names;      /* 0, or PLAN_NAMES_... */
     uint32_t peers_file; /* Not 0: the nodes have one. */
-    uint32_t store; /* Not 0: they have a store, and run entities. The text may leave it out. */
+    uint32_t store;   /* Not 0: they have a store, and run entities. The text may leave it out. */
+    uint32_t program; /* Not 0: the faults are the steps of a program. It may be left out too. */
     uint32_t faults_len;
     fault_t faults[PLAN_FAULTS_MAX];
 } plan_t;
 
 plan_t plan_draw(uint64_t seed);
+plan_t plan_draw_program(uint64_t seed);
 void plan_print(const plan_t *plan, FILE *out);
 /* False if the text is no plan. */
 bool plan_parse(const char *text, plan_t *ret_plan);

@@ -62,6 +62,16 @@ bool record_check(const char *invariant, bool is_violated, excuse_t excuse)
     return is_violated && excuse == EXCUSE_NONE;
 }
 
+void record_finish(uint32_t incarnations)
+{
+    outcome_t *outcome = record.outcome;
+    record.is_over = true;
+    outcome->virtual_ms = record_now();
+    outcome->incarnations = incarnations;
+    outcome->stats.size = sizeof(outcome->stats);
+    (void)!troupe_sim_stats(record.sim, &outcome->stats);
+}
+
 void record_fail(const char *invariant, const char *format, ...)
 {
     outcome_t *outcome = record.outcome;

@@ -111,6 +111,8 @@ void record_allow_down(excuse_t excuse);
 /* Counts one check. Returns whether the invariant is violated without an excuse. */
 bool record_check(const char *invariant, bool is_violated, excuse_t excuse);
 
+/* Completes the outcome of a run that has broken no invariant. */
+void record_finish(uint32_t incarnations);
 /* Ends the process with the invariant broken, unless the run is over. */
 void record_fail(const char *invariant, const char *format, ...) TRP_PRINTF(2, 3);
 /* For calls that have no reason to fail. */

@@ -418,11 +418,7 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     ledger_audit();
     membership_audit();
     workload_count_ended();
-    record.is_over = true;
-    outcome->virtual_ms = record_now();
-    outcome->incarnations = record.lives_len;
-    outcome->stats.size = sizeof(outcome->stats);
-    (void)!troupe_sim_stats(record.sim, &outcome->stats);
+    record_finish(record.lives_len);
 }
 
 void run_clean_up(void)

@@ -13,10 +13,16 @@
 _Static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain", "second-cluster", "needless-down",  "membership", "refused",      "order",
-    "no-loss",     "delivery-time",  "flow",           "one-result", "at-most-once", "history",
-    "one-owner",   "entity-order",   "entity-no-loss", "durable",    "fence",        "balance",
-    "convergence", "determinism",    "crash",          "error"};
+    "split-brain",   "second-cluster",  "needless-down",
+    "membership",    "refused",         "order",
+    "no-loss",       "delivery-time",   "flow",
+    "one-result",    "at-most-once",    "history",
+    "one-owner",     "entity-order",    "entity-no-loss",
+    "durable",       "fence",           "balance",
+    "convergence",   "determinism",     "crash",
+    "error",         "publish-no-loss", "job-no-loss",
+    "drops-counted", "latest",          "gap",
+    "free-member",   "goodput",         "progress"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",
@@ -75,6 +81,9 @@ void tally_print(const tally_sum_t *sum)
            "and let it pass (excused):\n");
     printf("%-52s %8s %8s %8s\n", "invariant, reason", "checked", "waived", "excused");
     for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
+        if (i >= TALLY_OF_PROGRAMS && sum->met[i][EXCUSE_NONE] == 0) {
+            continue;
+        }
         printf("%-52s %8" PRIu64 " %8" PRIu64 " %8" PRIu64 "\n", invariants[i],
                sum->met[i][EXCUSE_NONE], sum->met[i][EXCUSE_LEN], sum->violated[i][EXCUSE_LEN]);
         for (uint32_t excuse = EXCUSE_NONE + 1; excuse < EXCUSE_LEN; excuse++) {

@@ -3,6 +3,7 @@
 
 /* The test kit, as a user sees it: each fault has the effect that its documentation states. */
 
+#include <pthread.h>
 #include <string.h>
 
 #include <troupe/testkit.h>
@@ -366,6 +367,102 @@ static void a_wait_without_end_aborts(void)
     end();
 }
 
+static void publish_each_second(troupe_node_t *node, void *user)
+{
+    troupe_port_t *port = NULL;
+    troupe_err_t err = troupe_port_open(node, &port);
+    while (err == TROUPE_OK) {
+        err = troupe_port_publish(port, "ticks", TROUPE_TYPE_TEXT, "tick", 4, 1000);
+        troupe_sim_sleep(scene.sim, 1000);
+    }
+    CHECK_EQ_U64(scene.stops[0], 0);
+    troupe_port_close(&port);
+    *(troupe_err_t *)user = err;
+}
+
+static void an_application_thread_pauses_and_ends_with_its_process(void)
+{
+    troupe_err_t result = TROUPE_OK;
+    troupe_sim_t *sim = begin((troupe_sim_options_t){.nodes = 3});
+    CHECK_OK(troupe_probe_subscribe(scene.probes[1], "ticks"));
+    CHECK_ERR(troupe_sim_thread(sim, 0, NULL, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_thread(sim, 3, publish_each_second, &result), TROUPE_EINVAL);
+    CHECK_OK(troupe_sim_thread(sim, 0, publish_each_second, &result));
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 100, NULL));
+    CHECK_OK(troupe_sim_pause(sim, 0, true));
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 2500));
+    CHECK_OK(troupe_sim_pause(sim, 0, false));
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 100, NULL));
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 800));
+    CHECK_OK(troupe_sim_stop(sim, 0));
+    troupe_sim_sleep(sim, 15000);
+    CHECK_ERR(result, TROUPE_ESTOPPED);
+    CHECK_EQ_U64(scene.stops[0], 1);
+    CHECK_ERR(troupe_sim_thread(sim, 0, publish_each_second, &result), TROUPE_ESTOPPED);
+    end();
+}
+
+static troupe_err_t start_thread(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)node;
+    return troupe_sim_thread(scene.sim, index, publish_each_second, user);
+}
+
+static void a_thread_of_a_crashed_node_ends_with_the_simulation(void)
+{
+    troupe_err_t result = TROUPE_OK;
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .on_start = start_thread, .user = &result};
+    scene = (scene_t){0};
+    REQUIRE_OK(troupe_sim_create(&options, &scene.sim));
+    CHECK_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 1500);
+    CHECK_OK(troupe_sim_crash(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 60000);
+    CHECK_OK(result);
+    troupe_sim_destroy(&scene.sim);
+    CHECK_ERR(result, TROUPE_ESTOPPED);
+}
+
+static troupe_err_t reply_slowly(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)state;
+    troupe_sim_sleep(scene.sim, 150);
+    return troupe_reply(self, message->type, message->body, message->size);
+}
+
+static void a_callback_can_take_virtual_time(void)
+{
+    static const troupe_behavior_t slow = {.size = sizeof(slow), .receive = reply_slowly};
+    troupe_ref_t ref;
+    troupe_sim_t *sim = begin((troupe_sim_options_t){.nodes = 3});
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 0), &slow, NULL, &ref));
+    CHECK_OK(troupe_probe_tell(scene.probes[1], ref, TROUPE_TYPE_TEXT, "a", 1));
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 149));
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 20, NULL));
+    end();
+}
+
+static void *tell_the_probe(void *probe)
+{
+    (void)!troupe_probe_tell(probe, troupe_probe_ref(probe), TROUPE_TYPE_TEXT, "a", 1);
+    return NULL;
+}
+
+static void call_from_a_real_thread(void)
+{
+    pthread_t thread;
+    (void)begin((troupe_sim_options_t){.nodes = 3});
+    if (pthread_create(&thread, NULL, tell_the_probe, scene.probes[0]) == 0) {
+        (void)pthread_join(thread, NULL);
+    }
+}
+
+static void a_call_from_a_real_thread_aborts(void)
+{
+    CHECK_ABORTS(call_from_a_real_thread());
+}
+
 #ifdef TRP_TSAN
 uintptr_t __tsan_testonly_shadow_stack_current_size(void);
 
@@ -400,6 +497,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_needs_a_simulation),
     CHECK_CASE(a_listener_is_refused),
     CHECK_CASE(a_wait_without_end_aborts),
+    CHECK_CASE(an_application_thread_pauses_and_ends_with_its_process),
+    CHECK_CASE(a_thread_of_a_crashed_node_ends_with_the_simulation),
+    CHECK_CASE(a_callback_can_take_virtual_time),
+    CHECK_CASE(a_call_from_a_real_thread_aborts),
 };
 
 CHECK_MAIN("simulator.testkit", cases)

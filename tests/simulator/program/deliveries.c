@@ -1,0 +1,263 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The invariants of programs. Sets of steps are bit masks. */
+
+#include "simulator/program/deliveries.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define DELIVERIES_MAX (PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
+#define DELIVERIES_GAP_MS (1000u + PROGRAM_SLOW_MS)
+#define DELIVERIES_JOB_WAIT_MS 2000u
+#define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* Of a slow server, in a second. */
+
+#define EXPECT(invariant, holds, ...)                                                              \
+    (record_check(invariant, !(holds), EXCUSE_NONE) ? record_fail(invariant, __VA_ARGS__) : (void)0)
+
+typedef struct delivery {
+    const step_t *sender;
+    uint64_t sent_ms;
+    uint32_t owed;
+    uint32_t seen;
+    bool is_accepted;
+    bool has_result;
+    bool is_answered;
+} delivery_t;
+
+static struct {
+    uint32_t subscribed[TOPICS];
+    uint64_t heard_ms[PLAN_FAULTS_MAX];
+    uint32_t last_seen[PLAN_FAULTS_MAX][PLAN_FAULTS_MAX]; /* By reader and sender. */
+    uint32_t stale[PLAN_FAULTS_MAX];
+    uint32_t len;
+    delivery_t items[DELIVERIES_MAX]; /* Numbers begin at 1. */
+} deliveries;
+
+static uint32_t readers_with(uint32_t digit, uint32_t choice)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const step_t *step = &program.steps[i];
+        set |= (uint32_t)(step->kind == FAULT_READER && step->choices[digit] == choice) << i;
+    }
+    return set;
+}
+
+static uint32_t readers_staying(void)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        set |= (uint32_t)program.steps[i].stays << i;
+    }
+    return set;
+}
+
+static bool is_ordered(const step_t *sender)
+{
+    return sender->choices[STEP_STYLE] != SENDER_BRIEF_PORTS;
+}
+
+/* ---- while the program runs ------------------------------------------------------------------ */
+
+void deliveries_set_subscribed(const step_t *reader, bool is_subscribed)
+{
+    uint32_t *set = &deliveries.subscribed[reader->choices[STEP_TOPIC]];
+    *set = (*set & ~(1u << reader->index)) | (uint32_t)is_subscribed << reader->index;
+}
+
+uint32_t deliveries_begin(const step_t *sender)
+{
+    deliveries.items[++deliveries.len] =
+        (delivery_t){.sender = sender,
+                     .sent_ms = record_now(),
+                     .owed = deliveries.subscribed[sender->choices[STEP_TOPIC]]};
+    return deliveries.len;
+}
+
+void deliveries_accept(uint32_t number)
+{
+    deliveries.items[number].is_accepted = true;
+}
+
+/* A sender offers messages without a break until it ends, so a gap between two is the library's. */
+static void see_publish(const step_t *reader, const step_t *sender, uint32_t number)
+{
+    uint32_t *last = &deliveries.last_seen[reader->index][sender->index];
+    EXPECT("order", !is_ordered(sender) || number > *last, "reader %u sees %u after %u",
+           reader->index, number, *last);
+    if (reader->choices[STEP_SPEED] == SPEED_QUICK && *last != 0 && program.quitting == 0) {
+        const uint32_t stuck = readers_with(STEP_SPEED, SPEED_STUCK) &
+                               readers_with(STEP_TOPIC, reader->choices[STEP_TOPIC]);
+        const uint64_t gap_ms = record_now() - deliveries.heard_ms[reader->index];
+        EXPECT("gap", gap_ms <= DELIVERIES_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
+               "the quick reader %u hears nothing for %" PRIu64 " ms", reader->index, gap_ms);
+    }
+    if (reader->choices[STEP_POLICY] == TROUPE_SLOW_KEEP_LATEST &&
+        reader->choices[STEP_SPEED] == SPEED_STUCK && reader->choices[STEP_STYLE] != READER_STASH &&
+        reader->stays) {
+        /* Only one value may wait for it, unless another reader has held the sender back. */
+        const uint64_t age_ms = record_now() - deliveries.items[number].sent_ms;
+        deliveries.stale[reader->index] += age_ms > PROGRAM_STUCK_MS / 2;
+        EXPECT("latest",
+               deliveries.stale[reader->index] <= 1 ||
+                   readers_with(STEP_POLICY, TROUPE_SLOW_MAILBOX) != 0,
+               "reader %u was given an old value, though %u was waiting", reader->index, number);
+    }
+    *last = number;
+    deliveries.heard_ms[reader->index] = record_now();
+}
+
+uint32_t deliveries_see(const step_t *reader, const troupe_message_t *message)
+{
+    uint32_t number = 0;
+    memcpy(&number, message->body, sizeof(number));
+    delivery_t *item = &deliveries.items[number];
+    const bool is_job = reader->choices[STEP_TOPIC] >= TOPIC_JOBS;
+    EXPECT("at-most-once", (item->seen & (is_job ? UINT32_MAX : 1u << reader->index)) == 0,
+           "message %u is seen twice", number);
+    item->seen |= 1u << reader->index;
+    record.outcome->messages++;
+    if (!is_job) {
+        see_publish(reader, item->sender, number);
+    } else if (reader->choices[STEP_SPEED] == SPEED_SLOW &&
+               (item->owed & readers_staying() & readers_with(STEP_SPEED, SPEED_QUICK)) != 0) {
+        EXPECT("free-member", record_now() <= item->sent_ms + DELIVERIES_JOB_WAIT_MS,
+               "job %u waits for the slow reader %u, though another is free", number,
+               reader->index);
+    }
+    return number;
+}
+
+void deliveries_answer(uint32_t number, troupe_err_t result)
+{
+    delivery_t *item = &deliveries.items[number];
+    EXPECT("one-result", !item->has_result, "request %u has a second result", number);
+    item->has_result = true;
+    item->is_answered = result == TROUPE_OK;
+    if ((item->owed & readers_staying()) != 0 &&
+        (program.quitting >> item->sender->host & 1) == 0) {
+        EXPECT("job-no-loss", result != TROUPE_ENOSUBSCRIBER,
+               "request %u finds no member, though one stays", number);
+    }
+}
+
+/* ---- the audit ------------------------------------------------------------------------------- */
+
+static uint64_t count_drops(troupe_drop_t reason)
+{
+    uint64_t drops = 0;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        troupe_stats_t stats = {.size = sizeof(stats)};
+        if ((program.quitting >> i & 1) == 0) {
+            MUST(troupe_node_stats(troupe_sim_node(record.sim, i), 5000, &stats));
+        }
+        drops += stats.user.dropped[reason];
+    }
+    return drops;
+}
+
+/* A reader that has ended is owed only what precedes a message that it saw. Returns the misses
+ * that its policy allows. */
+static uint32_t audit_subscriber(const step_t *reader)
+{
+    const uint32_t policy = reader->choices[STEP_POLICY];
+    const uint32_t bit = 1u << reader->index;
+    uint32_t misses = 0;
+    uint32_t senders_seen_last = 0;
+    bool has_order = true;
+    for (uint32_t number = 1; number <= deliveries.len; number++) {
+        const delivery_t *item = &deliveries.items[number];
+        const uint32_t sender = item->sender->index;
+        const bool is_passed =
+            is_ordered(item->sender) && deliveries.last_seen[reader->index][sender] >= number;
+        if (!item->is_accepted || (item->owed & bit) == 0 || !(reader->stays || is_passed)) {
+            continue;
+        }
+        const bool is_seen = (item->seen & bit) != 0;
+        if (policy == TROUPE_SLOW_MAILBOX) {
+            EXPECT("publish-no-loss", is_seen, "reader %u never sees message %u of sender %u",
+                   reader->index, number, sender);
+        }
+        misses +=
+            !is_seen &&
+            ((program.quitting >> item->sender->host | program.quitting >> reader->host) & 1) == 0;
+        senders_seen_last = (senders_seen_last & ~(1u << sender)) | (uint32_t)is_seen << sender;
+        has_order = has_order && is_ordered(item->sender);
+    }
+    if (policy >= TROUPE_SLOW_DROP_OLDEST && misses > 0 && has_order && program.quitting == 0) {
+        EXPECT("latest", senders_seen_last != 0, "reader %u lacks the newest message",
+               reader->index);
+    }
+    return misses;
+}
+
+/* Only a member that ends without draining may lose jobs, and then they must be counted. */
+static void audit_jobs(void)
+{
+    const uint32_t staying = readers_staying();
+    const uint32_t abrupt =
+        readers_with(STEP_TOPIC, TOPIC_JOBS) & ~readers_with(STEP_ENDING, ENDING_DRAIN) & ~staying;
+    uint32_t lost = 0;
+    for (uint32_t number = 1; number <= deliveries.len; number++) {
+        const delivery_t *item = &deliveries.items[number];
+        if (item->is_accepted && item->sender->choices[STEP_TOPIC] == TOPIC_JOBS &&
+            (item->owed & staying) != 0) {
+            lost += item->seen == 0;
+            if (abrupt == 0) {
+                EXPECT("job-no-loss", item->seen != 0, "no member sees job %u of sender %u", number,
+                       item->sender->index);
+            }
+        }
+    }
+    if (lost > 0) {
+        const uint64_t drops = count_drops(TROUPE_DROP_STOPPED);
+        EXPECT("drops-counted", lost <= drops, "%u jobs are lost, and %" PRIu64 " counted", lost,
+               drops);
+    }
+}
+
+/* Of the requests of any one second, a server answers half of its capacity in time. */
+static void audit_requests(void)
+{
+    const uint32_t servers = readers_staying() & ~readers_with(STEP_SPEED, SPEED_STUCK);
+    uint64_t since_ms = 0;
+    uint32_t asked = 0;
+    uint32_t answered = 0;
+    for (uint32_t number = 1; number <= deliveries.len; number++) {
+        const delivery_t *item = &deliveries.items[number];
+        if (item->sender->choices[STEP_TOPIC] != TOPIC_REQUESTS || (item->owed & servers) == 0) {
+            continue;
+        }
+        if (item->sent_ms >= since_ms + 1000) {
+            if (asked >= 9 * DELIVERIES_CAPACITY && item->sent_ms < since_ms + 1100 &&
+                program.quitting == 0) {
+                EXPECT("goodput", answered >= DELIVERIES_CAPACITY / 2,
+                       "%u of a second's %u requests are answered in time", answered, asked);
+            }
+            since_ms = item->sent_ms;
+            asked = answered = 0;
+        }
+        asked++;
+        answered += item->is_answered;
+    }
+}
+
+void deliveries_audit(void)
+{
+    uint32_t misses = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const step_t *step = &program.steps[i];
+        if (step->kind == FAULT_READER && step->choices[STEP_TOPIC] < TOPIC_JOBS) {
+            misses += audit_subscriber(step);
+        }
+    }
+    if (misses > 0) {
+        const uint64_t drops = count_drops(TROUPE_DROP_SLOW_SUBSCRIBER);
+        EXPECT("drops-counted", misses <= drops, "policies drop %u messages, and count %" PRIu64,
+               misses, drops);
+    }
+    audit_jobs();
+    audit_requests();
+}

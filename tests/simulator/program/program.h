@@ -1,0 +1,70 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Random programs that use only the public API. A program is a plan whose steps start readers and
+ * senders, and end nodes. A reader with a duration of 0 stays to the end. Each of the six digits of
+ * a step's VALUE is one choice:
+ *
+ *              TOPIC     STYLE         SPEED     POLICY          ENDING     VARIANT
+ *     reader   TOPIC_*   READER_*      SPEED_*   troupe_slow_t   ENDING_*   1: by pattern
+ *     sender   TOPIC_*   SENDER_*      its rate                             1: sends in `stop` too
+ *     quit               1: it leaves */
+
+#ifndef TROUPE_SIMULATOR_PROGRAM_PROGRAM_H
+#define TROUPE_SIMULATOR_PROGRAM_PROGRAM_H
+
+#include "simulator/record.h"
+
+#define PROGRAM_SLOW_MS 10u      /* What one message costs a slow reader. */
+#define PROGRAM_STUCK_MS 15000u  /* What its first message costs a stuck reader. */
+#define PROGRAM_STALL_MS 10000u  /* The default of flow.stall_ms. */
+#define PROGRAM_SENDS_MAX 10000u /* Of one sender. */
+#define PROGRAM_PATIENCE_MS 600000u
+
+enum { STEP_TOPIC, STEP_STYLE, STEP_SPEED, STEP_POLICY, STEP_ENDING, STEP_VARIANT, STEP_DIGITS };
+/* The readers of jobs and of requests form a group. */
+enum { TOPIC_NEWS, TOPIC_PRIORITY, TOPIC_JOBS, TOPIC_REQUESTS, TOPICS };
+/* An actor holds while it offloads slow work. The second style stashes its first messages. */
+enum { READER_ACTOR, READER_STASH, READER_INBOX, READER_STYLES };
+enum { SENDER_ACTOR, SENDER_PORT, SENDER_BRIEF_PORTS, SENDER_CONFIRMED, SENDER_STYLES };
+enum { SPEED_QUICK, SPEED_SLOW, SPEED_STUCK, SPEEDS };
+/* It unsubscribes and reads the rest; it ends at once; an actor's callback closes its inbox. */
+enum { ENDING_DRAIN, ENDING_ABRUPT, ENDING_CALLBACK, ENDINGS };
+
+/* A step while it runs. Each has an application thread, and maybe an actor. */
+typedef struct step {
+    uint32_t index;
+    uint32_t host;
+    fault_kind_t kind;
+    uint32_t choices[STEP_DIGITS];
+    uint64_t begin_ms;
+    uint64_t end_ms;
+    bool stays;      /* Neither it nor its node ends before the audit. */
+    bool is_running; /* Its thread has not returned. */
+    bool has_actor;
+    troupe_topic_t topic;
+} step_t;
+
+typedef struct program {
+    step_t steps[PLAN_FAULTS_MAX];
+    uint32_t quitting; /* One bit for each node that has begun to stop or leave. */
+} program_t;
+
+extern program_t program;
+
+uint32_t step_choices(fault_kind_t kind, uint32_t digit);
+bool step_is_valid(const fault_t *step);
+const char *step_topic(const step_t *step);
+/* Returns whether a call has succeeded. Only a node that quits may refuse it. */
+#define STEP_TRY(step, call) step_try((step), (call), #call)
+bool step_try(const step_t *step, troupe_err_t err, const char *text);
+/* Spawns an actor whose args are a pointer to the step, and waits until it clears `has_actor`. */
+void step_run_actor(step_t *step, troupe_node_t *node, const troupe_behavior_t *behavior);
+
+void reader_run(step_t *step, troupe_node_t *node);
+void sender_run(step_t *step, troupe_node_t *node);
+
+/* As run_plan. */
+void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome);
+
+#endif
