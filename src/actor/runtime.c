@@ -311,8 +311,7 @@ static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
         trp_leftover_free(d, message);
     }
     for (uint32_t way = 0; way < runtime->len; way++) {
-        trp_injector_open_way(&core->injector,
-                              way); /* Who waits there is to see that it has ended. */
+        trp_injector_open_way(&core->injector, way); /* Waiting threads then see the end. */
     }
     uint32_t len =
         atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);

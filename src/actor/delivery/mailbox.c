@@ -234,8 +234,8 @@ static troupe_drop_t mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
         return TROUPE_DROP_STOPPED;
     }
     if ((cell->flags & TRP_CELL_PARKED) != 0 && d->current != NULL && d->current != cell) {
-        trp_parking_enter(
-            d, cell->parking); /* Who sends to a parked actor waits for the same thing. */
+        /* A sender to a parked actor waits for the same thing. */
+        trp_parking_enter(d, cell->parking);
     }
     bool is_paused = trp_congestion_offer(d, cell, message);
     if (mailbox_has_reached(cell, 1)) {

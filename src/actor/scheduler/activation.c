@@ -342,8 +342,8 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
 {
     uint32_t look_len = LOOK_LEN;
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
-        trp_channel_set_settle(
-            &trp_core(d)->channel_set); /* Who has mail of the others must not wait for it. */
+        /* The receivers of earlier activations must not wait for this one. */
+        trp_channel_set_settle(&trp_core(d)->channel_set);
         trp_time_slice_start(&trp_core(d)->slices);
         look_len = LOOK_LEN_TIMED;
     }

@@ -218,8 +218,8 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
         if (message == NULL) {
             break;
         }
-        trp_route(d,
-                  message); /* What is sent in an actor's name may go on to another dispatcher. */
+        /* What is sent in an actor's name may go on to another dispatcher. */
+        trp_route(d, message);
     }
     return true;
 }
@@ -338,7 +338,9 @@ static bool dispatcher_round(trp_dispatcher_t *d)
     worked = round_tasks(d) || worked;
     worked = round_activations(d) || worked;
     dispatcher_publish(d);
-    trp_channel_set_settle(&core->channel_set);
+    if (core->channel_set.unfenced_len > 0) {
+        trp_channel_set_settle(&core->channel_set);
+    }
     if (runtime->remote.flush != NULL) {
         worked = runtime->remote.flush(runtime->remote.context, d) || worked;
     }
