@@ -334,6 +334,7 @@ static void a_topic_that_may_drop_is_not_paused_by_another_node(void)
 static void a_priority_topic_passes_a_link_that_is_full(void)
 {
     part_t hog = {.name = "hog", .subscribes = "flood", .work_ms = 500};
+    part_t primer = {.name = "primer", .publishes = "flood", .floods = 4};
     part_t flood = {.name = "flood", .publishes = "flood", .floods = 700, .bursts = true};
     part_t sinks[] = {{.name = "a", .subscribes = "plain"}, {.name = "b", .subscribes = "urgent"}};
     part_t sources[] = {{.name = "a", .publishes = "plain", .floods = 1},
@@ -346,6 +347,9 @@ static void a_priority_topic_passes_a_link_that_is_full(void)
     spawn(&hog, 1, 0);
     spawn(&sinks[0], 1, 1);
     spawn(&sinks[1], 1, 1);
+    spawn(&primer, 0, 0); /* Else the dispatcher may take much of the flood before the hog runs. */
+    troupe_sim_sleep(sim, 20);
+    CHECK_EQ_U64(hog.received, 4);
     spawn(&flood, 0, 0);
     troupe_sim_sleep(sim, 100);
     spawn(&sources[0], 0, 0);

@@ -17,6 +17,9 @@ static void configure(uint32_t index TRP_UNUSED, troupe_node_options_t *options,
                       void *user TRP_UNUSED)
 {
     create = options->store_create;
+    /* The node's own writer would meet the faults that are meant for the scene. */
+    options->store_url = NULL;
+    options->store_create = NULL;
 }
 
 static troupe_err_t on_start(uint32_t index TRP_UNUSED, troupe_node_t *node TRP_UNUSED,
