@@ -47,6 +47,7 @@ static void gather_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     if (!gather->is_parallel) {
         gather->visit(gather, d);
     }
+    trp_tsan_give(gather);
     atomic_store(&gather->is_pending[d->index], false);
     pthread_cond_signal(&gather->answered);
     pthread_mutex_unlock(&gather->mutex);

@@ -323,7 +323,7 @@ static void fiber_on_hang(trp_sim_alarm_t *alarm)
 {
     (void)alarm;
     trp_world_abort("the test has waited for an hour in a call without a timeout; "
-                    "did it call a node that is paused or has crashed?");
+                    "did it call a paused or crashed node, or does a thread never return?");
 }
 
 bool trp_fiber_wait(const void *key, uint64_t deadline_ns)

@@ -197,12 +197,6 @@ trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
     return message;
 }
 
-trp_message_t *trp_task_new(trp_pool_t *pool, trp_task_fn fn, const void *payload, size_t size)
-{
-    trp_task_t task = {fn, NULL, payload, size};
-    return trp_task_make(pool, &task);
-}
-
 void trp_task_abandon(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_task_fn abandon = NULL;

@@ -31,8 +31,6 @@ bool trp_channel_set_publish(trp_channel_set_t *channel_set);
 /* Fences what was published and wakes who fell asleep meanwhile: one fence for many flushes. */
 void trp_channel_set_settle(trp_channel_set_t *channel_set);
 
-/* A message cell that runs `fn` on a dispatcher; NULL without memory. */
-trp_message_t *trp_task_new(trp_pool_t *pool, trp_task_fn fn, const void *payload, size_t size);
 /* Turns a fresh system cell with TRP_TASK_WORDS words into the task. */
 void trp_task_fill(trp_message_t *message, const trp_task_t *task);
 /* Ends the payload of a task that is not run. */

@@ -25,8 +25,7 @@ static void task_push(trp_dispatcher_t *d, trp_message_t *message)
 
 troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn)
 {
-    const uint8_t nothing = 0;
-    trp_message_t *message = trp_task_new(&d->pool, fn, &nothing, sizeof(nothing));
+    trp_message_t *message = trp_task_make(&d->pool, &(trp_task_t){.fn = fn});
     if (message == NULL) {
         return TROUPE_ENOMEM;
     }

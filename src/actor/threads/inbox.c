@@ -266,7 +266,7 @@ trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
 
 int troupe_inbox_fd(const troupe_inbox_t *inbox)
 {
-    return inbox->fd;
+    return trp_runtime_is_inherited(inbox->runtime) ? -1 : inbox->fd;
 }
 
 uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)

@@ -305,6 +305,7 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
         ret_totals->is_late[i] =
             atomic_load(&monitor->gather->is_pending[i]) || orders[i].part == NULL;
         if (!ret_totals->is_late[i]) {
+            trp_tsan_take(monitor->gather);
             trp_free(monitor->parts[i]);
             monitor->parts[i] = orders[i].part;
             orders[i].part = NULL;

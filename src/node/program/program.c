@@ -166,11 +166,11 @@ static bool node_open_fds(node_program_t *program)
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGTERM);
-    sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGHUP);
     sigaddset(&signals, SIGPIPE); /* A log whose reader has gone must not end the node. */
-    pthread_sigmask(SIG_BLOCK, &signals, NULL);
     trp_signals_forward(&signals);
+    sigaddset(&signals, SIGINT); /* Blocked in jobs too: during system(), they would discard it. */
+    pthread_sigmask(SIG_BLOCK, &signals, NULL);
     sigdelset(&signals, SIGPIPE);
     program->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
     program->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

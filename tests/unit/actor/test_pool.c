@@ -445,7 +445,8 @@ static void a_task_takes_no_cell_of_short_messages(void)
     pair_open(&pair, BIG);
     void *block = trp_pool_take(&pair.pool, 0, false);
     trp_pool_put(&pair.pool, 0, block);
-    trp_message_t *task = trp_task_new(&pair.pool, NULL, &payload, sizeof(payload));
+    trp_message_t *task =
+        trp_task_make(&pair.pool, &(trp_task_t){NULL, NULL, &payload, sizeof(payload)});
     REQUIRE(task != NULL);
     CHECK_EQ_U64(task->size, sizeof(payload));
     CHECK_TRUE(trp_pool_peek(&pair.pool, 0) == block);

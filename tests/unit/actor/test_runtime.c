@@ -296,7 +296,7 @@ static void number_task(trp_dispatcher_t *d, void *payload, size_t size)
 static troupe_err_t endpoint_post(trp_channel_set_t *endpoint, uint32_t index, trp_task_fn fn,
                                   const void *payload, size_t size)
 {
-    trp_message_t *message = trp_task_new(endpoint->pool, fn, payload, size);
+    trp_message_t *message = trp_task_make(endpoint->pool, &(trp_task_t){fn, NULL, payload, size});
     if (message == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -156,11 +156,21 @@ static void a_job_takes_no_signal_that_the_program_blocks(void)
     check_signalfd(false);
 }
 
+static troupe_work_fn last_job;
+
+/* system() ignores SIGINT in the whole process while it waits. */
+static troupe_err_t interrupt_during_system(void *context TRP_UNUSED)
+{
+    /* NOLINTNEXTLINE(cert-env33-c,concurrency-mt-unsafe): programs do this. */
+    CHECK_EQ_I64(system("kill -INT $PPID"), 0);
+    return TROUPE_OK;
+}
+
 static troupe_err_t main_setup(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
                                void *user TRP_UNUSED)
 {
     run_job(own, start_and_terminate_a_program);
-    run_job(own, raise_deadly_signals);
+    run_job(own, last_job);
     return TROUPE_OK;
 }
 
@@ -179,6 +189,13 @@ static void run_main(void)
 
 static void under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order(void)
 {
+    last_job = raise_deadly_signals;
+    run_in_child(run_main);
+}
+
+static void under_troupe_main_a_job_in_system_does_not_swallow_sigint(void)
+{
+    last_job = interrupt_during_system;
     run_in_child(run_main);
 }
 
@@ -186,6 +203,7 @@ static void under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_
 
 static void call_the_parents_node(void)
 {
+    CHECK_EQ_I64(troupe_inbox_fd(inbox), -1);
     troupe_ref_t ref = troupe_inbox_ref(inbox);
     troupe_stats_t stats = {.size = sizeof(stats)};
     troupe_producer_t *producer = NULL;
@@ -266,6 +284,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
     CHECK_CASE(under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order),
+    CHECK_CASE(under_troupe_main_a_job_in_system_does_not_swallow_sigint),
     CHECK_CASE(a_forked_child_is_refused_and_the_parent_goes_on),
     CHECK_CASE(a_child_of_a_callback_is_not_the_actor),
     CHECK_CASE(a_daemon_starts_a_node_that_was_created_before_its_fork),
