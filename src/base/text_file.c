@@ -92,14 +92,13 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* True if the path's first folder exists, or if it has a slash or a dot and is in lower case, unlike a random secret. */
-static bool text_file_is_path(const char *path)
+bool trp_text_is_path(const char *path)
 {
     char folder[PATH_MAX];
     const char *slash = strchr(path + strspn(path, "/"), '/');
     (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path) : 0,
                           path);
-    return access(folder, F_OK) == 0 ||
+    return access(path, F_OK) == 0 || access(folder, F_OK) == 0 ||
            (strpbrk(path, "/.") != NULL &&
             path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
 }
@@ -116,7 +115,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
         err = errno == ENOENT ? TROUPE_ENOENT : TROUPE_ECONFIG;
         (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s",
                               trp_text_of_errno(errno));
-        file->hides_path = is_secret && errno != EACCES && !text_file_is_path(path);
+        file->hides_path = is_secret && errno != EACCES && !trp_text_is_path(path);
     } else if (err == TROUPE_EPERM) {
         err = text_file_fail(file, TROUPE_ECONFIG, "is open to other users; chmod 600 it");
     } else if (err != TROUPE_OK) {
@@ -159,8 +158,8 @@ const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
 {
     char line[16] = "";
     char shown[PATH_MAX];
-    path = file->hides_path ? "the path (not shown, as it may be the secret)"
-                            : trp_text_hide_secret(shown, sizeof(shown), path);
+    path =
+        file->hides_path ? TRP_TEXT_HIDDEN_PATH : trp_text_hide_secret(shown, sizeof(shown), path);
     size_t size = strlen(path);
     size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
     if (file->line > 0) {
@@ -251,6 +250,9 @@ const char *trp_text_suspicion(const char *text)
             return "has a placeholder that was not filled in";
         }
     }
+    if (text[0] == '<' && text[size - 1] == '>') {
+        return "is a placeholder that was not filled in";
+    }
     if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') ||
         strncmp(text, "~/", 2) == 0) {
         return "was not expanded by a shell";
@@ -272,7 +274,7 @@ const char *trp_text_suspicion(const char *text)
 
 const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
 {
-    static const char *const labels[] = {"password", "pwd", "token", "secret_key"};
+    static const char *const labels[] = {"password", "pwd", "token", "secret_key", "-----BEGIN"};
     const char *colon = strchr(text, ':');
     const size_t size = strlen(text);
     size_t shown = colon != NULL && strchr(colon, '@') != NULL ? (size_t)(colon - text) + 1 : size;

@@ -53,6 +53,11 @@ const char *trp_text_suspicion(const char *text);
 /* Copies a value for a message. From where a password, a token or a key seems to begin, "***" stands for the rest. */
 const char *trp_text_hide_secret(char *out, size_t capacity, const char *text);
 
+/* False if the text may be a secret that was given in place of its file. It is a path if it or its first folder exists,
+ * or if it has a slash or a dot and is in lower case. */
+bool trp_text_is_path(const char *path);
+#define TRP_TEXT_HIDDEN_PATH "the path (not shown, as it may be the secret)"
+
 /* Cuts off blanks, line ends, and the invisible characters that editors and web pages leave around a value. */
 char *trp_text_trim(char *text);
 

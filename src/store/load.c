@@ -6,9 +6,12 @@
 #include "store/load.h"
 
 #include <dlfcn.h>
+#include <fnmatch.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
+
+#include <troupe/config.h>
 
 #include "base/text.h"
 #include "base/text_file.h"
@@ -32,11 +35,17 @@ static bool load_has_keyword(const char *url)
     return false;
 }
 
+#define LOAD_DATABASE_NAME "*.@(db|sqlite*([!.]))"
+
+static bool load_matches(const char *url, const char *pattern)
+{
+    return fnmatch(pattern, url, FNM_EXTMATCH) == 0;
+}
+
 /* Why the URL does not look like the path of a file; NULL if it does. */
 static const char *load_doubt(const char *url)
 {
     const char *query = strchr(url, '?');
-    const char *ending = strrchr(url, '.');
     const bool has_scheme = url[strcspn(url, ":/")] == ':';
     const bool is_remote = strstr(url, "://") != NULL;
     if (strstr(url, "./") == url && query == NULL && !is_remote) {
@@ -48,6 +57,15 @@ static const char *load_doubt(const char *url)
     if (load_has_keyword(url)) {
         return "is a connection string, but not in libpq's form host=... dbname=...";
     }
+    if (load_matches(url, "@(undefined|null|nil|None|*([A-Z0-9_])@(URL|URI|DSN))")) {
+        return "is a placeholder that was not filled in";
+    }
+    if (load_matches(url, "@(cG9zdGdy|aG9zdD)*")) { /* "postgr" and "host=" */
+        return "is still in base64";
+    }
+    if (load_matches(url, "*([A-Za-z_.])@(: |url=|URL=)*")) {
+        return "begins with the name of a setting";
+    }
     if (strstr(url, ":memory:") != NULL) {
         return "names a database in memory, which would lose its data";
     }
@@ -55,8 +73,7 @@ static const char *load_doubt(const char *url)
         return "has a prefix such as sqlite: or file:, which a path does not take";
     }
     if (is_remote || strstr(url, "jdbc:") == url ||
-        (has_scheme &&
-         (ending == NULL || (strcmp(ending, ".db") != 0 && strstr(ending, ".sqlite") == NULL)))) {
+        (has_scheme && !load_matches(url, LOAD_DATABASE_NAME))) {
         return "has an unknown scheme";
     }
     return query != NULL && strchr(query, '=') != NULL
@@ -69,6 +86,12 @@ bool trp_store_is_misnamed_file(const char *url)
     return strstr(url, "://") == NULL && load_doubt(url) != NULL && access(url, F_OK) == 0;
 }
 
+bool trp_store_is_vague_name(const char *url)
+{
+    return load_doubt(url) == NULL && !load_matches(url, "@(/|./|../)*") &&
+           !load_matches(url, LOAD_DATABASE_NAME) && access(url, F_OK) != 0;
+}
+
 /* The engine's name, or NULL. */
 static const char *load_choose(const char *url)
 {
@@ -79,9 +102,7 @@ static const char *load_choose(const char *url)
     const char *equals = url + strspn(url, "abcdefghijklmnopqrstuvwxyz_ ");
     const bool is_pairs =
         load_has_keyword(url) && *equals == '=' && equals[strcspn(equals, " ;")] != ';';
-    return is_pairs || strstr(url, "postgresql://") == url || strstr(url, "postgres://") == url
-               ? "postgres"
-               : NULL;
+    return is_pairs || load_matches(url, "postgres?(ql)://*") ? "postgres" : NULL;
 }
 
 /* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
@@ -121,6 +142,41 @@ static troupe_err_t load_library(const char *url, troupe_store_create_fn *ret_cr
     return TROUPE_OK;
 }
 
+/* Whether the engine takes the URL up to `end`. */
+static bool load_takes(troupe_store_create_fn create, const char *url, const char *end)
+{
+    char part[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    troupe_store_t *store = NULL;
+    trp_text_format(part, sizeof(part), "%.*s", (int)(end - url), url);
+    if (create(part, &store) == TROUPE_OK) {
+        store->destroy(store);
+    }
+    return store != NULL;
+}
+
+/* An engine gives no reason for a refusal, so this looks for the first parameter that it does not take. */
+static void load_blame_parameter(troupe_store_create_fn create, const char *url, char *problem)
+{
+    const char *separators = load_has_keyword(url) ? " " : "?&";
+    const char *password =
+        strcasestr(url + (separators[0] == ' ' ? 0 : strcspn(url, "?")), "password");
+    for (const char *at = url;
+         (at = strpbrk(at, separators)) != NULL && load_takes(create, url, at);) {
+        const char *name = ++at;
+        const char *equals = name + strcspn(name, "=&");
+        at += strcspn(at, separators);
+        if (*equals == '=' && equals < at && equals[1] != '\'' && strchr(name, '@') == NULL &&
+            !load_takes(create, url, at)) {
+            /* After a password, the name may be a part of it. */
+            const int size = password != NULL && password < name ? 0 : (int)(equals - name);
+            trp_text_format(problem, TROUPE_STORE_PROBLEM_SIZE, "the URL has %s parameter %.*s%s",
+                            load_takes(create, url, equals + 1) ? "an invalid value for the"
+                                                                : "an unknown",
+                            size, name, size == 0 ? "after the password" : "");
+        }
+    }
+}
+
 troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
                             troupe_store_t **ret_store, char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
@@ -132,11 +188,15 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
     if (err != TROUPE_OK) {
         const char *reason =
             load_has_keyword(url)
-                ? "the URL is malformed; use libpq's keywords, and put a value with blanks in "
+                ? "the URL is malformed; use libpq's keywords and values, and put a value with "
+                  "blanks in "
                   "single quotes"
                 : "the URL is malformed; special characters in it need percent-encoding";
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                       err == TROUPE_EINVAL ? reason : troupe_err_text(err));
+    }
+    if (err == TROUPE_EINVAL && load_matches(url, "@(postgres|+([a-z_])=)*")) {
+        load_blame_parameter(create, url, problem);
     }
     return err;
 }

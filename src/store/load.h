@@ -19,4 +19,7 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
 /* Whether the URL is not in the form of a path, but names a file that exists. Release 0.2 created such files. */
 bool trp_store_is_misnamed_file(const char *url);
 
+/* Whether the URL would create a file, but neither begins like a path nor ends like a database. It may be any word. */
+bool trp_store_is_vague_name(const char *url);
+
 #endif

@@ -55,6 +55,30 @@ echo "\${$SECRET}" >token
 says 0 "monitor.token_file: the secret has a placeholder" $MONITOR --monitor.token_file=token
 says 0 "token_file: the secret has a placeholder" --services.addresses=a.b=troupe+tcp://127.0.0.1:1,a.b.token_file=token
 
+says 2 "as --store.url=VALUE" "--store.url o.db"
+
+# ---- a private key or a token in place of its file
+touch c.pem Token
+body=$SECRET$(printf %056d 0)
+pem="-----BEGIN PRIVATE KEY-----\n$body\n-----END PRIVATE KEY-----"
+client=--services.addresses=a.b=troupe+tls://127.0.0.1:1,a.b.certificate_file=c.pem,a.b
+for text in "$pem" "$(printf %b "$pem")" "$body"; do
+    TROUPE_MONITOR_KEY_FILE=$text says 2 "not shown" $MONITOR --monitor.certificate_file=c.pem
+    says 2 "not shown" $MONITOR "--monitor.certificate_file=$text" --monitor.key_file=c.pem
+    says 2 "not shown" --endpoint.address=127.0.0.1:0 --endpoint.certificate_file=c.pem "--endpoint.key_file=$text"
+    says 0 "not shown" "$client.key_file=$text"
+    run 2 "$TROUPE" call a.b.c --at troupe+tls://127.0.0.1:1 --certificate-file c.pem --key-file "$text"
+    has ERR "--key-file: the path (not shown"
+    lacks ERR $SECRET
+done
+for flag in --monitor.{token,key}_file "$client.key_file"; do
+    run 0 "$TROUPE" config --changed "$flag=$SECRET"
+    has OUT "***"
+    lacks OUT $SECRET
+    run 0 "$TROUPE" config --changed --json "$flag=Token"
+    has OUT Token
+done
+
 # ---- a secret inside another value
 for key in node.bind cluster.seeds gateway.trusted_proxies log.level config; do
     says 2 "postgresql:***" "--$key=$URL"
@@ -71,6 +95,24 @@ says 2 "in memory" --store.url=:memory:
 says 2 "parameters" "--store.url=$WORK/orders.db?mode=rwc"
 for url in sqlite:orders.db sqlite:///orders.db 'file:orders.db?mode=rwc'; do
     says 2 "has a prefix" "--store.url=$url"
+done
+for url in '<your-url>' DATABASE_URL undefined; do
+    says 2 "the URL is a placeholder" "--store.url=$url"
+done
+says 2 "still in base64" "--store.url=$(base64 -w0 <<<"$URL")"
+says 0 "names a new SQLite file" --store.url=orders
+says 2 "unknown parameter schema" "--store.url=$URL&schema=public&sslmode=require"
+says 2 "unknown parameter after the password" "--store.url=$URL&password=a&$SECRET=b"
+says 2 "invalid value for the parameter sslmode" "--store.url=$URL&sslmode=required"
+says 2 "invalid value for the parameter sslmode" "--store.url=host=$WORK sslmode=$SECRET"
+says 2 "percent-encoding" "--store.url=postgresql://ann:1?$SECRET=a@/shop"
+for line in $SECRET a/b.$SECRET null 'url: o.db' STORE_URL=o.db; do
+    echo "$line" >url
+    says 2 "such as ./orders.db" --store.url_file=url
+done
+for line in o.db ./orders Token; do
+    echo $line >url
+    says 0 "" --store.url_file=url
 done
 
 # ---- store.url_file, with libpq's pairs in it

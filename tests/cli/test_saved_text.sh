@@ -30,6 +30,17 @@ run 0 cmp little got
 head -c 5 little >broken
 run 1 "$TROUPE" pub "${AT[@]}" --lines --file broken orders
 has ERR "not valid UTF-16"
+printf 'a\r\nb\r\n%070000d\r\nc\r\n' 0 >long
+run 1 "$TROUPE" pub "${AT[@]}" --durable --lines --file long long
+has ERR "stopped at line 3"
+head -c -5 little >broken
+run 1 "$TROUPE" pub "${AT[@]}" --lines --file broken orders
+has ERR "stopped at line 3"
+for file in windows little big; do
+    run 0 "$TROUPE" pub "${AT[@]}" --durable --lines --file <(cat $file $file) two$file
+    "$TROUPE" sub "${AT[@]}" --consumer c --count 6 --raw two$file >got
+    run 0 cmp <(cat plain plain) got
+done
 
 for file in bank.troupe market.troupe; do
     tr '\n' '\r' <"$TROUPE_SOURCE_DIR/tests/contracts/$file" >$file

@@ -154,7 +154,9 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
         if (value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0)) {
             char key[TRP_OPTION_KEY_SIZE_MAX];
             trp_option_show_key(key, sizeof(key), name);
-            tool_complain("--%s: give its value as --%s=VALUE", key, key);
+            const char *dots = strstr(key, "...");
+            tool_complain("--%s: give its value as --%.*s=VALUE", key,
+                          dots != NULL ? (int)(dots - key) : (int)strlen(key), key);
             return false;
         }
         args->options[args->options_len++] = name;

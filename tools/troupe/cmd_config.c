@@ -10,6 +10,9 @@
 #include <cjson/cJSON.h>
 #include <troupe/config.h>
 
+#include "base/text.h"
+#include "base/text_file.h"
+#include "node/config/option.h"
 #include "print.h"
 #include "settings.h"
 #include "tool.h"
@@ -40,6 +43,25 @@ static void config_add_json(cJSON *out, const char *key, const char *value, cons
     cJSON_AddItemToArray(out, row);
 }
 
+/* The value with "***" for what may be a secret in place of its file. Changes `value`. The result is static. */
+static const char *config_hide(const char *key, char *value)
+{
+    static char shown[2 * CONFIG_VALUE_SIZE];
+    const bool is_map = trp_option_find(key)->kind == TRP_OPTION_MAP;
+    size_t size = 0;
+    while (value != NULL) {
+        const char *item = strsep(&value, is_map ? "," : "");
+        const char *equals = is_map ? strchr(item, '=') : NULL;
+        const char *path = equals != NULL ? equals + 1 : item;
+        const bool is_hidden = strstr(path, "PRIVATE KEY-----") != NULL ||
+                               (trp_option_is_secret_file(is_map ? item : key) && path[0] != '\0' &&
+                                !trp_text_is_path(path));
+        size += trp_text_format(shown + size, sizeof(shown) - size, "%.*s%s%s", (int)(path - item),
+                                item, is_hidden ? "***" : path, value != NULL ? "," : "");
+    }
+    return shown;
+}
+
 static void config_show(const tool_args_t *args, const troupe_config_t *config, char *value)
 {
     cJSON *rows = args->is_json ? cJSON_CreateArray() : NULL;
@@ -52,9 +74,9 @@ static void config_show(const tool_args_t *args, const troupe_config_t *config, 
             continue;
         }
         if (rows != NULL) {
-            config_add_json(rows, key, value, config_source_name(source));
+            config_add_json(rows, key, config_hide(key, value), config_source_name(source));
         } else {
-            config_print(key, value, config_source_name(source));
+            config_print(key, config_hide(key, value), config_source_name(source));
         }
     }
     if (rows != NULL) {

@@ -130,13 +130,19 @@ static tool_exit_t pub_input(const tool_args_t *args, FILE *stream)
     bool is_lines = tool_flag(args, "lines") != NULL;
     tool_input_t input;
     tool_input_init(&input, stream, is_lines);
+    size_t line = 0;
     do {
+        line++;
         int byte = tool_input_next(&input);
         if (is_lines && byte == EOF && input.problem == NULL) {
             break;
         }
         code = pub_body(&client, args, &input, byte);
     } while (is_lines && code == TOOL_OK);
+    if (is_lines && code != TOOL_OK) {
+        tool_complain("pub: stopped at line %zu%s", line,
+                      line > 1 ? "; the lines before it were sent" : "");
+    }
     tool_client_close(&client);
     return code;
 }

@@ -13,11 +13,9 @@ void tool_input_init(tool_input_t *input, FILE *stream, bool is_text)
 {
     *input = (tool_input_t){.stream = stream, .is_text = is_text};
     const int first = is_text ? ungetc(getc(stream), stream) : EOF;
-    input->size = fread(input->ahead, 1, first == 0xef ? 3 : first >= 0xfe ? 2 : 0, stream);
+    input->size = fread(input->ahead, 1, first >= 0xfe ? 2 : 0, stream);
     if (memcmp(input->ahead, "\xff\xfe", 2) == 0 || memcmp(input->ahead, "\xfe\xff", 2) == 0) {
         memcpy(input->mark, input->ahead, 2);
-        input->size = 0;
-    } else if (memcmp(input->ahead, "\xef\xbb\xbf", 3) == 0) {
         input->size = 0;
     }
 }
@@ -57,12 +55,32 @@ static int input_byte(tool_input_t *input)
     return byte;
 }
 
+/* After a byte 0xef, takes the rest of a byte order mark if it follows. Reads no further than the first other byte. */
+static bool input_take_mark(tool_input_t *input)
+{
+    if (input->at == input->size) {
+        input->at = 0;
+        input->size = fread(input->ahead, 1, 1, input->stream);
+        if (input->size == 1 && input->ahead[0] == 0xbb) {
+            input->size += fread(input->ahead + 1, 1, 1, input->stream);
+        }
+    }
+    const bool is_mark =
+        input->size - input->at == 2 && memcmp(input->ahead + input->at, "\xbb\xbf", 2) == 0;
+    input->at += is_mark ? 2 : 0;
+    return is_mark;
+}
+
 int tool_input_next(tool_input_t *input)
 {
     int byte = input_byte(input);
     if (byte == '\n' && input->follows_cr) {
         byte = input_byte(input);
     }
+    while (input->is_text && !input->is_in_line && byte == 0xef && input_take_mark(input)) {
+        byte = input_byte(input);
+    }
+    input->is_in_line = byte != '\n' && byte != '\r';
     input->follows_cr = input->is_text && byte == '\r';
     return input->follows_cr ? '\n' : byte;
 }

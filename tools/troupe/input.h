@@ -17,6 +17,7 @@ typedef struct tool_input {
     FILE *stream;
     bool is_text;
     bool follows_cr;
+    bool is_in_line;  /* A byte of the current line has been given out. */
     uint8_t mark[2];  /* The byte order mark of UTF-16, or zeros. */
     uint8_t ahead[4]; /* Bytes that were read, but not yet given out. */
     size_t at, size;
@@ -26,7 +27,8 @@ typedef struct tool_input {
 /* For text, this reads the byte order mark. The stream is borrowed. */
 void tool_input_init(tool_input_t *input, FILE *stream, bool is_text);
 
-/* The next byte, or EOF. Text comes with UTF-16 converted, and with LF for every line end. */
+/* The next byte, or EOF. Text comes with UTF-16 converted, with LF for every line end, and without byte order
+ * marks at the start of a line, where joined files have them. */
 int tool_input_next(tool_input_t *input);
 
 #endif

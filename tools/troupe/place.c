@@ -3,12 +3,10 @@
 
 #include "place.h"
 
-#include <errno.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/attr.h"
-#include "base/text.h"
+#include "net/gateway/tls/tls_config.h"
 
 typedef struct place_paper {
     const char *flag;
@@ -41,8 +39,9 @@ bool tool_place_read(const tool_args_t *args, tool_place_t *ret_place)
             tool_complain("--%s is of use with --at troupe+tls://host:port only", paper->flag);
             return false;
         }
-        if (paper->is_file && access(value, R_OK) != 0) {
-            tool_complain("--%s: %s: %s", paper->flag, value, trp_text_of_errno(errno));
+        char problem[TRP_TLS_TEXT_SIZE];
+        if (paper->is_file && trp_tls_check_file(problem, value) != TROUPE_OK) {
+            tool_complain("--%s: %s", paper->flag, problem);
             return false;
         }
         memcpy((char *)&ret_place->tls + paper->offset, &value, sizeof(value));

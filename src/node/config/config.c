@@ -133,8 +133,7 @@ static void config_warn_of_text(troupe_config_t *config, const trp_config_place_
         config_warn_of_secret(config, place, key, item);
     } else if (suspicion != NULL) {
         /* A secret may have been given in place of its file. */
-        bool is_hidden = strstr(key, "secret_key_file") != NULL ||
-                         strstr(equals != NULL ? item : key, "token_file") != NULL;
+        bool is_hidden = trp_option_is_secret_file(equals != NULL ? item : key);
         trp_config_warn(config, place, "%s: \"%s\" %s", key,
                         is_hidden ? shown : trp_text_hide_secret(shown, sizeof(shown), item),
                         suspicion);
@@ -143,15 +142,16 @@ static void config_warn_of_text(troupe_config_t *config, const trp_config_place_
 
 static bool config_url_is_good(const char *url)
 {
-    return strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX;
+    return strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX && !trp_store_is_vague_name(url);
 }
 
 /* Puts store.url_file into force, unless a stronger source has set store.url. This happens here and not when a node is
  * created, so that it also reaches programs whose options have no field for the file. */
 static troupe_err_t config_read_url_file(troupe_config_t *config)
 {
-    static const trp_option_secret_t kind = {config_url_is_good, true,
-                                             "the file must hold one line, with the URL"};
+    static const trp_option_secret_t kind = {
+        config_url_is_good, true,
+        "the file must hold one line, with the URL or a path such as ./orders.db"};
     const trp_config_place_t place = trp_config_place_of(config, trp_option_find("store.url_file"));
     trp_config_mark_t *mark = &config->marks[trp_option_index(trp_option_find("store.url"))];
     trp_option_values_t *values = &config->values;
@@ -221,19 +221,6 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
     return err;
 }
 
-static size_t config_split(char *text, const char *items[TROUPE_CONFIG_LIST_LEN_MAX])
-{
-    size_t len = 0;
-    char *rest = text;
-    for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {
-        if (len < TROUPE_CONFIG_LIST_LEN_MAX) {
-            items[len] = item;
-        }
-        len += 1;
-    }
-    return len;
-}
-
 troupe_err_t trp_config_assign_text(troupe_config_t *config, const trp_config_place_t *place,
                                     const trp_option_t *option, const char *text)
 {
@@ -249,30 +236,18 @@ troupe_err_t trp_config_assign_text(troupe_config_t *config, const trp_config_pl
     }
     memcpy(copy, text, size + 1);
     char *list = trp_text_trim(copy);
-    size_t len = list[0] == '\0' ? 0 : config_split(list, items);
-    if (len > TROUPE_CONFIG_LIST_LEN_MAX) {
-        return trp_config_complain(config, place, "%s: more than %u elements", option->about.key,
-                                   TROUPE_CONFIG_LIST_LEN_MAX);
+    size_t len = 0;
+    for (char *rest = list[0] != '\0' ? list : NULL; rest != NULL; len++) {
+        if (len == TROUPE_CONFIG_LIST_LEN_MAX) {
+            return trp_config_complain(config, place, "%s: more than %u elements",
+                                       option->about.key, TROUPE_CONFIG_LIST_LEN_MAX);
+        }
+        items[len] = strsep(&rest, ",");
     }
     return trp_config_assign(config, place, option, items, len);
 }
 
 /* ---- life ------------------------------------------------------------------------------------- */
-
-static troupe_err_t config_set_defaults(troupe_config_t *config)
-{
-    static const trp_config_place_t place = {TROUPE_CONFIG_DEFAULT, "default", 0};
-    for (size_t i = 0; i < trp_option_len(); i++) {
-        const trp_option_t *option = trp_option_at(i);
-        troupe_err_t err =
-            trp_config_assign_text(config, &place, option, option->about.default_text);
-        TRP_ASSERT(err != TROUPE_ECONFIG); /* The table's own defaults are good. */
-        if (err != TROUPE_OK) {
-            return err;
-        }
-    }
-    return TROUPE_OK;
-}
 
 troupe_err_t troupe_config_create(troupe_config_t **ret_config)
 {
@@ -291,9 +266,15 @@ troupe_err_t troupe_config_create(troupe_config_t **ret_config)
     if (config->marks == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = config_set_defaults(config);
-    if (err != TROUPE_OK) {
-        return err;
+    static const trp_config_place_t place = {TROUPE_CONFIG_DEFAULT, "default", 0};
+    for (size_t i = 0; i < trp_option_len(); i++) {
+        const trp_option_t *option = trp_option_at(i);
+        troupe_err_t err =
+            trp_config_assign_text(config, &place, option, option->about.default_text);
+        TRP_ASSERT(err != TROUPE_ECONFIG); /* The table's own defaults are good. */
+        if (err != TROUPE_OK) {
+            return err;
+        }
     }
     *ret_config = config;
     config = NULL;
@@ -434,6 +415,9 @@ static void config_warn_of_files(troupe_config_t *config, const trp_config_place
         trp_config_warn(config, place,
                         "store.url: is used as a SQLite file, because a file of that name exists; "
                         "rename the file, or write ./ before the value");
+    } else if (node->store_url != NULL && trp_store_is_vague_name(node->store_url)) {
+        trp_config_warn(config, place,
+                        "store.url: names a new SQLite file; if that is meant, write ./ before it");
     }
 }
 

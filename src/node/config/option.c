@@ -38,9 +38,6 @@ static const trp_option_t option_table[] = {
 #undef OPTION_ROW
 };
 
-static void option_choice(const trp_option_t *option, uint32_t number,
-                          char ret_text[TRP_OPTION_KEY_SIZE_MAX]);
-
 size_t trp_option_len(void)
 {
     return TRP_ARRAY_LEN(option_table);
@@ -129,6 +126,12 @@ const char *trp_option_show_key(char *out, size_t capacity, const char *key)
     return out;
 }
 
+bool trp_option_is_secret_file(const char *key)
+{
+    return strstr(key, "key_file") != NULL || strstr(key, "token_file") != NULL ||
+           strstr(key, "url_file") != NULL;
+}
+
 bool trp_option_is_list(const trp_option_t *option)
 {
     TRP_ASSERT(option != NULL);
@@ -161,51 +164,59 @@ troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capa
     return TROUPE_OK;
 }
 
+static bool option_is_unset(const trp_option_t *option, const trp_option_values_t *values)
+{
+    const void *field = (const char *)values + option->offset;
+    switch (option->kind) {
+    case TRP_OPTION_U32:
+    case TRP_OPTION_ENUM:
+        return *(const uint32_t *)field == 0;
+    case TRP_OPTION_SIZE:
+        return *(const uint64_t *)field == 0;
+    case TRP_OPTION_BOOL:
+    case TRP_OPTION_LIST:
+    case TRP_OPTION_ADDRESSES:
+    case TRP_OPTION_MAP:
+        return false;
+    case TRP_OPTION_TEXT:
+    case TRP_OPTION_SECRET:
+    case TRP_OPTION_PATH:
+    case TRP_OPTION_ADDRESS:
+        break;
+    }
+    const char *text = *(const char *const *)field;
+    return text == NULL || text[0] == '\0';
+}
+
 /* ---- showing ---------------------------------------------------------------------------------- */
 
-static troupe_err_t option_copy(char *out, size_t capacity, const char *text)
+/* Writes the choice of that number, counted from 1; "" when there is none. */
+static void option_choice(const trp_option_t *option, uint32_t number,
+                          char ret_text[TRP_OPTION_KEY_SIZE_MAX])
 {
-    size_t size = strlen(text);
-    if (size >= capacity) {
-        return TROUPE_ETOOBIG;
+    TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
+    const char *from = option->about.choices;
+    for (uint32_t i = 1; i < number && from != NULL; i++) {
+        from = strchr(from, '|');
+        from = from != NULL ? from + 1 : NULL;
     }
-    memcpy(out, text, size + 1);
-    return TROUPE_OK;
+    size_t size = number > 0 && from != NULL ? strcspn(from, "|") : 0;
+    TRP_ASSERT(size < TRP_OPTION_KEY_SIZE_MAX);
+    memcpy(ret_text, size > 0 ? from : "", size);
+    ret_text[size] = '\0';
 }
 
 static troupe_err_t option_show_list(const troupe_string_list_t *list, char *out, size_t capacity)
 {
-    size_t used = 0;
-    TRP_ASSERT(capacity > 0);
-    out[0] = '\0';
+    size_t used = trp_text_copy(out, capacity, "");
     for (size_t i = 0; i < list->len; i++) {
-        size_t left = capacity - used;
-        troupe_err_t err = i > 0 ? option_copy(out + used, left, ",") : TROUPE_OK;
-        used += i > 0 && err == TROUPE_OK ? 1 : 0;
-        if (err == TROUPE_OK) {
-            err = option_copy(out + used, capacity - used, list->items[i]);
+        const char *comma = i > 0 ? "," : "";
+        if (used + strlen(comma) + strlen(list->items[i]) >= capacity) {
+            return TROUPE_ETOOBIG;
         }
-        if (err != TROUPE_OK) {
-            return err;
-        }
-        used += strlen(list->items[i]);
+        used += trp_text_format(out + used, capacity - used, "%s%s", comma, list->items[i]);
     }
     return TROUPE_OK;
-}
-
-static troupe_err_t option_show_number(uint64_t number, char *out, size_t capacity)
-{
-    char text[24];
-    trp_text_format(text, sizeof(text), "%" PRIu64, number);
-    return option_copy(out, capacity, text);
-}
-
-static troupe_err_t option_show_choice(const trp_option_t *option, uint32_t number, char *out,
-                                       size_t capacity)
-{
-    char text[TRP_OPTION_KEY_SIZE_MAX];
-    option_choice(option, number, text);
-    return option_copy(out, capacity, text);
 }
 
 troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values_t *values,
@@ -214,30 +225,23 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(values != NULL);
     const void *field = (const char *)values + option->offset;
-    const char *text = NULL;
-    switch (option->kind) {
-    case TRP_OPTION_BOOL:
-        return option_copy(ret_text, capacity, *(const bool *)field ? "true" : "false");
-    case TRP_OPTION_U32:
-        return option_show_number(*(const uint32_t *)field, ret_text, capacity);
-    case TRP_OPTION_SIZE:
-        return option_show_number(*(const uint64_t *)field, ret_text, capacity);
-    case TRP_OPTION_ENUM:
-        return option_show_choice(option, *(const uint32_t *)field, ret_text, capacity);
-    case TRP_OPTION_LIST:
-    case TRP_OPTION_ADDRESSES:
-    case TRP_OPTION_MAP:
+    char word[TRP_OPTION_KEY_SIZE_MAX] = "";
+    const char *text = word;
+    if (trp_option_is_list(option)) {
         return option_show_list(field, ret_text, capacity);
-    case TRP_OPTION_SECRET:
-        text = *(const char *const *)field;
-        return option_copy(ret_text, capacity, text == NULL || text[0] == '\0' ? "" : "***");
-    case TRP_OPTION_TEXT:
-    case TRP_OPTION_PATH:
-    case TRP_OPTION_ADDRESS:
-        break;
     }
-    text = *(const char *const *)field;
-    return option_copy(ret_text, capacity, text != NULL ? text : "");
+    if (option->kind == TRP_OPTION_BOOL) {
+        text = *(const bool *)field ? "true" : "false";
+    } else if (option->kind == TRP_OPTION_U32) {
+        trp_text_format(word, sizeof(word), "%" PRIu32, *(const uint32_t *)field);
+    } else if (option->kind == TRP_OPTION_SIZE) {
+        trp_text_format(word, sizeof(word), "%" PRIu64, *(const uint64_t *)field);
+    } else if (option->kind == TRP_OPTION_ENUM) {
+        option_choice(option, *(const uint32_t *)field, word);
+    } else if (!option_is_unset(option, values)) {
+        text = option->kind == TRP_OPTION_SECRET ? "***" : *(const char *const *)field;
+    }
+    return option_show_list(&(troupe_string_list_t){&text, 1}, ret_text, capacity);
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -310,43 +314,33 @@ troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size)
     return TROUPE_OK;
 }
 
-static troupe_err_t option_out_of_range(const option_job_t *job, const char *value)
-{
-    char advice[128];
-    trp_text_format(advice, sizeof(advice),
-                    "is out of range; give a number from %" PRIu64 " to %" PRIu64,
-                    job->option->about.min, job->option->about.max);
-    return option_fail(job, value, advice);
-}
-
 static troupe_err_t option_set_number(const option_job_t *job, const char *value)
 {
     uint64_t number = 0;
-    const char *key = job->option->about.key;
-    if (trp_text_parse_setting(key, value, UINT64_MAX, &number) != TROUPE_OK) {
-        bool is_time = trp_text_parse_setting(key, "1s", UINT64_MAX, &number) == TROUPE_OK;
+    const troupe_config_option_t *about = &job->option->about;
+    const bool is_size = job->option->kind == TRP_OPTION_SIZE;
+    if (is_size && trp_option_parse_size(value, &number) != TROUPE_OK) {
+        return option_fail(job, value, "is no size; give bytes or a unit, such as 64MiB");
+    }
+    if (!is_size && trp_text_parse_setting(about->key, value, UINT64_MAX, &number) != TROUPE_OK) {
+        bool is_time = trp_text_parse_setting(about->key, "1s", UINT64_MAX, &number) == TROUPE_OK;
         return option_fail(
             job, value,
             is_time ? "is no time; give a whole number, or one with a unit, such as 1500ms or 5s"
                     : "is no whole number; give digits only");
     }
-    if (number < job->option->about.min || number > job->option->about.max) {
-        return option_out_of_range(job, value);
+    if (number < about->min || number > about->max) {
+        char advice[128];
+        trp_text_format(advice, sizeof(advice),
+                        "is out of range; give a number from %" PRIu64 " to %" PRIu64, about->min,
+                        about->max);
+        return option_fail(job, value, advice);
     }
-    *(uint32_t *)job->field = (uint32_t)number;
-    return TROUPE_OK;
-}
-
-static troupe_err_t option_set_size(const option_job_t *job, const char *value)
-{
-    uint64_t size = 0;
-    if (trp_option_parse_size(value, &size) != TROUPE_OK) {
-        return option_fail(job, value, "is no size; give bytes or a unit, such as 64MiB");
+    if (is_size) {
+        *(uint64_t *)job->field = number;
+    } else {
+        *(uint32_t *)job->field = (uint32_t)number;
     }
-    if (size < job->option->about.min || size > job->option->about.max) {
-        return option_out_of_range(job, value);
-    }
-    *(uint64_t *)job->field = size;
     return TROUPE_OK;
 }
 
@@ -364,22 +358,6 @@ static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
 }
 
 /* ---- choices ---------------------------------------------------------------------------------- */
-
-/* Writes the choice of that number, counted from 1; "" when there is none. */
-static void option_choice(const trp_option_t *option, uint32_t number,
-                          char ret_text[TRP_OPTION_KEY_SIZE_MAX])
-{
-    TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
-    const char *from = option->about.choices;
-    for (uint32_t i = 1; i < number && from != NULL; i++) {
-        from = strchr(from, '|');
-        from = from != NULL ? from + 1 : NULL;
-    }
-    size_t size = number > 0 && from != NULL ? strcspn(from, "|") : 0;
-    TRP_ASSERT(size < TRP_OPTION_KEY_SIZE_MAX);
-    memcpy(ret_text, size > 0 ? from : "", size);
-    ret_text[size] = '\0';
-}
 
 static troupe_err_t option_set_choice(const option_job_t *job, const char *value)
 {
@@ -418,11 +396,9 @@ static troupe_err_t option_check_address(const option_job_t *job, const char *va
 
 static troupe_err_t option_set_text(const option_job_t *job, const char *value)
 {
-    if (job->option->kind == TRP_OPTION_ADDRESS && value[0] != '\0') {
-        troupe_err_t err = option_check_address(job, value);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+    if (job->option->kind == TRP_OPTION_ADDRESS && value[0] != '\0' &&
+        option_check_address(job, value) != TROUPE_OK) {
+        return TROUPE_ECONFIG;
     }
     char *kept = trp_arena_keep(job->arena, value, strlen(value));
     if (kept == NULL) {
@@ -453,20 +429,15 @@ static troupe_err_t option_check_element(const option_job_t *job, const char *va
 
 static troupe_err_t option_set_list(const option_job_t *job, const char *const *items, size_t len)
 {
+    const char **kept = len > 0 ? trp_arena_take(job->arena, len, sizeof(*kept)) : NULL;
+    if (len > 0 && kept == NULL) {
+        return TROUPE_ENOMEM;
+    }
     for (size_t i = 0; i < len; i++) {
         troupe_err_t err = option_check_element(job, items[i]);
         if (err != TROUPE_OK) {
             return err;
         }
-    }
-    const char **kept = NULL;
-    if (len > 0) {
-        kept = trp_arena_take(job->arena, len, sizeof(*kept));
-        if (kept == NULL) {
-            return TROUPE_ENOMEM;
-        }
-    }
-    for (size_t i = 0; i < len; i++) {
         kept[i] = trp_arena_keep(job->arena, items[i], strlen(items[i]));
         if (kept[i] == NULL) {
             return TROUPE_ENOMEM;
@@ -479,29 +450,6 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
 
 /* ---- all kinds -------------------------------------------------------------------------------- */
 
-static troupe_err_t option_set_scalar(const option_job_t *job, const char *value)
-{
-    switch (job->option->kind) {
-    case TRP_OPTION_BOOL:
-        return option_set_bool(job, value);
-    case TRP_OPTION_U32:
-        return option_set_number(job, value);
-    case TRP_OPTION_SIZE:
-        return option_set_size(job, value);
-    case TRP_OPTION_ENUM:
-        return option_set_choice(job, value);
-    case TRP_OPTION_TEXT:
-    case TRP_OPTION_SECRET:
-    case TRP_OPTION_PATH:
-    case TRP_OPTION_ADDRESS:
-    case TRP_OPTION_LIST:
-    case TRP_OPTION_ADDRESSES:
-    case TRP_OPTION_MAP:
-        break;
-    }
-    return option_set_text(job, value);
-}
-
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
                                trp_arena_t *arena, const char *const *items, size_t len,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE])
@@ -510,32 +458,25 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
     option_job_t job = {option, arena, (char *)values + option->offset, ret_problem};
     ret_problem[0] = '\0';
-    return trp_option_is_list(option) ? option_set_list(&job, items, len)
-                                      : option_set_scalar(&job, items[0]);
-}
-
-static bool option_is_unset(const trp_option_t *option, const trp_option_values_t *values)
-{
-    const void *field = (const char *)values + option->offset;
     switch (option->kind) {
-    case TRP_OPTION_U32:
-    case TRP_OPTION_ENUM:
-        return *(const uint32_t *)field == 0;
-    case TRP_OPTION_SIZE:
-        return *(const uint64_t *)field == 0;
     case TRP_OPTION_BOOL:
+        return option_set_bool(&job, items[0]);
+    case TRP_OPTION_U32:
+    case TRP_OPTION_SIZE:
+        return option_set_number(&job, items[0]);
+    case TRP_OPTION_ENUM:
+        return option_set_choice(&job, items[0]);
     case TRP_OPTION_LIST:
     case TRP_OPTION_ADDRESSES:
     case TRP_OPTION_MAP:
-        return false;
+        return option_set_list(&job, items, len);
     case TRP_OPTION_TEXT:
     case TRP_OPTION_SECRET:
     case TRP_OPTION_PATH:
     case TRP_OPTION_ADDRESS:
         break;
     }
-    const char *text = *(const char *const *)field;
-    return text == NULL || text[0] == '\0';
+    return option_set_text(&job, items[0]);
 }
 
 /* Numbers go through their text, so that the same rules hold as in a file. */
@@ -573,10 +514,7 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
         return option_adopt_scalar(option, from, to, arena, ret_problem);
     }
     const char *fallback = option->about.default_text;
-    if (fallback[0] == '\0') {
-        if (option->kind <= TRP_OPTION_ADDRESS) { /* Where `to` is a copy, this may be "". */
-            *(const char **)(void *)((char *)to + option->offset) = NULL;
-        }
+    if (fallback[0] == '\0' && option->kind > TRP_OPTION_ADDRESS) {
         return TROUPE_OK;
     }
     return trp_option_assign(option, to, arena, &fallback, 1, ret_problem);

@@ -71,6 +71,9 @@ const char *trp_option_suggest(const char *key);
 /* Copies an unknown key, flag or command for a message. Ends it with "..." where a value may have stuck to it. */
 const char *trp_option_show_key(char *out, size_t capacity, const char *key);
 
+/* Whether the key, or the name in "name=value", is that of a secret's file. */
+bool trp_option_is_secret_file(const char *key);
+
 /* True for lists and maps. */
 bool trp_option_is_list(const trp_option_t *option);
 

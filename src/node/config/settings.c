@@ -150,26 +150,6 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
                                   "more than 120 threads in all groups together");
 }
 
-static troupe_err_t settings_take_level(trp_settings_t *settings, const char *pair,
-                                        char *ret_problem)
-{
-    char name[32];
-    const char *value = trp_option_split(pair, name, sizeof(name));
-    troupe_log_room_t room = TROUPE_LOG_BASE;
-    troupe_log_level_t level = TROUPE_LOG_INFO;
-    if (troupe_log_room_parse(name, &room) != TROUPE_OK) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                "no such room; base, actor, link, gateway, cluster, pubsub, "
-                                "reliable, entity, rpc, hub, node or user");
-    }
-    if (troupe_log_level_parse(value, &level) != TROUPE_OK) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                "no such level; trace, debug, info, warn, error or off");
-    }
-    settings->log_levels[room] = level;
-    return TROUPE_OK;
-}
-
 static troupe_err_t settings_take_levels(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_string_list_t *pairs = &settings->values.node.log_levels;
@@ -177,10 +157,20 @@ static troupe_err_t settings_take_levels(trp_settings_t *settings, char *ret_pro
         settings->log_levels[i] = settings->values.node.log_level;
     }
     for (size_t i = 0; i < pairs->len; i++) {
-        troupe_err_t err = settings_take_level(settings, pairs->items[i], ret_problem);
-        if (err != TROUPE_OK) {
-            return err;
+        char name[32];
+        const char *value = trp_option_split(pairs->items[i], name, sizeof(name));
+        troupe_log_room_t room = TROUPE_LOG_BASE;
+        troupe_log_level_t level = TROUPE_LOG_INFO;
+        if (troupe_log_room_parse(name, &room) != TROUPE_OK) {
+            return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                    "no such room; base, actor, link, gateway, cluster, pubsub, "
+                                    "reliable, entity, rpc, hub, node or user");
         }
+        if (troupe_log_level_parse(value, &level) != TROUPE_OK) {
+            return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                    "no such level; trace, debug, info, warn, error or off");
+        }
+        settings->log_levels[room] = level;
     }
     return TROUPE_OK;
 }

@@ -6,6 +6,7 @@
 #include "store/postgres/connection.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <poll.h>
 
@@ -116,8 +117,17 @@ static bool pg_url_is_clear(const char *url)
 
 static bool pg_option_is_clear(const PQconninfoOption *option)
 {
-    if (strcmp(option->keyword, "port") == 0) {
-        return option->val[strspn(option->val, "0123456789,")] == '\0';
+    /* libpq checks these only when it connects, and then fails as if the server were unreachable. */
+    static const char *const patterns[][2] = {
+        {"port", "*([0-9,])"},
+        {"sslmode", "?(disable|allow|prefer|require|verify-ca|verify-full)"},
+        {"@(gssencmode|channel_binding)", "?(disable|prefer|require)"},
+        {"ssl_m??_protocol_version", "?([Tt][Ll][Ss][Vv]1?(.[1-3]))"},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(patterns); i++) {
+        if (fnmatch(patterns[i][0], option->keyword, FNM_EXTMATCH) == 0) {
+            return fnmatch(patterns[i][1], option->val, FNM_EXTMATCH) == 0;
+        }
     }
     return option->dispchar[0] == '*' || (strcasestr(option->val, "password=") == NULL &&
                                           strstr(option->val, "postgresql://") == NULL &&

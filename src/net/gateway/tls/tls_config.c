@@ -15,6 +15,7 @@
 #include "base/hash.h"
 #include "base/sized.h"
 #include "base/text.h"
+#include "base/text_file.h"
 
 /* False: there is none, or it is too long. */
 static bool config_text(char *out, size_t capacity, const char *text)
@@ -178,6 +179,8 @@ troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *pa
         return TROUPE_OK;
     }
     int error = errno;
+    /* The shortest private key, of Ed25519, has 64 characters in base64. */
+    path = strlen(path) < 64 || trp_text_is_path(path) ? path : TRP_TEXT_HIDDEN_PATH;
     (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s", path, trp_text_of_errno(error));
     return error == ENOENT || error == ENOTDIR ? TROUPE_ENOENT : TROUPE_EPERM;
 }
