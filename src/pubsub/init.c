@@ -108,7 +108,11 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
     }
     if (err == TROUPE_OK) {
         pubsub->runtime->topics = (trp_topic_hooks_t){
-            pubsub, trp_incoming_topic_fn, trp_pubsub_shard_ended_fn, trp_incoming_is_lossy_fn};
+            .context = pubsub,
+            .expand = trp_incoming_topic_fn,
+            .ended = trp_pubsub_shard_ended_fn,
+            .is_lossy = trp_incoming_is_lossy_fn,
+        };
     }
     return err;
 }

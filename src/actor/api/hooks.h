@@ -81,6 +81,9 @@ typedef struct trp_topic_hooks {
     void (*ended)(void *context, trp_dispatcher_t *d, uint64_t id);
     /* True if other nodes must not pause this node's publishers of the topic. May be NULL. */
     bool (*is_lossy)(void *context, trp_dispatcher_t *d, trp_view_t topic);
+    /* An actor's backlog has become long, or short again. Its groups prefer other members meanwhile.
+     * May be called inside an append or a fan-out, and delivers nothing itself. May be NULL. */
+    void (*busy)(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
 } trp_topic_hooks_t;
 
 /* ---- gateways -------------------------------------------------------------------------------- */
