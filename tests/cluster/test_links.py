@@ -160,7 +160,7 @@ def who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted
         open_lane(a, b, ref, 32 * MIB)
         b.signal(signal.SIGSTOP)
         send(a, "s", ref, count, 32 * MIB)
-        assert wait_sent(a, "s", 10)["error"] == "TROUPE_OK"
+        assert wait_sent(a, "s")["error"] == "TROUPE_OK"
         stats = a.stats()
         b.signal(signal.SIGCONT)
         dropped = stats["dropped"]

@@ -26,7 +26,8 @@ typedef struct pair_end {
     _Atomic uint64_t last_uid;                           /* Of the last UP. */
     _Atomic int last_reason;                             /* Of the last REFUSED or FAILED. */
     _Atomic bool last_by_us;
-    _Atomic uint32_t verdicts; /* That this end is no member any more, from others. */
+    _Atomic uint32_t verdicts;     /* That this end is no member any more, from others. */
+    _Atomic uint32_t failed_dials; /* Not the refusals of other tests that dial a reused port. */
     bool dials_at_bye;
     _Atomic(pair_fn_t) on_link; /* Once, at the next event; on the link's thread. */
     uint32_t pause_ms; /* For which a message of the test service holds the link thread up. */
@@ -45,6 +46,7 @@ static void pair_on_event(void *context, trp_dispatcher_t *d, const trp_link_eve
     if (event->kind == TRP_LINK_EVENT_REFUSED || event->kind == TRP_LINK_EVENT_FAILED) {
         atomic_store(&end->last_reason, (int)event->reason);
         atomic_store(&end->last_by_us, event->by_us);
+        atomic_fetch_add(&end->failed_dials, event->by_us ? 0 : 1);
     }
     if (event->reason == TROUPE_ESTOPPED && !event->by_us &&
         (event->kind == TRP_LINK_EVENT_REFUSED || event->kind == TRP_LINK_EVENT_LOST)) {

@@ -132,8 +132,7 @@ static void each_address_of_a_name_is_tried(void)
         open_named(&b, UID_B, "127.0.0.1:0", "two.test:0");
     }
     meet(&a, &b);
-    CHECK_EQ_U64(pair_events(&a, TRP_LINK_EVENT_FAILED) + pair_events(&a, TRP_LINK_EVENT_REFUSED),
-                 0);
+    CHECK_EQ_U64(atomic_load(&a.failed_dials), 0);
     finish(&a, &b);
 }
 
