@@ -50,6 +50,7 @@ typedef struct troupe_inbox_options {
 TROUPE_API troupe_err_t troupe_inbox_open(troupe_node_t *node,
                                           const troupe_inbox_options_t *options,
                                           troupe_inbox_t **ret_inbox);
+/* Unread messages are dropped as "stopped with mail". A call that waits on the inbox returns ESTOPPED. */
 TROUPE_API void troupe_inbox_close(troupe_inbox_t **inbox);
 TROUPE_API troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox);
 /* Readable while a message waits. Owned by the inbox; poll it, don't read it. */
@@ -77,7 +78,8 @@ TROUPE_API troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t tim
 TROUPE_API troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                                   troupe_letter_t **ret_letters, size_t *len);
 
-/* Returns whether to go on. The letter is valid for the call. May use the inbox, but not close it. */
+/* Returns whether to go on. The letter is valid for the call. May use or close the inbox. A C++ exception
+ * may leave it: that letter is freed, and the others stay in the inbox. */
 typedef bool (*troupe_letter_fn)(const troupe_letter_t *letter, void *context);
 
 /* Calls `fn` on the calling thread for each message, which is the fastest way to receive. Returns OK when `fn` returns

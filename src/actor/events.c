@@ -174,10 +174,11 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
     troupe_event_t event;
     trp_event_init(&event, TROUPE_EVENT_MAILBOX_FULL, NULL, 0);
     event.target = trp_dispatcher_ref(d, cell->id);
-    event.count = cell->mail_len;
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    event.count = backlog.len;
     trp_event_set_path(&event, cell);
     TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
-            "path=%s messages=%u bytes=%zu", event.text, cell->mail_len, cell->mail_size);
+            "path=%s messages=%u bytes=%zu", event.text, backlog.len, backlog.size);
     if (trp_events_wanted(d, TROUPE_EVENT_MAILBOX_FULL)) {
         trp_events_raise(d, &event);
     }

@@ -374,9 +374,25 @@ trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
     return runtime;
 }
 
+void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    trp_node_cleanup_t *_Atomic *place =
+        &core->retired[atomic_fetch_add(&core->retired_next, 1) % TRP_RETIRED_LEN];
+    trp_tsan_give(place);
+    trp_node_cleanup_t *oldest = atomic_exchange(place, handle);
+    if (oldest != NULL) {
+        trp_tsan_take(place);
+        oldest->destroy(oldest);
+    }
+}
+
 void trp_runtime_unref(trp_runtime_t *runtime)
 {
     if (trp_refs_drop(&trp_runtime_core(runtime)->refs)) {
+        for (uint32_t i = 0; i < TRP_RETIRED_LEN; i++) {
+            trp_runtime_retire(runtime, NULL);
+        }
         trp_paused_keys_fini(&trp_runtime_core(runtime)->paused);
         trp_depot_fini(runtime->depot);
         trp_free(runtime);

@@ -31,6 +31,7 @@ typedef struct trp_offload trp_offload_t;
 typedef struct trp_event_hub trp_event_hub_t;
 
 #define TRP_HOOKS_MAX 12u
+#define TRP_RETIRED_LEN 1024u
 
 typedef struct trp_runtime_core {
     trp_runtime_t api;
@@ -57,7 +58,9 @@ typedef struct trp_runtime_core {
     bool is_user_ended;
     bool is_system_ended;
     trp_shared_counters_t external; /* Of application threads and offloaded jobs. */
-    _Atomic uint32_t refs;          /* The node's, and one for each letter that a thread has. */
+    _Atomic uint32_t refs;          /* The node's, and one for each letter, port and inbox. */
+    _Atomic uint32_t retired_next;
+    trp_node_cleanup_t *_Atomic retired[TRP_RETIRED_LEN];
 } trp_runtime_core_t;
 
 static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)
@@ -68,5 +71,9 @@ static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)
 /* Whoever has a reference may use the depot, and nothing else, after the runtime was destroyed. Any thread. */
 trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime);
 void trp_runtime_unref(trp_runtime_t *runtime);
+
+/* Keeps the handle of a closed port or inbox until TRP_RETIRED_LEN more are closed, or the last reference is gone. A
+ * thread cannot know whether another is about to call, and that call must find the handle closed. Any thread. */
+void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle);
 
 #endif

@@ -54,6 +54,7 @@ static void count_cell(troupe_stats_t *stats, const troupe_actor_t *cell)
     count_ring(stats, cell->urgent);
     if (cell->extra != NULL) {
         count_list(stats, cell->extra->stash_head);
+        stats->user.in_flight += trp_mailbox_backlog(cell).len - cell->mail_len; /* An inbox. */
     }
     stats->actors++;
 }
@@ -102,6 +103,7 @@ void trp_balance_sum_shared(const trp_shared_counters_t *shared, troupe_flow_t *
         sums[kind]->received += atomic_load(&counters[TRP_SHARED_RECEIVED]);
         sums[kind]->taken += atomic_load(&counters[TRP_SHARED_TAKEN]);
         sums[kind]->handed_over += atomic_load(&counters[TRP_SHARED_HANDED_OVER]);
+        sums[kind]->in_flight += atomic_load(&counters[TRP_SHARED_IN_FLIGHT]);
         for (uint32_t i = 0; i < TROUPE_DROP_LEN; i++) {
             sums[kind]->dropped[i] += atomic_load(&counters[i]);
         }
@@ -111,12 +113,12 @@ void trp_balance_sum_shared(const trp_shared_counters_t *shared, troupe_flow_t *
 static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    trp_balance_sum(trp_balance_of(d, TRP_USER), &stats->user);
-    trp_balance_sum(trp_balance_of(d, TRP_SYSTEM), &stats->system);
     troupe_actor_t *cell = NULL;
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         count_cell(stats, cell);
     }
+    trp_balance_sum(trp_balance_of(d, TRP_USER), &stats->user);
+    trp_balance_sum(trp_balance_of(d, TRP_SYSTEM), &stats->system);
     count_channels(stats, d);
     stats->user.in_flight += d->kept;
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);

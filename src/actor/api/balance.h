@@ -36,10 +36,18 @@ static inline void trp_balance_take(trp_dispatcher_t *d, bool is_system)
     d->counters[is_system].taken++;
 }
 
+/* An inbox's readers have taken so many user messages. */
+static inline void trp_balance_take_many(trp_dispatcher_t *d, uint32_t len)
+{
+    d->counters[TRP_USER].taken += len;
+    d->turn_base += len;
+}
+
 /* A user message that was taken is in flight again: it is forwarded or stashed. */
 static inline void trp_balance_requeue(trp_dispatcher_t *d)
 {
     d->counters[TRP_USER].taken--;
+    d->turn_base--;
 }
 
 /* `len` more user messages, or fewer, are in flight in a queue outside the core. */
@@ -85,6 +93,7 @@ enum {
     TRP_SHARED_RECEIVED,
     TRP_SHARED_TAKEN,
     TRP_SHARED_HANDED_OVER,
+    TRP_SHARED_IN_FLIGHT, /* Unread, in inboxes whose actors have ended. */
     TRP_SHARED_LEN,
 };
 

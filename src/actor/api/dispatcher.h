@@ -85,6 +85,7 @@ struct trp_dispatcher {
     uint64_t source_node;  /* See trp_deliver_set_source. */
     trp_counters_t counters[2];
     uint64_t kept;
+    uint64_t turn_base; /* `taken` less this is what the current activation has taken. */
     trp_slots_t slots;
 };
 

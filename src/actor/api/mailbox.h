@@ -15,11 +15,13 @@
 
 #define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default mark, messages. */
 #define TRP_MAILBOX_SIZE_MAX ((size_t)64 * 1024 * 1024) /* Default mark, bytes of bodies. */
+#define TRP_INBOX_MARK_LEN 65536u /* An inbox takes so much before it pushes back. */
+#define TRP_INBOX_MARK_SIZE ((size_t)64 * 1024 * 1024)
 
 /* The first member of a cell's `extra`. */
 typedef struct trp_mailbox_bounds {
     uint32_t stash_len;
-    uint32_t len_max; /* Valid with TRP_CELL_BOUNDED, as is the next. */
+    uint32_t len_max; /* Valid with TRP_CELL_BOUNDED and for an inbox, as is the next. */
     size_t size_max;
 } trp_mailbox_bounds_t;
 
@@ -36,6 +38,18 @@ static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
            TRP_LIKELY(cell->mail_len < bounds->len_max) &&
            TRP_LIKELY(cell->mail_size < bounds->size_max);
 }
+
+/* What user code has not taken yet: the mailbox, and an inbox's queue. The stash is no part of it. */
+typedef struct trp_backlog {
+    uint32_t len;
+    /* Messages taken so far, forwarded and stashed ones included. It wraps, and only differences mean anything. For an
+     * actor it advances when an activation ends, and only while the cell has an `extra`. */
+    uint32_t taken;
+    size_t size;
+} trp_backlog_t;
+
+/* Takes no lock. Also enters what an inbox's readers have taken into the dispatcher's balance. */
+trp_backlog_t trp_mailbox_backlog(const troupe_actor_t *cell);
 
 /* Whether one more message would cause a drop. The stash counts too. */
 bool trp_mailbox_is_full(const troupe_actor_t *cell);
@@ -108,9 +122,11 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
     return message;
 }
 
-/* Gives a message from the middle to the caller. `before` is its predecessor, or NULL. */
-void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
-                          trp_message_t *message);
+typedef bool (*trp_message_match_fn)(trp_message_t *message, const void *context);
+
+/* Gives the oldest message of the backlog that matches to the caller. NULL: there is none. */
+trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                       trp_message_match_fn matches, const void *context);
 /* Adds one to the drops that the actor's inbox reports. */
 void trp_mailbox_note_drop(troupe_actor_t *cell);
 

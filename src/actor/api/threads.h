@@ -82,8 +82,9 @@ struct troupe_letter {
 };
 
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
-/* Lowers the length at which an inbox pushes back, so that messages wait in the mailbox, where a policy sees them. */
-void trp_inbox_shorten(troupe_inbox_t *inbox, uint32_t len_max);
+/* If the cell is an inbox whose last message a policy has dropped, queues the newer one at once. Under a flood the queue
+ * would else be empty whenever a reader looks. On the cell's dispatcher. */
+void trp_inbox_refill(troupe_actor_t *cell);
 
 /* ---- detached jobs --------------------------------------------------------------------------- */
 

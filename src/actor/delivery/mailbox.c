@@ -6,6 +6,7 @@
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
+#include "actor/threads/letter_queue.h"
 #include "base/assert.h"
 
 void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -16,6 +17,20 @@ void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell)
 }
 
 /* ---- taking ---------------------------------------------------------------------------------- */
+
+trp_backlog_t trp_mailbox_backlog(const troupe_actor_t *cell)
+{
+    const trp_extra_t *extra = cell->extra;
+    trp_backlog_t backlog = {.taken = extra != NULL ? extra->taken : 0};
+    if (extra != NULL && extra->queue != NULL) {
+        backlog = trp_letter_queue_backlog(extra->queue);
+        trp_balance_take_many(cell->dispatcher,
+                              trp_letter_queue_count(extra->queue, backlog.taken));
+    }
+    backlog.len += cell->mail_len;
+    backlog.size += cell->mail_size;
+    return backlog;
+}
 
 trp_message_t *trp_mailbox_pop_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
@@ -145,15 +160,17 @@ static size_t bound_part(size_t max, uint32_t divisor)
 /* True when the mailbox, with the stash, has reached 1/divisor of its bound. */
 static bool mailbox_has_reached(const troupe_actor_t *cell, uint32_t divisor)
 {
-    uint32_t len = cell->mail_len;
-    size_t size = cell->mail_size;
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    uint32_t len = backlog.len;
+    size_t size = backlog.size;
     uint32_t len_max = TRP_MAILBOX_LEN_MAX;
     size_t size_max = TRP_MAILBOX_SIZE_MAX;
     if (cell->extra != NULL) {
         len += cell->extra->bounds.stash_len;
         size += cell->extra->stash_size;
     }
-    if ((cell->flags & TRP_CELL_BOUNDED) != 0) {
+    if (cell->extra != NULL &&
+        ((cell->flags & TRP_CELL_BOUNDED) != 0 || cell->extra->queue != NULL)) {
         len_max = cell->extra->bounds.len_max;
         size_max = cell->extra->bounds.size_max;
     }
@@ -177,37 +194,37 @@ static bool mailbox_has_headroom(const troupe_actor_t *cell)
            cell->mail_size < PAUSED_FACTOR * TRP_MAILBOX_SIZE_MAX;
 }
 
-void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
-                          trp_message_t *message)
+trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                       trp_message_match_fn matches, const void *context)
 {
-    if (before == NULL) {
-        cell->head = message->next;
-    } else {
-        before->next = message->next;
+    trp_letter_queue_t *queue = cell->extra != NULL ? cell->extra->queue : NULL;
+    trp_message_t *message =
+        queue != NULL ? trp_letter_queue_remove(queue, matches, context) : NULL;
+    if (message != NULL) {
+        return message;
     }
-    if (cell->tail == message) {
-        cell->tail = before;
+    trp_message_t *before = NULL;
+    for (message = cell->head; message != NULL && !matches(message, context);
+         message = message->next) {
+        before = message;
     }
+    if (message == NULL) {
+        return NULL;
+    }
+    *(before == NULL ? &cell->head : &before->next) = message->next;
+    cell->tail = cell->tail == message ? before : cell->tail;
     cell->mail_len--;
     cell->mail_size -= message->size;
     d->backlog -= trp_message_weight(message);
+    return message;
 }
 
-/* Takes the oldest user message out; NULL when there is none. A timer's firing stays: its timer waits
- * for it to be taken. */
-static trp_message_t *mailbox_take_oldest_user(trp_dispatcher_t *d, troupe_actor_t *cell)
+/* A timer's firing stays: its timer waits for it to be taken. */
+static bool mailbox_may_drop(trp_message_t *message, const void *context)
 {
-    trp_message_t *before = NULL;
-    trp_message_t *at = cell->head;
-    while (at != NULL && ((at->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0 ||
-                          trp_id_is_ask(at->target))) {
-        before = at;
-        at = at->next;
-    }
-    if (at != NULL) {
-        trp_mailbox_take_out(d, cell, before, at);
-    }
-    return at;
+    (void)context;
+    return (message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) == 0 &&
+           !trp_id_is_ask(message->target);
 }
 
 /* Makes room, if that is the policy; true when the newcomer may enter. */
@@ -221,7 +238,7 @@ static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
                      cell->extra->overflow == TROUPE_OVERFLOW_DROP_OLDEST;
     trp_message_t *victim = NULL;
     while (is_oldest && mailbox_has_reached(cell, 1) &&
-           (victim = mailbox_take_oldest_user(d, cell)) != NULL) {
+           (victim = trp_mailbox_take_oldest(d, cell, mailbox_may_drop, NULL)) != NULL) {
         trp_drop(d, victim, TROUPE_DROP_MAILBOX_FULL);
     }
     return is_oldest && !mailbox_has_reached(cell, 1);
@@ -276,7 +293,8 @@ troupe_drop_t trp_mailbox_offer_publish(trp_dispatcher_t *d, troupe_actor_t *cel
 
 void trp_mailbox_note_drop(troupe_actor_t *cell)
 {
-    if (cell->extra != NULL) {
-        cell->extra->dropped++;
+    if (cell->extra != NULL &&
+        cell->extra->queue != NULL) { /* Relaxed: a counter orders nothing. */
+        atomic_fetch_add_explicit(&cell->extra->queue->dropped, 1, memory_order_relaxed);
     }
 }

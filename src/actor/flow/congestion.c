@@ -12,6 +12,7 @@
 #include "actor/events.h"
 #include "actor/flow/pause.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/table.h"
 #include "base/text.h"
 
@@ -54,10 +55,24 @@ typedef struct trp_congestion {
     congestion_news_t news;
     bool is_counted; /* Pausing did not suffice, so its mail counts in the backlog. */
     bool is_stalled;
+    bool is_inbox;
+    uint32_t taken;   /* By an inbox's readers, at the last look. */
+    trp_alarm_t look; /* They tell nobody what they take. */
 } trp_congestion_t;
+
+/* The weight of what an inbox has beyond its marks. */
+static size_t congestion_excess(const troupe_actor_t *cell)
+{
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    return (backlog.len - trp_min(backlog.len, TRP_INBOX_MARK_LEN)) * TRP_MESSAGE_WEIGHT +
+           backlog.size - trp_min(backlog.size, TRP_INBOX_MARK_SIZE);
+}
 
 static size_t congestion_weight(const troupe_actor_t *cell)
 {
+    if ((cell->flags & TRP_CELL_CONGESTED) != 0 && cell->extra->congestion->is_inbox) {
+        return congestion_excess(cell);
+    }
     return cell->mail_len * (size_t)TRP_MESSAGE_WEIGHT + cell->mail_size;
 }
 
@@ -73,6 +88,7 @@ static size_t congestion_high(const trp_dispatcher_t *d, const troupe_actor_t *c
 
 static void congestion_exclude(trp_dispatcher_t *d, trp_congestion_t *congestion, size_t weight)
 {
+    weight = congestion->is_inbox ? 0 : weight;
     trp_core(d)->flow.excluded += weight - congestion->excluded;
     congestion->excluded = weight;
 }
@@ -250,6 +266,7 @@ void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell)
         cell->flags &= ~(uint32_t)TRP_CELL_CONGESTED;
         trp_core(d)->flow.congestions_len--;
         congestion->cell = NULL;
+        trp_alarm_cancel(d, &congestion->look);
         congestion_post(d, congestion, CONGESTION_RESUME);
     }
 }
@@ -354,7 +371,11 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
         return;
     }
     const uint32_t waiting = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING;
-    if (weight < congestion->excluded || (cell->flags & (waiting | TRP_CELL_HELD)) == 0) {
+    const uint32_t taken = trp_mailbox_backlog(cell).taken;
+    if (congestion->is_inbox
+            ? taken != congestion->taken
+            : weight < congestion->excluded || (cell->flags & (waiting | TRP_CELL_HELD)) == 0) {
+        congestion->taken = taken;
         congestion->progress_at = trp_dispatcher_now(d);
         congestion->is_stalled = false;
     }
@@ -363,6 +384,27 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
     congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
     if (trp_table_len(&congestion->senders) > 0 && weight <= congestion_high(d, cell) / 2) {
         congestion_post(d, congestion, CONGESTION_RESUME);
+    }
+}
+
+static void congestion_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    const trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, look);
+    trp_alarm_set(d, alarm, d->now + CONGESTION_DELAY_NS);
+    trp_congestion_ran(d, congestion->cell);
+}
+
+void trp_congestion_queued(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_congestion_t *congestion = congestion_of(cell);
+    if ((congestion != NULL && congestion->is_inbox) || congestion_excess(cell) == 0) {
+        return;
+    }
+    congestion = congestion != NULL ? congestion : congestion_begin(d, cell);
+    if (congestion != NULL) {
+        congestion->is_inbox = true;
+        congestion->look.fn = congestion_on_look;
+        trp_alarm_set(d, &congestion->look, d->now + CONGESTION_DELAY_NS);
     }
 }
 

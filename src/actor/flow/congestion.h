@@ -26,6 +26,9 @@
  * True if the sender is paused, so that the message was already under way. */
 bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
+/* An inbox that pushes back has queued a batch. */
+void trp_congestion_queued(trp_dispatcher_t *d, troupe_actor_t *cell);
+
 /* A congested actor has had its turn. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 

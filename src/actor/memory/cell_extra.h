@@ -64,6 +64,7 @@ struct trp_extra {
     trp_mailbox_bounds_t bounds; /* First: see trp_mailbox_is_plain. */
     troupe_actor_t *cell;
     uint32_t pending; /* TRP_PENDING_*: steps to take in the next activation. */
+    uint32_t taken;   /* scheduler/activation.c: see trp_backlog_t. */
     /* lifecycle/spawn.c: the spawner's wishes. */
     troupe_overflow_t overflow;
     troupe_supervision_t supervision;
@@ -103,7 +104,8 @@ struct trp_extra {
     struct trp_congestion *congestion;
     /* events.c */
     bool is_event_subscriber;
-    uint64_t dropped; /* For a full mailbox, or by a subscription's policy. An inbox reports it. */
+    /* threads/inbox.c */
+    struct trp_letter_queue *queue; /* NULL: the actor is no inbox. */
 };
 
 /* The cell's extra part, made if need be; NULL without memory. */

@@ -307,6 +307,7 @@ static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     cell->flags |= TRP_CELL_RUNNING;
     d->current = cell;
+    d->turn_base = trp_balance_of(d, TRP_USER)->taken;
     trp_time_slice_begin(&trp_core(d)->slices, cell);
 }
 
@@ -316,6 +317,9 @@ static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_dispatcher_core_t *core = trp_core(d);
     trp_time_slice_end(&core->slices);
     d->current = NULL;
+    if (cell->extra != NULL) {
+        cell->extra->taken += (uint32_t)(trp_balance_of(d, TRP_USER)->taken - d->turn_base);
+    }
     activation_end(d, cell);
     if (TRP_UNLIKELY(core->task_first != NULL) && !core->is_in_task) {
         trp_dispatcher_run_tasks(d);

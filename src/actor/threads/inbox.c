@@ -5,56 +5,118 @@
  *
  *     mailbox --actor--> queue (a mutex; an eventfd that is readable while it is not empty) --> threads
  *
- * When the queue is full, the actor holds. Its mailbox fills, and flow control pauses the senders. A thread that has
- * made room posts a task, which moves more. An inbox with bounds of its own drops instead. */
+ * The actor never holds, and the mailbox and the queue are one backlog (trp_mailbox_backlog). A message is in flight
+ * until a thread takes it. This file is compiled with -fexceptions, so that a C++ exception runs its cleanups. */
 
 #include <poll.h>
-#include <sched.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "actor/delivery/mailbox.h"
+#include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/sized.h"
+#include "base/tsan.h"
 
-#define INBOX_LEN_MAX 65536u
-#define INBOX_MOVE_MAX                                                                             \
-    1024u /* Messages of one move, and the room for which a thread asks for one. */
-/* A thread that reads slowly asks sooner, or its senders would take the inbox for stalled. */
-#define INBOX_REFILL_NS (20 * TRP_NS_PER_MS)
-#define INBOX_PREFETCH 12u /* Messages ahead of the one that is read. */
+/* Without bounds of its own, an inbox pushes back from its marks on. What flow control does not hold back is dropped at
+ * the bound, and what was under way when it did, at a multiple of that. */
+#define INBOX_BOUND_LEN (TRP_INBOX_MARK_LEN + TRP_MAILBOX_LEN_MAX)
+#define INBOX_BOUND_SIZE (TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX)
+#define INBOX_BOUND_FACTOR 3u
+#define INBOX_MOVE_MAX 1024u /* Messages of one move. */
+#define INBOX_BATCH_NS                                                                             \
+    (20 * TRP_NS_PER_MS) /* A slower batch of a run frees its messages too late. */
+#define INBOX_CLOSE_NS (1000 * TRP_NS_PER_MS) /* How long a close waits for the actor's end. */
+#define INBOX_PREFETCH 12u                    /* Messages ahead of the one that is read. */
 
 struct troupe_inbox {
-    trp_runtime_t *runtime;
-    troupe_ref_t ref;
-    size_t size_max;
+    trp_letter_queue_t queue; /* Its mutex guards the fields below that change. */
+    _Atomic bool is_closed;   /* Relaxed: it is written under the mutex. */
     bool is_dropping;
+    bool is_stopped; /* The actor is gone. */
+    bool is_signaled;
     int fd;
-    pthread_mutex_t mutex;
-    pthread_cond_t stopped; /* The actor is gone. */
-    trp_letter_queue_t queue;
+    trp_runtime_t *runtime; /* A reference, as long as there are users. */
+    troupe_ref_t ref;
     uint32_t len_max;
-    uint64_t dropped;
-    uint64_t waits_since; /* Not 0: the actor waits for room, and no task is under way to it. */
-    bool is_stopped;
+    size_t size_max;
+    pthread_cond_t stopped;
+    uint32_t users;        /* The owner, the actor, and the calls that wait or run. */
+    _Atomic uint32_t refs; /* Of this struct: one for all users, and one until it has retired. */
+    trp_node_cleanup_t retired;
     uint32_t spare_len;
     void *spares[TRP_LETTER_BATCH]; /* Blocks for letters. */
 };
 
-/* With the mutex held. The descriptor stays readable once the actor has stopped, so that nobody waits for ever. */
-static void inbox_signal(const troupe_inbox_t *inbox, bool is_readable)
+static bool inbox_is_closed(const troupe_inbox_t *inbox)
 {
-    uint64_t count = 1;
-    if (is_readable) {
-        (void)!write(inbox->fd, &count, sizeof(count));
-    } else if (!inbox->is_stopped) {
-        (void)!read(inbox->fd, &count, sizeof(count));
+    return atomic_load_explicit(&inbox->is_closed, memory_order_relaxed);
+}
+
+static bool inbox_is_empty(const troupe_inbox_t *inbox)
+{
+    return trp_letter_queue_head(&inbox->queue) == inbox->queue.tail;
+}
+
+static void inbox_unref(troupe_inbox_t *inbox)
+{
+    if (trp_refs_drop(&inbox->refs)) {
+        (void)pthread_cond_destroy(&inbox->stopped);
+        (void)pthread_mutex_destroy(&inbox->queue.mutex);
+        trp_free(inbox);
     }
+}
+
+/* Once the actor is gone, the shared counters stand in for its dispatcher's. */
+static void inbox_count_shared(const troupe_inbox_t *inbox, unsigned entry, uint64_t len)
+{
+    trp_shared_counters_t *shared = &trp_runtime_core(inbox->runtime)->external;
+    trp_balance_add_shared(shared, TRP_USER, entry, len);
+    trp_balance_add_shared(shared, TRP_USER, TRP_SHARED_IN_FLIGHT, 0 - len);
+}
+
+/* Brings the descriptor up to date, and releases the mutex. The descriptor stays readable after the end, so that nobody
+ * waits for ever. */
+static void inbox_unlock(troupe_inbox_t *inbox)
+{
+    trp_letter_queue_t *queue = &inbox->queue;
+    const bool is_readable = inbox->is_stopped || inbox_is_closed(inbox) || !inbox_is_empty(inbox);
+    if (is_readable != inbox->is_signaled) {
+        uint64_t count = 1;
+        inbox->is_signaled = is_readable;
+        (void)!(is_readable ? write(inbox->fd, &count, sizeof(count))
+                            : read(inbox->fd, &count, sizeof(count)));
+    }
+    if (TRP_UNLIKELY(inbox->is_stopped)) {
+        inbox_count_shared(inbox, TRP_SHARED_TAKEN,
+                           trp_letter_queue_count(queue, trp_letter_queue_backlog(queue).taken));
+    }
+    pthread_mutex_unlock(&queue->mutex);
+}
+
+/* The same for a user that is done. The last one frees all but the struct. */
+static void inbox_leave(troupe_inbox_t *inbox)
+{
+    const bool is_last = --inbox->users == 0;
+    inbox_unlock(inbox);
+    if (!is_last) {
+        return;
+    }
+    while (inbox->spare_len > 0) {
+        trp_depot_put(inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
+    }
+    trp_free(inbox->queue.slots);
+    (void)close(inbox->fd);
+    trp_runtime_unref(inbox->runtime);
+    inbox_unref(inbox);
 }
 
 /* ---- the actor ------------------------------------------------------------------------------- */
@@ -62,12 +124,6 @@ static void inbox_signal(const troupe_inbox_t *inbox, bool is_readable)
 static troupe_inbox_t *inbox_of(const void *state)
 {
     return *(troupe_inbox_t *const *)state;
-}
-
-static bool inbox_has_room(const troupe_inbox_t *inbox, uint32_t more_len, size_t more_size)
-{
-    return inbox->queue.len + more_len < inbox->len_max &&
-           inbox->queue.size + more_size < inbox->size_max;
 }
 
 /* Whether the next message in the mailbox is one for `receive`. */
@@ -78,91 +134,102 @@ static bool inbox_has_mail(const troupe_actor_t *self)
            !trp_id_is_ask(next->target);
 }
 
-/* Moves `message`, which may be NULL, and the mail behind it as far as there is room. A hold that begins walks the
- * mailbox, so the actor holds until that is empty. False: `message` was refused, and is still the caller's. */
-static bool inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_t *message)
+/* False: there is no room. */
+static bool inbox_push(troupe_inbox_t *inbox, trp_backlog_t *queued, trp_message_t *message)
 {
-    trp_dispatcher_t *d = self->dispatcher;
-    trp_letter_queue_t *queue = &inbox->queue;
-    pthread_mutex_lock(&inbox->mutex);
-    const uint32_t before = queue->len;
-    if (message != NULL && ((inbox->is_dropping && !inbox_has_room(inbox, 0, 0)) ||
-                            !trp_letter_queue_reserve(queue))) {
-        inbox->dropped++;
-        pthread_mutex_unlock(&inbox->mutex);
+    if (queued->len >= inbox->len_max || queued->size >= inbox->size_max ||
+        !trp_letter_queue_push(&inbox->queue, queued->len, message)) {
         return false;
     }
-    if (message != NULL) {
-        trp_letter_queue_push(queue, message);
-    }
-    while (queue->len - before < INBOX_MOVE_MAX && inbox_has_mail(self) &&
-           inbox_has_room(inbox, 0, 0) && trp_letter_queue_reserve(queue)) {
-        trp_letter_queue_push(queue, trp_mailbox_pop(d, self));
-        trp_balance_take(d, TRP_USER);
-    }
-    if (before == 0 && queue->len > 0) {
-        inbox_signal(inbox, true);
-    }
-    inbox->dropped += self->extra->dropped;
-    self->extra->dropped = 0;
-    bool is_held = (self->flags & TRP_CELL_HELD) != 0;
-    bool must_wait =
-        !inbox->is_dropping && (!inbox_has_room(inbox, 0, 0) || (is_held && inbox_has_mail(self)));
-    inbox->waits_since = must_wait ? d->now : 0;
-    pthread_mutex_unlock(&inbox->mutex);
-    if (must_wait && !is_held) {
-        (void)!troupe_hold(self, UINT32_MAX);
-    } else if (!must_wait && is_held) {
-        troupe_release(self);
-    }
+    queued->len++;
+    queued->size += message->size;
     return true;
+}
+
+/* Queues `message`, which may be NULL, and the mail behind it as far as there is room. False: `message` was refused,
+ * and is still the caller's. */
+static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    troupe_inbox_t *inbox = inbox_of(self->state);
+    pthread_mutex_lock(&inbox->queue.mutex);
+    trp_backlog_t queued = trp_letter_queue_backlog(&inbox->queue);
+    trp_balance_take_many(d, trp_letter_queue_count(&inbox->queue, queued.taken));
+    const bool is_queued = message == NULL || inbox_push(inbox, &queued, message);
+    for (uint32_t len = 1; is_queued && len < INBOX_MOVE_MAX && inbox_has_mail(self) &&
+                           inbox_push(inbox, &queued, self->head);
+         len++) {
+        (void)trp_mailbox_pop(d, self);
+    }
+    inbox_unlock(inbox);
+    if (!inbox->is_dropping) { /* The one place where flow control learns of a batch. */
+        trp_congestion_queued(d, self);
+    }
+    return is_queued;
+}
+
+void trp_inbox_refill(troupe_actor_t *cell)
+{
+    if (cell->extra != NULL && cell->extra->queue != NULL && cell->extra->queue->was_emptied) {
+        (void)inbox_move(cell, NULL);
+    }
 }
 
 static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *args)
 {
-    self->flags |= TRP_CELL_UNPAUSABLE;
     memcpy(state, args, sizeof(troupe_inbox_t *));
-    return trp_extra_get(self) != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    troupe_inbox_t *inbox = inbox_of(state);
+    trp_extra_t *extra = trp_extra_get(self);
+    if (extra == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    self->flags |= TRP_CELL_UNPAUSABLE;
+    extra->queue = &inbox->queue;
+    extra->bounds.len_max = inbox->is_dropping ? inbox->len_max : INBOX_BOUND_LEN;
+    extra->bounds.size_max = inbox->is_dropping ? inbox->size_max : INBOX_BOUND_SIZE;
+    pthread_mutex_lock(&inbox->queue.mutex);
+    inbox->users++;
+    pthread_mutex_unlock(&inbox->queue.mutex);
+    return TROUPE_OK;
 }
 
 static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
-    troupe_inbox_t *inbox = inbox_of(state);
     trp_dispatcher_t *d = self->dispatcher;
-    if (inbox_move(self, inbox, d->message)) {
-        d->fate = TRP_FATE_KEPT;
+    if (inbox_move(self, d->message)) {
+        (void)trp_message_detach(d);
     } else {
+        trp_mailbox_note_drop(self);
         trp_drop_taken(self, message, TROUPE_DROP_MAILBOX_FULL);
+    }
+    if (TRP_UNLIKELY(inbox_is_closed(inbox_of(state)))) {
+        troupe_stop(self); /* The close may have had no memory for its kill. */
     }
     return TROUPE_OK;
 }
 
-static void inbox_refill(troupe_actor_t *self, void *context)
-{
-    (void)context;
-    (void)inbox_move(self, inbox_of(self->state), NULL);
-}
-
-static void inbox_on_room(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
-    troupe_actor_t *cell = trp_cell_find(d, id);
-    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
-        trp_activation_call(d, cell, false, inbox_refill, NULL);
-    }
-}
-
+/* The unread messages of a closed inbox go back to the mailbox, and end as those of any actor. If the actor ends first,
+ * as when the node stops, the program can still read them. */
 static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
-    (void)self;
     (void)reason;
     troupe_inbox_t *inbox = inbox_of(state);
-    pthread_mutex_lock(&inbox->mutex);
+    trp_letter_queue_t *queue = &inbox->queue;
+    trp_message_t *first = NULL;
+    trp_message_t *last = NULL;
+    pthread_mutex_lock(&queue->mutex);
+    if (inbox_is_closed(inbox) && trp_letter_queue_remove_all(queue, &first, &last) > 0) {
+        trp_mailbox_prepend(self->dispatcher, self, first, last);
+    }
+    const trp_backlog_t left = trp_letter_queue_backlog(queue);
+    trp_balance_take_many(self->dispatcher, trp_letter_queue_count(queue, left.taken));
+    trp_balance_add_shared(&trp_runtime_core(inbox->runtime)->external, TRP_USER,
+                           TRP_SHARED_IN_FLIGHT, left.len);
+    self->extra->queue = NULL;
     inbox->is_stopped = true;
-    inbox_signal(inbox, true);
     pthread_cond_broadcast(&inbox->stopped);
-    pthread_mutex_unlock(&inbox->mutex);
+    inbox_leave(inbox);
 }
 
 static const troupe_behavior_t inbox_behavior = {
@@ -176,35 +243,36 @@ static const troupe_behavior_t inbox_behavior = {
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-static void inbox_free(troupe_inbox_t *inbox)
+static void inbox_on_retired(trp_node_cleanup_t *retired)
 {
-    trp_letter_queue_fini(&inbox->queue, inbox->runtime);
-    while (inbox->spare_len > 0) {
-        trp_depot_put(inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
-    }
-    (void)close(inbox->fd);
-    (void)pthread_cond_destroy(&inbox->stopped);
-    (void)pthread_mutex_destroy(&inbox->mutex);
-    trp_free(inbox);
+    inbox_unref(TRP_CONTAINER_OF(retired, troupe_inbox_t, retired));
 }
 
 static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_options_t *options)
 {
-    troupe_inbox_t *inbox = trp_calloc(1, sizeof(*inbox));
+    troupe_inbox_t *inbox = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*inbox));
     if (inbox == NULL) {
         return NULL;
     }
+    memset(inbox, 0, offsetof(troupe_inbox_t, spares));
     inbox->fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     if (inbox->fd < 0) {
         trp_free(inbox);
         return NULL;
     }
-    inbox->runtime = runtime;
+    inbox->runtime = trp_runtime_ref(runtime);
     inbox->is_dropping = options->queue_len_max != 0 || options->queue_size_max != 0;
-    inbox->len_max = options->queue_len_max == 0 ? INBOX_LEN_MAX : options->queue_len_max;
-    inbox->size_max = options->queue_size_max == 0 ? TRP_MAILBOX_SIZE_MAX : options->queue_size_max;
-    (void)pthread_mutex_init(&inbox->mutex, NULL);
-    (void)pthread_cond_init(&inbox->stopped, NULL);
+    inbox->len_max = options->queue_len_max != 0 ? options->queue_len_max : TRP_INBOX_MARK_LEN;
+    inbox->size_max = options->queue_size_max != 0 ? options->queue_size_max : TRP_INBOX_MARK_SIZE;
+    if (!inbox->is_dropping) {
+        inbox->len_max = INBOX_BOUND_FACTOR * INBOX_BOUND_LEN;
+        inbox->size_max = INBOX_BOUND_FACTOR * INBOX_BOUND_SIZE;
+    }
+    inbox->users = 1;
+    inbox->retired.destroy = inbox_on_retired;
+    atomic_init(&inbox->refs, 2);
+    (void)pthread_mutex_init(&inbox->queue.mutex, NULL);
+    trp_cond_init(&inbox->stopped);
     return inbox;
 }
 
@@ -225,13 +293,16 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
     troupe_err_t err =
         trp_runtime_spawn(runtime, runtime->guardian_user, &inbox_behavior, &spawn, &inbox->ref);
     if (err != TROUPE_OK) {
-        inbox_free(inbox);
+        atomic_store(&inbox->refs, 1);
+        pthread_mutex_lock(&inbox->queue.mutex);
+        inbox_leave(inbox);
         return err;
     }
     *ret_inbox = inbox;
     return TROUPE_OK;
 }
 
+/* A thread waits a little for the actor's end, so that its name and its subscriptions are gone. A callback cannot. */
 void troupe_inbox_close(troupe_inbox_t **inbox_p)
 {
     troupe_inbox_t *inbox = inbox_p == NULL ? NULL : *inbox_p;
@@ -239,19 +310,31 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
         return;
     }
     *inbox_p = NULL;
-    if (trp_runtime_is_inherited(inbox->runtime)) {
+    trp_runtime_t *runtime = inbox->runtime;
+    if (trp_runtime_is_inherited(runtime)) {
         return;
     }
-    /* A kill that is not sent is an inbox that never ends. */
-    while (trp_external_system(inbox->runtime, inbox->ref, TRP_SYSTEM_KILL) == TROUPE_ENOMEM) {
-        (void)sched_yield();
+    trp_message_t *first = NULL;
+    trp_message_t *last = NULL;
+    pthread_mutex_lock(&inbox->queue.mutex);
+    atomic_store_explicit(&inbox->is_closed, true, memory_order_relaxed);
+    const bool is_stopped = inbox->is_stopped;
+    if (is_stopped) {
+        inbox_count_shared(inbox, TROUPE_DROP_STOPPED,
+                           trp_letter_queue_remove_all(&inbox->queue, &first, &last));
     }
-    pthread_mutex_lock(&inbox->mutex);
-    while (!inbox->is_stopped) {
-        (void)pthread_cond_wait(&inbox->stopped, &inbox->mutex);
+    inbox_unlock(inbox);
+    trp_messages_free(runtime, first);
+    const bool may_wait = !is_stopped &&
+                          trp_external_system(runtime, inbox->ref, TRP_SYSTEM_KILL) == TROUPE_OK &&
+                          *trp_here == NULL && !trp_external_is_inside(runtime);
+    const uint64_t deadline_ns = trp_clock_now() + INBOX_CLOSE_NS;
+    trp_runtime_retire(runtime, &inbox->retired);
+    pthread_mutex_lock(&inbox->queue.mutex);
+    while (may_wait && !inbox->is_stopped &&
+           trp_cond_wait(&inbox->stopped, &inbox->queue.mutex, deadline_ns)) {
     }
-    pthread_mutex_unlock(&inbox->mutex);
-    inbox_free(inbox);
+    inbox_leave(inbox);
 }
 
 troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox)
@@ -266,79 +349,86 @@ trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
 
 int troupe_inbox_fd(const troupe_inbox_t *inbox)
 {
-    return trp_runtime_is_inherited(inbox->runtime) ? -1 : inbox->fd;
+    return trp_runtime_is_inherited(inbox->runtime) || inbox_is_closed(inbox) ? -1 : inbox->fd;
 }
 
 uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
 {
-    if (trp_runtime_is_inherited(inbox->runtime)) {
-        return inbox->dropped;
-    }
-    pthread_mutex_lock(&inbox->mutex);
-    uint64_t dropped = inbox->dropped;
-    pthread_mutex_unlock(&inbox->mutex);
-    return dropped;
-}
-
-void trp_inbox_shorten(troupe_inbox_t *inbox, uint32_t len_max)
-{
-    pthread_mutex_lock(&inbox->mutex);
-    inbox->len_max = !inbox->is_dropping && len_max < inbox->len_max ? len_max : inbox->len_max;
-    pthread_mutex_unlock(&inbox->mutex);
+    return atomic_load_explicit(&inbox->queue.dropped, memory_order_relaxed);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-/* With the mutex held: asks the actor for more, if it waits and there is enough room. False: there was no memory for
- * the task, and the next call tries again. */
-static bool inbox_call_actor(troupe_inbox_t *inbox)
+/* With the mutex held, which it releases if it fails. Sets the deadline at the first wait. */
+static TRP_NOINLINE troupe_err_t inbox_wait(troupe_inbox_t *inbox, uint32_t timeout_ms,
+                                            uint64_t *deadline_ns)
 {
-    if (TRP_LIKELY(inbox->waits_since == 0) || !inbox_has_room(inbox, 0, 0) ||
-        (inbox->queue.len > 0 && !inbox_has_room(inbox, INBOX_MOVE_MAX, inbox->size_max / 8) &&
-         trp_clock_coarse() < inbox->waits_since + INBOX_REFILL_NS)) {
-        return true;
+    const bool is_over = inbox->is_stopped || inbox_is_closed(inbox);
+    if (is_over || timeout_ms == 0) {
+        inbox_unlock(inbox);
+        return is_over ? TROUPE_ESTOPPED : TROUPE_EAGAIN;
     }
-    troupe_err_t err = trp_runtime_post(inbox->runtime, trp_id_dispatcher(inbox->ref.id),
-                                        inbox_on_room, &inbox->ref.id, sizeof(inbox->ref.id));
-    inbox->waits_since = err == TROUPE_ENOMEM ? inbox->waits_since : 0;
-    return err != TROUPE_ENOMEM;
+    const uint64_t now = trp_clock_now();
+    *deadline_ns = *deadline_ns != 0 ? *deadline_ns : now + trp_clock_from_ms(timeout_ms);
+    if (now >= *deadline_ns) {
+        inbox_unlock(inbox);
+        return TROUPE_ETIMEOUT;
+    }
+    inbox->users++;
+    inbox_unlock(inbox);
+    const uint64_t wait_ms = (*deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
+    (void)poll(&poll_fd, 1, wait_ms > INT32_MAX ? INT32_MAX : (int)wait_ms);
+    pthread_mutex_lock(&inbox->queue.mutex);
+    if (inbox_is_closed(inbox)) {
+        inbox_leave(inbox);
+        return TROUPE_ESTOPPED;
+    }
+    inbox->users--;
+    return TROUPE_OK;
 }
 
-/* Returns OK with the mutex held and a message in the queue. */
-static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
+/* Returns OK with the mutex held, when there was a message in the queue. A run may claim it at any moment. */
+static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms, uint64_t *deadline_ns)
 {
-    uint64_t deadline = 0;
-    while (!trp_runtime_is_inherited(inbox->runtime)) {
-        pthread_mutex_lock(&inbox->mutex);
-        if (TRP_LIKELY(inbox->queue.len > 0)) {
-            return TROUPE_OK;
-        }
-        bool is_called = inbox_call_actor(inbox);
-        bool is_stopped = inbox->is_stopped;
-        pthread_mutex_unlock(&inbox->mutex);
-        if (is_stopped || timeout_ms == 0) {
-            return is_stopped ? TROUPE_ESTOPPED : TROUPE_EAGAIN;
-        }
-        uint64_t now = trp_clock_now();
-        deadline = deadline == 0 ? now + timeout_ms * TRP_NS_PER_MS : deadline;
-        if (now >= deadline) {
-            return TROUPE_ETIMEOUT;
-        }
-        uint64_t wait_ms = is_called ? (deadline - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS : 1;
-        struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
-        (void)poll(&poll_fd, 1, wait_ms > INT32_MAX ? INT32_MAX : (int)wait_ms);
+    troupe_err_t err = TROUPE_OK;
+    if (trp_runtime_is_inherited(inbox->runtime)) {
+        return TROUPE_EINVAL;
     }
-    return TROUPE_EINVAL;
+    pthread_mutex_lock(&inbox->queue.mutex);
+    while (err == TROUPE_OK && (inbox_is_closed(inbox) || inbox_is_empty(inbox))) {
+        err = inbox_wait(inbox, timeout_ms, deadline_ns);
+    }
+    return err;
 }
 
-/* Messages were taken out. Releases the mutex. */
-static void inbox_leave(troupe_inbox_t *inbox)
+/* Makes letters of up to `len_max` messages. ENOMEM; else it stops early only if there are no more. */
+static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters, size_t len_max,
+                               size_t *len)
 {
-    if (inbox->queue.len == 0) {
-        inbox_signal(inbox, false);
+    trp_letter_queue_t *queue = &inbox->queue;
+    uint64_t unread = 0;
+    while (*len < len_max && (unread = queue->tail - trp_letter_queue_head(queue)) > 0) {
+        if (inbox->spare_len == 0) {
+            inbox->spare_len = trp_depot_take_many(inbox->runtime->depot, 0, inbox->spares,
+                                                   (uint32_t)trp_min(unread, TRP_LETTER_BATCH));
+        }
+        if (inbox->spare_len == 0) {
+            return *len > 0 ? TROUPE_OK : TROUPE_ENOMEM;
+        }
+        uint64_t at = 0;
+        uint32_t left =
+            trp_letter_queue_take(queue, trp_min(len_max - *len, inbox->spare_len), &at);
+        for (; left > 0; left--, at++) {
+            if (at + INBOX_PREFETCH < queue->tail) {
+                trp_letter_prefetch(trp_letter_queue_at(queue, at + INBOX_PREFETCH)->message);
+            }
+            letters[*len] = inbox->spares[--inbox->spare_len];
+            trp_letter_init(letters[(*len)++], inbox->runtime,
+                            trp_letter_queue_at(queue, at)->message);
+        }
     }
-    (void)inbox_call_actor(inbox);
-    pthread_mutex_unlock(&inbox->mutex);
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_ms,
@@ -347,30 +437,19 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
     if (inbox == NULL || ret_letters == NULL || len == NULL || *len == 0) {
         return TROUPE_EINVAL;
     }
-    size_t len_max = *len;
+    const size_t len_max = *len;
+    uint64_t deadline_ns = 0;
+    troupe_err_t err = TROUPE_OK;
     *len = 0;
-    troupe_err_t err = inbox_await(inbox, timeout_ms);
-    if (err != TROUPE_OK) {
-        return err;
+    while (*len == 0 && err == TROUPE_OK &&
+           (err = inbox_await(inbox, timeout_ms, &deadline_ns)) == TROUPE_OK) {
+        err = inbox_take(inbox, ret_letters, len_max, len);
+        /* Relaxed: the inbox holds a reference. */
+        atomic_fetch_add_explicit(&trp_runtime_core(inbox->runtime)->refs, (uint32_t)*len,
+                                  memory_order_relaxed);
+        inbox_unlock(inbox);
     }
-    uint32_t taken = 0;
-    for (; taken < len_max && inbox->queue.len > 0; taken++) {
-        if (inbox->spare_len == 0) {
-            uint32_t wanted =
-                inbox->queue.len < TRP_LETTER_BATCH ? inbox->queue.len : TRP_LETTER_BATCH;
-            inbox->spare_len = trp_depot_take_many(inbox->runtime->depot, 0, inbox->spares, wanted);
-        }
-        if (inbox->spare_len == 0) {
-            break;
-        }
-        ret_letters[taken] = inbox->spares[--inbox->spare_len];
-        trp_letter_init(ret_letters[taken], inbox->runtime, trp_letter_queue_pop(&inbox->queue));
-    }
-    inbox_leave(inbox);
-    /* Relaxed: the node holds a reference. */
-    atomic_fetch_add_explicit(&trp_runtime_core(inbox->runtime)->refs, taken, memory_order_relaxed);
-    *len = taken;
-    return taken > 0 ? TROUPE_OK : TROUPE_ENOMEM;
+    return err;
 }
 
 troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
@@ -380,53 +459,84 @@ troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
     return troupe_inbox_receive_many(inbox, timeout_ms, ret_letter, &len);
 }
 
-/* Calls `fn` for a borrowed batch, and returns how many messages it took. `*goes_on` becomes false when it says so. */
-static uint32_t inbox_run_batch(troupe_inbox_t *inbox, const trp_letter_slot_t *batch, uint32_t len,
-                                troupe_letter_fn fn, void *context, bool *goes_on)
+/* A copy of the queue's first messages. Only the first `taken` are this thread's. */
+typedef struct inbox_batch {
+    troupe_inbox_t *inbox;
+    uint32_t taken;
+    trp_message_t *messages[TRP_LETTER_BATCH];
+} inbox_batch_t;
+
+static void inbox_batch_end(inbox_batch_t *batch)
 {
     trp_message_t *done = NULL;
-    uint32_t taken = 0;
-    for (uint32_t i = 0; i < len && i < INBOX_PREFETCH; i++) {
-        trp_letter_prefetch(batch[i].message);
+    for (uint32_t i = 0; i < batch->taken; i++) {
+        batch->messages[i]->next = done;
+        done = batch->messages[i];
     }
-    for (; *goes_on && taken < len; taken++) {
-        troupe_letter_t letter;
-        if (taken + INBOX_PREFETCH < len) {
-            trp_letter_prefetch(batch[taken + INBOX_PREFETCH].message);
-        }
-        trp_letter_init(&letter, inbox->runtime, batch[taken].message);
-        *goes_on = fn(&letter, context);
-        letter.message->next = done;
-        done = letter.message;
-    }
-    trp_messages_free(inbox->runtime, done);
-    return taken;
+    trp_messages_free(batch->inbox->runtime, done);
+    pthread_mutex_lock(&batch->inbox->queue.mutex);
+    inbox_leave(batch->inbox);
 }
 
-/* The batches grow while `fn` is quick, and shrink when it is slow: room must be made often to count as progress. */
+/* With the mutex held, which it releases. Calls `fn` for up to `*len` messages, and sets `*len` to their number. Each
+ * stays in the queue until its turn. False: `fn` has said so. */
+static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *context,
+                            uint32_t *len)
+{
+    trp_letter_queue_t *queue = &inbox->queue;
+    const uint64_t first = trp_letter_queue_head(queue);
+    const uint32_t copied = (uint32_t)trp_min(queue->tail - first, *len);
+    TRP_CLEANUP(inbox_batch_end) inbox_batch_t batch;
+    batch.inbox = inbox;
+    batch.taken = 0;
+    for (uint32_t i = 0; i < copied; i++) {
+        batch.messages[i] = trp_letter_queue_at(queue, first + i)->message;
+        if (i < INBOX_PREFETCH) {
+            trp_letter_prefetch(batch.messages[i]);
+        }
+    }
+    inbox->users++;
+    pthread_mutex_unlock(&queue->mutex);
+    bool goes_on = true;
+    while (goes_on && batch.taken < copied && !inbox_is_closed(inbox) &&
+           trp_letter_queue_claim(queue, first + batch.taken, 1)) {
+        troupe_letter_t letter;
+        if (batch.taken + INBOX_PREFETCH < copied) {
+            trp_letter_prefetch(batch.messages[batch.taken + INBOX_PREFETCH]);
+        }
+        trp_letter_init(&letter, inbox->runtime, batch.messages[batch.taken++]);
+        goes_on = fn(&letter, context);
+    }
+    *len = batch.taken;
+    return goes_on;
+}
+
+static void inbox_run_end(troupe_inbox_t **inbox)
+{
+    inbox_unref(*inbox);
+}
+
+/* The batches grow while `fn` is quick, and this thread is the only one that takes messages. */
 troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms, troupe_letter_fn fn,
                               void *context)
 {
-    uint32_t len_max = 1;
-    bool goes_on = true;
-    troupe_err_t err = inbox != NULL && fn != NULL ? inbox_await(inbox, timeout_ms) : TROUPE_EINVAL;
-    while (err == TROUPE_OK && goes_on) {
-        trp_letter_slot_t batch[TRP_LETTER_BATCH];
-        uint32_t len = trp_letter_queue_borrow(&inbox->queue, batch, len_max);
-        inbox_leave(inbox);
-        uint64_t began = trp_clock_coarse();
-        uint32_t taken = inbox_run_batch(inbox, batch, len, fn, context, &goes_on);
-        len_max = len == len_max && len_max < TRP_LETTER_BATCH ? 2 * len_max : len_max;
-        len_max = trp_clock_coarse() - began >= INBOX_REFILL_NS ? 1 : len_max;
-        pthread_mutex_lock(&inbox->mutex);
-        trp_letter_queue_return(&inbox->queue, batch, len, taken);
-        if (taken < len) {
-            inbox_signal(inbox, true);
-        }
-        pthread_mutex_unlock(&inbox->mutex);
-        err = goes_on ? inbox_await(inbox, timeout_ms) : TROUPE_OK;
+    if (inbox == NULL || fn == NULL) {
+        return TROUPE_EINVAL;
     }
-    return err;
+    /* Relaxed: the caller's handle is a reference. */
+    atomic_fetch_add_explicit(&inbox->refs, 1, memory_order_relaxed);
+    TRP_CLEANUP(inbox_run_end) troupe_inbox_t *kept = inbox;
+    uint32_t len = 1;
+    for (;;) {
+        uint64_t deadline_ns = 0;
+        troupe_err_t err = inbox_await(kept, timeout_ms, &deadline_ns);
+        const uint64_t began = trp_clock_coarse();
+        if (err != TROUPE_OK || !inbox_run_batch(kept, fn, context, &len)) {
+            return err;
+        }
+        const bool is_slow = trp_clock_coarse() - began >= INBOX_BATCH_NS;
+        len = is_slow ? 1 : (uint32_t)trp_min(2 * len + INBOX_PREFETCH, TRP_LETTER_BATCH);
+    }
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */

@@ -4,26 +4,40 @@
 /* An inbox's messages, in a ring that grows. A dispatcher has written them, so each is a cache miss for the thread that
  * reads it. A linked list would take these misses one after the other; with a ring, the reader can prefetch.
  *
- * Thread rule: under the inbox's mutex. */
+ *     taken ... | head | unread ... | tail        positions only grow; a slot is position % capacity
+ *
+ * A message belongs to whoever moves `head` past it. A reader may copy some slots under the mutex, and then claim them
+ * one by one without it. If anybody else moves `head` meanwhile, the next claim fails, and the copy is void.
+ *
+ * Thread rule: under the mutex, unless a function says otherwise. Only the inbox's dispatcher writes slots and `tail`,
+ * so it reads them without the mutex. */
 
 #ifndef TROUPE_ACTOR_THREADS_LETTER_QUEUE_H
 #define TROUPE_ACTOR_THREADS_LETTER_QUEUE_H
 
-#include "actor/threads/letter.h"
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "actor/api/mailbox.h"
 
 typedef struct trp_letter_slot {
     trp_message_t *message;
-    size_t size; /* Of the body; of an object, what it weighs. */
+    uint64_t size_before; /* `size_total` before its push. */
 } trp_letter_slot_t;
 
-/* All zero is an empty queue. */
+/* All zero, with an initialized mutex, is an empty queue. */
 typedef struct trp_letter_queue {
+    pthread_mutex_t mutex;
     trp_letter_slot_t *slots;
     uint32_t capacity; /* 0, or a power of two. */
-    uint32_t head;
-    uint32_t len;
-    uint32_t borrowed; /* Room is kept for them, since they may come back. */
-    size_t size;
+    bool was_emptied;  /* By a removal, and nothing was pushed since. */
+    uint64_t tail;
+    uint64_t size_total; /* Of all bodies that were pushed; of an object, what it weighs. */
+    uint64_t removed;    /* Positions before `head` that no reader has taken. */
+    uint64_t counted;    /* Taken messages that the balance knows of. */
+    _Atomic uint64_t dropped;
+    /* Relaxed: the mutex passes the messages, and this only decides who owns one. */
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
 } trp_letter_queue_t;
 
 static inline void trp_letter_prefetch(const trp_message_t *message)
@@ -32,20 +46,45 @@ static inline void trp_letter_prefetch(const trp_message_t *message)
     __builtin_prefetch((const char *)message + TRP_CACHE_LINE);
 }
 
-/* Makes room for one push. False: no memory. */
-bool trp_letter_queue_reserve(trp_letter_queue_t *queue);
-void trp_letter_queue_push(trp_letter_queue_t *queue, trp_message_t *message);
-/* The queue is not empty. */
-trp_message_t *trp_letter_queue_pop(trp_letter_queue_t *queue);
+static inline trp_letter_slot_t *trp_letter_queue_at(const trp_letter_queue_t *queue,
+                                                     uint64_t position)
+{
+    return &queue->slots[position & (queue->capacity - 1)];
+}
 
-/* Takes up to `len_max` messages without touching them, and returns their number. */
-uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *ret_batch,
-                                 uint32_t len_max);
-/* Ends a loan of `len` messages. Those behind the first `taken` go back to the front. */
-void trp_letter_queue_return(trp_letter_queue_t *queue, const trp_letter_slot_t *batch,
-                             uint32_t len, uint32_t taken);
+static inline uint64_t trp_letter_queue_head(const trp_letter_queue_t *queue)
+{
+    return atomic_load_explicit(&queue->head, memory_order_relaxed);
+}
 
-/* Frees the messages too. */
-void trp_letter_queue_fini(trp_letter_queue_t *queue, trp_runtime_t *runtime);
+/* Takes the `len` messages from `position` on. False: they are not at the head any more. Needs no mutex. */
+static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t position,
+                                          uint32_t len)
+{
+    return atomic_compare_exchange_strong_explicit(&queue->head, &position, position + len,
+                                                   memory_order_relaxed, memory_order_relaxed);
+}
+
+/* Takes up to `len_max` messages. Returns their number, and the position of the first. */
+uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64_t *ret_position);
+
+trp_backlog_t trp_letter_queue_backlog(const trp_letter_queue_t *queue);
+/* How many messages readers have taken since the last call. `taken` is from the backlog. */
+static inline uint32_t trp_letter_queue_count(trp_letter_queue_t *queue, uint32_t taken)
+{
+    const uint32_t len = taken - (uint32_t)queue->counted;
+    queue->counted += len;
+    return len;
+}
+
+/* The queue has at most `len` messages. False: no memory. */
+bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_t *message);
+
+/* Takes out the oldest message that matches, or returns NULL. On the dispatcher; takes the mutex itself. */
+trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, trp_message_match_fn matches,
+                                       const void *context);
+/* Takes out all messages, as a list from `*ret_first` to `*ret_last`. Returns their number. */
+uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first,
+                                     trp_message_t **ret_last);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "pubsub/publish/fanout.h"
@@ -35,6 +36,7 @@ typedef struct snapshot_walk {
     uint32_t fullest_len;
     uint32_t tree_len;
     const troupe_actor_t *fullest[TRP_SNAPSHOT_TOP_LEN + 1]; /* The fullest first. */
+    uint32_t fullest_lens[TRP_SNAPSHOT_TOP_LEN + 1];
     const troupe_actor_t *tree[TRP_SNAPSHOT_TREE_LEN];
 } snapshot_walk_t;
 
@@ -62,13 +64,15 @@ static uint32_t walk_find_behavior(snapshot_walk_t *walk, const troupe_behavior_
     return at;
 }
 
-static void walk_note_mailbox(snapshot_walk_t *walk, const troupe_actor_t *cell)
+static void walk_note_mailbox(snapshot_walk_t *walk, const troupe_actor_t *cell, uint32_t len)
 {
     uint32_t at = walk->fullest_len;
-    for (; at > 0 && walk->fullest[at - 1]->mail_len < cell->mail_len; at--) {
+    for (; at > 0 && walk->fullest_lens[at - 1] < len; at--) {
         walk->fullest[at] = walk->fullest[at - 1];
+        walk->fullest_lens[at] = walk->fullest_lens[at - 1];
     }
     walk->fullest[at] = cell;
+    walk->fullest_lens[at] = len;
     walk->fullest_len += walk->fullest_len < TRP_SNAPSHOT_TOP_LEN ? 1 : 0;
 }
 
@@ -80,12 +84,13 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
     trp_snapshot_behavior_t *sum = &walk->part->behaviors[walk->last_behavior];
     sum->actors++;
     sum->waiting += (cell->flags & SNAPSHOT_WAITING) != 0 ? 1 : 0;
-    if (cell->mail_len > 0) {
-        sum->mail += cell->mail_len;
-        sum->mail_size += cell->mail_size;
-        sum->mail_max = cell->mail_len > sum->mail_max ? cell->mail_len : sum->mail_max;
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    if (backlog.len > 0) {
+        sum->mail += backlog.len;
+        sum->mail_size += backlog.size;
+        sum->mail_max = backlog.len > sum->mail_max ? backlog.len : sum->mail_max;
         sum->slow += (cell->flags & TRP_CELL_CONGESTED) != 0 ? 1 : 0;
-        walk_note_mailbox(walk, cell);
+        walk_note_mailbox(walk, cell, backlog.len);
     }
     /* Parents are older than their children, so as a rule they have lower slots. */
     if (walk->tree_len < TRP_SNAPSHOT_TREE_LEN && trp_cell_owns_name(cell)) {
@@ -188,7 +193,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
 {
     trp_snapshot_part_t *part = walk->part;
     for (uint32_t i = 0; i < walk->fullest_len; i++) {
-        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest[i], walk->fullest[i]->mail_len);
+        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest[i], walk->fullest_lens[i]);
     }
     for (uint32_t i = 0; i < order->running_len; i++) {
         const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
@@ -200,7 +205,8 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
         part_add_topics(part, trp_pubsub_shard_of(d));
     }
     for (uint32_t i = 0; i < walk->tree_len; i++) {
-        part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i], walk->tree[i]->mail_len);
+        part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i],
+                       trp_mailbox_backlog(walk->tree[i]).len);
     }
     if (d->index == trp_runtime_system_index(d->runtime)) {
         part_add_blocking(part, d);
@@ -218,8 +224,6 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
     if (part == NULL) {
         return NULL;
     }
-    part->user = *trp_balance_of(d, TRP_USER);
-    part->system = *trp_balance_of(d, TRP_SYSTEM);
     part->spawned = trp_dispatcher_stats(d).spawned;
     part->subscriptions =
         trp_pubsub_shard_of(d) != NULL ? trp_pubsub_shard_of(d)->cache.subscription_len : 0;
@@ -227,6 +231,8 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         walk_cell(&walk, cell);
     }
+    part->user = *trp_balance_of(d, TRP_USER);
+    part->system = *trp_balance_of(d, TRP_SYSTEM);
     if (order->has_details) {
         part_add_details(&walk, order, d);
     }

@@ -5,6 +5,7 @@
 
 #include "pubsub/publish/fanout.h"
 
+#include "actor/api/threads.h"
 #include "pubsub/publish/slow_subscriber.h"
 
 /* ---- the busiest topics ---------------------------------------------------------------------- */
@@ -91,7 +92,11 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
     }
     trp_slow_subscriber_mark(shard, topic, subscription, message);
     bool is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
-    return trp_fanout_put(shard, topic, cell, message, is_lossy) ? FANOUT_TAKEN : FANOUT_MISSED;
+    bool is_taken = trp_fanout_put(shard, topic, cell, message, is_lossy);
+    if (is_lossy) {
+        trp_inbox_refill(cell);
+    }
+    return is_taken ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
 static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,

@@ -91,8 +91,9 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
     name[3 + topic->name->size] = 0;
 }
 
-static bool slow_subscriber_is_marked(trp_message_t *message, const slow_subscriber_mark_t *mark)
+static bool slow_subscriber_is_marked(trp_message_t *message, const void *context)
 {
+    const slow_subscriber_mark_t *mark = context;
     uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
     const uint64_t *end = trp_message_payload(message);
     return (message->flags & TRP_MESSAGE_PUBLISHED) != 0 &&
@@ -102,28 +103,12 @@ static bool slow_subscriber_is_marked(trp_message_t *message, const slow_subscri
 
 /* ---- making room ----------------------------------------------------------------------------- */
 
-/* Takes the oldest message with that mark out of a mailbox; NULL when there is none. */
-static trp_message_t *slow_subscriber_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                  const slow_subscriber_mark_t *mark)
-{
-    trp_message_t *before = NULL;
-    trp_message_t *at = cell->head;
-    while (at != NULL && !slow_subscriber_is_marked(at, mark)) {
-        before = at;
-        at = at->next;
-    }
-    if (at != NULL) {
-        trp_mailbox_take_out(d, cell, before, at);
-    }
-    return at;
-}
-
 /* Whether a message of the topic that the subscription has had before was there to be dropped. */
 static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cache_topic_t *topic,
                                         trp_subscription_t *subscription, troupe_actor_t *cell)
 {
     const slow_subscriber_mark_t mark = slow_subscriber_mark_of(d, topic, subscription);
-    trp_message_t *victim = slow_subscriber_take_oldest(d, cell, &mark);
+    trp_message_t *victim = trp_mailbox_take_oldest(d, cell, slow_subscriber_is_marked, &mark);
     if (victim == NULL) {
         return false;
     }
@@ -144,9 +129,16 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
         }
         return true;
     }
-    if (cell->mail_len < subscription->queue_len_max) {
+    /* A smaller bound of the subscriber's own would drop the newest. */
+    bool has_dropped = false;
+    while (subscription->slow == TROUPE_SLOW_DROP_OLDEST && trp_mailbox_is_full(cell) &&
+           slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
+        has_dropped = true;
+    }
+    const uint32_t len = trp_mailbox_backlog(cell).len;
+    if (len < subscription->queue_len_max) {
         /* Half of it, rounded up: one place is free again when nothing waits. */
-        if (cell->mail_len < subscription->queue_len_max - subscription->queue_len_max / 2) {
+        if (!has_dropped && len < subscription->queue_len_max - subscription->queue_len_max / 2) {
             trp_slow_subscriber_over(shard, subscription);
         }
         return true;

@@ -65,11 +65,6 @@ static troupe_err_t topics_call(troupe_inbox_t *inbox, topics_call_t call,
         !trp_subscribe_options_read(given, &call.options)) {
         return TROUPE_EINVAL;
     }
-    if (!call.is_leaving && options->slow != TROUPE_SLOW_MAILBOX) {
-        uint32_t len_max =
-            options->queue_len_max != 0 ? options->queue_len_max : TRP_SUBSCRIBE_QUEUE_LEN;
-        trp_inbox_shorten(inbox, options->slow == TROUPE_SLOW_KEEP_LATEST ? 1 : len_max);
-    }
     uint64_t timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TRP_SUBSCRIBE_TIMEOUT_MS;
     troupe_letter_t *letter = NULL;
     trp_thread_ask_t ask = topics_ask(inbox, timeout_ms + TOPICS_GRACE_MS);

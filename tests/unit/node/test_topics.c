@@ -247,11 +247,10 @@ static void a_policy_drops_for_an_inbox_and_says_so(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(prices); i++) {
         CHECK_OK(troupe_port_publish_confirmed(port, topic_of("price"), NULL, TROUPE_TYPE_TEXT,
                                                prices[i], 1, NULL));
-        CHECK(CHECK_WAIT(stats_of(nodes[0]).user.in_flight <= (i > 0 ? 1 : 0), 10000));
+        CHECK(CHECK_WAIT(stats_of(nodes[0]).user.in_flight == 1, 10000));
     }
-    expect(inbox, "1");
     expect(inbox, "4");
-    CHECK_EQ_U64(troupe_inbox_dropped(inbox), 2);
+    CHECK_EQ_U64(troupe_inbox_dropped(inbox), 3);
     finish();
 }
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actor/api/mailbox.h"
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/buf.h"
@@ -45,8 +46,8 @@ static troupe_err_t gather_add(tree_gather_t *gather, const troupe_actor_t *cell
     if (err != TROUPE_OK) {
         memcpy(path, "...", 4); /* Longer than a path can be written. */
     }
-    const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len, trp_cell_children(cell),
-                                cell->flags};
+    const uint32_t numbers[] = {cell->dispatcher->index, trp_mailbox_backlog(cell).len,
+                                trp_cell_children(cell), cell->flags};
     const char *behavior = cell->behavior->name != NULL ? cell->behavior->name : "";
     err = trp_buf_append(&gather->rows, numbers, sizeof(numbers));
     if (err == TROUPE_OK) {
