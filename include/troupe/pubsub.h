@@ -165,12 +165,15 @@ typedef struct troupe_subscribe_options {
     troupe_slow_t slow;
     uint32_t queue_len_max; /* With `slow`; 0: 1,024. */
     bool no_echo;           /* The subscriber's own publishes and requests pass it by. Since 0.2. */
+    unsigned : 24, : 32;    /* Padding in release 0.2, which a program may have left unset. */
+    /* Unsubscribes once all that was published before has arrived, or after `timeout_ms`. Since 0.3. */
+    bool drain;
 } troupe_subscribe_options_t;
 
 #define TROUPE_SUBSCRIBE_OPTIONS_INIT                                                              \
     {                                                                                              \
         sizeof(troupe_subscribe_options_t), 0, 0, 0, false, false, false, 0, TROUPE_SLOW_MAILBOX,  \
-            0, false                                                                               \
+            0, false, false                                                                        \
     }
 
 #define TROUPE_PUBSUB_MISSING_MAX 16
@@ -202,7 +205,7 @@ typedef struct troupe_pubsub_ack {
  * subscriptions. `options` may be NULL. EINVAL, ENOENT (closed handle), EFULL, ENOMEM, ENOTREADY. */
 TROUPE_API troupe_err_t troupe_subscribe(troupe_actor_t *self, troupe_topic_t topic,
                                          const troupe_subscribe_options_t *options);
-/* `options` may be NULL; its group, tag and no_ack are used. */
+/* `options` may be NULL. Its group, tag, no_ack and drain are used. A later call ends a drain with ECANCELED. */
 TROUPE_API troupe_err_t troupe_unsubscribe(troupe_actor_t *self, troupe_topic_t topic,
                                            const troupe_subscribe_options_t *options);
 

@@ -66,7 +66,10 @@ TROUPE_API troupe_err_t troupe_inbox_subscribe_topic(troupe_inbox_t *inbox, trou
 TROUPE_API troupe_err_t troupe_inbox_subscribe_pattern(troupe_inbox_t *inbox, const char *pattern,
                                                        const troupe_subscribe_options_t *options);
 
-/* Messages that were waiting can still be received. ENOENT: there was no such subscription. */
+/* Messages that were waiting can still be received. ENOENT: there was no such subscription.
+ *
+ * With `drain` the call does not wait. Its answer, a TROUPE_TYPE_PUBSUB_ACK, enters the inbox behind the
+ * subscription's last message, so receive until it comes. */
 TROUPE_API troupe_err_t troupe_inbox_unsubscribe(troupe_inbox_t *inbox, const char *topic,
                                                  const troupe_subscribe_options_t *options);
 TROUPE_API troupe_err_t troupe_inbox_unsubscribe_topic(troupe_inbox_t *inbox, troupe_topic_t topic,

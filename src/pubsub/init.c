@@ -14,6 +14,7 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/eviction.h"
 #include "pubsub/link_hooks.h"
+#include "pubsub/publish/group.h"
 #include "pubsub/publish/incoming.h"
 #include "pubsub/shard.h"
 #include "pubsub/subscribe/mediator.h"
@@ -46,13 +47,9 @@ static troupe_err_t pubsub_attach(void *context, trp_dispatcher_t *d)
 
 static void shard_drop_held(trp_pubsub_shard_t *shard)
 {
-    for (uint32_t i = 0; i < shard->cache.chunk_len; i++) {
-        trp_route_cache_topic_t *chunk = shard->cache.chunks[i];
-        for (uint32_t j = 0; chunk != NULL && j < TRP_ROUTE_CACHE_CHUNK_LEN; j++) {
-            if (chunk[j].waiting != NULL) {
-                trp_confirm_reply_drop_held(shard, &chunk[j]);
-            }
-        }
+    trp_route_cache_topic_t *topic = NULL;
+    for (uint32_t id = 0; (topic = trp_route_cache_next_waiting(&shard->cache, &id)) != NULL;) {
+        trp_confirm_reply_drop_held(shard, topic);
     }
 }
 
@@ -111,6 +108,8 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
             .context = pubsub,
             .expand = trp_incoming_topic_fn,
             .ended = trp_pubsub_shard_ended_fn,
+            .busy = trp_pubsub_shard_busy_fn,
+            .unread = trp_group_unread_fn,
             .is_lossy = trp_incoming_is_lossy_fn,
         };
     }

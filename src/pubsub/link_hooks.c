@@ -13,6 +13,7 @@
 #include "pubsub/publish/group.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/incoming.h"
+#include "pubsub/subscribe/flush.h"
 #include "pubsub/subscribe/mediator.h"
 #include "pubsub/tasks.h"
 
@@ -229,6 +230,8 @@ static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_
         trp_group_here(shard, topic, what, &words);
     } else if (in->route == TRP_ROUTE_PLAIN) {
         return pubsub_hooks_expand_plain(shard, in, topic, what);
+    } else if (trp_flush_is_marker(topic->name)) {
+        trp_flush_receive(shard, what);
     } else {
         trp_incoming_publish(shard, topic, what, &words);
     }
@@ -296,6 +299,9 @@ static void pubsub_hooks_on_answer(trp_pubsub_t *pubsub, trp_dispatcher_t *d, ui
     answer.taken = trp_load_le32(bytes.data + 5);
     answer.missed = trp_load_le32(bytes.data + 9);
     answer.parts = trp_load_le32(bytes.data + 13);
+    if (bytes.size == TRP_CONFIRM_DECLINE_SIZE) {
+        answer.declined = trp_load_le64(bytes.data + TRP_CONFIRM_REPLY_SIZE);
+    }
     uint32_t index = answer.key >> 24;
     if (index >= pubsub->runtime->len || answer.parts == 0 || answer.parts > TRP_DISPATCHERS_MAX) {
         return;
@@ -309,8 +315,10 @@ static void pubsub_hooks_on_control(void *context, trp_dispatcher_t *d, uint64_t
 {
     trp_pubsub_t *pubsub = context;
     if (data.size > 0 && data.data[0] == TRP_CONFIRM_REPLY_MARK) {
-        if (data.size == TRP_CONFIRM_REPLY_SIZE) {
+        if (data.size == TRP_CONFIRM_REPLY_SIZE || data.size == TRP_CONFIRM_DECLINE_SIZE) {
             pubsub_hooks_on_answer(pubsub, d, uid, data);
+        } else if (data.size == TRP_FLUSH_SIZE) {
+            trp_flush_answer(d, uid, data);
         }
         return;
     }

@@ -38,14 +38,24 @@ struct trp_pubsub {
     troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */
 };
 
+/* The markers that a flush waits for (subscribe/flush.h). A count is negative while markers are ahead of the news
+ * that they are due. */
+typedef struct trp_flush {
+    int64_t nodes;
+    int64_t markers;
+    bool has_nodes; /* The mediator has said how many nodes it has asked. */
+} trp_flush_t;
+
 /* An acknowledgement that is under way to an actor of this shard. */
 typedef struct trp_op {
+    trp_alarm_t alarm; /* A group's new member has been pending for long, or a drain ends. */
+    trp_flush_t flush; /* Of a drain. */
     uint64_t token;
     uint64_t actor;
     uint64_t reply_to; /* The actor, or an ask of it. */
     uint64_t tag;
     troupe_topic_t topic;
-    trp_subscription_t *subscription; /* To turn active; NULL: none, or it is gone. */
+    trp_subscription_t *subscription; /* To turn active, or to drain; NULL: none, or it is gone. */
     uint32_t answer;                  /* troupe_pubsub_answer_t */
     bool is_silent;                   /* The actor wants no message. */
 } trp_op_t;
@@ -73,6 +83,12 @@ struct trp_pubsub_shard {
 static inline trp_pubsub_shard_t *trp_pubsub_shard_of(const trp_dispatcher_t *d)
 {
     return d->ext[TRP_EXT_PUBSUB];
+}
+
+static inline trp_op_t *trp_pubsub_shard_op(const trp_pubsub_shard_t *shard, uint64_t token)
+{
+    const uint64_t *value = shard != NULL ? trp_map_find(&shard->ops, token) : NULL;
+    return value != NULL ? (trp_op_t *)(uintptr_t)*value : NULL;
 }
 
 /* Whether the calling actor may use pub/sub, and its shard. */

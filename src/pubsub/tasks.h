@@ -25,6 +25,7 @@ typedef struct trp_place_message {
     uint32_t timeout_ms; /* Of a cluster-wide acknowledgement. */
     uint32_t cache;
     bool is_cluster;
+    bool is_busy;
 } trp_place_message_t;
 
 /* A topic that the shard uses has changed; it looks the change up in the directory. */
@@ -71,12 +72,13 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* The answer to a part of a confirmed publish. */
 typedef struct trp_confirm_answer {
-    uint64_t node;   /* Who answers; 0: this node. */
-    uint64_t next;   /* Not 0: another node owes an answer now, for it was passed on there. */
-    uint32_t key;    /* Of the confirm: dispatcher << 24 | number. */
-    uint32_t taken;  /* Subscribers that took it. */
-    uint32_t missed; /* Subscribers that did not, which is counted there. */
-    uint32_t parts;  /* Answers that this node gives in all. */
+    uint64_t node;     /* Who answers; 0: this node. */
+    uint64_t next;     /* Not 0: another node owes an answer now, for it was passed on there. */
+    uint64_t declined; /* Not 0: the key of a group of which that node has no member left. */
+    uint32_t key;      /* Of the confirm: dispatcher << 24 | number. */
+    uint32_t taken;    /* Subscribers that took it. */
+    uint32_t missed;   /* Subscribers that did not, which is counted there. */
+    uint32_t parts;    /* Answers that this node gives in all. */
 } trp_confirm_answer_t;
 
 void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size);

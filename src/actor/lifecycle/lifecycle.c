@@ -119,7 +119,20 @@ void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reas
     } else if (cell->extra != NULL) {
         cell->extra->failure = TROUPE_OK;
     }
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    if (cell->extra != NULL && cell->extra->children.alive > 0 && topics->busy != NULL) {
+        topics->busy(topics->context, d, cell->id, true); /* Its children may take long to end. */
+    }
     trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);
+}
+
+/* An actor without a parent ends with its dispatcher, which can send nothing any more. */
+static bool end_hand_over(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_message_t *message)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    return topics->unread != NULL && cell->parent != 0 &&
+           (message->flags & TRP_MESSAGE_SYSTEM) == 0 &&
+           topics->unread(topics->context, d, cell->id, message);
 }
 
 static void end_drop_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -131,7 +144,9 @@ static void end_drop_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
     while ((message = trp_mailbox_pop_urgent(d, cell)) != NULL ||
            (message = trp_mailbox_pop(d, cell)) != NULL ||
            (message = trp_stash_pop(cell)) != NULL) {
-        trp_drop(d, message, reason);
+        if (!end_hand_over(d, cell, message)) {
+            trp_drop(d, message, reason);
+        }
     }
 }
 

@@ -34,6 +34,7 @@ static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_
 static void confirm_leave(trp_confirm_t *confirm);
 static bool confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
 static void confirm_pause(trp_confirm_t *confirm);
+static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *answer);
 static void confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
 static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
 static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
@@ -138,6 +139,9 @@ static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *a
         return; /* Late. */
     }
     trp_pending_acks_add(&confirm->awaited, answer);
+    if (answer->declined != 0 && confirm->to_groups) {
+        confirm_resend(confirm, answer);
+    }
     if (!trp_confirm_found_nobody(confirm)) {
         confirm_leave(confirm);
     }
@@ -536,6 +540,44 @@ static void confirm_send_plain(trp_confirm_t *confirm, trp_route_cache_topic_t *
     }
 }
 
+static void confirm_send_member(trp_confirm_t *confirm, trp_route_cache_topic_t *topic,
+                                const trp_target_member_t *member, const trp_publication_t *what,
+                                const trp_routing_words_t *words)
+{
+    if (trp_group_send(confirm->shard, topic, member, what, words)) {
+        trp_pending_acks_expect(&confirm->awaited, member->node, 1);
+    } else {
+        confirm->is_lost = true;
+    }
+}
+
+/* A node had no member of a group left, so another gets the job. A publish that may wait for its only group is sent
+ * again as a whole instead, which keeps its order. */
+static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *answer)
+{
+    trp_pubsub_shard_t *shard = confirm->shard;
+    trp_route_cache_topic_t *topic =
+        trp_route_cache_at(&shard->cache, confirm->topic_id, confirm->topic_generation);
+    const uint32_t len = topic != NULL ? topic->targets->group_len : 0;
+    if ((confirm->may_wait && len == 1) || ++confirm->resends > len * TRP_ROUTE_HOPS_MAX) {
+        return;
+    }
+    trp_body_t *body = confirm->body;
+    const trp_publication_t what = {confirm->actor,       0,         NULL, body,
+                                    (uint32_t)body->size, body->type};
+    trp_routing_words_t words;
+    confirm_words(confirm, &words);
+    for (uint32_t i = 0; i < len; i++) {
+        words.group = topic->targets->groups[i].key == answer->declined
+                          ? topic->targets->groups[i].id
+                          : words.group;
+    }
+    const trp_target_member_t *member = trp_group_choose_other(shard, topic, &words, answer->node);
+    if (member != NULL && trp_pending_acks_grow(&confirm->awaited) == TROUPE_OK) {
+        confirm_send_member(confirm, topic, member, &what, &words);
+    }
+}
+
 static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t *topic,
                                 const trp_publication_t *what, trp_routing_words_t *words)
 {
@@ -544,11 +586,7 @@ static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t 
         const trp_target_group_t *group = &topic->targets->groups[i];
         const trp_target_member_t *member = trp_group_choose(shard, topic, group, &confirm->choice);
         words->group = group->id;
-        if (trp_group_send(shard, topic, member, what, words)) {
-            trp_pending_acks_expect(&confirm->awaited, member->node, 1);
-        } else {
-            confirm->is_lost = true;
-        }
+        confirm_send_member(confirm, topic, member, what, words);
     }
 }
 

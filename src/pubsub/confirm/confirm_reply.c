@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "actor/api/mailbox.h"
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/memory.h"
@@ -17,14 +18,16 @@
 static void confirm_reply_remote(trp_pubsub_t *pubsub, uint64_t node,
                                  const trp_confirm_answer_t *answer)
 {
-    uint8_t bytes[TRP_CONFIRM_REPLY_SIZE] = {TRP_CONFIRM_REPLY_MARK};
+    uint8_t bytes[TRP_CONFIRM_DECLINE_SIZE] = {TRP_CONFIRM_REPLY_MARK};
     trp_store_le32(bytes + 1, answer->key);
     trp_store_le32(bytes + 5, answer->taken);
     trp_store_le32(bytes + 9, answer->missed);
     trp_store_le32(bytes + 13, answer->parts);
+    trp_store_le64(bytes + TRP_CONFIRM_REPLY_SIZE, answer->declined);
+    const size_t size = answer->declined != 0 ? TRP_CONFIRM_DECLINE_SIZE : TRP_CONFIRM_REPLY_SIZE;
     if (pubsub->link != NULL) {
         troupe_err_t err =
-            trp_link_control_send(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, sizeof(bytes));
+            trp_link_control_send(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, size);
         (void)err; /* Unanswered, the publisher is told so at its deadline. */
     }
 }
@@ -58,6 +61,22 @@ void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *
     confirm_reply_here(shard, &answer);
 }
 
+void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_words_t *words)
+{
+    trp_confirm_answer_t answer = {.key = (uint32_t)(words->token >> 32), .parts = 1};
+    const trp_atom_t *group = NULL;
+    if (words->origin == 0) {
+        confirm_reply_here(shard, &answer);
+        return;
+    }
+    if (trp_link_can_drain(shard->d, words->origin) &&
+        trp_intern_get(&shard->pubsub->names, words->group, 0, &group) == TROUPE_OK) {
+        answer.declined = trp_intern_wire_hash(trp_atom_view(group));
+        trp_intern_unref(&shard->pubsub->names, &group);
+    }
+    confirm_reply_remote(shard->pubsub, words->origin, &answer);
+}
+
 /* ---- waiting ---------------------------------------------------------------------------------- */
 
 trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic)
@@ -84,20 +103,23 @@ void trp_waiting_put(trp_route_cache_topic_t *topic)
     }
 }
 
-void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                             const trp_publication_t *what, const trp_routing_words_t *words)
 {
+    const uint32_t len_max =
+        (words->route & TRP_ROUTE_GROUP) != 0 ? TRP_MAILBOX_LEN_MAX : TRP_WAITING_MAX;
     trp_waiting_t *waiting = trp_waiting_get(topic);
-    trp_message_t *message = NULL;
-    trp_publish_reach_t reach = {0, 0};
-    if (waiting != NULL && waiting->held_len < TRP_WAITING_MAX) {
-        message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
-        reach.found = 1; /* Without a cell it is counted as refused. */
+    if (waiting == NULL || waiting->held_len >= len_max ||
+        waiting->held_size >= TRP_MAILBOX_SIZE_MAX) {
+        return false;
     }
-    if (message == NULL) {
+    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
+    if (message == NULL) { /* It is counted as refused. */
         trp_waiting_put(topic);
-        trp_confirm_reply(shard, words, reach);
-        return;
+        if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
+            trp_confirm_reply(shard, words, (trp_publish_reach_t){.found = 1});
+        }
+        return true;
     }
     uint32_t first = what->sender_node != 0 ? 1 : 0;
     memcpy(trp_message_extension(message) + first, words, sizeof(*words));
@@ -109,6 +131,8 @@ void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
     }
     waiting->held_last = message;
     waiting->held_len++;
+    waiting->held_size += message->size;
+    return true;
 }
 
 void trp_confirm_reply_drop_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic)

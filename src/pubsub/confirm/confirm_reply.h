@@ -13,9 +13,10 @@
 
 /* An answer starts with a byte that no msgpack value starts with:
  *     0      1          5        9        13       17
- *     | 0xc1 | key u32  | taken  | missed | parts  |            little-endian */
+ *     | 0xc1 | key u32  | taken  | missed | parts  | key of a declined group u64, optional |      little-endian */
 #define TRP_CONFIRM_REPLY_MARK 0xc1u
 #define TRP_CONFIRM_REPLY_SIZE 17u
+#define TRP_CONFIRM_DECLINE_SIZE 25u
 
 #define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
 
@@ -26,6 +27,9 @@ void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *wor
 void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
                           uint64_t node);
 
+/* Tells who published that the group has no member here. A publisher on another node then tries elsewhere. */
+void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_words_t *words);
+
 /* What waits at a topic; made on first use, freed when nothing does. */
 typedef struct trp_waiting {
     trp_list_t confirms; /* See confirm_state.h. */
@@ -34,14 +38,16 @@ typedef struct trp_waiting {
     trp_message_t *held_first;
     trp_message_t *held_last;
     uint32_t held_len;
+    size_t held_size;
 } trp_waiting_t;
 
 trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic);
 /* Frees it when nothing waits any more. */
 void trp_waiting_put(trp_route_cache_topic_t *topic);
 
-/* Keeps a publication that found pending subscriptions only until one of them turns active. */
-void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+/* Keeps a publication until the topic's subscriptions here, or its targets, change. Jobs have the bounds of a mailbox.
+ * False: too many are held, and the publication is still the caller's. */
+bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                             const trp_publication_t *what, const trp_routing_words_t *words);
 /* Drops what a topic holds, as its dispatcher ends. */
 void trp_confirm_reply_drop_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);

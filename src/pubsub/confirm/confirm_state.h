@@ -28,6 +28,7 @@ struct trp_confirm {
     uint32_t key;    /* High half of its token: dispatcher << 24 | number. */
     uint32_t topic_id;
     uint32_t topic_generation;
+    uint32_t resends; /* After a node had declined it. */
     trp_choice_t choice;
     bool to_groups;
     bool may_wait;        /* For subscribers; others wait for their turn only. */

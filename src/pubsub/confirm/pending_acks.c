@@ -18,6 +18,19 @@ troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others
     return TROUPE_OK;
 }
 
+troupe_err_t trp_pending_acks_grow(trp_pending_acks_t *awaited)
+{
+    trp_pending_acks_node_t *nodes =
+        trp_realloc(awaited->nodes, ((size_t)awaited->capacity + 2) * sizeof(*nodes));
+    if (nodes == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memset(nodes + awaited->capacity, 0, 2 * sizeof(*nodes));
+    awaited->nodes = nodes;
+    awaited->capacity += 2;
+    return TROUPE_OK;
+}
+
 void trp_pending_acks_fini(trp_pending_acks_t *awaited)
 {
     trp_free(awaited->nodes);

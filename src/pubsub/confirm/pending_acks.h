@@ -42,6 +42,9 @@ typedef struct trp_pending_acks {
 troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others);
 void trp_pending_acks_fini(trp_pending_acks_t *awaited);
 
+/* Makes room for two more nodes. TROUPE_ENOMEM. */
+troupe_err_t trp_pending_acks_grow(trp_pending_acks_t *awaited);
+
 /* The node owes so many more answers; or TRP_PENDING_ACKS_PARTS. */
 void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t answers);
 void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_t *answer);

@@ -44,6 +44,7 @@ static troupe_err_t destinations_add(trp_places_t *places, trp_intern_t *names,
     place->node = placing->node;
     place->cache = placing->cache;
     place->weight = placing->weight;
+    place->is_busy = placing->is_busy;
     return TROUPE_OK;
 }
 
@@ -59,12 +60,14 @@ static void destinations_remove(trp_places_t *places, trp_intern_t *names, trp_p
     }
 }
 
-/* Sets a weight; 0 takes the place out. The old weight goes to ret_old. */
+/* Sets a weight; 0 takes the place out. The place as it was goes to ret_old. */
 static troupe_err_t destinations_set(trp_places_t *places, trp_intern_t *names,
-                                     const trp_placing_t *placing, uint32_t *ret_old)
+                                     const trp_placing_t *placing, trp_placing_t *ret_old)
 {
     trp_place_t *place = destinations_find(places, placing);
-    *ret_old = place != NULL ? place->weight : 0;
+    *ret_old = *placing;
+    ret_old->weight = place != NULL ? place->weight : 0;
+    ret_old->is_busy = place != NULL && place->is_busy;
     if (place == NULL) {
         return placing->weight == 0 ? TROUPE_OK : destinations_add(places, names, placing);
     }
@@ -72,6 +75,7 @@ static troupe_err_t destinations_set(trp_places_t *places, trp_intern_t *names,
         destinations_remove(places, names, place);
     } else {
         place->weight = placing->weight;
+        place->is_busy = placing->is_busy;
     }
     return TROUPE_OK;
 }
@@ -158,12 +162,12 @@ static troupe_err_t destinations_changed(trp_directory_t *directory, trp_topic_t
 }
 
 /* Whether route caches see a difference: plain places count only by being there. */
-static bool destinations_matters(const trp_placing_t *placing, uint32_t old)
+static bool destinations_matters(const trp_placing_t *placing, const trp_placing_t *old)
 {
     if (placing->group != NULL) {
-        return placing->weight != old;
+        return placing->weight != old->weight || placing->is_busy != old->is_busy;
     }
-    return (placing->weight == 0) != (old == 0);
+    return (placing->weight == 0) != (old->weight == 0);
 }
 
 static troupe_err_t destinations_locked_place(trp_directory_t *directory,
@@ -171,19 +175,18 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
                                               trp_topic_change_t *ret_change)
 {
     trp_topic_t *topic = NULL;
-    uint32_t old = 0;
+    trp_placing_t old;
     troupe_err_t err = trp_directory_topic(directory, placing->name, &topic);
     if (err != TROUPE_OK) {
         return err;
     }
     err = destinations_set(&topic->places, directory->names, placing, &old);
-    if (err != TROUPE_OK || !destinations_matters(placing, old)) {
+    if (err != TROUPE_OK || !destinations_matters(placing, &old)) {
         return err;
     }
     err = destinations_changed(directory, topic, ret_change);
-    if (err != TROUPE_OK && placing->weight > old) {
-        trp_placing_t undo = *placing;
-        undo.weight = old;
+    if (err != TROUPE_OK && placing->weight > old.weight) {
+        const trp_placing_t undo = old;
         troupe_err_t undone = destinations_set(&topic->places, directory->names, &undo, &old);
         TRP_ASSERT(undone == TROUPE_OK);
         topic->is_dirty = false;
@@ -206,10 +209,11 @@ troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t
     return err;
 }
 
-uint32_t trp_directory_here(trp_directory_t *directory, const trp_atom_t *name,
-                            const trp_atom_t *group)
+void trp_directory_sum(trp_directory_t *directory, trp_placing_t *sum)
 {
-    uint32_t weight = 0;
+    const trp_atom_t *name = sum->name;
+    bool has_free = false;
+    sum->weight = 0;
     const trp_places_t *places = NULL;
     pthread_mutex_lock(&directory->lock);
     if (name->space == TRP_SPACE_PATTERN) {
@@ -220,12 +224,14 @@ uint32_t trp_directory_here(trp_directory_t *directory, const trp_atom_t *name,
         places = topic != NULL ? &topic->places : NULL;
     }
     for (uint32_t i = 0; places != NULL && i < places->len; i++) {
-        if (places->items[i].node == 0 && places->items[i].group == group) {
-            weight += places->items[i].weight;
+        const trp_place_t *place = &places->items[i];
+        if (place->node == sum->node && place->group == sum->group) {
+            sum->weight += place->weight;
+            has_free = has_free || !place->is_busy;
         }
     }
     pthread_mutex_unlock(&directory->lock);
-    return weight;
+    sum->is_busy = sum->weight > 0 && !has_free;
 }
 
 /* ---- patterns -------------------------------------------------------------------------------- */
@@ -315,7 +321,7 @@ static troupe_err_t destinations_locked_pattern(trp_directory_t *directory,
 {
     trp_pattern_t *pattern = trp_trie_find(&directory->trie, trp_atom_view(placing->name));
     bool is_new = pattern == NULL;
-    uint32_t old = 0;
+    trp_placing_t old;
     if (is_new) {
         if (placing->weight == 0) {
             return TROUPE_OK;
@@ -332,7 +338,7 @@ static troupe_err_t destinations_locked_pattern(trp_directory_t *directory,
         *ret_touch = destinations_touch_gone;
     } else if (is_new) {
         *ret_touch = destinations_touch_new;
-    } else if (destinations_matters(placing, old)) {
+    } else if (destinations_matters(placing, &old)) {
         *ret_touch = destinations_touch_matched;
     }
     return err;

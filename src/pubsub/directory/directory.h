@@ -60,10 +60,9 @@ void trp_directory_forgotten(trp_directory_t *directory, uint8_t cache, uint32_t
  * not NULL. Nothing is changed on error: TROUPE_EFULL, TROUPE_ENOMEM. */
 troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t *placing,
                                  trp_topic_change_t *ret_change);
-/* Subscribers of the name and group on this node, over all dispatchers. */
-uint32_t trp_directory_here(trp_directory_t *directory, const trp_atom_t *name,
-                            const trp_atom_t *group);
-/* The same for a pattern; every topic that it touches is reported. */
+/* Sets `weight` and `is_busy` from all places with that name, group and node. */
+void trp_directory_sum(trp_directory_t *directory, trp_placing_t *sum);
+/* As trp_directory_place, for a pattern; every topic that it touches is reported. */
 troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_placing_t *placing,
                                          trp_change_fn on_change, void *context);
 /* A member can or can't be reached: groups and paths avoid those that can't. */

@@ -76,13 +76,15 @@ const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint
 }
 
 const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
-                                               const trp_target_group_t *group, uint32_t at)
+                                               const trp_target_group_t *group, uint32_t at,
+                                               bool is_free)
 {
     TRP_ASSERT(group->member_len > 0);
     TRP_ASSERT(at < group->weight);
     const trp_target_member_t *members = &targets->members[group->member_first];
     size_t index = 0;
-    TRP_ARRAY_SEARCH(index, group->member_len - 1, members[index].through <= at);
+    TRP_ARRAY_SEARCH(index, group->member_len - 1,
+                     (is_free ? members[index].free_through : members[index].through) <= at);
     return &members[index];
 }
 

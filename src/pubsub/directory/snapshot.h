@@ -32,9 +32,11 @@
 
 /* One choice of a group: a dispatcher of this node, or another node. */
 typedef struct trp_target_member {
-    uint64_t node;    /* 0: this node. */
-    uint32_t through; /* Sum of the weights up to and with this one. */
-    uint8_t cache;    /* On this node. */
+    uint64_t node;         /* 0: this node. */
+    uint32_t through;      /* Sum of the weights up to and with this one. */
+    uint32_t free_through; /* The same sum without the busy ones. */
+    uint8_t cache;         /* On this node. */
+    bool is_busy;          /* None of its subscribers is free. */
 } trp_target_member_t;
 
 typedef struct trp_target_group {
@@ -42,7 +44,8 @@ typedef struct trp_target_group {
     uint32_t id;           /* Of the group's name. */
     uint32_t member_first; /* In members. */
     uint32_t member_len;
-    uint32_t local_weight; /* Subscribers on this node; local members come first. */
+    uint32_t local_len;    /* Members on this node, which come first. */
+    uint32_t local_weight; /* Their subscribers. */
     uint32_t weight;       /* All. */
 } trp_target_group_t;
 
@@ -99,9 +102,11 @@ void trp_snapshot_unref(trp_snapshot_t **targets_p);
 /* The group of that name's id, or NULL. */
 const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint32_t group_id);
 
-/* The member of the group that the number `at`, below the group's weight, falls on. */
+/* The member of the group that the number `at`, below the group's weight, falls on. With `is_free`, busy members
+ * weigh nothing. */
 const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
-                                               const trp_target_group_t *group, uint32_t at);
+                                               const trp_target_group_t *group, uint32_t at,
+                                               bool is_free);
 
 /* ---- masks of dispatchers -------------------------------------------------------------------- */
 

@@ -163,10 +163,12 @@ static void snapshot_builder_add_member(trp_builder_t *builder, const trp_place_
         at++;
     }
     if (at == group->member_len) {
-        members[at] = (trp_target_member_t){place->node, group->weight, place->cache};
+        members[at] = (trp_target_member_t){
+            .node = place->node, .through = group->weight, .cache = place->cache, .is_busy = true};
         group->member_len++;
         builder->parts.member_len++;
     }
+    members[at].is_busy = members[at].is_busy && place->is_busy;
     for (; at < group->member_len; at++) {
         members[at].through += weight;
     }
@@ -199,10 +201,18 @@ static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directo
     group->key = trp_intern_wire_hash(trp_atom_view(name));
     group->member_first = builder->parts.member_len;
     snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_LOCAL);
+    group->local_len = group->member_len;
     group->local_weight = group->weight;
     snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_REACHABLE);
     if (group->member_len == 0) {
         snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_UNREACHABLE);
+    }
+    trp_target_member_t *members = &builder->members[group->member_first];
+    uint32_t free_weight = 0;
+    for (uint32_t i = 0; i < group->member_len; i++) {
+        uint32_t weight = members[i].through - (i > 0 ? members[i - 1].through : 0);
+        free_weight += members[i].is_busy ? 0 : weight;
+        members[i].free_through = free_weight;
     }
     builder->parts.group_len++;
 }

@@ -56,6 +56,7 @@ typedef struct trp_placing {
     uint64_t node;           /* 0: this node. */
     uint8_t cache;           /* On this node. */
     uint32_t weight;         /* Subscribers there from now on; 0: none. */
+    bool is_busy;            /* Of a group: no member there is free. */
 } trp_placing_t;
 
 /* News for the route caches in `interest`. The receiver owns one reference of `targets`. */
@@ -75,6 +76,7 @@ typedef struct trp_place {
     uint64_t node;           /* 0: this node. */
     uint32_t weight;         /* Not 0. */
     uint8_t cache;
+    bool is_busy;
 } trp_place_t;
 
 typedef struct trp_places {

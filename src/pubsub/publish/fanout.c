@@ -68,11 +68,11 @@ bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *sub
     return (asker != NULL ? asker->id : what->sender) == subscription->actor;
 }
 
-/* Pending, with a policy, or wanting to know the topic. */
+/* Pending, with a policy, or wanting to know the topic; or the message is a job that may move. */
 static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
                                                     const trp_route_cache_topic_t *topic,
                                                     const trp_subscriber_t *subscriber,
-                                                    const trp_publication_t *what)
+                                                    const trp_publication_t *what, bool may_move)
 {
     trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
     trp_dispatcher_t *d = shard->d;
@@ -85,12 +85,22 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         !trp_slow_subscriber_make_room(shard, topic, subscription, what)) {
         return FANOUT_MISSED;
     }
-    trp_message_t *message = trp_publish_cell(shard, what, trp_slow_subscriber_words(subscription),
-                                              TRP_PUBLISHED_NAME_EXTRA + topic->name->size);
+    const bool is_marked = (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0;
+    const uint32_t words =
+        (may_move ? TRP_JOB_WORDS : 0) + (is_marked ? trp_slow_subscriber_words(subscription) : 0);
+    trp_message_t *message = trp_publish_cell(
+        shard, what, words, is_marked ? TRP_PUBLISHED_NAME_EXTRA + topic->name->size : 0);
     if (message == NULL) {
         return FANOUT_MISSED;
     }
-    trp_slow_subscriber_mark(shard, topic, subscription, message);
+    if (may_move) {
+        const trp_job_words_t job = {~cell->id, trp_topic_word(topic),
+                                     trp_name_word(subscription->group)};
+        memcpy(trp_message_extension(message) + (what->sender_node != 0), &job, sizeof(job));
+    }
+    if (is_marked) {
+        trp_slow_subscriber_mark(shard, topic, subscription, message);
+    }
     bool is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
     bool is_taken = trp_fanout_put(shard, topic, cell, message, is_lossy);
     if (is_lossy) {
@@ -105,7 +115,7 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
                                           const trp_publication_t *what)
 {
     if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
-        return fanout_special(shard, topic, subscriber, what);
+        return fanout_special(shard, topic, subscriber, what, false);
     }
     trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -119,11 +129,11 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
     return trp_fanout_put(shard, topic, cell, message, false) ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
-trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                                   const trp_subscriber_t *subscriber,
-                                   const trp_publication_t *what)
+trp_publish_reach_t trp_fanout_job(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                   const trp_subscriber_t *member, const trp_publication_t *what,
+                                   bool may_move)
 {
-    fanout_outcome_t outcome = fanout_one(shard, topic, subscriber, what);
+    fanout_outcome_t outcome = fanout_special(shard, topic, member, what, may_move);
     return (trp_publish_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
 }
 
@@ -172,7 +182,7 @@ trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_
     return reach;
 }
 
-static bool fanout_list_is_pending(trp_subscribers_t *list)
+bool trp_fanout_is_pending(trp_subscribers_t *list)
 {
     const trp_subscriber_t *items = trp_subscribers_items(list);
     for (uint32_t i = 0; i < list->len; i++) {
@@ -190,14 +200,4 @@ trp_route_cache_group_t *trp_fanout_group(trp_pubsub_shard_t *shard,
     uint64_t id = index == 0 ? topic->id : topic->targets->patterns[index - 1];
     const uint64_t *value = trp_map_find(&shard->cache.groups, id << 32 | group);
     return value != NULL ? (trp_route_cache_group_t *)(uintptr_t)*value : NULL;
-}
-
-bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                           uint32_t group)
-{
-    if (group == 0) {
-        return fanout_list_is_pending(&topic->subscribers);
-    }
-    trp_route_cache_group_t *own = trp_fanout_group(shard, topic, group, 0);
-    return own != NULL && fanout_list_is_pending(&own->members);
 }

@@ -57,12 +57,21 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
     return true;
 }
 
-/* To one subscriber of a list, whatever its state. */
-trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                                   const trp_subscriber_t *subscriber,
-                                   const trp_publication_t *what);
-/* Whether a subscription of the topic (in the group, if one is given) is pending here. */
-bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                           uint32_t group);
+/* A job that may move to another member begins its extension, behind a foreign sender, with these words. */
+typedef struct trp_job_words {
+    uint64_t
+        member; /* Its id, inverted. A job that was forwarded is thus not the receiver's to hand over. */
+    uint32_t topic; /* As trp_name_word. */
+    uint32_t group;
+} trp_job_words_t;
+
+#define TRP_JOB_WORDS ((uint32_t)(sizeof(trp_job_words_t) / sizeof(uint64_t)))
+
+/* To one member of a group. */
+trp_publish_reach_t trp_fanout_job(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                   const trp_subscriber_t *member, const trp_publication_t *what,
+                                   bool may_move);
+/* Whether a subscription of the list is pending. */
+bool trp_fanout_is_pending(trp_subscribers_t *list);
 
 #endif

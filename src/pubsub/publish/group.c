@@ -14,17 +14,10 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
 
-/* ---- the dispatcher or node ------------------------------------------------------------------- */
+#define GROUP_LOOKS_MAX 64u  /* Members of one list that a job looks at for a free one. */
+#define GROUP_DETOURS_MAX 2u /* Hops that a job makes to avoid a member that could take it. */
 
-/* Members on this node come first among a group's. */
-static uint32_t group_local_len(const trp_snapshot_t *targets, const trp_target_group_t *group)
-{
-    uint32_t len = 0;
-    while (len < group->member_len && targets->members[group->member_first + len].node == 0) {
-        len++;
-    }
-    return len;
-}
+/* ---- the dispatcher or node ------------------------------------------------------------------- */
 
 /* The one of the members from `first` to before `end` that the hash falls on; NULL when there are none. */
 static const trp_target_member_t *group_best(const trp_target_member_t *members, uint32_t first,
@@ -51,7 +44,7 @@ static const trp_target_member_t *group_choose_hash(const trp_pubsub_shard_t *sh
                                                     const trp_target_group_t *group, uint32_t hash)
 {
     uint64_t score = 0;
-    uint32_t local_len = group_local_len(targets, group);
+    const uint32_t local_len = group->local_len;
     const trp_target_member_t *members = &targets->members[group->member_first];
     const trp_target_member_t *best =
         group_best(members, local_len, group->member_len, hash, &score);
@@ -60,6 +53,20 @@ static const trp_target_member_t *group_choose_hash(const trp_pubsub_shard_t *sh
         best = group_best(members, 0, local_len, hash, &score);
     }
     return best;
+}
+
+/* One of the group's first `len` members, by weight; a busy one only if all these are busy. */
+static const trp_target_member_t *group_choose_free(trp_pubsub_shard_t *shard,
+                                                    const trp_route_cache_topic_t *topic,
+                                                    const trp_target_group_t *group, uint32_t len,
+                                                    const trp_choice_t *choice)
+{
+    const trp_target_member_t *last = &topic->targets->members[group->member_first + len - 1];
+    const bool has_free = last->free_through > 0;
+    const uint64_t which = (uint64_t)topic->name->id << 32 | group->id;
+    const uint32_t at =
+        trp_choose(shard, choice, which, has_free ? last->free_through : last->through);
+    return trp_snapshot_member(topic->targets, group, at, has_free);
 }
 
 const trp_target_member_t *trp_group_choose(trp_pubsub_shard_t *shard,
@@ -71,8 +78,7 @@ const trp_target_member_t *trp_group_choose(trp_pubsub_shard_t *shard,
     if (trp_choice_is_hashed(shard, choice)) {
         return group_choose_hash(shard, targets, group, trp_choice_hash(choice));
     }
-    uint64_t which = (uint64_t)topic->name->id << 32 | group->id;
-    return trp_snapshot_member(targets, group, trp_choose(shard, choice, which, group->weight));
+    return group_choose_free(shard, topic, group, group->member_len, choice);
 }
 
 bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
@@ -91,33 +97,62 @@ bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 
 /* ---- the member ------------------------------------------------------------------------------ */
 
-/* Whether it takes the message: one that is stopping does not, though its subscription is still there. */
-static bool group_is_active(trp_pubsub_shard_t *shard, const trp_subscriber_t *subscriber,
-                            const trp_publication_t *what)
+/* A job goes to the member with the lowest rank. */
+typedef enum group_rank {
+    GROUP_FREE,
+    GROUP_BUSY,
+    GROUP_FULL, /* One more job would slow its publisher, or be dropped. */
+    GROUP_DRAINING,
+    GROUP_ECHO,   /* From here on, a member takes nothing. */
+    GROUP_ABSENT, /* It is pending or stopping. */
+} group_rank_t;
+
+typedef struct group_pick {
+    const trp_subscriber_t *member; /* Valid with a rank below GROUP_ECHO. */
+    group_rank_t rank;
+} group_pick_t;
+
+static group_rank_t group_rank(trp_pubsub_shard_t *shard, const trp_subscriber_t *subscriber,
+                               const trp_publication_t *what)
 {
     const trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
-    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
-        trp_fanout_is_echo(shard, subscription, what)) {
-        return false;
-    }
     const troupe_actor_t *cell = trp_cell_find(shard->d, subscriber->actor);
-    return cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0;
+    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE || cell == NULL ||
+        (cell->flags & TRP_CELL_STOPPING) != 0) {
+        return GROUP_ABSENT;
+    }
+    if (trp_fanout_is_echo(shard, subscription, what)) {
+        return GROUP_ECHO;
+    }
+    if ((subscription->avoid & TRP_AVOID_DRAINING) != 0) {
+        return GROUP_DRAINING;
+    }
+    if (!trp_mailbox_is_plain(cell) && trp_mailbox_is_full(cell)) {
+        return GROUP_FULL;
+    }
+    if (subscription->avoid == 0) {
+        return GROUP_FREE;
+    }
+    return (cell->flags & TRP_CELL_CONGESTED) != 0 ? GROUP_FULL : GROUP_BUSY;
 }
 
-static const trp_subscriber_t *group_pick_hash(trp_pubsub_shard_t *shard,
-                                               const trp_route_cache_topic_t *topic,
-                                               const trp_publication_t *what,
-                                               const trp_routing_words_t *words)
+/* A key stays with its member, however busy that is. */
+static group_pick_t group_pick_hash(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                    const trp_publication_t *what, const trp_routing_words_t *words)
 {
-    const trp_subscriber_t *best = NULL;
+    group_pick_t best = {NULL, GROUP_ABSENT};
     uint64_t best_score = 0;
     for (uint32_t list = 0; list <= topic->targets->pattern_len; list++) {
         trp_route_cache_group_t *group = trp_fanout_group(shard, topic, words->group, list);
         for (uint32_t i = 0; group != NULL && i < group->members.len; i++) {
             const trp_subscriber_t *member = &trp_subscribers_items(&group->members)[i];
             uint64_t score = trp_choose_score((uint32_t)words->token, member->actor, 1);
-            if ((best == NULL || score > best_score) && group_is_active(shard, member, what)) {
-                best = member;
+            if (best.rank < GROUP_ECHO && score <= best_score) {
+                continue;
+            }
+            const group_rank_t rank = group_rank(shard, member, what);
+            if (rank < GROUP_ECHO || rank < best.rank) {
+                best = (group_pick_t){member, rank};
                 best_score = score;
             }
         }
@@ -142,108 +177,187 @@ static uint32_t group_first_list(trp_pubsub_shard_t *shard, const trp_route_cach
     return first;
 }
 
-/* An active member, in turn; NULL when there is none. */
-static const trp_subscriber_t *group_pick_next(trp_pubsub_shard_t *shard,
-                                               const trp_route_cache_topic_t *topic,
-                                               const trp_publication_t *what, uint32_t group_id)
+/* The next member in turn among those with the lowest rank. */
+static group_pick_t group_pick_in_list(trp_pubsub_shard_t *shard, trp_route_cache_group_t *group,
+                                       const trp_publication_t *what)
 {
-    uint32_t lists = topic->targets->pattern_len + 1;
-    uint32_t first = group_first_list(shard, topic, group_id);
-    for (uint32_t list = 0; list < lists; list++) {
-        trp_route_cache_group_t *group =
-            trp_fanout_group(shard, topic, group_id, (first + list) % lists);
-        for (uint32_t i = 0; group != NULL && i < group->members.len; i++) {
-            uint32_t at = group->next % group->members.len;
-            const trp_subscriber_t *member = &trp_subscribers_items(&group->members)[at];
+    group_pick_t best = {NULL, GROUP_ABSENT};
+    const uint32_t len = group->members.len;
+    const uint32_t first = group->next;
+    for (uint32_t i = 0;
+         i < len && best.rank != GROUP_FREE && (i < GROUP_LOOKS_MAX || best.rank >= GROUP_ECHO);
+         i++) {
+        const uint32_t at = (first + i) % len;
+        const trp_subscriber_t *member = &trp_subscribers_items(&group->members)[at];
+        const group_rank_t rank = group_rank(shard, member, what);
+        if (rank < best.rank) {
+            best = (group_pick_t){member, rank};
             group->next = at + 1;
-            if (group_is_active(shard, member, what)) {
-                return member;
-            }
         }
     }
-    return NULL;
+    return best;
 }
 
-/* Whether a member is a place to try when this dispatcher has none. What another node asks to have
- * confirmed stays on this one, for only this one can answer it. */
+static group_pick_t group_pick_next(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                    const trp_publication_t *what, uint32_t group_id)
+{
+    group_pick_t best = {NULL, GROUP_ABSENT};
+    uint32_t lists = topic->targets->pattern_len + 1;
+    uint32_t first = group_first_list(shard, topic, group_id);
+    for (uint32_t list = 0; list < lists && best.rank != GROUP_FREE; list++) {
+        trp_route_cache_group_t *group =
+            trp_fanout_group(shard, topic, group_id, (first + list) % lists);
+        const group_pick_t pick = group != NULL ? group_pick_in_list(shard, group, what) : best;
+        best = pick.rank < best.rank ? pick : best;
+    }
+    return best;
+}
+
+/* ---- passing a job on ------------------------------------------------------------------------ */
+
+/* `node` is not to be tried; 0: this dispatcher is not. What another node asks to have confirmed stays on this one, for
+ * only this one can answer it. */
 static bool group_may_try(const trp_pubsub_shard_t *shard, const trp_target_member_t *member,
-                          const trp_routing_words_t *words)
+                          const trp_routing_words_t *words, uint64_t node)
 {
     if (member->node == 0) {
-        return member->cache != shard->d->index;
+        return node != 0 || member->cache != shard->d->index;
     }
-    return words->origin == 0 || (words->route & TRP_ROUTE_CONFIRM) == 0;
+    return member->node != node && (words->origin == 0 || (words->route & TRP_ROUTE_CONFIRM) == 0);
 }
 
-/* Another dispatcher or node of the group, at random; NULL when there is none. */
-static const trp_target_member_t *group_other(trp_pubsub_shard_t *shard,
-                                              const trp_route_cache_topic_t *topic,
-                                              const trp_routing_words_t *words)
+/* The owner of the job's key if it may be tried, else a member at random that is free if possible. */
+const trp_target_member_t *trp_group_choose_other(trp_pubsub_shard_t *shard,
+                                                  const trp_route_cache_topic_t *topic,
+                                                  const trp_routing_words_t *words, uint64_t node)
 {
     const trp_target_group_t *group = trp_snapshot_group(topic->targets, words->group);
     if (group == NULL || words->hops >= TRP_ROUTE_HOPS_MAX) {
         return NULL;
     }
+    const trp_target_member_t *other = NULL;
+    if ((words->route & TRP_ROUTE_HASHED) != 0) {
+        other = group_choose_hash(shard, topic->targets, group, (uint32_t)words->token);
+        if (group_may_try(shard, other, words, node)) {
+            return other;
+        }
+        other = NULL;
+    }
     uint32_t start = (uint32_t)trp_random_below(&shard->d->random, group->member_len);
-    for (uint32_t i = 0; i < group->member_len; i++) {
-        uint32_t at = group->member_first + (start + i) % group->member_len;
-        if (group_may_try(shard, &topic->targets->members[at], words)) {
-            return &topic->targets->members[at];
+    for (uint32_t i = 0; i < group->member_len && (other == NULL || other->is_busy); i++) {
+        const trp_target_member_t *member =
+            &topic->targets->members[group->member_first + (start + i) % group->member_len];
+        if ((other == NULL || !member->is_busy) && group_may_try(shard, member, words, node)) {
+            other = member;
+        }
+    }
+    return other;
+}
+
+static void group_pass(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                       const trp_target_member_t *other, const trp_publication_t *what,
+                       const trp_routing_words_t *words)
+{
+    trp_routing_words_t next = *words;
+    next.hops++;
+    const bool is_sent = other->node != 0
+                             ? trp_publish_remote(shard, topic, other->node, what, &next)
+                             : trp_publish_routed(shard, topic, other->cache, what, &next);
+    if ((words->route & TRP_ROUTE_CONFIRM) == 0) {
+        return;
+    }
+    if (!is_sent) {
+        trp_confirm_reply(shard, words, (trp_publish_reach_t){.found = 1});
+    } else if (other->node != 0) {
+        trp_confirm_reply_by(shard, words, other->node);
+    }
+}
+
+/* Passes a job without a key to a free member elsewhere, if there is one. */
+static bool group_pass_to_free(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                               const trp_publication_t *what, const trp_routing_words_t *words)
+{
+    const trp_target_group_t *group = trp_snapshot_group(topic->targets, words->group);
+    if ((words->route & TRP_ROUTE_HASHED) != 0 || group == NULL ||
+        topic->targets->members[group->member_first + group->member_len - 1].free_through == 0) {
+        return false;
+    }
+    const trp_target_member_t *other = trp_group_choose_other(shard, topic, words, 0);
+    if (other == NULL || other->is_busy) {
+        return false;
+    }
+    group_pass(shard, topic, other, what, words);
+    return true;
+}
+
+/* This dispatcher as a member of the group, or NULL. */
+static const trp_target_member_t *group_own(const trp_pubsub_shard_t *shard,
+                                            const trp_snapshot_t *targets, uint32_t group_id)
+{
+    const trp_target_group_t *group = trp_snapshot_group(targets, group_id);
+    for (uint32_t i = 0; group != NULL && i < group->local_len; i++) {
+        if (targets->members[group->member_first + i].cache == shard->d->index) {
+            return &targets->members[group->member_first + i];
         }
     }
     return NULL;
 }
 
-/* Passes it on. False: there is nobody to pass it to, or it could not be sent, which is counted then. */
-static bool group_pass(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                       const trp_publication_t *what, const trp_routing_words_t *words,
-                       trp_publish_reach_t *ret_reach)
+static bool group_is_pending(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                             uint32_t group_id)
 {
-    trp_routing_words_t next = *words;
-    const trp_target_member_t *other = group_other(shard, topic, words);
-    next.hops++;
-    if (other == NULL) {
-        return false;
+    for (uint32_t list = 0; list <= topic->targets->pattern_len; list++) {
+        trp_route_cache_group_t *group = trp_fanout_group(shard, topic, group_id, list);
+        if (group != NULL && trp_fanout_is_pending(&group->members)) {
+            return true;
+        }
     }
-    if (!trp_group_send(shard, topic, other, what, &next)) {
-        ret_reach->found = 1;
-        return false;
-    }
-    if (other->node != 0 && (words->route & TRP_ROUTE_CONFIRM) != 0) {
-        trp_confirm_reply_by(shard, words, other->node);
-    }
-    return true;
+    return false;
 }
 
+/* No member here takes the job. If one is about to join, or the snapshot still lists those that have left, the job
+ * waits for that change. Each hop therefore starts from a snapshot without this dispatcher, and the job does not
+ * circle among members that leave together. */
 static void group_nobody(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                         const trp_publication_t *what, const trp_routing_words_t *words)
+                         const trp_publication_t *what, const trp_routing_words_t *words,
+                         group_rank_t rank)
 {
-    trp_publish_reach_t reach = {0, 0};
-    if ((words->route & TRP_ROUTE_WAIT) != 0 && trp_fanout_is_pending(shard, topic, words->group)) {
-        trp_confirm_reply_hold(shard, topic, what, words);
+    const trp_target_member_t *own =
+        rank == GROUP_ABSENT ? group_own(shard, topic->targets, words->group) : NULL;
+    const bool may_wait = own != NULL || group_is_pending(shard, topic, words->group);
+    if (((rank == GROUP_ECHO || (own != NULL && own->is_busy)) &&
+         group_pass_to_free(shard, topic, what, words)) ||
+        (may_wait && trp_confirm_reply_hold(shard, topic, what, words))) {
         return;
     }
-    if (group_pass(shard, topic, what, words, &reach)) {
-        return;
-    }
-    if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
-        trp_confirm_reply(shard, words, reach);
-    } else if (reach.found == 0) {
-        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    const trp_target_member_t *other = trp_group_choose_other(shard, topic, words, 0);
+    if (other != NULL) {
+        group_pass(shard, topic, other, what, words);
+    } else if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
+        trp_confirm_reply_decline(shard, words);
+    } else {
+        trp_publish_drop(shard, topic->name, what,
+                         may_wait ? TROUPE_DROP_MAILBOX_FULL : TROUPE_DROP_NO_SUBSCRIBER);
     }
 }
+
+/* ---- taking a job ---------------------------------------------------------------------------- */
 
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words)
 {
-    const trp_subscriber_t *member = (words->route & TRP_ROUTE_HASHED) != 0
-                                         ? group_pick_hash(shard, topic, what, words)
-                                         : group_pick_next(shard, topic, what, words->group);
-    if (member == NULL) {
-        group_nobody(shard, topic, what, words);
+    const bool is_keyed = (words->route & TRP_ROUTE_HASHED) != 0;
+    const group_pick_t pick = is_keyed ? group_pick_hash(shard, topic, what, words)
+                                       : group_pick_next(shard, topic, what, words->group);
+    if (pick.rank >= GROUP_ECHO) {
+        group_nobody(shard, topic, what, words, pick.rank);
         return;
     }
-    trp_publish_reach_t reach = trp_fanout_one(shard, topic, member, what);
+    if (pick.rank >= GROUP_FULL && words->hops < GROUP_DETOURS_MAX &&
+        group_pass_to_free(shard, topic, what, words)) {
+        return;
+    }
+    trp_publish_reach_t reach = trp_fanout_job(shard, topic, pick.member, what, !is_keyed);
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
         trp_confirm_reply(shard, words, reach);
     }
@@ -252,24 +366,76 @@ void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 void trp_group_here(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words)
 {
-    const trp_snapshot_t *targets = topic->targets;
-    const trp_target_group_t *group = trp_snapshot_group(targets, words->group);
-    uint32_t len = group != NULL ? group_local_len(targets, group) : 0;
-    if (len == 0) {
-        group_nobody(shard, topic, what, words);
+    static const trp_choice_t in_turn = {.routing = TROUPE_ROUTING_ROUND_ROBIN};
+    const trp_target_group_t *group = trp_snapshot_group(topic->targets, words->group);
+    if (group == NULL || group->local_len == 0) {
+        group_nobody(shard, topic, what, words, GROUP_ABSENT);
         return;
     }
-    const trp_target_member_t *members = &targets->members[group->member_first];
-    const trp_target_member_t *member = NULL;
-    if ((words->route & TRP_ROUTE_HASHED) != 0) {
-        uint64_t score = 0;
-        member = group_best(members, 0, len, (uint32_t)words->token, &score);
-    } else {
-        uint64_t which = (uint64_t)topic->name->id << 32 | group->id;
-        member =
-            trp_snapshot_member(targets, group, trp_choose_next(shard, which, group->local_weight));
-    }
+    uint64_t score = 0;
+    const trp_target_member_t *member =
+        (words->route & TRP_ROUTE_HASHED) != 0
+            ? group_best(&topic->targets->members[group->member_first], 0, group->local_len,
+                         (uint32_t)words->token, &score)
+            : group_choose_free(shard, topic, group, group->local_len, &in_turn);
     (void)trp_group_send(shard, topic, member, what, words);
+}
+
+/* ---- the jobs of a member that ends ---------------------------------------------------------- */
+
+/* The topic of an unread job, and its group's id. NULL: the message is no job of that actor, or its names are gone. */
+static trp_route_cache_topic_t *group_of_job(trp_pubsub_shard_t *shard, uint64_t id,
+                                             trp_message_t *message, uint32_t *ret_group)
+{
+    const uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
+    trp_route_cache_topic_t *topic = NULL;
+    const trp_atom_t *group = NULL;
+    trp_job_words_t job = {0};
+    if (trp_message_words(message) >= first + TRP_JOB_WORDS) {
+        memcpy(&job, trp_message_extension(message) + first, sizeof(job));
+    }
+    if (job.member != ~id || trp_intern_get(&shard->pubsub->names, trp_name_word_id(job.group), 0,
+                                            &group) != TROUPE_OK) {
+        return NULL;
+    }
+    *ret_group = trp_name_word(group) == job.group ? group->id : 0;
+    trp_intern_unref(&shard->pubsub->names, &group);
+    if ((message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
+        return trp_topic_of_word(shard, job.topic);
+    }
+    trp_space_t space = TRP_SPACE_TOPIC;
+    const trp_view_t name = trp_published_name(message, &space);
+    return trp_route_cache_resolve(&shard->cache, space, name, &topic) == TROUPE_OK ? topic : NULL;
+}
+
+bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_publication_t what;
+    trp_routing_words_t words;
+    uint32_t group = 0;
+    trp_route_cache_topic_t *topic =
+        shard != NULL ? group_of_job(shard, id, message, &group) : NULL;
+    if (topic == NULL) {
+        return false;
+    }
+    trp_publication_of(message, &what, &words);
+    words = (trp_routing_words_t){.group = group, .route = TRP_ROUTE_GROUP};
+    const group_pick_t pick = group_pick_next(shard, topic, &what, group);
+    const trp_target_member_t *other =
+        pick.rank != GROUP_FREE ? trp_group_choose_other(shard, topic, &words, 0) : NULL;
+    if (other != NULL && (!other->is_busy || pick.rank > GROUP_BUSY)) {
+        group_pass(shard, topic, other, &what, &words);
+    } else if (pick.rank < GROUP_ECHO) {
+        (void)trp_fanout_job(shard, topic, pick.member, &what, true);
+    } else if (!group_is_pending(shard, topic, group) ||
+               !trp_confirm_reply_hold(shard, topic, &what, &words)) {
+        return false;
+    }
+    trp_balance_take(d, TRP_USER); /* Its copy counts as a new message. */
+    trp_message_free(&d->pool, message);
+    return true;
 }
 
 /* ---- all groups of a topic ------------------------------------------------------------------- */

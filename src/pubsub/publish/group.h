@@ -59,6 +59,12 @@ const trp_target_member_t *trp_group_choose(trp_pubsub_shard_t *shard,
                                             const trp_route_cache_topic_t *topic,
                                             const trp_target_group_t *group,
                                             const trp_choice_t *choice);
+/* A member that is not on that other node. NULL: the group has none. */
+const trp_target_member_t *trp_group_choose_other(trp_pubsub_shard_t *shard,
+                                                  const trp_route_cache_topic_t *topic,
+                                                  const trp_routing_words_t *words, uint64_t node);
+/* The runtime's hook `unread`. */
+bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message);
 /* Sends to a chosen member, with words that say how. True when it is under way. */
 bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_target_member_t *member, const trp_publication_t *what,

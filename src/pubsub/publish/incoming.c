@@ -19,8 +19,8 @@ void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *to
     }
     trp_publish_reach_t reach = trp_fanout_plain(shard, topic, what);
     if (reach.found == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
-        trp_fanout_is_pending(shard, topic, 0)) {
-        trp_confirm_reply_hold(shard, topic, what, words);
+        trp_fanout_is_pending(&topic->subscribers) &&
+        trp_confirm_reply_hold(shard, topic, what, words)) {
         return;
     }
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
@@ -37,6 +37,7 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
     waiting->held_first = NULL;
     waiting->held_last = NULL;
     waiting->held_len = 0;
+    waiting->held_size = 0;
     while (message != NULL) {
         trp_message_t *next = message->next;
         trp_publication_t what;
@@ -46,25 +47,6 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
         trp_message_free(&shard->d->pool, message);
         message = next;
     }
-}
-
-static uint32_t incoming_id(uint32_t word)
-{
-    return word & ((1u << TRP_TOPIC_ID_BITS) - 1);
-}
-
-/* The topic's line; a dispatcher that has only pattern subscribers may not have resolved it yet. */
-static trp_route_cache_topic_t *incoming_find(trp_pubsub_shard_t *shard, uint32_t word)
-{
-    uint32_t id = incoming_id(word);
-    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, id);
-    if (topic == NULL) {
-        troupe_err_t err = trp_route_cache_resolve_any(&shard->cache, id, &topic);
-        if (err != TROUPE_OK) {
-            return NULL;
-        }
-    }
-    return trp_topic_word(topic) == word ? topic : NULL;
 }
 
 /* The only subscriber takes the cell itself. */
@@ -85,7 +67,7 @@ static TRP_ALWAYS_INLINE bool incoming_reuse(trp_pubsub_shard_t *shard,
 static TRP_NOINLINE void incoming_any(trp_pubsub_shard_t *shard, trp_message_t *message)
 {
     trp_dispatcher_t *d = shard->d;
-    trp_route_cache_topic_t *topic = incoming_find(shard, (uint32_t)message->target);
+    trp_route_cache_topic_t *topic = trp_topic_of_word(shard, (uint32_t)message->target);
     if (TRP_UNLIKELY(topic == NULL)) {
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         message->target = 0;
@@ -106,7 +88,7 @@ void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *me
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     TRP_ASSERT(shard != NULL);
     uint32_t word = (uint32_t)message->target;
-    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, incoming_id(word));
+    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, trp_name_word_id(word));
     if (TRP_UNLIKELY(topic == NULL || trp_topic_word(topic) != word ||
                      !incoming_reuse(shard, topic, message))) {
         incoming_any(shard, message);

@@ -44,6 +44,13 @@ void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
     }
 }
 
+trp_route_cache_topic_t *trp_topic_of_word(trp_pubsub_shard_t *shard, uint32_t word)
+{
+    trp_route_cache_topic_t *topic = NULL;
+    troupe_err_t err = trp_route_cache_resolve_any(&shard->cache, trp_name_word_id(word), &topic);
+    return err == TROUPE_OK && trp_topic_word(topic) == word ? topic : NULL;
+}
+
 void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, uint8_t cache,
                       const trp_publication_t *what)
 {

@@ -56,7 +56,7 @@ _Static_assert(TRP_ROUTE_WAIT == TRP_LINK_ROUTE_TRAILER &&
 typedef struct trp_routing_words {
     uint32_t group; /* Id of its name. */
     uint8_t route;
-    uint8_t hops; /* Times that another member was chosen because one was gone. */
+    uint8_t hops; /* Times that it was passed on to another member. */
     uint16_t reserved;
     /* High half: the confirmed publish to answer; of others, between nodes, the hops. Low half: hash of a
      * key. */
@@ -66,7 +66,7 @@ typedef struct trp_routing_words {
 
 #define TRP_ROUTING_WORDS (sizeof(trp_routing_words_t) / sizeof(uint64_t))
 _Static_assert(sizeof(trp_routing_words_t) == 24, "whole words");
-#define TRP_ROUTE_HOPS_MAX 3u
+#define TRP_ROUTE_HOPS_MAX 16u
 
 /* A message with TRP_MESSAGE_PUBLISHED carries its topic's name behind its body, because the name may be evicted
  * while the message waits:
@@ -104,6 +104,19 @@ static inline uint32_t trp_topic_word(const trp_route_cache_topic_t *topic)
 {
     return topic->id | topic->generation << TRP_TOPIC_ID_BITS;
 }
+
+static inline uint32_t trp_name_word(const trp_atom_t *name)
+{
+    return name->id | name->generation << TRP_TOPIC_ID_BITS;
+}
+
+static inline uint32_t trp_name_word_id(uint32_t word)
+{
+    return word & ((1u << TRP_TOPIC_ID_BITS) - 1);
+}
+
+/* The topic's line, which is resolved if need be. NULL: the topic is gone. */
+trp_route_cache_topic_t *trp_topic_of_word(trp_pubsub_shard_t *shard, uint32_t word);
 
 /* Counts and reports a cell that the ceiling refused. */
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;

@@ -68,6 +68,17 @@ trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uin
     return topic->name != NULL ? topic : NULL;
 }
 
+trp_route_cache_topic_t *trp_route_cache_next_waiting(const trp_route_cache_t *cache, uint32_t *id)
+{
+    while (*id >> TRP_ROUTE_CACHE_CHUNK_BITS < cache->chunk_len) {
+        trp_route_cache_topic_t *topic = trp_route_cache_any(cache, (*id)++);
+        if (topic != NULL && topic->waiting != NULL) {
+            return topic;
+        }
+    }
+    return NULL;
+}
+
 static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
 {
     uint32_t chunk = id >> TRP_ROUTE_CACHE_CHUNK_BITS;

@@ -132,6 +132,9 @@ static inline trp_route_cache_topic_t *trp_route_cache_at(const trp_route_cache_
 /* Whatever topic has that id now. */
 trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uint32_t id);
 
+/* The first topic from `*id` on at which something waits, or NULL. Moves `*id` behind it. */
+trp_route_cache_topic_t *trp_route_cache_next_waiting(const trp_route_cache_t *cache, uint32_t *id);
+
 /* The line of that name; NULL when it was not resolved. */
 trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, trp_space_t space,
                                               trp_view_t bytes);

@@ -97,7 +97,7 @@ static bool slow_subscriber_is_marked(trp_message_t *message, const void *contex
     uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
     const uint64_t *end = trp_message_payload(message);
     return (message->flags & TRP_MESSAGE_PUBLISHED) != 0 &&
-           trp_message_words(message) == first + SLOW_SUBSCRIBER_MARK_WORDS &&
+           (trp_message_words(message) - first) % SLOW_SUBSCRIBER_MARK_WORDS == 0 &&
            end[-1] == mark->topic && end[-2] == mark->subscription;
 }
 

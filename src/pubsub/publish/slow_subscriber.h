@@ -6,7 +6,7 @@
  * An actor may get the same publish by several subscriptions, each with a policy of its own. So a message
  * says at its end which one it is for:
  *
- *     extension: | foreign sender, if it is one | subscription, if it has a policy | topic |
+ *     extension: | foreign sender, if it is one | two words of a job, if it is one | subscription, if it has a policy | topic |
  *
  * Every drop is counted. Told are the first of an episode and, when it is over, how many the others were:
  * the sum of what is told is what was dropped.

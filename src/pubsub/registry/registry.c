@@ -4,7 +4,7 @@
 /* The registry's members, messages, time and version vectors. */
 
 #include "pubsub/registry/registry.h"
-#include "pubsub/registry/pattern_group.h"
+#include "pubsub/registry/joined_name.h"
 
 #include <string.h>
 
@@ -555,7 +555,7 @@ void trp_registry_withdraw(trp_registry_t *registry, uint64_t now)
     TRP_MAP_FOREACH(item, &registry->own.map)
     {
         const trp_registry_entry_t *entry = trp_node_entries_entry(item);
-        if (entry->name->space != TRP_SPACE_PATH || trp_pattern_group_is(entry->name)) {
+        if (entry->name->space != TRP_SPACE_PATH || trp_joined_name_is(entry->name)) {
             (void)!trp_registry_set(registry, entry->name, entry->group, 0, now);
         }
     }

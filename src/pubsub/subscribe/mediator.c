@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "pubsub/registry/codec.h"
-#include "pubsub/registry/pattern_group.h"
+#include "pubsub/registry/joined_name.h"
 #include "pubsub/registry/registry.h"
 #include "pubsub/subscribe/acks.h"
 #include "pubsub/tasks.h"
@@ -110,22 +110,41 @@ static void mediator_flush(trp_mediator_t *mediator)
     trp_registry_flush(&mediator->registry, d->now);
 }
 
-/* Tells the other nodes how many subscribers there are here. */
-static troupe_err_t mediator_announce(trp_mediator_t *mediator, const trp_atom_t *name,
-                                      const trp_atom_t *group, uint32_t weight)
+static trp_joined_kind_t mediator_busy_kind(const trp_atom_t *name)
+{
+    return name->space == TRP_SPACE_PATTERN ? TRP_JOINED_BUSY_PATTERN : TRP_JOINED_BUSY_TOPIC;
+}
+
+static troupe_err_t mediator_set_joined(trp_mediator_t *mediator, trp_joined_kind_t kind,
+                                        const trp_placing_t *here, uint32_t weight)
 {
     trp_intern_t *names = &mediator->pubsub->names;
-    weight = mediator->is_withdrawn && name->space != TRP_SPACE_PATH ? 0 : weight;
-    if (name->space != TRP_SPACE_PATTERN || group == NULL) {
-        return trp_registry_set(&mediator->registry, name, group, weight, mediator->d->now);
-    }
     const trp_atom_t *joined = NULL;
-    troupe_err_t err = trp_pattern_group_join(names, name, group, &joined);
+    troupe_err_t err =
+        trp_joined_name_join(names, kind, here->name, here->group, weight > 0, &joined);
     if (err == TROUPE_OK) {
         err = trp_registry_set(&mediator->registry, joined, NULL, weight, mediator->d->now);
     }
     trp_intern_unref(names, &joined);
-    return err;
+    return err == TROUPE_ENOENT ? TROUPE_OK : err;
+}
+
+/* Tells the other nodes how many subscribers there are here, and whether all of a group's are busy. */
+static troupe_err_t mediator_announce(trp_mediator_t *mediator, const trp_atom_t *name,
+                                      const trp_atom_t *group)
+{
+    trp_placing_t here = {.name = name, .group = group};
+    if (!mediator->is_withdrawn || name->space == TRP_SPACE_PATH) {
+        trp_directory_sum(&mediator->pubsub->directory, &here);
+    }
+    if (group != NULL) {
+        troupe_err_t err =
+            mediator_set_joined(mediator, mediator_busy_kind(name), &here, here.is_busy);
+        (void)err; /* The other nodes then take the members for free. */
+    }
+    return name->space == TRP_SPACE_PATTERN && group != NULL
+               ? mediator_set_joined(mediator, TRP_JOINED_PATTERN, &here, here.weight)
+               : trp_registry_set(&mediator->registry, name, group, here.weight, mediator->d->now);
 }
 
 static troupe_err_t mediator_place(trp_mediator_t *mediator, const trp_place_message_t *place)
@@ -133,13 +152,13 @@ static troupe_err_t mediator_place(trp_mediator_t *mediator, const trp_place_mes
     trp_placing_t placing = {.name = place->name,
                              .group = place->group,
                              .cache = (uint8_t)place->cache,
-                             .weight = place->weight};
+                             .weight = place->weight,
+                             .is_busy = place->is_busy};
     troupe_err_t err = mediator_directory(mediator, &placing);
     if (err != TROUPE_OK) {
         return err;
     }
-    uint32_t here = trp_directory_here(&mediator->pubsub->directory, place->name, place->group);
-    err = mediator_announce(mediator, place->name, place->group, here);
+    err = mediator_announce(mediator, place->name, place->group);
     mediator_flush(mediator);
     return err;
 }
@@ -215,6 +234,20 @@ static void mediator_send(void *context, uint64_t peer, trp_view_t bytes)
     }
 }
 
+/* Whether another node has said that its members of a group are busy. Either entry may come first. */
+static bool mediator_is_busy(trp_mediator_t *mediator, const trp_placing_t *placing)
+{
+    trp_intern_t *names = &mediator->pubsub->names;
+    const trp_registry_peer_t *peer = trp_registry_peer(&mediator->registry, placing->node);
+    const trp_atom_t *joined = NULL;
+    bool is_busy = placing->group != NULL && placing->weight > 0 && peer != NULL &&
+                   trp_joined_name_join(names, mediator_busy_kind(placing->name), placing->name,
+                                        placing->group, false, &joined) == TROUPE_OK &&
+                   trp_node_entries_find(&peer->bucket, joined, NULL) != NULL;
+    trp_intern_unref(names, &joined);
+    return is_busy;
+}
+
 static void mediator_entry(void *context, uint64_t owner, const trp_atom_t *name,
                            const trp_atom_t *group, uint32_t weight)
 {
@@ -223,10 +256,16 @@ static void mediator_entry(void *context, uint64_t owner, const trp_atom_t *name
     trp_intern_t *names = &mediator->pubsub->names;
     const trp_atom_t *parts[2] = {NULL, NULL};
     troupe_err_t err = TROUPE_OK;
-    if (trp_pattern_group_is(name)) {
-        err = trp_pattern_group_split(names, name, &parts[0], &parts[1]);
+    if (trp_joined_name_is(name)) {
+        err = trp_joined_name_split(names, name, &parts[0], &parts[1]);
         placing.name = parts[0];
         placing.group = parts[1];
+    }
+    if (err == TROUPE_OK && parts[0] != NULL && name->bytes[0] != TRP_JOINED_PATTERN) {
+        trp_directory_sum(&mediator->pubsub->directory, &placing);
+        placing.is_busy = weight > 0 && placing.weight > 0;
+    } else if (err == TROUPE_OK) {
+        placing.is_busy = mediator_is_busy(mediator, &placing);
     }
     err = err == TROUPE_OK ? mediator_directory(mediator, &placing) : err;
     trp_intern_unref(names, &parts[0]);
@@ -324,6 +363,19 @@ void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid)
     if (mediator->d != NULL) {
         trp_registry_on_session(&mediator->registry, uid, mediator->d->now);
     }
+}
+
+uint32_t trp_mediator_request_flush(trp_mediator_t *mediator, trp_view_t bytes)
+{
+    uint32_t len = 0;
+    for (uint32_t i = 0; i < mediator->registry.peer_len; i++) {
+        const trp_registry_peer_t *peer = mediator->registry.peers[i];
+        if (peer->is_reachable && trp_link_can_drain(mediator->d, peer->uid)) {
+            mediator_send(mediator, peer->uid, bytes);
+            len++;
+        }
+    }
+    return len;
 }
 
 bool trp_mediator_withdraw(trp_mediator_t *mediator)

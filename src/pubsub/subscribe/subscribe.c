@@ -7,12 +7,17 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "pubsub/confirm/confirm.h"
 #include "pubsub/publish/slow_subscriber.h"
-#include "pubsub/registry/pattern_group.h"
+#include "pubsub/registry/joined_name.h"
+#include "pubsub/subscribe/flush.h"
 #include "pubsub/tasks.h"
+
+/* Jobs wait this long for a member that is pending, and then go to others. */
+#define SUBSCRIBE_JOIN_NS (100 * TRP_NS_PER_MS)
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
@@ -25,6 +30,7 @@ static troupe_err_t subscribe_place(trp_pubsub_shard_t *shard, const trp_atom_t 
     place.name = trp_intern_ref(names, name);
     place.group = group != NULL ? trp_intern_ref(names, group) : NULL;
     place.weight = trp_subscription_count(&shard->cache, name, group);
+    place.is_busy = trp_subscription_is_busy(&shard->cache, name, group);
     place.cache = shard->d->index;
     troupe_err_t err =
         trp_dispatcher_post(shard->d, trp_runtime_system_index(shard->pubsub->runtime),
@@ -34,6 +40,30 @@ static troupe_err_t subscribe_place(trp_pubsub_shard_t *shard, const trp_atom_t 
         trp_intern_unref(names, &place.group);
     }
     return err;
+}
+
+static void subscribe_avoid(trp_pubsub_shard_t *shard, trp_subscription_t *subscription,
+                            uint8_t reason, bool is_on)
+{
+    static const trp_place_message_t no_wish = {.token = 0};
+    if (trp_subscription_avoid(&shard->cache, subscription, reason, is_on)) {
+        troupe_err_t err =
+            subscribe_place(shard, subscription->name, subscription->group, &no_wish);
+        (void)err; /* The next change says as much. */
+    }
+}
+
+void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_subscription_t *subscription =
+        shard != NULL ? trp_subscription_first(&shard->cache, id) : NULL;
+    const troupe_actor_t *cell = subscription != NULL ? trp_cell_find(d, id) : NULL;
+    is_busy = is_busy || cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0;
+    for (; subscription != NULL; subscription = subscription->actor_next) {
+        subscribe_avoid(shard, subscription, TRP_AVOID_BUSY, is_busy);
+    }
 }
 
 static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
@@ -54,12 +84,6 @@ static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
 }
 
 /* ---- ops ------------------------------------------------------------------------------------- */
-
-static trp_op_t *op_find(const trp_pubsub_shard_t *shard, uint64_t token)
-{
-    const uint64_t *value = trp_map_find(&shard->ops, token);
-    return value != NULL ? (trp_op_t *)(uintptr_t)*value : NULL;
-}
 
 static troupe_err_t op_create(trp_pubsub_shard_t *shard, const trp_op_t *wish, trp_op_t **ret_op)
 {
@@ -89,6 +113,7 @@ static void op_free(trp_pubsub_shard_t *shard, trp_op_t *op)
     if (op->subscription != NULL) {
         op->subscription->op = NULL;
     }
+    trp_alarm_cancel(shard->d, &op->alarm);
     (void)trp_map_remove(&shard->ops, op->token, NULL);
     trp_free(op);
 }
@@ -97,16 +122,40 @@ void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard)
 {
     TRP_MAP_FOREACH(entry, &shard->ops)
     {
-        trp_free((trp_op_t *)(uintptr_t)entry->value);
+        trp_op_t *op = (trp_op_t *)(uintptr_t)entry->value;
+        trp_alarm_cancel(shard->d, &op->alarm);
+        trp_free(op);
     }
     trp_map_fini(&shard->ops);
 }
 
-static void subscribe_wake(trp_pubsub_shard_t *shard, const trp_atom_t *name)
+/* Ends the op that a subscription has, if any. */
+static void op_cancel(trp_pubsub_shard_t *shard, const trp_subscription_t *subscription)
+{
+    static const trp_acked_message_t canceled = {.error = TROUPE_ECANCELED};
+    trp_op_t *op = subscription->op;
+    if (op != NULL) {
+        subscribe_tell(shard, op, &canceled);
+        op_free(shard, op);
+    }
+}
+
+static void op_join_is_late(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    const trp_op_t *op = TRP_CONTAINER_OF(alarm, trp_op_t, alarm);
+    subscribe_avoid(trp_pubsub_shard_of(d), op->subscription, TRP_AVOID_JOINING, true);
+}
+
+/* A subscription has turned active, or is gone. A group on a pattern may hold jobs at any topic. */
+static void subscribe_wake(trp_pubsub_shard_t *shard, const trp_atom_t *name, bool has_group)
 {
     trp_route_cache_topic_t *topic = trp_route_cache_at(&shard->cache, name->id, name->generation);
     if (topic != NULL) {
         trp_confirm_wake(shard, topic);
+    } else if (has_group) {
+        for (uint32_t id = 0; (topic = trp_route_cache_next_waiting(&shard->cache, &id)) != NULL;) {
+            trp_confirm_wake(shard, topic);
+        }
     }
 }
 
@@ -115,7 +164,7 @@ void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_acked_message_t acked = TRP_PAYLOAD(trp_acked_message_t, payload, size);
-    trp_op_t *op = shard != NULL ? op_find(shard, acked.token) : NULL;
+    trp_op_t *op = trp_pubsub_shard_op(shard, acked.token);
     if (op == NULL) {
         return;
     }
@@ -125,7 +174,8 @@ void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
         trp_subscription_activate(&shard->cache, subscription);
         const trp_atom_t *name = trp_intern_ref(&shard->pubsub->names, subscription->name);
         op_free(shard, op);
-        subscribe_wake(shard, name);
+        subscribe_avoid(shard, subscription, TRP_AVOID_JOINING, false);
+        subscribe_wake(shard, name, subscription->group != NULL);
         trp_intern_unref(&shard->pubsub->names, &name);
         return;
     }
@@ -162,12 +212,7 @@ void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
 static void subscribe_remove(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
 {
     static const trp_place_message_t no_wish = {.token = 0};
-    static const trp_acked_message_t canceled = {.error = TROUPE_ECANCELED};
-    trp_op_t *op = subscription->op;
-    if (op != NULL) {
-        subscribe_tell(shard, op, &canceled);
-        op_free(shard, op);
-    }
+    op_cancel(shard, subscription);
     trp_intern_t *names = &shard->pubsub->names;
     const trp_atom_t *name = trp_intern_ref(names, subscription->name);
     const trp_atom_t *group =
@@ -176,7 +221,7 @@ static void subscribe_remove(trp_pubsub_shard_t *shard, trp_subscription_t *subs
     trp_subscription_remove(&shard->cache, subscription);
     troupe_err_t err = subscribe_place(shard, name, group, &no_wish);
     (void)err; /* Publishes then still come here, and are counted as without a subscriber. */
-    subscribe_wake(shard, name);
+    subscribe_wake(shard, name, group != NULL);
     trp_intern_unref(names, &name);
     trp_intern_unref(names, &group);
 }
@@ -224,6 +269,11 @@ static void subscribe_make_op(const subscribe_call_t *call, trp_op_t *ret_op)
     ret_op->is_silent = call->options.no_ack;
 }
 
+static uint32_t subscribe_timeout_ms(const subscribe_call_t *call)
+{
+    return call->options.timeout_ms != 0 ? call->options.timeout_ms : TRP_SUBSCRIBE_TIMEOUT_MS;
+}
+
 static troupe_err_t subscribe_add(const subscribe_call_t *call, trp_subscription_t **ret_found,
                                   bool *ret_is_new)
 {
@@ -254,13 +304,17 @@ static troupe_err_t subscribe_enter(const subscribe_call_t *call)
     if (err != TROUPE_OK) {
         return err;
     }
+    if ((subscription->avoid & TRP_AVOID_DRAINING) != 0) {
+        op_cancel(shard, subscription);
+        subscribe_avoid(shard, subscription, TRP_AVOID_DRAINING, false);
+    }
     subscribe_make_op(call, &wish);
+    wish.alarm.fn = op_join_is_late;
     wish.subscription = is_new ? subscription : NULL;
     err = op_create(shard, &wish, &op);
     if (err == TROUPE_OK) {
         trp_place_message_t place = {.token = op->token, .is_cluster = call->options.cluster};
-        place.timeout_ms =
-            call->options.timeout_ms != 0 ? call->options.timeout_ms : TRP_SUBSCRIBE_TIMEOUT_MS;
+        place.timeout_ms = subscribe_timeout_ms(call);
         err = subscribe_place(shard, call->name, call->group, &place);
     }
     if (err != TROUPE_OK) {
@@ -270,8 +324,46 @@ static troupe_err_t subscribe_enter(const subscribe_call_t *call)
         if (is_new) {
             trp_subscription_remove(&shard->cache, subscription);
         }
+    } else if (is_new && call->group != NULL) {
+        trp_alarm_set(shard->d, &op->alarm, trp_dispatcher_now(shard->d) + SUBSCRIBE_JOIN_NS);
     }
     return err;
+}
+
+/* The flush is complete, or its time is over. */
+static void subscribe_drained(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_op_t *op = TRP_CONTAINER_OF(alarm, trp_op_t, alarm);
+    const trp_op_t done = *op;
+    const trp_acked_message_t acked = {
+        .error = trp_flush_is_complete(&op->flush) ? TROUPE_OK : TROUPE_ETIMEOUT, .nodes = 1};
+    op_free(shard, op);
+    subscribe_remove(shard, done.subscription);
+    subscribe_tell(shard, &done, &acked);
+}
+
+/* The subscription stays until all that was published before has arrived. */
+static troupe_err_t subscribe_drain(const subscribe_call_t *call, trp_subscription_t *subscription)
+{
+    trp_pubsub_shard_t *shard = call->shard;
+    trp_op_t wish;
+    trp_op_t *op = NULL;
+    subscribe_make_op(call, &wish);
+    wish.alarm.fn = subscribe_drained;
+    troupe_err_t err = op_create(shard, &wish, &op);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    op_cancel(shard, subscription);
+    op->subscription = subscription;
+    subscription->op = op;
+    subscribe_avoid(shard, subscription, TRP_AVOID_DRAINING, true);
+    trp_alarm_set(
+        shard->d, &op->alarm,
+        trp_clock_add(trp_dispatcher_now(shard->d), trp_clock_from_ms(subscribe_timeout_ms(call))));
+    trp_flush_begin(shard, op);
+    return TROUPE_OK;
 }
 
 /* The acknowledgement goes behind what is queued already, and nothing comes after it. */
@@ -281,6 +373,10 @@ static troupe_err_t subscribe_leave(const subscribe_call_t *call)
     trp_op_t op;
     trp_subscription_t *subscription =
         trp_subscription_find(&call->shard->cache, call->self->id, call->name, call->group);
+    if (subscription != NULL && subscription->state == TRP_SUBSCRIPTION_ACTIVE &&
+        call->options.drain) {
+        return subscribe_drain(call, subscription);
+    }
     if (subscription != NULL) {
         subscribe_remove(call->shard, subscription);
     } else {
@@ -376,7 +472,7 @@ static troupe_err_t subscribe_pattern(const troupe_actor_t *self, trp_view_t pat
     troupe_err_t err = subscribe_begin(self, options, answer, &call);
     if (err == TROUPE_OK) {
         bool is_long = call.options.group != NULL &&
-                       !trp_pattern_group_fits(pattern.size, call.options.group_size);
+                       !trp_joined_name_fits(pattern.size, call.options.group_size);
         err = is_long || pattern.data == NULL ? TROUPE_EINVAL : trp_pattern_check(pattern);
     }
     if (err == TROUPE_OK) {

@@ -20,6 +20,7 @@ bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
 
 /* The runtime's: an actor of this dispatcher has ended. */
 void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id);
+void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
 void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard);
 
 #endif

@@ -194,6 +194,9 @@ static troupe_err_t subscription_enter(trp_route_cache_t *cache, trp_subscribers
         subscription->at = subscribers_push(list, subscriber);
         subscription->number = cache->next_subscription++;
         cache->subscription_len++;
+        const trp_subscription_t *older = subscription->actor_next;
+        (void)trp_subscription_avoid(cache, subscription, TRP_AVOID_BUSY,
+                                     older != NULL && (older->avoid & TRP_AVOID_BUSY) != 0);
     }
     return err;
 }
@@ -269,8 +272,37 @@ void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *sub
     }
 }
 
+static trp_route_cache_group_t *subscription_group(const trp_route_cache_t *cache,
+                                                   const trp_atom_t *name, const trp_atom_t *group)
+{
+    return group != NULL ? (trp_route_cache_group_t *)trp_subscription_list(cache, name, group)
+                         : NULL;
+}
+
+bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name,
+                              const trp_atom_t *group)
+{
+    const trp_route_cache_group_t *here = subscription_group(cache, name, group);
+    return here != NULL && here->avoided_len == here->members.len;
+}
+
+bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription,
+                            uint8_t reason, bool is_on)
+{
+    trp_route_cache_group_t *group =
+        subscription_group(cache, subscription->name, subscription->group);
+    const bool was_avoided = subscription->avoid != 0;
+    subscription->avoid =
+        (uint8_t)(is_on ? subscription->avoid | reason : subscription->avoid & ~reason);
+    if (group == NULL || was_avoided == (subscription->avoid != 0)) {
+        return false;
+    }
+    return (was_avoided ? group->avoided_len-- : ++group->avoided_len) == group->members.len;
+}
+
 void trp_subscription_remove(trp_route_cache_t *cache, trp_subscription_t *subscription)
 {
+    (void)trp_subscription_avoid(cache, subscription, UINT8_MAX, false);
     trp_subscribers_t *list = trp_subscription_list(cache, subscription->name, subscription->group);
     TRP_ASSERT(list != NULL);
     subscribers_remove(list, subscription->at);

@@ -23,6 +23,13 @@ typedef enum trp_subscription_state {
     TRP_SUBSCRIPTION_ACTIVE = 2,
 } trp_subscription_state_t;
 
+/* Why a group prefers its other members. */
+enum {
+    TRP_AVOID_BUSY = 1 << 0,    /* Its actor has a long backlog, or is stopping. */
+    TRP_AVOID_JOINING = 1 << 1, /* It has been pending for long. */
+    TRP_AVOID_DRAINING = 1 << 2,
+};
+
 struct trp_subscription {
     uint64_t actor;
     const trp_atom_t *name;  /* A topic, path or pattern; referenced. */
@@ -36,6 +43,7 @@ struct trp_subscription {
     uint64_t untold;        /* Messages it was too slow for, of which nobody has been told yet. */
     uint8_t state;          /* trp_subscription_state_t */
     uint8_t slow;           /* troupe_slow_t */
+    uint8_t avoid;          /* TRP_AVOID_* */
     bool with_topic;
     bool no_echo;
     bool is_slow_told; /* In an episode of being too slow. */
@@ -45,6 +53,7 @@ struct trp_subscription {
 typedef struct trp_route_cache_group {
     trp_subscribers_t members;
     uint32_t next; /* Round robin. */
+    uint32_t avoided_len;
 } trp_route_cache_group_t;
 
 typedef struct trp_subscribing {
@@ -70,6 +79,13 @@ trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint6
 
 /* From now on it takes messages. */
 void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *subscription);
+
+/* Sets or clears a reason to avoid it. Returns whether that changes trp_subscription_is_busy. */
+bool trp_subscription_avoid(trp_route_cache_t *cache, trp_subscription_t *subscription,
+                            uint8_t reason, bool is_on);
+/* Whether the group has members on this dispatcher, and avoids them all. */
+bool trp_subscription_is_busy(const trp_route_cache_t *cache, const trp_atom_t *name,
+                              const trp_atom_t *group);
 
 /* Takes it out and frees it. */
 void trp_subscription_remove(trp_route_cache_t *cache, trp_subscription_t *subscription);

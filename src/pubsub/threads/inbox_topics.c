@@ -31,6 +31,12 @@ typedef struct topics_call {
     troupe_subscribe_options_t options;
 } topics_call_t;
 
+/* A drain is answered in the inbox, behind the last message. */
+static bool topics_is_drain(const topics_call_t *call)
+{
+    return call->is_leaving && call->options.drain;
+}
+
 static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, void *context)
 {
     topics_call_t *call = context;
@@ -44,7 +50,7 @@ static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, voi
     if (err != TROUPE_OK) {
         return err;
     }
-    shard->reply_to = ask_id;
+    shard->reply_to = topics_is_drain(call) ? 0 : ask_id;
     if (call->pattern != NULL) {
         err = (call->is_leaving ? troupe_unsubscribe_pattern : troupe_subscribe_pattern)(
             self, call->pattern, strlen(call->pattern), &call->options);
@@ -71,7 +77,7 @@ static troupe_err_t topics_call(troupe_inbox_t *inbox, topics_call_t call,
     ask.start = topics_call_start;
     ask.context = &call;
     ask.replies = &letter;
-    ask.replies_max = options->no_ack ? 0 : 1;
+    ask.replies_max = options->no_ack || topics_is_drain(&call) ? 0 : 1;
     troupe_err_t err = trp_thread_ask(trp_inbox_runtime(inbox), &ask);
     if (letter != NULL) {
         bool is_ack = letter->view.type.id == TROUPE_TYPE_PUBSUB_ACK.id;

@@ -192,7 +192,7 @@ static void groups_leave_out_members_that_cannot_be_reached(void)
     CHECK_EQ_U64(topic->flags, 0); /* A plain publish goes nowhere. */
     uint32_t hits[3] = {0, 0, 0};
     for (uint32_t at = 0; at < group->weight; at++) {
-        const trp_target_member_t *member = trp_snapshot_member(topic->targets, group, at);
+        const trp_target_member_t *member = trp_snapshot_member(topic->targets, group, at, false);
         hits[member->node == 0 ? 0 : member->node == NODE_B ? 1 : 2]++;
     }
     CHECK_EQ_U64(hits[0], 2);

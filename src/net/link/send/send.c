@@ -417,12 +417,23 @@ static TRP_NOINLINE trp_remote_verdict_t send_priority(trp_outbox_t *outbox, trp
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
 }
 
-bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid)
+static const trp_out_t *send_find(trp_dispatcher_t *d, uint64_t uid)
 {
     trp_outbox_t *outbox = trp_outbox_of(d);
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
-    const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    return outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+}
+
+bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid)
+{
+    const trp_out_t *out = send_find(d, uid);
     return out != NULL && atomic_load(&out->peer->takes_trailers);
+}
+
+bool trp_link_can_drain(trp_dispatcher_t *d, uint64_t uid)
+{
+    const trp_out_t *out = send_find(d, uid);
+    return out != NULL && atomic_load(&out->peer->can_drain);
 }
 
 uint64_t trp_link_undelivered(trp_dispatcher_t *d)

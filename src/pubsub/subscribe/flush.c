@@ -1,0 +1,113 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "pubsub/subscribe/flush.h"
+
+#include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/subscribe/mediator.h"
+
+/* Where markers go. */
+typedef struct flush_request {
+    uint64_t node; /* 0: this node. */
+    uint64_t token;
+    uint32_t index;
+} flush_request_t;
+
+/* One marker, and what else it shows to be due. */
+typedef struct flush_marker {
+    uint64_t token;
+    trp_flush_t due;
+} flush_marker_t;
+
+static void flush_count(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const flush_marker_t marker = TRP_PAYLOAD(flush_marker_t, payload, size);
+    trp_op_t *op = trp_pubsub_shard_op(trp_pubsub_shard_of(d), marker.token);
+    if (op == NULL) {
+        return;
+    }
+    op->flush.nodes += marker.due.nodes;
+    op->flush.markers += marker.due.markers - 1;
+    op->flush.has_nodes = op->flush.has_nodes || marker.due.has_nodes;
+    if (trp_flush_is_complete(&op->flush)) {
+        trp_alarm_set(d, &op->alarm, d->now);
+    }
+}
+
+static void flush_post(trp_dispatcher_t *d, uint32_t index, const flush_marker_t *marker)
+{
+    troupe_err_t err = trp_dispatcher_post(d, index, flush_count, marker, sizeof(*marker));
+    (void)err;
+}
+
+/* The route CONFIRM takes a marker to every dispatcher of the other node. */
+static void flush_send(trp_pubsub_shard_t *shard, uint64_t node, const uint8_t *bytes)
+{
+    static const uint8_t path = TRP_FLUSH_PATH;
+    static const trp_routing_words_t words = {.route = TRP_ROUTE_CONFIRM};
+    const trp_publication_t marker = {
+        .data = bytes, .size = TRP_FLUSH_SIZE, .type = TROUPE_TYPE_BYTES.id};
+    trp_route_cache_topic_t *topic = NULL;
+    if (trp_route_cache_resolve(&shard->cache, TRP_SPACE_PATH, trp_view_make(&path, 1), &topic) ==
+        TROUPE_OK) {
+        (void)trp_publish_remote(shard, topic, node, &marker, &words);
+    }
+}
+
+/* Runs on each dispatcher of a node. */
+static void flush_mark(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const flush_request_t request = TRP_PAYLOAD(flush_request_t, payload, size);
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const bool is_system = d->index == trp_runtime_system_index(d->runtime);
+    uint8_t bytes[TRP_FLUSH_SIZE] = {TRP_CONFIRM_REPLY_MARK};
+    flush_marker_t marker = {.token = request.token, .due.has_nodes = is_system};
+    if (shard == NULL) {
+        return;
+    }
+    trp_store_le64(bytes + 1, request.token);
+    bytes[9] = (uint8_t)request.index;
+    if (request.node != 0) {
+        bytes[0] = (uint8_t)(is_system ? d->runtime->len : 0);
+        flush_send(shard, request.node, bytes);
+        return;
+    }
+    if (is_system) {
+        marker.due.nodes = trp_mediator_request_flush(shard->pubsub->mediator,
+                                                      trp_view_make(bytes, sizeof(bytes)));
+    }
+    flush_post(d, request.index, &marker);
+}
+
+static void flush_request(trp_dispatcher_t *d, const flush_request_t *request)
+{
+    for (uint32_t i = 0; i < d->runtime->len; i++) {
+        troupe_err_t err = trp_dispatcher_post(d, i, flush_mark, request, sizeof(*request));
+        (void)err;
+    }
+}
+
+void trp_flush_begin(trp_pubsub_shard_t *shard, trp_op_t *op)
+{
+    op->flush.markers = shard->d->runtime->len;
+    flush_request(shard->d, &(flush_request_t){.token = op->token, .index = shard->d->index});
+}
+
+void trp_flush_answer(trp_dispatcher_t *d, uint64_t node, trp_view_t request)
+{
+    flush_request(d, &(flush_request_t){node, trp_load_le64(request.data + 1), request.data[9]});
+}
+
+void trp_flush_receive(trp_pubsub_shard_t *shard, const trp_publication_t *marker)
+{
+    trp_dispatcher_t *d = shard->d;
+    const uint8_t *bytes = marker->data;
+    if (marker->shared != NULL || marker->size != TRP_FLUSH_SIZE || bytes[9] >= d->runtime->len) {
+        return;
+    }
+    flush_marker_t passed = {.token = trp_load_le64(bytes + 1)};
+    if (bytes[0] != 0 && d->index == 0) {
+        passed.due = (trp_flush_t){.nodes = -1, .markers = (int64_t)bytes[0] * d->runtime->len};
+    }
+    flush_post(d, bytes[9], &passed);
+}
