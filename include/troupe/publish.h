@@ -32,14 +32,14 @@ typedef struct troupe_publish_options {
     size_t headers_len;
     /* For ports only: an inbox or actor of this node that appears as the sender, and gets the replies. */
     troupe_ref_t from;
+    /* No subscriber slows this publish. One that is behind loses its oldest messages of the topic. Since 0.3. */
+    bool never_wait;
 } troupe_publish_options_t;
 
 #define TROUPE_PUBLISH_OPTIONS_INIT                                                                \
     {                                                                                              \
         sizeof(troupe_publish_options_t), TROUPE_TO_SUBSCRIBERS, TROUPE_ROUTING_DEFAULT, 0, 0, 0,  \
-        {                                                                                          \
-            0, 0                                                                                   \
-        }                                                                                          \
+            {0, 0}, false                                                                          \
     }
 
 /* As troupe_publish, with options, which may be NULL. EINVAL and ETOOBIG also for the headers. */

@@ -20,7 +20,7 @@
 #include "actor/api/actor.h"
 #include "actor/api/balance.h"
 #include "actor/delivery/channel_set.h"
-#include "actor/flow/paused_keys.h"
+#include "actor/flow/throttle.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
 #include "actor/scheduler/groups.h"
@@ -42,7 +42,7 @@ typedef struct trp_runtime_core {
     pthread_mutex_t channel_sets_mutex;
     trp_depot_t depot;
     trp_names_t names;
-    trp_paused_keys_t paused;
+    trp_throttles_t throttles;
     trp_event_hub_t *events;
     trp_offload_t *offload;
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];

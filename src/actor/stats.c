@@ -124,7 +124,8 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += core->spawned;
     stats->asks += core->asks.len;
-    stats->timers += trp_wheel_len(&core->wheel) - (core->flow.is_checking_channels ? 1 : 0);
+    stats->timers +=
+        trp_wheel_len(&core->wheel) - core->flow.alarms - (core->flow.is_checking_channels ? 1 : 0);
     stats->parked += core->parked;
     stats->wakeups += atomic_load_explicit(&core->channel_set.waker.wakeups, memory_order_relaxed);
 }

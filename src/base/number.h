@@ -15,6 +15,11 @@ static inline uint64_t trp_min(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
+static inline uint64_t trp_max(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 /* An option of 0 means its default. */
 static inline uint32_t trp_or(uint32_t option, uint32_t fallback)
 {

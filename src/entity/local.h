@@ -117,6 +117,12 @@ static inline trp_entity_t *trp_entity_of(const troupe_actor_t *cell)
     return (trp_entity_t *)((uintptr_t)cell + cell->cell_size - sizeof(trp_entity_t));
 }
 
+static inline trp_destination_t trp_entity_destination(const troupe_entity_t *to)
+{
+    return (trp_destination_t){TRP_FLOW_ENTITY, .ref.id = to->kind->id,
+                               .name = trp_view_make(to->key.data, to->key.size)};
+}
+
 static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
 {
     return (troupe_text_t){(const char *)entity - entity->key_size, entity->key_size};

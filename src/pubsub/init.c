@@ -111,6 +111,7 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
             .busy = trp_pubsub_shard_busy_fn,
             .unread = trp_group_unread_fn,
             .is_lossy = trp_incoming_is_lossy_fn,
+            .matches = trp_pattern_matches,
         };
     }
     return err;

@@ -186,9 +186,10 @@ static troupe_err_t pubsub_hooks_body(trp_pubsub_shard_t *shard, const trp_link_
 }
 
 static bool pubsub_hooks_expand_plain(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
-                                      trp_route_cache_topic_t *topic, const trp_publication_t *what)
+                                      trp_route_cache_topic_t *topic, const trp_publication_t *what,
+                                      const trp_routing_words_t *words)
 {
-    if (trp_fanout_plain(shard, topic, what).found > 0) {
+    if (trp_fanout_routed(shard, topic, what, words).found > 0) {
         return true;
     }
     if (in->is_alone && in->is_first && pubsub_hooks_is_unwanted(shard->pubsub, in->topic)) {
@@ -204,7 +205,8 @@ static void pubsub_hooks_words(const trp_link_topic_in_t *in, trp_routing_words_
     *ret_words = (trp_routing_words_t){.group = in->group, .route = in->route, .origin = in->uid};
     ret_words->token = token;
     if ((in->route & TRP_ROUTE_CONFIRM) == 0) {
-        uint32_t hops = (uint32_t)(token >> 32);
+        uint32_t hops = (uint32_t)((token & ~TRP_TOKEN_NEVER_WAIT) >> 32);
+        ret_words->never_wait = (token & TRP_TOKEN_NEVER_WAIT) != 0;
         ret_words->hops = (uint8_t)(hops < TRP_ROUTE_HOPS_MAX ? hops : TRP_ROUTE_HOPS_MAX);
         ret_words->token = (uint32_t)token;
     }
@@ -229,7 +231,7 @@ static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_
     } else if (is_group) {
         trp_group_here(shard, topic, what, &words);
     } else if (in->route == TRP_ROUTE_PLAIN) {
-        return pubsub_hooks_expand_plain(shard, in, topic, what);
+        return pubsub_hooks_expand_plain(shard, in, topic, what, &words);
     } else if (trp_flush_is_marker(topic->name)) {
         trp_flush_receive(shard, what);
     } else {

@@ -77,6 +77,7 @@ static void path_send_one(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *to
 static void path_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const path_send_t *send)
 {
+    trp_publish_pace(shard, topic, TROUPE_TO_SUBSCRIBERS, what->sender);
     if (send->is_all) {
         trp_publish_all(shard, topic, what, send->exclude_self ? TRP_SCOPE_OTHERS : TRP_SCOPE_ALL);
     } else {

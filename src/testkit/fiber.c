@@ -16,6 +16,7 @@
 #include <ucontext.h>
 
 #include "actor/api/actor.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "rpc/pending/table.h"
@@ -178,6 +179,7 @@ static void fiber_switch(void)
     const int error = errno;
     troupe_actor_t *const *here = trp_here;
     const uint32_t telling = trp_pending_table_telling;
+    const trp_inbox_reader_t reader = trp_inbox_reader;
 
     fiber_t *self = fiber_scheduler.running;
     fiber_t *next = fiber_pick();
@@ -190,6 +192,7 @@ static void fiber_switch(void)
         fiber_jump(self, next);
     }
     trp_pending_table_telling = telling;
+    trp_inbox_reader = reader;
     trp_here = here;
     errno = error;
 }
@@ -200,6 +203,7 @@ static void fiber_main(void)
     fiber_arrive(NULL);
     trp_here = fiber_scheduler.first_here;
     trp_pending_table_telling = 0;
+    trp_inbox_reader = (trp_inbox_reader_t){0};
     (void)self->run(self->argument);
     self->has_ended = true;
     trp_fiber_wake(self);

@@ -124,6 +124,22 @@ has ERR "isn't hexadecimal"
 run 1 "$TROUPE" pub '' hello "${S[@]}"
 has ERR "a topic has 1 to"
 
+# ---- a reader with --drop slows nobody, gets the newest message, and is told what it has missed
+rm -f "$WORK/sub"
+"$TROUPE" sub prices --drop --raw "${P[@]}" >"$WORK/sub" 2>&1 &
+SUB=$!
+wait_line "$WORK/sub" subscribed
+halt "$SUB"
+seq 1 12000 >"$WORK/prices"
+run 0 "$TROUPE" pub prices --lines --file "$WORK/prices" "${S[@]}"
+kill -CONT "$SUB"
+wait_line "$WORK/sub" '^12000$'
+grep -q 'lost\|dropped' "$WORK/sub" || fail "no loss is reported"
+run 0 "$TROUPE" stats "${P[@]}"
+has OUT "subscriber too slow"
+kill -TERM "$SUB"
+wait "$SUB" || true
+
 exec 4>&-
 ended 0 "$PUPPET"
 kill -TERM "$ONE"

@@ -268,6 +268,9 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
         topics_add_topic(request, args);
         cJSON_AddBoolToObject(request, "pattern", tool_flag(args, "pattern") != NULL);
     }
+    if (request != NULL && tool_flag(args, "drop") != NULL) {
+        cJSON_AddBoolToObject(request, "drop", true);
+    }
     if (request != NULL && group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
     }

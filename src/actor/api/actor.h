@@ -40,9 +40,9 @@ enum {
     TRP_CELL_GAUGED = 1 << 18,     /* Other dispatchers read the length of its mailbox. */
     TRP_CELL_KILLED = 1 << 19,     /* Not by its parent. Its remaining work is discarded. */
     TRP_CELL_SLOW = 1 << 20,       /* Timed, and found to be slow. */
-    TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may pause its senders. */
-    TRP_CELL_PAUSED = 1 << 22,     /* By a congested receiver. */
-    TRP_CELL_UNPAUSABLE = 1 << 23, /* The threads that send in its name are paused instead. */
+    TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may limit its senders. */
+    TRP_CELL_PAUSED = 1 << 22,     /* Waits for credit of a congested receiver. */
+    TRP_CELL_UNPAUSABLE = 1 << 23, /* Serves threads, which wait for credit themselves. */
     TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
     TRP_CELL_STATEFUL = 1 << 25,   /* An entity that can save its state. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
@@ -216,6 +216,12 @@ static inline void *trp_cell_attachment(const troupe_actor_t *cell)
                sizeof(attachment));
     }
     return attachment;
+}
+
+/* Declares that the actor sends for threads, which wait for credit themselves. */
+static inline void trp_cell_serve_threads(troupe_actor_t *cell)
+{
+    cell->flags |= TRP_CELL_UNPAUSABLE;
 }
 
 /* While this is set, the hook `eased` is called after each turn of the actor. */

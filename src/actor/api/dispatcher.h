@@ -143,6 +143,9 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
                                    const trp_task_t *task);
 /* Whether another dispatcher has taken all messages and tasks that this one has sent to it. */
 bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
+/* Whether another dispatcher is so far behind that a sender who does not wait must drop a message
+ * of that size. */
+bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size);
 
 /* ---- alarms and descriptors ------------------------------------------------------------------ */
 

@@ -10,6 +10,7 @@
 #define TROUPE_ACTOR_API_HOOKS_H
 
 #include <troupe/events.h>
+#include <troupe/publish.h>
 #include <troupe/stats.h>
 
 #include "actor/api/message.h"
@@ -24,6 +25,39 @@ typedef struct trp_runtime_hook {
     troupe_err_t (*attach)(void *context, trp_dispatcher_t *d);
     void (*detach)(void *context, trp_dispatcher_t *d); /* Only after a successful attach. */
 } trp_runtime_hook_t;
+
+/* ---- flow control ---------------------------------------------------------------------------- */
+
+/* The numbers cross links. */
+typedef enum trp_flow_space {
+    TRP_FLOW_KEY,     /* Within a node: `ref.id` is the key of a destination. */
+    TRP_FLOW_ACTOR,   /* `ref` */
+    TRP_FLOW_SENDER,  /* Everywhere, for the sender `ref.id`. */
+    TRP_FLOW_TOPIC,   /* `name` */
+    TRP_FLOW_PATTERN, /* Every topic that matches `name`. */
+    TRP_FLOW_PATH,    /* `name` */
+    TRP_FLOW_ENTITY,  /* `ref.id` is the kind, and `name` the key. */
+} trp_flow_space_t;
+
+/* Where a message goes, as its sender says it. Flow control limits the sends to each. */
+typedef struct trp_destination {
+    trp_flow_space_t space;
+    troupe_publish_to_t to; /* Of a topic. */
+    troupe_ref_t ref;
+    trp_view_t name;
+} trp_destination_t;
+
+/* Never 0. Any thread. */
+uint64_t trp_destination_key(const trp_destination_t *to);
+
+typedef enum trp_notice_level {
+    TRP_NOTICES_NONE, /* Release 0.1, or not connected. */
+    TRP_NOTICES_PAUSES,
+    TRP_NOTICES_CREDITS,
+} trp_notice_level_t;
+
+/* Takes what another node has passed to `send_notice`. `context` is unused. */
+void trp_notice_receive(void *context, trp_dispatcher_t *d, uint64_t node, trp_view_t bytes);
 
 /* ---- links ----------------------------------------------------------------------------------- */
 
@@ -60,8 +94,9 @@ typedef struct trp_remote_port {
     bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Whether the node understands a report of how many copies were made of its ask. */
     bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
-    /* Whether the node is connected, and understands flow control notices. May be NULL. */
-    bool (*takes_notices)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Which notices of flow control the node understands. May be NULL. */
+    trp_notice_level_t (*notice_level)(void *context, trp_dispatcher_t *d, uint64_t node);
+    void (*send_notice)(void *context, uint64_t node, trp_view_t bytes);
     /* Reserves queue space for a thread's message until it reaches `send`. Waits until the deadline,
      * except on a dispatcher. Pass *ret_place to `vacate`; if it is NULL, `send` will refuse the
      * message. Any thread. EFULL. */
@@ -81,6 +116,8 @@ typedef struct trp_topic_hooks {
     void (*ended)(void *context, trp_dispatcher_t *d, uint64_t id);
     /* True if other nodes must not pause this node's publishers of the topic. May be NULL. */
     bool (*is_lossy)(void *context, trp_dispatcher_t *d, trp_view_t topic);
+    /* Any thread. */
+    bool (*matches)(trp_view_t pattern, trp_view_t topic);
     /* An actor's backlog has become long, or short again. Its groups prefer other members meanwhile.
      * May be called inside an append or a fan-out, and delivers nothing itself. May be NULL. */
     void (*busy)(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);

@@ -51,6 +51,9 @@ typedef struct trp_backlog {
 /* Takes no lock. Also enters what an inbox's readers have taken into the dispatcher's balance. */
 trp_backlog_t trp_mailbox_backlog(const troupe_actor_t *cell);
 
+/* Whether the backlog has reached 1/divisor of the limit of flow control, or is at its bound. */
+bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor);
+
 /* Whether one more message would cause a drop. The stash counts too. */
 bool trp_mailbox_is_full(const troupe_actor_t *cell);
 
@@ -93,10 +96,20 @@ static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor
 
 /* Appending to a mailbox that isn't plain. */
 void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
-/* The same for a publish. If `is_lossy`, the sender is never paused. Returns TROUPE_DROP_LEN, or
- * the reason for which the caller must drop the message. */
-troupe_drop_t trp_mailbox_offer_publish(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                        trp_message_t *message, trp_view_t topic, bool is_lossy);
+
+/* How a message that is no tell has come, so that flow control can limit that way. */
+typedef struct trp_arrival {
+    trp_destination_t by;
+    trp_view_t pattern; /* Of the subscription, or empty. */
+    uint64_t group;     /* Its key, or 0. */
+    uint32_t members;   /* Of the group, if the job could have gone to any of them; or 0. */
+    bool is_lossy;      /* Its sender is never slowed. */
+} trp_arrival_t;
+
+/* The same with an arrival, which may be NULL. Returns TROUPE_DROP_LEN, or the reason for which the
+ * caller must drop the message. */
+troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                                const trp_arrival_t *arrival);
 
 static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                  trp_message_t *message)
@@ -165,7 +178,7 @@ void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in);
  * kinds and bodies that don't fit are counted as protocol violations. */
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind);
 
-/* Mail that arrives before its actor is charged to this node from now on; 0: to its sender's. */
+/* The node whose link delivers from now on, or 0. Early mail and flow control charge that node. */
 static inline void trp_deliver_set_source(trp_dispatcher_t *d, uint64_t node)
 {
     d->source_node = node;

@@ -183,7 +183,7 @@ typedef enum trp_system_kind {
     TRP_SYSTEM_SELECT,       /* Body: a selection's rest of the path and its message. */
     TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
     TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */
-    /* Only between nodes, to a sender that may be no actor. Body: trp_notice_t and a text. */
+    /* Only to and from nodes of release 0.2, for a sender that may be no actor: see flow/notice.h. */
     TRP_SYSTEM_NOTICE,
     TRP_SYSTEM_KIND_LEN,
 } trp_system_kind_t;

@@ -63,6 +63,7 @@ typedef struct trp_runtime {
     trp_runtime_options_t options; /* With the defaults filled in. */
     uint64_t guardian_user;        /* The ids of /user and /system. */
     uint64_t guardian_system;
+    _Atomic uint64_t throttled; /* A Bloom filter of the destinations that flow control limits. */
     _Atomic bool is_running;
     _Atomic uint32_t fork_depth; /* Of the process that started it; before that UINT32_MAX. */
     sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
@@ -90,6 +91,13 @@ static inline bool trp_runtime_is_inherited(const trp_runtime_t *runtime)
 {
     return TRP_UNLIKELY(atomic_load_explicit(&runtime->fork_depth, memory_order_relaxed) <
                         trp_fork_depth);
+}
+
+/* Whether a congested receiver limits any destination. Relaxed: a limit that is seen late only lets
+ * a few more messages pass. */
+static TRP_ALWAYS_INLINE bool trp_is_throttled(const trp_runtime_t *runtime)
+{
+    return TRP_UNLIKELY(atomic_load_explicit(&runtime->throttled, memory_order_relaxed) != 0);
 }
 
 /* Public functions refuse an inherited node as they refuse NULL. */

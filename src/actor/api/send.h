@@ -47,6 +47,12 @@ static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *mess
     }
 }
 
+/* ---- flow control ---------------------------------------------------------------------------- */
+
+/* Charges a message to the running actor, which may be paused after its callback. Tells and forwards
+ * do this themselves. Call it only if trp_is_throttled. */
+void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender);
+
 /* ---- short messages -------------------------------------------------------------------------- */
 
 /* Most messages fit one cache line. Making one calls no function, and so saves no register. */

@@ -30,8 +30,18 @@ troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
 /* True when the calling thread is one of the dispatchers. */
 bool trp_external_is_inside(const trp_runtime_t *runtime);
-/* Waits while a congested receiver pauses the sender `key`. EFULL, ESTOPPED. */
-troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns);
+/* Waits until congested receivers allow one message, and charges it. Tells do this themselves.
+ * `sender` is an id, or 0. EFULL, ESTOPPED. */
+troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender,
+                               uint64_t deadline_ns);
+
+/* What this thread has read last. It shows flow control the cycles that lead through threads. */
+typedef struct trp_inbox_reader {
+    troupe_ref_t inbox;
+    int64_t unanswered; /* The messages of that read, less the throttled sends since. */
+} trp_inbox_reader_t;
+
+extern TRP_THREAD_LOCAL trp_inbox_reader_t trp_inbox_reader;
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 

@@ -148,8 +148,8 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* ---- bounds ---------------------------------------------------------------------------------- */
 
 #define FULL_END_DIVISOR 2u /* An episode of being full ends at half the bound. */
-/* What paused senders had under way may fill a default mailbox to so many times its bound. */
-#define PAUSED_FACTOR 4u
+/* What limited senders had under way may fill a default mailbox to so many times its bound. */
+#define HEADROOM_FACTOR 4u
 
 /* That part of a bound, rounded up: a mailbox without anything in it has reached none. */
 static size_t bound_part(size_t max, uint32_t divisor)
@@ -190,8 +190,8 @@ bool trp_mailbox_is_half_full(const troupe_actor_t *cell)
 static bool mailbox_has_headroom(const troupe_actor_t *cell)
 {
     return (cell->flags & TRP_CELL_BOUNDED) == 0 &&
-           cell->mail_len < PAUSED_FACTOR * TRP_MAILBOX_LEN_MAX &&
-           cell->mail_size < PAUSED_FACTOR * TRP_MAILBOX_SIZE_MAX;
+           cell->mail_len < HEADROOM_FACTOR * TRP_MAILBOX_LEN_MAX &&
+           cell->mail_size < HEADROOM_FACTOR * TRP_MAILBOX_SIZE_MAX;
 }
 
 trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
@@ -244,8 +244,8 @@ static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
     return is_oldest && !mailbox_has_reached(cell, 1);
 }
 
-static troupe_drop_t mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                   trp_message_t *message)
+troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                                const trp_arrival_t *arrival)
 {
     if ((cell->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_DROP_STOPPED;
@@ -254,9 +254,9 @@ static troupe_drop_t mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
         /* A sender to a parked actor waits for the same thing. */
         trp_parking_enter(d, cell->parking);
     }
-    bool is_paused = trp_congestion_offer(d, cell, message);
+    bool is_limited = trp_congestion_offer(d, cell, message, arrival);
     if (mailbox_has_reached(cell, 1)) {
-        if (!(is_paused && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
+        if (!(is_limited && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
             trp_mailbox_note_drop(cell);
             return TROUPE_DROP_MAILBOX_FULL;
         }
@@ -273,22 +273,10 @@ static troupe_drop_t mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
 
 void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    troupe_drop_t reason = mailbox_offer(d, cell, message);
+    troupe_drop_t reason = trp_mailbox_offer(d, cell, message, NULL);
     if (reason != TROUPE_DROP_LEN) {
         trp_drop(d, message, reason);
     }
-}
-
-troupe_drop_t trp_mailbox_offer_publish(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                        trp_message_t *message, trp_view_t topic, bool is_lossy)
-{
-    trp_flow_control_t *flow = &trp_core(d)->flow;
-    flow->topic = topic;
-    flow->is_lossy = is_lossy;
-    troupe_drop_t reason = mailbox_offer(d, cell, message);
-    flow->topic = trp_view_make(NULL, 0);
-    flow->is_lossy = false;
-    return reason;
 }
 
 void trp_mailbox_note_drop(troupe_actor_t *cell)

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "actor/delivery/selection.h"
+#include "actor/flow/pause.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -90,7 +91,11 @@ static void selection_branch(trp_dispatcher_t *d, const selection_t *selection, 
     search_t *search = search_of(selection);
     if (search->pattern[at] == '\0') {
         atomic_store_explicit(&search->has_match, true, memory_order_relaxed);
-        (void)!trp_send_shared(d, trp_dispatcher_ref(d, id), selection->sender, selection->body);
+        const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, id)};
+        if (trp_is_throttled(d->runtime) && trp_throttle_may_apply(d->runtime, &to, 0)) {
+            trp_pause_charge(d, selection->sender, trp_destination_key(&to));
+        }
+        (void)!trp_send_shared(d, to.ref, selection->sender, selection->body);
         return;
     }
     selection_t branch = *selection;

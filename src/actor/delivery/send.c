@@ -8,9 +8,21 @@
 #include "actor/api/stats.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
-#include "actor/flow/pause.h"
 #include "base/assert.h"
 #include "base/copy.h"
+
+static TRP_NOINLINE void send_charge(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender)
+{
+    trp_pace(d, &(trp_destination_t){TRP_FLOW_ACTOR, .ref = to}, sender);
+}
+
+/* What an actor sends in another's name is charged by whoever makes it do that. */
+static TRP_ALWAYS_INLINE void send_pace(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender)
+{
+    if (trp_is_throttled(d->runtime) && d->current != NULL && d->current->id == sender) {
+        send_charge(d, to, sender);
+    }
+}
 
 /* ---- to other nodes -------------------------------------------------------------------------- */
 
@@ -35,6 +47,7 @@ static troupe_err_t send_to_link(trp_dispatcher_t *d, const trp_outgoing_t *out)
 static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
     trp_balance_enter(d, TRP_USER, TRP_MADE);
+    send_pace(d, out->to, out->sender.id);
     return send_to_link(d, out);
 }
 
@@ -56,6 +69,7 @@ static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
 
 static troupe_err_t send_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
+    send_pace(d, out->to, out->sender.id);
     return d->runtime->entities.defer(d, out) == TROUPE_OK ? TROUPE_OK : send_refused(d);
 }
 
@@ -118,6 +132,7 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     message->sender = spec->sender;
     message->type = spec->type.id;
     trp_copy(message + 1, spec->body, spec->size);
+    send_pace(d, spec->to, spec->sender);
     trp_route(d, message);
     return TROUPE_OK;
 }
@@ -159,6 +174,7 @@ troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t send
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     message->target = to.id;
     message->sender = sender;
+    send_pace(d, to, sender);
     trp_route(d, message);
     return TROUPE_OK;
 }
@@ -167,10 +183,8 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
     message->flags &= (uint8_t) ~(TRP_MESSAGE_TIMER | TRP_MESSAGE_FRAME);
-    trp_runtime_t *runtime = d->runtime;
-    if (message->sender == 0 && d->current != NULL &&
-        trp_paused_keys_has(&trp_runtime_core(runtime)->paused, trp_paused_key(0, to))) {
-        trp_pause_forwarder(d, trp_paused_key(0, to));
+    if (trp_is_throttled(d->runtime)) {
+        send_charge(d, to, message->sender);
     }
     if (to.node == d->uid) {
         message->target = to.id;
@@ -233,6 +247,7 @@ static TRP_NOINLINE troupe_err_t tell_remote(troupe_actor_t *self, troupe_ref_t 
 
 TRP_NOINLINE troupe_err_t trp_send_made(trp_dispatcher_t *d, trp_message_t *message)
 {
+    send_pace(d, (troupe_ref_t){d->uid, message->target}, message->sender);
     if (trp_id_is_ask(message->target) && trp_id_dispatcher(message->target) == d->index) {
         trp_ask_reply_deliver(d, message);
     } else {

@@ -9,7 +9,7 @@
 
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/selection.h"
-#include "actor/flow/pause.h"
+#include "actor/flow/notice.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/spawn.h"
@@ -133,7 +133,7 @@ static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_s
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
 {
     trp_balance_enter(d, TRP_SYSTEM, in->origin);
-    if (kind == TRP_SYSTEM_NOTICE && trp_pause_receive(d, in)) {
+    if (kind == TRP_SYSTEM_NOTICE && trp_notice_receive_pause(d, in)) {
         trp_balance_take(d, TRP_SYSTEM);
         return;
     }

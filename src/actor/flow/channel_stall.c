@@ -19,6 +19,12 @@ static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
     trp_events_stalled(d, troupe_ref_none(), trp_view_from_string(text));
 }
 
+bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size)
+{
+    const trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
+    return channel->outbox_len * (size + TRP_MESSAGE_WEIGHT / 16) >= TRP_BACKLOG_HIGH;
+}
+
 void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)alarm;

@@ -1,281 +1,434 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Congested mailboxes and their senders. All notices leave from one deferred task, so that none is
- * handled in the middle of an append. */
-
 #include "actor/flow/congestion.h"
 
-#include <string.h>
-
 #include "actor/delivery/mailbox.h"
-#include "actor/events.h"
-#include "actor/flow/pause.h"
+#include "actor/flow/sources.h"
+#include "actor/flow/throttle.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/threads/letter_queue.h"
 #include "base/memory.h"
 #include "base/number.h"
-#include "base/table.h"
-#include "base/text.h"
 
-/* Weights. The congested mailboxes of a dispatcher share the high watermark, down to the minimum. */
+/* Weights. The congested mailboxes of a dispatcher share one limit, down to the minimum. */
 #define CONGESTION_HIGH TRP_BACKLOG_HIGH
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
+/* Once the pace is known, the limit falls to so much work, but not below the length of a burst. */
+#define CONGESTION_WORK_NS TRP_NS_PER_S
+#define CONGESTION_BURST_LEN 1024u
+#define CONGESTION_PACE_SAMPLES 3u
+#define CONGESTION_PACE_NS (2 * TRP_NS_PER_S) /* Older samples count half. */
+#define CONGESTION_MEASURED_LEN 4u
+#define CONGESTION_BUSY_NS (250 * TRP_NS_PER_MS) /* Of work. It ends at half of that. */
+/* The time between samples is a fraction of the backlog's, within these bounds. */
+#define CONGESTION_TICKS 8u
+#define CONGESTION_TICK_MIN_NS TRP_NS_PER_MS
+#define CONGESTION_TICK_NS (50 * TRP_NS_PER_MS)
+#define CONGESTION_TICK_IDLE_NS (400 * TRP_NS_PER_MS) /* Without sources and without progress. */
+#define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* Below half the limit: lifts it. */
+#define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* For which a reader's wait is believed. */
+#define CONGESTION_DELAY_MIN_MS 10u
+#define CONGESTION_RENEWALS 4u /* In the time of one lease. */
 /* A dispatcher is slow if its backlog would take so long, by so many laps in a row. One lap is not
  * enough, because the thread may only have lost its processor. */
 #define CONGESTION_DELAY_NS (5 * TRP_NS_PER_MS)
 #define CONGESTION_SLOW_LAPS 3u
 #define CONGESTION_SLOW_LAP_NS (50 * TRP_NS_PER_MS) /* One lap of this length is enough. */
-#define CONGESTION_RENEWALS 4u                      /* In the time of one lease. */
-#define CONGESTION_SENDERS_MAX (1u << 20)
 
-typedef struct congestion_sender {
-    trp_table_entry_t entry; /* By ref. */
-    troupe_ref_t ref;        /* The id is 0 for all messages of that node without a sender. */
-    struct congestion_sender *next_new;
-    size_t topic_size;
-    uint8_t topic[];
-} congestion_sender_t;
+/* Sums over the samples in a row that found older mail still waiting. */
+typedef struct congestion_pace {
+    uint64_t ns;
+    uint64_t taken;
+    uint32_t samples; /* With progress. */
+} congestion_pace_t;
 
-typedef enum congestion_news {
-    CONGESTION_NEW_SENDERS,
-    CONGESTION_RENEW,
-    CONGESTION_RESUME,
-    CONGESTION_STALL,
-} congestion_news_t;
-
+/* Stays until the actor ends, so that bursts allocate nothing. */
 typedef struct trp_congestion {
-    trp_node_link_t link;       /* In the dispatcher's congestions. */
-    trp_node_link_t dirty_link; /* In its dirty ones, if it has news. */
-    trp_alarm_t alarm;          /* Renews the pauses. */
-    troupe_actor_t *cell;       /* NULL: only the last notices are left to send. */
-    uint64_t id;
+    trp_node_link_t link; /* In the dispatcher's congestions. */
+    trp_alarm_t alarm;
+    troupe_actor_t *cell;
+    trp_sources_t sources;
     size_t excluded; /* Its part of the dispatcher's `excluded`. */
+    uint64_t len_max;
+    uint64_t size_max;
+    uint64_t mean_size;
+    trp_backlog_t sample; /* The last. */
+    uint64_t sampled_at;
+    uint64_t arrived; /* From its sources, since then. */
+    uint64_t tick_ns;
+    congestion_pace_t pace;
+    uint64_t quarters; /* Of a credit, that are still to be granted. */
     uint64_t progress_at;
-    trp_table_t senders;
-    congestion_sender_t *first_new; /* Those that have had no notice yet. */
-    congestion_news_t news;
-    bool is_counted; /* Pausing did not suffice, so its mail counts in the backlog. */
+    uint64_t high_at; /* When it had half of its limit last. */
+    uint64_t renew_at;
+    trp_wait_root_t root; /* Depth 0: it waits for nobody. */
+    uint64_t root_at;
+    bool is_measured;
+    bool is_busy;
+    bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
     bool is_stalled;
-    bool is_inbox;
-    uint32_t taken;   /* By an inbox's readers, at the last look. */
-    trp_alarm_t look; /* They tell nobody what they take. */
 } trp_congestion_t;
-
-/* The weight of what an inbox has beyond its marks. */
-static size_t congestion_excess(const troupe_actor_t *cell)
-{
-    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
-    return (backlog.len - trp_min(backlog.len, TRP_INBOX_MARK_LEN)) * TRP_MESSAGE_WEIGHT +
-           backlog.size - trp_min(backlog.size, TRP_INBOX_MARK_SIZE);
-}
 
 static size_t congestion_weight(const troupe_actor_t *cell)
 {
-    if ((cell->flags & TRP_CELL_CONGESTED) != 0 && cell->extra->congestion->is_inbox) {
-        return congestion_excess(cell);
-    }
     return cell->mail_len * (size_t)TRP_MESSAGE_WEIGHT + cell->mail_size;
 }
 
-/* A mailbox with a small bound of its own has asked for drops, and must not reach the watermark. */
-static size_t congestion_high(const trp_dispatcher_t *d, const troupe_actor_t *cell)
+static trp_congestion_t *congestion_of(const troupe_actor_t *cell)
 {
-    if ((cell->flags & TRP_CELL_BOUNDED) != 0) {
-        return CONGESTION_HIGH;
-    }
-    size_t share = CONGESTION_HIGH / trp_core(d)->flow.congestions_len;
-    return share > CONGESTION_MIN ? share : CONGESTION_MIN;
+    return cell->extra != NULL ? cell->extra->congestion : NULL;
+}
+
+static bool congestion_is_inbox(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL && cell->extra->queue != NULL;
 }
 
 static void congestion_exclude(trp_dispatcher_t *d, trp_congestion_t *congestion, size_t weight)
 {
-    weight = congestion->is_inbox ? 0 : weight;
     trp_core(d)->flow.excluded += weight - congestion->excluded;
     congestion->excluded = weight;
 }
 
-/* ---- notices --------------------------------------------------------------------------------- */
-
-static void congestion_forget_senders(trp_congestion_t *congestion)
+static void congestion_set_congested(trp_dispatcher_t *d, trp_congestion_t *congestion, bool is_set)
 {
-    TRP_TABLE_FOREACH (entry, &congestion->senders) {
-        trp_table_remove(&congestion->senders, entry);
-        trp_free(TRP_CONTAINER_OF(entry, congestion_sender_t, entry));
-    }
-    congestion->first_new = NULL;
-}
-
-static void congestion_free(trp_congestion_t *congestion)
-{
-    congestion_forget_senders(congestion);
-    trp_table_fini(&congestion->senders);
-    trp_list_remove(&congestion->link);
-    trp_free(congestion);
-}
-
-static void congestion_notify(trp_dispatcher_t *d, const trp_congestion_t *congestion,
-                              const congestion_sender_t *sender, const trp_notice_t *notice)
-{
-    size_t size = notice->kind == TRP_NOTICE_PAUSE ? sender->topic_size : 0;
-    trp_pause_send(d, sender->ref, congestion->id, notice, trp_view_make(sender->topic, size));
-}
-
-/* The receiver's path, a space and the topic, escaped. */
-static trp_view_t congestion_describe(const trp_congestion_t *congestion,
-                                      const congestion_sender_t *sender, troupe_event_t *event)
-{
-    trp_event_set_path(event, congestion->cell);
-    size_t size =
-        event->text_size < sizeof(event->text) / 2 ? event->text_size : sizeof(event->text) / 2;
-    if (sender->topic_size > 0) {
-        event->text[size++] = ' ';
-        (void)trp_text_escape(event->text + size, sizeof(event->text) - size, sender->topic,
-                              sender->topic_size);
-    }
-    return trp_view_from_string(event->text);
-}
-
-/* This node, and each node with a paused sender, gets one event. */
-static void congestion_report_stall(trp_dispatcher_t *d, const trp_congestion_t *congestion)
-{
-    const trp_notice_t notice = {.kind = TRP_NOTICE_STALLED};
-    troupe_event_t event;
-    trp_map_t told = {0};
-    TRP_TABLE_FOREACH (entry, &congestion->senders) {
-        const congestion_sender_t *sender = TRP_CONTAINER_OF(entry, congestion_sender_t, entry);
-        trp_view_t text = congestion_describe(congestion, sender, &event);
-        if (entry == trp_table_first(&congestion->senders)) {
-            trp_events_stalled(d, trp_dispatcher_ref(d, congestion->id), text);
-        }
-        bool is_told = trp_map_find(&told, sender->ref.node) != NULL;
-        (void)!trp_map_put(&told, sender->ref.node, 1);
-        trp_pause_send(d, sender->ref, congestion->id, &notice,
-                       is_told ? trp_view_make(NULL, 0) : text);
-    }
-    trp_map_fini(&told);
-}
-
-static void congestion_send_news(trp_dispatcher_t *d, trp_congestion_t *congestion)
-{
-    congestion_news_t news = congestion->news;
-    bool is_over = news >= CONGESTION_RESUME;
-    trp_notice_t notice = {.kind = is_over ? TRP_NOTICE_RESUME : TRP_NOTICE_PAUSE,
-                           .lease_ms = d->runtime->options.stall_ms};
-    (void)trp_pause_root(d, congestion->id, &notice);
-    if (news == CONGESTION_STALL && congestion->cell != NULL) {
-        congestion_report_stall(d, congestion);
-    } else if (news != CONGESTION_NEW_SENDERS) {
-        TRP_TABLE_FOREACH (entry, &congestion->senders) {
-            congestion_notify(d, congestion, TRP_CONTAINER_OF(entry, congestion_sender_t, entry),
-                              &notice);
-        }
-    } else {
-        for (const congestion_sender_t *sender = congestion->first_new; sender != NULL;
-             sender = sender->next_new) {
-            congestion_notify(d, congestion, sender, &notice);
-        }
-    }
-    congestion->first_new = NULL;
-    congestion->news = CONGESTION_NEW_SENDERS;
-    if (is_over) {
-        congestion_forget_senders(congestion);
-        trp_alarm_cancel(d, &congestion->alarm);
+    troupe_actor_t *cell = congestion->cell;
+    if (is_set != ((cell->flags & TRP_CELL_CONGESTED) != 0)) {
+        cell->flags ^= TRP_CELL_CONGESTED;
+        uint32_t *len = &trp_core(d)->flow.congested_len;
+        *len = is_set ? *len + 1 : *len - 1;
+        congestion_exclude(d, congestion, is_set ? congestion_weight(cell) : 0);
     }
 }
 
-static void congestion_flush(trp_dispatcher_t *d, void *payload, size_t size)
+static void congestion_set_busy(trp_dispatcher_t *d, trp_congestion_t *congestion, bool is_busy)
 {
-    trp_dispatcher_core_t *core = trp_core(d);
-    (void)payload;
-    (void)size;
-    while (!trp_list_is_empty(&core->flow.dirty)) {
-        trp_congestion_t *congestion =
-            TRP_CONTAINER_OF(trp_list_pop_front(&core->flow.dirty), trp_congestion_t, dirty_link);
-        congestion_send_news(d, congestion);
-        if (congestion->cell == NULL) {
-            congestion_free(congestion);
-        }
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    if (is_busy != congestion->is_busy && topics->busy != NULL) {
+        topics->busy(topics->context, d, congestion->cell->id, is_busy);
     }
-    core->flow.is_flush_deferred = false;
+    congestion->is_busy = is_busy;
 }
 
-/* If the task cannot be made, the next news tries again, at the latest with the next renewal. */
-static void congestion_post(trp_dispatcher_t *d, trp_congestion_t *congestion,
-                            congestion_news_t news)
+/* ---- the limit ------------------------------------------------------------------------------- */
+
+/* `taken` is the work of one sample. A quick receiver must have mail until the next one. A mailbox
+ * with a small bound of its own has asked for drops, and must not reach the limit. */
+static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                 uint64_t taken)
 {
-    trp_dispatcher_core_t *core = trp_core(d);
-    congestion->news = news > congestion->news ? news : congestion->news;
-    if (!trp_list_is_linked(&congestion->dirty_link)) {
-        trp_list_push_back(&core->flow.dirty, &congestion->dirty_link);
+    const congestion_pace_t *pace = &congestion->pace;
+    const bool is_bounded = (congestion->cell->flags & TRP_CELL_BOUNDED) != 0;
+    const uint64_t sharers = is_bounded ? 1 : trp_max(trp_core(d)->flow.congested_len, 1);
+    uint64_t size = trp_max(CONGESTION_HIGH / sharers, CONGESTION_MIN);
+    uint64_t len = size / TRP_MESSAGE_WEIGHT;
+    if (congestion_is_inbox(congestion->cell)) {
+        len = TRP_INBOX_MARK_LEN;
+        size = TRP_INBOX_MARK_SIZE;
     }
-    core->flow.is_flush_deferred =
-        core->flow.is_flush_deferred || trp_dispatcher_defer(d, congestion_flush) == TROUPE_OK;
+    if (pace->samples >= CONGESTION_PACE_SAMPLES && !is_bounded) {
+        uint64_t work = pace->taken * CONGESTION_WORK_NS / pace->ns;
+        len = trp_min(len, trp_max(work, CONGESTION_BURST_LEN));
+    }
+    congestion->len_max = trp_max(len, trp_min(4 * taken, TRP_MAILBOX_LEN_MAX / 4));
+    congestion->size_max =
+        trp_max(size, trp_min(4 * taken * congestion->mean_size, CONGESTION_HIGH));
 }
 
-static void congestion_arm(trp_dispatcher_t *d, trp_congestion_t *congestion)
+static bool congestion_has_reached(const trp_congestion_t *congestion, trp_backlog_t backlog,
+                                   uint32_t divisor)
 {
-    uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
-    trp_alarm_set(d, &congestion->alarm, d->now + stall_ns / CONGESTION_RENEWALS);
+    return backlog.len >= congestion->len_max / divisor ||
+           backlog.size >= congestion->size_max / divisor;
+}
+
+/* The bound of an inbox begins above its limit. */
+static bool congestion_is_half_full(const troupe_actor_t *cell)
+{
+    if (!congestion_is_inbox(cell)) {
+        return trp_mailbox_is_half_full(cell);
+    }
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    return backlog.len >= TRP_INBOX_MARK_LEN + TRP_MAILBOX_LEN_MAX / 2 ||
+           backlog.size >= TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX / 2;
+}
+
+/* Half of the room below the limit, or else three quarters of the work that was done for the
+ * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
+ * decrease counts. */
+static uint64_t congestion_credits(trp_congestion_t *congestion, trp_backlog_t backlog,
+                                   uint64_t taken)
+{
+    uint64_t room = 0;
+    const bool is_hard = (congestion->sources.notice.flags & TRP_NOTICE_HARD) != 0;
+    const uint64_t before = congestion->sample.len + (is_hard ? 0 : congestion->arrived);
+    taken = trp_min(taken, before - trp_min(before, backlog.len));
+    if (!congestion_has_reached(congestion, backlog, 1)) {
+        room = trp_min(congestion->len_max - backlog.len,
+                       (congestion->size_max - backlog.size) / (congestion->mean_size + 1) + 1);
+    }
+    const uint64_t quarters = congestion->quarters + 3 * taken;
+    congestion->quarters = quarters % 4;
+    return trp_max(quarters / 4, (room + 1) / 2);
+}
+
+/* ---- sampling -------------------------------------------------------------------------------- */
+
+static void congestion_add_pace(trp_congestion_t *congestion, uint64_t ns, uint64_t taken)
+{
+    congestion_pace_t *pace = &congestion->pace;
+    if (taken >= congestion->sample.len) {
+        *pace = (congestion_pace_t){0};
+        return;
+    }
+    if (pace->ns > CONGESTION_PACE_NS && pace->taken >= 2 * CONGESTION_PACE_SAMPLES) {
+        pace->ns /= 2;
+        pace->taken /= 2;
+    }
+    pace->ns += ns + 1;
+    pace->taken += taken;
+    pace->samples += taken > 0 && pace->samples < CONGESTION_PACE_SAMPLES ? 1 : 0;
+}
+
+/* The time that the backlog will take. */
+static uint64_t congestion_delay_ns(const trp_congestion_t *congestion, trp_backlog_t backlog)
+{
+    uint64_t each_ns = congestion->pace.ns / trp_max(congestion->pace.taken, 1);
+    return trp_min(each_ns, 3600 * TRP_NS_PER_S) * backlog.len;
 }
 
 /* An actor that waits for another has not stalled. What it waits for has its own deadline. */
+static void congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                   bool has_progress)
+{
+    troupe_actor_t *cell = congestion->cell;
+    trp_wait_root_t root = congestion->root;
+    const trp_payer_t inbox = {trp_dispatcher_ref(d, cell->id), d->now, false};
+    if (congestion_is_inbox(cell) &&
+        trp_throttle_reader_waits(&trp_runtime_core(d->runtime)->throttles, &inbox, &root)) {
+        congestion->root_at = d->now;
+    } else if (congestion_is_inbox(cell)
+                   ? has_progress || d->now > congestion->root_at + CONGESTION_ROOT_NS
+                   : (cell->flags & TRP_CELL_PAUSED) == 0) {
+        root = (trp_wait_root_t){0};
+    }
+    trp_congestion_set_root(d, cell, root);
+    if (has_progress || root.depth > 0 || (cell->flags & TRP_CELL_PARKED) != 0) {
+        congestion->progress_at = d->now;
+        congestion->is_stalled = false;
+    }
+}
+
+static void congestion_fill_notice(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                   uint64_t delay_ns)
+{
+    const troupe_actor_t *cell = congestion->cell;
+    trp_notice_t *notice = &congestion->sources.notice;
+    notice->depth = congestion->root.depth;
+    notice->root = notice->depth > 0 ? congestion->root.actor : trp_dispatcher_ref(d, cell->id);
+    notice->lease_ms = d->runtime->options.stall_ms;
+    notice->delay_ms =
+        (uint32_t)trp_min(delay_ns / TRP_NS_PER_MS + CONGESTION_DELAY_MIN_MS, UINT32_MAX);
+    notice->flags = (uint16_t)((congestion_is_half_full(cell) ? TRP_NOTICE_HARD : 0) |
+                               (congestion_is_inbox(cell) ? TRP_NOTICE_INBOX : 0));
+}
+
+static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                                     trp_backlog_t backlog, uint64_t taken)
+{
+    const uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
+    trp_sources_t *sources = &congestion->sources;
+    if (d->now >= congestion->progress_at + stall_ns) {
+        congestion->is_stalled = true;
+        trp_sources_report_stall(d, sources, congestion->cell);
+        trp_sources_lift(d, sources, false);
+        return;
+    }
+    if (congestion_has_reached(congestion, backlog, 2)) {
+        congestion->high_at = d->now;
+    } else {
+        trp_sources_lift(d, sources, d->now < congestion->high_at + CONGESTION_LOW_NS);
+    }
+    const trp_grant_t grant = {congestion_credits(congestion, backlog, taken), taken > 0,
+                               d->now >= congestion->renew_at};
+    if (grant.must_renew) {
+        congestion->renew_at = d->now + stall_ns / CONGESTION_RENEWALS;
+    }
+    trp_sources_grant(d, sources, &grant);
+}
+
+static void congestion_arm(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t tick_ns)
+{
+    uint64_t max_ns = trp_min(CONGESTION_TICK_NS, trp_clock_from_ms(d->runtime->options.stall_ms) /
+                                                      CONGESTION_RENEWALS);
+    congestion->tick_ns =
+        trp_sources_is_empty(&congestion->sources)
+            ? trp_max(trp_min(tick_ns, CONGESTION_TICK_IDLE_NS), CONGESTION_TICK_NS)
+            : trp_max(trp_min(tick_ns, max_ns), CONGESTION_TICK_MIN_NS);
+    trp_alarm_set(d, &congestion->alarm, d->now + congestion->tick_ns);
+}
+
+static void congestion_stop_measuring(trp_dispatcher_t *d, trp_congestion_t *congestion)
+{
+    trp_core(d)->flow.alarms -= congestion->is_measured ? 1 : 0;
+    trp_alarm_cancel(d, &congestion->alarm);
+    congestion_set_congested(d, congestion, false);
+    congestion_set_busy(d, congestion, false);
+    congestion->is_measured = false;
+    congestion->is_stalled = false;
+}
+
 static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, alarm);
-    const troupe_actor_t *cell = congestion->cell;
-    if (cell != NULL && (cell->flags & (TRP_CELL_PARKED | TRP_CELL_PAUSED)) != 0) {
-        congestion->progress_at = d->now;
+    const trp_backlog_t backlog = trp_mailbox_backlog(congestion->cell);
+    const uint64_t taken = (uint32_t)(backlog.taken - congestion->sample.taken);
+    const uint64_t ns = trp_dispatcher_now(d) - congestion->sampled_at;
+    congestion->mean_size = backlog.len > 0 ? backlog.size / backlog.len : congestion->mean_size;
+    congestion_add_pace(congestion, ns, taken);
+    congestion_set_limit(d, congestion,
+                         taken * congestion->tick_ns / trp_max(ns, congestion->tick_ns));
+    congestion_check_waits(d, congestion, taken > 0 || backlog.len == 0);
+    const uint64_t delay_ns = congestion_delay_ns(congestion, backlog);
+    congestion_fill_notice(d, congestion, delay_ns);
+    if (!trp_sources_is_empty(&congestion->sources)) {
+        congestion_serve_sources(d, congestion, backlog, taken);
     }
-    congestion->is_stalled =
-        d->now >= congestion->progress_at + trp_clock_from_ms(d->runtime->options.stall_ms);
-    congestion_post(d, congestion, congestion->is_stalled ? CONGESTION_STALL : CONGESTION_RENEW);
-    congestion_arm(d, congestion);
-}
-
-/* ---- beginning and end ----------------------------------------------------------------------- */
-
-static trp_congestion_t *congestion_of(const troupe_actor_t *cell)
-{
-    return (cell->flags & TRP_CELL_CONGESTED) != 0 ? cell->extra->congestion : NULL;
+    const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
+    congestion->sample = backlog;
+    congestion->sampled_at = d->now;
+    congestion->arrived = 0;
+    if (backlog.len == 0 && !is_limiting) {
+        congestion_stop_measuring(d, congestion);
+        return;
+    }
+    if (congestion_is_inbox(congestion->cell)) {
+        congestion_set_congested(d, congestion,
+                                 is_limiting || congestion_has_reached(congestion, backlog, 1));
+    }
+    congestion_set_busy(d, congestion,
+                        is_limiting ||
+                            delay_ns >= CONGESTION_BUSY_NS / (congestion->is_busy ? 2 : 1));
+    congestion_arm(d, congestion,
+                   taken > 0
+                       ? trp_min(ns / taken * backlog.len / CONGESTION_TICKS, CONGESTION_TICK_NS)
+                       : 2 * congestion->tick_ns);
 }
 
 /* NULL without memory: the mail then goes on counting in the backlog. */
-static trp_congestion_t *congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
+static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    trp_congestion_t *congestion =
-        trp_extra_get(cell) != NULL ? trp_calloc(1, sizeof(*congestion)) : NULL;
+    trp_congestion_t *congestion = congestion_of(cell);
     if (congestion == NULL) {
-        return NULL;
+        congestion = trp_extra_get(cell) != NULL ? trp_calloc(1, sizeof(*congestion)) : NULL;
+        if (congestion == NULL) {
+            return NULL;
+        }
+        congestion->alarm.fn = congestion_on_alarm;
+        congestion->cell = cell;
+        trp_sources_init(&congestion->sources, cell->id);
+        trp_list_push_back(&trp_core(d)->flow.congestions, &congestion->link);
+        cell->extra->congestion = congestion;
     }
-    congestion->alarm.fn = congestion_on_alarm;
-    congestion->cell = cell;
-    congestion->id = cell->id;
-    trp_list_push_back(&trp_core(d)->flow.congestions, &congestion->link);
-    trp_table_init(&congestion->senders, d->uid, CONGESTION_SENDERS_MAX);
-    trp_core(d)->flow.congestions_len++;
-    cell->extra->congestion = congestion;
-    cell->flags |= TRP_CELL_CONGESTED;
-    congestion_exclude(d, congestion, congestion_weight(cell));
+    if (!congestion->is_measured) {
+        congestion->is_measured = true;
+        congestion->sample = trp_mailbox_backlog(cell);
+        congestion->sampled_at = trp_dispatcher_now(d);
+        congestion->pace = (congestion_pace_t){0};
+        trp_core(d)->flow.alarms++;
+        congestion_set_limit(d, congestion, 0);
+        congestion_arm(d, congestion, 0);
+    }
     return congestion;
 }
 
-void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+/* ---- what the core reports ------------------------------------------------------------------- */
+
+static void congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    trp_congestion_t *congestion = congestion_of(cell);
+    trp_congestion_t *congestion = congestion_measure(d, cell);
     if (congestion != NULL) {
-        congestion_exclude(d, congestion, 0);
-        cell->flags &= ~(uint32_t)TRP_CELL_CONGESTED;
-        trp_core(d)->flow.congestions_len--;
-        congestion->cell = NULL;
-        trp_alarm_cancel(d, &congestion->look);
-        congestion_post(d, congestion, CONGESTION_RESUME);
+        congestion_set_congested(d, congestion, true);
+        congestion_set_limit(d, congestion, 0);
     }
 }
 
-void trp_congestion_fini(trp_dispatcher_t *d)
+static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
+                            trp_message_t *message, const trp_arrival_t *arrival, bool is_high)
 {
-    while (!trp_list_is_empty(&trp_core(d)->flow.congestions)) {
-        congestion_free(TRP_CONTAINER_OF(trp_list_first(&trp_core(d)->flow.congestions),
-                                         trp_congestion_t, link));
+    troupe_actor_t *cell = congestion->cell;
+    const trp_arrival_t tell = {.by = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, cell->id)}};
+    const bool is_first = trp_sources_is_empty(&congestion->sources);
+    if (is_first) {
+        congestion_fill_notice(d, congestion, CONGESTION_WORK_NS);
+    }
+    bool is_own = arrival == NULL && message->sender == cell->id &&
+                  (message->flags & TRP_MESSAGE_FOREIGN) == 0;
+    bool is_free =
+        is_own || trp_id_is_ask(message->sender) || (message->flags & TRP_MESSAGE_TIMER) != 0;
+    bool is_limited = trp_sources_note(d, &congestion->sources, message,
+                                       arrival != NULL ? arrival : &tell, is_high && !is_free);
+    congestion->arrived += is_limited && !is_free ? 1 : 0;
+    if (is_first && !trp_sources_is_empty(&congestion->sources)) {
+        congestion->progress_at = trp_dispatcher_now(d);
+        congestion->high_at = d->now;
+        congestion_set_busy(d, congestion, true);
+        congestion_arm(d, congestion, 0);
+    }
+    return is_limited;
+}
+
+/* The message that makes an actor congested limits nobody, since its topic may not be known. */
+bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                          const trp_arrival_t *arrival)
+{
+    const size_t weight = congestion_weight(cell) + trp_message_weight(message);
+    const bool is_blocked = (cell->flags & TRP_CELL_BLOCKED) != 0;
+    const bool is_lossy = (arrival != NULL && arrival->is_lossy) ||
+                          (congestion_is_inbox(cell) && cell->extra->queue->is_dropping);
+    if ((cell->flags & TRP_CELL_CONGESTED) == 0) {
+        if (weight >= CONGESTION_MIN && (is_blocked || trp_mailbox_is_full(cell))) {
+            congestion_begin(d, cell);
+        } else if ((cell->flags & TRP_CELL_HELD) != 0 &&
+                   cell->mail_len >= CONGESTION_MEASURED_LEN) {
+            (void)congestion_measure(d, cell);
+        }
+        return false;
+    }
+    trp_congestion_t *congestion = congestion_of(cell);
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const bool is_high = congestion_has_reached(congestion, backlog, 1);
+    /* The mail of an actor that cannot run is no reason to stop draining. */
+    congestion->is_counted =
+        !is_blocked && !is_lossy && !congestion_is_inbox(cell) &&
+        (congestion->is_counted || (is_high && trp_mailbox_is_half_full(cell)));
+    congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
+    congestion->is_stalled = congestion->is_stalled && backlog.taken == congestion->sample.taken;
+    return !congestion->is_stalled && !is_lossy &&
+           (is_high || !trp_sources_is_empty(&congestion->sources)) &&
+           congestion_note(d, congestion, message, arrival, is_high);
+}
+
+void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    trp_congestion_t *congestion =
+        backlog.len >= CONGESTION_MEASURED_LEN || backlog.size >= CONGESTION_MIN
+            ? congestion_measure(d, cell)
+            : congestion_of(cell);
+    if (congestion == NULL || !congestion->is_measured) {
+        return;
+    }
+    if (congestion_is_inbox(cell) && congestion_has_reached(congestion, backlog, 1)) {
+        congestion_set_congested(d, congestion, true);
+    } else if (backlog.len == 0 && trp_sources_is_empty(&congestion->sources)) {
+        congestion_set_congested(d, congestion, false);
+    }
+    if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
+        congestion->is_counted = congestion->is_counted && (cell->flags & TRP_CELL_BLOCKED) == 0 &&
+                                 trp_mailbox_is_half_full(cell);
+        congestion_exclude(d, congestion, congestion->is_counted ? 0 : congestion_weight(cell));
     }
 }
 
@@ -288,136 +441,76 @@ void trp_congestion_lap(trp_dispatcher_t *d, size_t done)
     size_t step = done > 0 ? done : d->throughput * (size_t)TRP_MESSAGE_WEIGHT;
     bool is_slow = lap_ns >= CONGESTION_DELAY_NS / (trp_dispatcher_backlog(d) / step + 1);
     flow->slow_laps = is_slow ? flow->slow_laps + 1 : 0;
-    if (!is_slow) {
+    if (!is_slow || (flow->slow_laps < CONGESTION_SLOW_LAPS && lap_ns < CONGESTION_SLOW_LAP_NS)) {
         return;
     }
     for (troupe_actor_t *cell = d->run_first; cell != NULL; cell = cell->run_next) {
-        if ((cell->flags & TRP_CELL_CONGESTED) == 0 && congestion_weight(cell) >= CONGESTION_MIN &&
-            (flow->slow_laps >= CONGESTION_SLOW_LAPS || lap_ns >= CONGESTION_SLOW_LAP_NS)) {
-            (void)congestion_begin(d, cell);
+        if ((cell->flags & TRP_CELL_CONGESTED) == 0 && congestion_weight(cell) >= CONGESTION_MIN) {
+            congestion_begin(d, cell);
         }
     }
 }
 
-/* ---- watermarks ------------------------------------------------------------------------------ */
-
-/* Without a sender, all such messages of the node that it came from are paused for this receiver. */
-static bool congestion_pause_sender(trp_dispatcher_t *d, trp_congestion_t *congestion,
-                                    trp_message_t *message, bool is_high)
-{
-    troupe_ref_t ref = trp_message_sender(d, message);
-    if (ref.id == 0) {
-        ref.node = d->source_node != 0 ? d->source_node : d->uid;
-    }
-    if (trp_table_find(&congestion->senders, &ref, sizeof(ref)) != NULL) {
-        return true;
-    }
-    if (!is_high || trp_id_is_ask(ref.id) || (message->flags & TRP_MESSAGE_TIMER) != 0 ||
-        (ref.node == d->uid && ref.id == congestion->id) || !trp_pause_is_possible(d, ref.node)) {
-        return false;
-    }
-    trp_view_t topic = trp_core(d)->flow.topic;
-    congestion_sender_t *sender = trp_calloc(1, sizeof(*sender) + topic.size);
-    if (sender == NULL) {
-        return false;
-    }
-    sender->ref = ref;
-    if (trp_table_add(&congestion->senders, &sender->entry, &sender->ref, sizeof(ref)) !=
-        TROUPE_OK) {
-        trp_free(sender);
-        return false;
-    }
-    sender->topic_size = topic.size;
-    if (topic.size > 0) {
-        memcpy(sender->topic, topic.data, topic.size);
-    }
-    sender->next_new = congestion->first_new;
-    congestion->first_new = sender;
-    if (trp_table_len(&congestion->senders) == 1) {
-        congestion->progress_at = d->now;
-        congestion_arm(d, congestion);
-    }
-    congestion_post(d, congestion, CONGESTION_NEW_SENDERS);
-    return false;
-}
-
-bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root)
 {
     trp_congestion_t *congestion = congestion_of(cell);
-    size_t weight = congestion_weight(cell) + trp_message_weight(message);
-    if (congestion == NULL && weight >= CONGESTION_MIN &&
-        ((cell->flags & TRP_CELL_BLOCKED) != 0 || trp_mailbox_is_full(cell))) {
-        congestion = congestion_begin(d, cell);
-    }
-    if (congestion == NULL) {
-        return false;
-    }
-    bool is_high = weight >= congestion_high(d, cell);
-    /* The mail of an actor that cannot run is no reason to stop draining. */
-    congestion->is_counted =
-        (cell->flags & TRP_CELL_BLOCKED) == 0 && !trp_core(d)->flow.is_lossy &&
-        (congestion->is_counted || (is_high && trp_mailbox_is_half_full(cell)));
-    congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    return !congestion->is_stalled && !trp_core(d)->flow.is_lossy &&
-           congestion_pause_sender(d, congestion, message, is_high);
-}
-
-void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
-{
-    trp_congestion_t *congestion = congestion_of(cell);
-    size_t weight = congestion_weight(cell);
-    if (weight == 0) {
-        trp_congestion_end(d, cell);
+    if (congestion == NULL || (root.depth == congestion->root.depth &&
+                               troupe_ref_equal(root.actor, congestion->root.actor))) {
         return;
     }
-    const uint32_t waiting = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING;
-    const uint32_t taken = trp_mailbox_backlog(cell).taken;
-    if (congestion->is_inbox
-            ? taken != congestion->taken
-            : weight < congestion->excluded || (cell->flags & (waiting | TRP_CELL_HELD)) == 0) {
-        congestion->taken = taken;
-        congestion->progress_at = trp_dispatcher_now(d);
-        congestion->is_stalled = false;
-    }
-    congestion->is_counted = congestion->is_counted && (cell->flags & TRP_CELL_BLOCKED) == 0 &&
-                             trp_mailbox_is_half_full(cell);
-    congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    if (trp_table_len(&congestion->senders) > 0 && weight <= congestion_high(d, cell) / 2) {
-        congestion_post(d, congestion, CONGESTION_RESUME);
+    congestion->root = root;
+    congestion->renew_at = 0;
+    if (!trp_sources_is_empty(&congestion->sources) && root.depth > 0) {
+        congestion_arm(d, congestion, 0);
     }
 }
 
-static void congestion_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
-{
-    const trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, look);
-    trp_alarm_set(d, alarm, d->now + CONGESTION_DELAY_NS);
-    trp_congestion_ran(d, congestion->cell);
-}
-
-void trp_congestion_queued(trp_dispatcher_t *d, troupe_actor_t *cell)
-{
-    trp_congestion_t *congestion = congestion_of(cell);
-    if ((congestion != NULL && congestion->is_inbox) || congestion_excess(cell) == 0) {
-        return;
-    }
-    congestion = congestion != NULL ? congestion : congestion_begin(d, cell);
-    if (congestion != NULL) {
-        congestion->is_inbox = true;
-        congestion->look.fn = congestion_on_look;
-        trp_alarm_set(d, &congestion->look, d->now + CONGESTION_DELAY_NS);
-    }
-}
-
-void trp_congestion_renew(trp_dispatcher_t *d, troupe_actor_t *cell)
-{
-    if (trp_congestion_is_pausing(cell)) {
-        congestion_of(cell)->progress_at = d->now;
-        congestion_post(d, congestion_of(cell), CONGESTION_RENEW);
-    }
-}
-
-bool trp_congestion_is_pausing(const troupe_actor_t *cell)
+bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
 {
     const trp_congestion_t *congestion = congestion_of(cell);
-    return congestion != NULL && trp_table_len(&congestion->senders) > 0;
+    return trp_mailbox_is_full(cell) ||
+           (congestion != NULL && congestion->is_measured &&
+            congestion_has_reached(congestion, trp_mailbox_backlog(cell), divisor));
+}
+
+bool trp_congestion_limits_senders(const troupe_actor_t *cell)
+{
+    const trp_congestion_t *congestion = congestion_of(cell);
+    return congestion != NULL && !trp_sources_is_empty(&congestion->sources);
+}
+
+void trp_congestion_on_replies(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
+    const troupe_actor_t *cell = trp_cell_find(d, id);
+    if (cell != NULL && congestion_is_inbox(cell) && trp_congestion_limits_senders(cell)) {
+        trp_sources_add_self(d, &congestion_of(cell)->sources);
+    }
+}
+
+/* ---- the end --------------------------------------------------------------------------------- */
+
+static void congestion_free(trp_congestion_t *congestion)
+{
+    trp_sources_fini(&congestion->sources);
+    trp_list_remove(&congestion->link);
+    trp_free(congestion);
+}
+
+void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_congestion_t *congestion = congestion_of(cell);
+    if (congestion != NULL) {
+        trp_sources_lift(d, &congestion->sources, false);
+        congestion_stop_measuring(d, congestion);
+        congestion_free(congestion);
+        cell->extra->congestion = NULL;
+    }
+}
+
+void trp_congestion_fini(trp_dispatcher_t *d)
+{
+    TRP_LIST_FOREACH_SAFE (link, &trp_core(d)->flow.congestions) {
+        congestion_free(TRP_CONTAINER_OF(link, trp_congestion_t, link));
+    }
 }

@@ -1,46 +1,46 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The receiver's side of flow control: a mailbox that fills up pauses exactly its senders.
- *
- *     plain --slow or blocked, with much mail--> congested --high watermark--> pausing
- *       ^                                          |   ^                        |   |
- *       +--------------- empty --------------------+   +---- low watermark -----+   no progress
- *                                                      +---- progress ---- stalled <+
+/* The receiver's side of flow control. An actor whose mail piles up is *measured*: an alarm samples
+ * its backlog and its pace. Once it has much mail it is *congested*. Above its limit, it gives each
+ * source of mail a little credit at every sample, a bit less than it has worked off.
  *
  * A quick actor never gets here. Its dispatcher stops draining its channels for a moment instead,
  * which keeps the messages in the caches. The mail of a congested actor does not count in that
  * backlog, so the channels and links go on draining for everybody else.
  *
- * Some senders cannot be paused: asks, timers, the system's actors, and nodes of release 0.1.0. If
- * a mailbox reaches half of its bound all the same, its mail counts in the backlog again.
+ * Some messages use no credit: asks, replies, timers, those of the system's actors, and those of
+ * nodes of release 0.1.0. If a mailbox reaches half of its bound, its mail counts in the backlog
+ * again.
  *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_CONGESTION_H
 #define TROUPE_ACTOR_FLOW_CONGESTION_H
 
+#include "actor/flow/notice.h"
 #include "actor/scheduler/dispatcher.h"
 
-/* A user message is offered to a mailbox that is not plain. Pauses its sender if the mailbox is high.
- * True if the sender is paused, so that the message was already under way. */
-bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+/* A user message is offered to a mailbox that is not plain. `arrival` is NULL for a tell. True if
+ * its source is limited, so that the message had credit or was already under way. */
+bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
+                          const trp_arrival_t *arrival);
 
-/* An inbox that pushes back has queued a batch. */
-void trp_congestion_queued(trp_dispatcher_t *d, troupe_actor_t *cell);
-
-/* A congested actor has had its turn. */
+/* An actor that is slow or congested has had its turn, or an inbox has queued a batch. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* A dispatcher that is behind has finished a lap, in which it worked off so much weight. */
 void trp_congestion_lap(trp_dispatcher_t *d, size_t done);
 
-/* The root of the actor's wait has changed: its senders are told. */
-void trp_congestion_renew(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* Sets whom a paused actor waits for in the end. Its sources are told soon. */
+void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root);
 
-bool trp_congestion_is_pausing(const troupe_actor_t *cell);
+bool trp_congestion_limits_senders(const troupe_actor_t *cell);
 
-/* The actor ends. Its senders are resumed. */
+/* A task, whose payload is the id of an inbox that replies fill. */
+void trp_congestion_on_replies(trp_dispatcher_t *d, void *payload, size_t size);
+
+/* The actor ends, and lets its senders go. */
 void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* After the dispatcher has ended. */

@@ -1,334 +1,239 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notices, and the senders that they pause. */
-
 #include "actor/flow/pause.h"
 
-#include <string.h>
-
+#include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/events.h"
 #include "actor/flow/congestion.h"
+#include "actor/memory/cell_extra.h"
 #include "base/memory.h"
-#include "base/table.h"
 
-#define PAUSE_DEPTH_MAX 255u /* A longer chain is taken for a cycle whose root has left it. */
-#define PAUSE_SENDERS_MAX (1u << 20)   /* Of one dispatcher. */
-#define PAUSE_RECEIVERS_MAX (1u << 20) /* Of one sender. */
-#define PAUSE_WALK_LEN_MAX 16u         /* More pauses of one sender are evaluated in batches. */
-#define PAUSE_POLL_NS TRP_NS_PER_MS
-#define PAUSE_LINK_CHECK_NS (100 * TRP_NS_PER_MS)
-#define PAUSE_TEXT_SIZE_MAX 2048u
+#define PAUSE_SWEEP_NS (100 * TRP_NS_PER_MS)
 
-typedef struct pause {
-    trp_table_entry_t entry; /* By receiver. */
-    troupe_ref_t receiver;
-    troupe_ref_t root;
-    uint64_t until;
-    uint16_t depth;
-    bool is_cycle;
-} pause_t;
-
-typedef struct paused {
-    trp_alarm_t alarm; /* When to evaluate the pauses. */
-    uint64_t alarm_at;
+typedef struct pause_charge {
+    uint64_t actor;
     uint64_t key;
-    trp_table_t pauses;
-    troupe_ref_t root;
-    uint16_t depth; /* 0: no pause is in force. */
-} paused_t;
+} pause_charge_t;
 
-/* ---- paused senders -------------------------------------------------------------------------- */
-
-static paused_t *paused_find(trp_dispatcher_t *d, uint64_t key)
+static trp_throttles_t *pause_throttles(const trp_dispatcher_t *d)
 {
-    const uint64_t *value = trp_map_find(&trp_core(d)->flow.paused, key);
-    return value != NULL ? (paused_t *)(uintptr_t)*value : NULL;
+    return &trp_runtime_core(d->runtime)->throttles;
 }
 
-static void paused_remove(paused_t *paused, pause_t *pause)
+/* ---- pausing --------------------------------------------------------------------------------- */
+
+/* The actors of this dispatcher that wait for one throttle. It stays as long as the throttle. */
+static trp_list_t *pause_queue(trp_dispatcher_t *d, uint64_t key, bool may_add)
 {
-    trp_table_remove(&paused->pauses, &pause->entry);
-    trp_free(pause);
+    trp_map_t *queues = &trp_core(d)->flow.paused;
+    const uint64_t *value = trp_map_find(queues, key);
+    if (value != NULL || !may_add) {
+        return value != NULL ? (trp_list_t *)(uintptr_t)*value : NULL;
+    }
+    trp_list_t *queue = trp_calloc(1, sizeof(*queue));
+    if (queue == NULL || trp_map_put(queues, key, (uintptr_t)queue) != TROUPE_OK) {
+        trp_free(queue);
+        return NULL;
+    }
+    trp_list_init(queue);
+    return queue;
 }
 
-/* The system's actors serve many at once, and an inbox must go on receiving. */
-static void paused_block(trp_dispatcher_t *d, troupe_actor_t *cell, bool is_paused)
+static void pause_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    trp_dispatcher_core_t *core = trp_core(d);
-    bool was_paused = (cell->flags & TRP_CELL_PAUSED) != 0;
-    if (is_paused == was_paused || (cell->flags & TRP_CELL_UNPAUSABLE) != 0 ||
-        d->index == trp_runtime_system_index(d->runtime)) {
+    if ((cell->flags & TRP_CELL_PAUSED) != 0) {
+        cell->flags &= ~(uint32_t)TRP_CELL_PAUSED;
+        trp_list_remove(&cell->extra->pause.link);
+        cell->extra->pause.debt = 0;
+        trp_core(d)->parked--;
+    }
+}
+
+static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    return (trp_payer_t){trp_dispatcher_ref(d, cell->id), trp_dispatcher_now(d),
+                         trp_congestion_limits_senders(cell)};
+}
+
+/* Guardians and the system's actors serve everybody. Of several throttles, an actor waits for the
+ * one with the largest debt. Without memory it goes on, and the bound of the mailbox takes over. */
+static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_destination_t *to,
+                        bool is_reply)
+{
+    if ((cell->flags & TRP_CELL_UNPAUSABLE) != 0 || cell->parent == 0 ||
+        d->index == trp_runtime_system_index(d->runtime) ||
+        !trp_throttle_may_apply(d->runtime, to, cell->id)) {
         return;
     }
-    cell->flags ^= TRP_CELL_PAUSED;
-    core->parked = is_paused ? core->parked + 1 : core->parked - 1;
-    trp_mailbox_kick(d, cell);
-}
-
-static void paused_apply(trp_dispatcher_t *d, paused_t *paused, const pause_t *deepest)
-{
-    troupe_ref_t root = deepest != NULL ? deepest->root : troupe_ref_none();
-    uint16_t depth = deepest != NULL ? (uint16_t)(deepest->depth + 1) : 0;
-    if (depth == paused->depth && troupe_ref_equal(root, paused->root)) {
+    trp_spending_t spending = {.payer = pause_payer(d, cell), .is_reply = is_reply};
+    if (cell->extra != NULL) {
+        spending.sent_at = cell->extra->pause.sent_at;
+        spending.debt = cell->extra->pause.debt;
+    }
+    trp_throttle_spend(pause_throttles(d), to, &spending);
+    if (spending.must_tell) {
+        const trp_notice_t notice = {.kind = TRP_NOTICE_REPLIES, .receiver = to->ref.id};
+        trp_notice_send(d, to->ref.node, &notice, trp_view_make(NULL, 0));
+    }
+    if (spending.short_key == 0 || trp_extra_get(cell) == NULL) {
         return;
     }
-    if ((depth != 0) != (paused->depth != 0)) {
-        trp_paused_keys_set(&trp_runtime_core(d->runtime)->paused, paused->key, depth != 0);
+    trp_pause_t *pause = &cell->extra->pause;
+    pause->sent_at = spending.payer.now;
+    if (!is_reply && (cell->flags & (TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) == 0) {
+        pause->short_key = spending.short_key;
     }
-    paused->root = root;
-    paused->depth = depth;
-    troupe_actor_t *cell = trp_cell_find(d, paused->key);
+    trp_list_t *queue = spending.wait_key != 0 ? pause_queue(d, spending.wait_key, true) : NULL;
+    if (queue != NULL) {
+        pause_leave(d, cell);
+        trp_list_push_back(queue, &pause->link);
+        pause->debt = spending.debt;
+        cell->flags |= TRP_CELL_PAUSED;
+        trp_core(d)->parked++;
+        d->attention = d->attention || d->current == cell;
+        trp_congestion_set_root(d, cell, spending.root);
+    }
+}
+
+void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender)
+{
+    if (d->current != NULL && !trp_id_is_ask(sender)) {
+        pause_spend(d, d->current, to,
+                    to->space == TRP_FLOW_ACTOR && d->message != NULL &&
+                        troupe_ref_equal(trp_message_sender(d, d->message), to->ref));
+    }
+}
+
+static void pause_on_charge(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const pause_charge_t charge = TRP_PAYLOAD(pause_charge_t, payload, size);
+    troupe_actor_t *cell = trp_cell_find(d, charge.actor);
     if (cell != NULL) {
-        paused_block(d, cell, depth != 0);
-        trp_congestion_renew(d, cell);
+        pause_spend(d, cell, &(trp_destination_t){.space = TRP_FLOW_KEY, .ref.id = charge.key},
+                    false);
     }
 }
 
-static void paused_evaluate_at(trp_dispatcher_t *d, paused_t *paused, uint64_t at)
+void trp_pause_charge(trp_dispatcher_t *d, uint64_t actor, uint64_t key)
 {
-    if (at < paused->alarm_at) {
-        paused->alarm_at = at;
-        trp_alarm_set(d, &paused->alarm, at);
+    const pause_charge_t charge = {actor, key};
+    if (actor != 0 && trp_id_dispatcher(actor) < d->runtime->len) {
+        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(actor), pause_on_charge, &charge,
+                                sizeof(charge));
     }
 }
 
-/* Drops the leases that have lapsed, and follows the rest. A node whose link is lost could not resume
- * anybody, so the link's own queue takes over. May free `paused`. */
-static void paused_evaluate(trp_dispatcher_t *d, paused_t *paused)
+/* ---- resuming -------------------------------------------------------------------------------- */
+
+/* Whether a paused actor is in a cycle, and must run although there is no credit. */
+static bool pause_is_cycle(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t key)
 {
-    const pause_t *deepest = NULL;
-    uint64_t next = TRP_CLOCK_NEVER;
-    TRP_TABLE_FOREACH (entry, &paused->pauses) {
-        pause_t *pause = TRP_CONTAINER_OF(entry, pause_t, entry);
-        if (pause->until <= d->now || !trp_pause_is_possible(d, pause->receiver.node)) {
-            paused_remove(paused, pause);
-            continue;
-        }
-        uint64_t at = pause->receiver.node == d->uid ? pause->until : d->now + PAUSE_LINK_CHECK_NS;
-        next = at < next ? at : next;
-        if (!pause->is_cycle && (deepest == NULL || pause->depth > deepest->depth)) {
-            deepest = pause;
-        }
-    }
-    paused_apply(d, paused, deepest);
-    if (next != TRP_CLOCK_NEVER) {
-        paused_evaluate_at(d, paused, next);
-        return;
-    }
-    trp_alarm_cancel(d, &paused->alarm);
-    (void)trp_map_remove(&trp_core(d)->flow.paused, paused->key, NULL);
-    trp_table_fini(&paused->pauses);
-    trp_free(paused);
-}
-
-static void paused_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
-{
-    paused_t *paused = TRP_CONTAINER_OF(alarm, paused_t, alarm);
-    paused->alarm_at = TRP_CLOCK_NEVER;
-    paused_evaluate(d, paused);
-}
-
-static paused_t *paused_add(trp_dispatcher_t *d, uint64_t key)
-{
-    paused_t *paused =
-        trp_core(d)->flow.paused.len < PAUSE_SENDERS_MAX ? trp_calloc(1, sizeof(*paused)) : NULL;
-    if (paused == NULL ||
-        trp_map_put(&trp_core(d)->flow.paused, key, (uintptr_t)paused) != TROUPE_OK) {
-        trp_free(paused);
-        return NULL;
-    }
-    paused->alarm.fn = paused_on_alarm;
-    paused->alarm_at = TRP_CLOCK_NEVER;
-    paused->key = key;
-    trp_table_init(&paused->pauses, d->uid, PAUSE_RECEIVERS_MAX);
-    return paused;
-}
-
-static pause_t *pause_add(paused_t *paused, troupe_ref_t receiver)
-{
-    pause_t *pause = trp_calloc(1, sizeof(*pause));
-    if (pause == NULL) {
-        return NULL;
-    }
-    pause->receiver = receiver;
-    if (trp_table_add(&paused->pauses, &pause->entry, &pause->receiver, sizeof(receiver)) !=
-        TROUPE_OK) {
-        trp_free(pause);
-        return NULL;
-    }
-    return pause;
-}
-
-/* Two actors that pause each other at once both find the cycle. Each keeps to that until it has
- * resumed its own senders, or they would take turns for ever. */
-static void pause_update(trp_dispatcher_t *d, uint64_t key, pause_t *pause,
-                         const trp_notice_t *notice)
-{
-    const troupe_actor_t *cell = trp_cell_find(d, key);
-    pause->is_cycle = troupe_ref_equal(notice->root, trp_dispatcher_ref(d, key)) ||
-                      notice->depth >= PAUSE_DEPTH_MAX ||
-                      (pause->is_cycle && cell != NULL && trp_congestion_is_pausing(cell));
-    pause->root = notice->root;
-    pause->depth = notice->depth;
-    pause->until = trp_dispatcher_now(d) + trp_clock_from_ms(notice->lease_ms);
-}
-
-/* Without memory the sender goes on, and the receiver's mailbox bound takes over. */
-static void pause_take(trp_dispatcher_t *d, uint64_t sender, troupe_ref_t receiver,
-                       const trp_notice_t *notice)
-{
-    bool is_pause = notice->kind == TRP_NOTICE_PAUSE;
-    uint64_t key = trp_paused_key(sender, receiver);
-    paused_t *paused = paused_find(d, key);
-    paused = paused == NULL && is_pause ? paused_add(d, key) : paused;
-    if (paused == NULL) {
-        return;
-    }
-    trp_table_entry_t *entry = trp_table_find(&paused->pauses, &receiver, sizeof(receiver));
-    pause_t *pause = entry != NULL ? TRP_CONTAINER_OF(entry, pause_t, entry) : NULL;
-    pause = pause == NULL && is_pause ? pause_add(paused, receiver) : pause;
-    if (pause != NULL && is_pause) {
-        pause_update(d, key, pause, notice);
-    } else if (pause != NULL) {
-        paused_remove(paused, pause);
-    }
-    if (trp_table_len(&paused->pauses) <= PAUSE_WALK_LEN_MAX) {
-        paused_evaluate(d, paused);
-    } else {
-        paused_evaluate_at(d, paused, d->now + PAUSE_POLL_NS);
-    }
-}
-
-bool trp_pause_root(trp_dispatcher_t *d, uint64_t id, trp_notice_t *notice)
-{
-    const paused_t *paused = paused_find(d, id);
-    bool is_paused = paused != NULL && paused->depth != 0;
-    notice->root = is_paused ? paused->root : trp_dispatcher_ref(d, id);
-    notice->depth = is_paused ? paused->depth : 0;
-    return is_paused;
-}
-
-/* ---- notices --------------------------------------------------------------------------------- */
-
-typedef struct pause_order {
-    trp_notice_t notice;
-    uint64_t sender;
-    uint64_t receiver;
-} pause_order_t;
-
-static void pause_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    pause_order_t order = TRP_PAYLOAD(pause_order_t, payload, size);
-    pause_take(d, order.sender, trp_dispatcher_ref(d, order.receiver), &order.notice);
-}
-
-bool trp_pause_is_possible(trp_dispatcher_t *d, uint64_t node)
-{
-    const trp_remote_port_t *remote = &d->runtime->remote;
-    return node == d->uid ||
-           (remote->takes_notices != NULL && remote->takes_notices(remote->context, d, node));
-}
-
-/* A sender that is no actor is kept by dispatcher 0, where the link delivers its notices too. */
-void trp_pause_send(trp_dispatcher_t *d, troupe_ref_t sender, uint64_t receiver,
-                    const trp_notice_t *notice, trp_view_t text)
-{
-    if (sender.node == d->uid) {
-        const pause_order_t order = {*notice, sender.id, receiver};
-        uint32_t index = trp_id_dispatcher(sender.id);
-        (void)!trp_dispatcher_post(d, index < d->runtime->len ? index : 0, pause_task, &order,
-                                   sizeof(order));
-        return;
-    }
-    uint8_t body[sizeof(*notice) + PAUSE_TEXT_SIZE_MAX];
-    size_t size = text.size <= PAUSE_TEXT_SIZE_MAX ? text.size : 0;
-    memcpy(body, notice, sizeof(*notice));
-    if (size > 0) {
-        memcpy(body + sizeof(*notice), text.data, size);
-    }
-    (void)trp_system_offer(d, sender, TRP_SYSTEM_NOTICE, receiver,
-                           trp_view_make(body, sizeof(*notice) + size));
-}
-
-bool trp_pause_receive(trp_dispatcher_t *d, const trp_incoming_t *in)
-{
-    const trp_runtime_t *runtime = d->runtime;
-    trp_notice_t notice;
-    if (in->size < sizeof(notice) || in->size > sizeof(notice) + PAUSE_TEXT_SIZE_MAX ||
-        troupe_ref_is_none(in->sender)) {
+    const trp_payer_t payer = pause_payer(d, cell);
+    trp_wait_root_t root;
+    if (!payer.is_congested) {
         return false;
     }
-    memcpy(&notice, in->data, sizeof(notice));
-    trp_view_t text =
-        trp_view_make((const uint8_t *)in->data + sizeof(notice), in->size - sizeof(notice));
-    if (notice.kind == TRP_NOTICE_PAUSE && text.size > 0 && runtime->topics.is_lossy != NULL &&
-        runtime->topics.is_lossy(runtime->topics.context, d, text)) {
+    if (!trp_throttle_must_wait(pause_throttles(d), key, &payer, &root)) {
         return true;
     }
-    if (notice.kind == TRP_NOTICE_STALLED && text.size > 0) {
-        trp_events_stalled(d, in->sender, text);
-    }
-    pause_take(d, in->target, in->sender, &notice);
-    return true;
+    trp_congestion_set_root(d, cell, root);
+    return false;
 }
 
-/* ---- forwarders ------------------------------------------------------------------------------ */
-
-/* The key is kept by another dispatcher, so its end is polled for. */
-typedef struct forwarders {
-    trp_alarm_t alarm;
-    uint64_t key;
-    trp_parking_t parking;
-} forwarders_t;
-
-static void forwarders_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    forwarders_t *forwarders = TRP_CONTAINER_OF(alarm, forwarders_t, alarm);
-    if (trp_paused_keys_has(&trp_runtime_core(d->runtime)->paused, forwarders->key)) {
-        trp_alarm_set(d, alarm, d->now + PAUSE_POLL_NS);
+    const uint64_t key = TRP_PAYLOAD(uint64_t, payload, size);
+    const int64_t left = trp_throttle_left(pause_throttles(d), key, d->index);
+    trp_list_t *queue = pause_queue(d, key, false);
+    if (queue == NULL) {
         return;
     }
-    trp_parking_release(d, &forwarders->parking);
-    (void)trp_map_remove(&trp_core(d)->flow.forwarders, forwarders->key, NULL);
-    trp_free(forwarders);
+    int64_t resumed = 0;
+    TRP_LIST_FOREACH_SAFE (link, queue) {
+        troupe_actor_t *cell = TRP_CONTAINER_OF(link, trp_extra_t, pause.link)->cell;
+        if (left > 0 && resumed++ == left) {
+            break;
+        }
+        if (left > 0 || pause_is_cycle(d, cell, key)) {
+            pause_leave(d, cell);
+            cell->extra->pause.sent_at = trp_dispatcher_now(d);
+            trp_mailbox_kick(d, cell);
+        }
+    }
+    if (left == INT64_MAX) {
+        (void)trp_map_remove(&trp_core(d)->flow.paused, key, NULL);
+        trp_free(queue);
+    }
 }
 
-void trp_pause_forwarder(trp_dispatcher_t *d, uint64_t key)
+/* If there is no memory to tell a dispatcher, the next sweep does. */
+static void pause_settle(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    const uint64_t *value = trp_map_find(&trp_core(d)->flow.forwarders, key);
-    forwarders_t *forwarders = value != NULL ? (forwarders_t *)(uintptr_t)*value : NULL;
-    if (forwarders == NULL) {
-        forwarders = trp_calloc(1, sizeof(*forwarders));
-        if (forwarders == NULL ||
-            trp_map_put(&trp_core(d)->flow.forwarders, key, (uintptr_t)forwarders) != TROUPE_OK) {
-            trp_free(forwarders);
-            return;
+    trp_throttle_news_t news;
+    (void)payload;
+    (void)size;
+    trp_core(d)->flow.is_settling = false;
+    while (trp_throttles_settle(pause_throttles(d), d->now, &news)) {
+        for (uint32_t i = 0; i < d->runtime->len; i++) {
+            if ((news.dispatchers[i / 64] >> i % 64 & 1) != 0) {
+                (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &news.key,
+                                        sizeof(news.key));
+            }
         }
-        forwarders->key = key;
-        forwarders->alarm.fn = forwarders_on_alarm;
-        trp_alarm_set(d, &forwarders->alarm, d->now + PAUSE_POLL_NS);
     }
-    trp_parking_enter(d, &forwarders->parking);
+}
+
+static void pause_on_sweep(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    if (trp_throttles_sweep(pause_throttles(d), d)) {
+        trp_alarm_set(d, alarm, d->now + PAUSE_SWEEP_NS);
+        pause_settle(d, NULL, 0);
+    } else {
+        trp_core(d)->flow.alarms--;
+    }
+}
+
+/* On the system dispatcher, which no callback of the program can hold up. */
+static void pause_begin_sweeps(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_flow_control_t *flow = &trp_core(d)->flow;
+    (void)payload;
+    (void)size;
+    flow->alarms++;
+    flow->sweep.fn = pause_on_sweep;
+    trp_alarm_set(d, &flow->sweep, d->now + PAUSE_SWEEP_NS);
+}
+
+/* One settlement serves all notices of a round, since it walks all receivers. */
+void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
+                           trp_view_t name)
+{
+    trp_flow_control_t *flow = &trp_core(d)->flow;
+    if (trp_throttles_update(pause_throttles(d), node, notice, name, trp_dispatcher_now(d)) &&
+        trp_runtime_post(d->runtime, trp_runtime_system_index(d->runtime), pause_begin_sweeps, NULL,
+                         0) != TROUPE_OK) {
+        trp_throttles_miss_sweep(pause_throttles(d));
+    }
+    flow->is_settling = flow->is_settling || trp_dispatcher_defer(d, pause_settle) == TROUPE_OK;
+}
+
+/* ---- the end --------------------------------------------------------------------------------- */
+
+/* Pausing does not slow an actor that sends once and stops, so its parent pays. */
+void trp_pause_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    pause_leave(d, cell);
+    if (cell->extra != NULL && cell->extra->pause.short_key != 0 && trp_is_throttled(d->runtime)) {
+        trp_pause_charge(d, cell->parent, cell->extra->pause.short_key);
+    }
 }
 
 void trp_pause_fini(trp_dispatcher_t *d)
 {
-    trp_dispatcher_core_t *core = trp_core(d);
-    TRP_MAP_FOREACH(at, &core->flow.paused)
+    TRP_MAP_FOREACH(at, &trp_core(d)->flow.paused)
     {
-        paused_t *paused = (paused_t *)(uintptr_t)at->value;
-        TRP_TABLE_FOREACH (entry, &paused->pauses) {
-            paused_remove(paused, TRP_CONTAINER_OF(entry, pause_t, entry));
-        }
-        trp_table_fini(&paused->pauses);
-        trp_free(paused);
+        trp_free((trp_list_t *)(uintptr_t)at->value);
     }
-    TRP_MAP_FOREACH(at, &core->flow.forwarders)
-    {
-        trp_free((forwarders_t *)(uintptr_t)at->value);
-    }
-    trp_map_fini(&core->flow.paused);
-    trp_map_fini(&core->flow.forwarders);
+    trp_map_fini(&trp_core(d)->flow.paused);
 }

@@ -15,26 +15,30 @@
 #include "actor/api/dispatcher.h"
 #include "base/list.h"
 #include "base/map.h"
-#include "base/view.h"
 
 /* Full channels are checked so many times in `stall_ms`. */
 #define TRP_CHANNEL_STALL_CHECKS 4u
 
+/* In the extra part of an actor that has met a throttle. */
+typedef struct trp_pause {
+    trp_node_link_t link; /* In the throttle's queue, while it is paused, */
+    int64_t debt;         /* and what was owed to the throttle when it joined. */
+    uint64_t sent_at;     /* Its last send without credit, */
+    uint64_t short_key;   /* and that throttle. */
+} trp_pause_t;
+
 typedef struct trp_flow_control {
     size_t excluded; /* The part of the backlog that lies in congested mailboxes. */
-    /* Set during trp_mailbox_offer_publish. */
-    trp_view_t topic;
-    bool is_lossy; /* The subscription drops by a policy, and pauses nobody. */
+    uint32_t alarms; /* That flow control has set, which are no timers of the program. */
     /* congestion.c */
-    bool is_flush_deferred;
-    uint32_t congestions_len;
+    uint32_t congested_len;
     trp_list_t congestions;
-    trp_list_t dirty; /* Congestions that have notices to send. */
-    uint64_t lap_at;  /* When the last lap of a dispatcher that is behind began. */
+    uint64_t lap_at; /* When the last lap of a dispatcher that is behind began. */
     uint32_t slow_laps;
     /* pause.c */
-    trp_map_t paused;     /* By the sender's key. */
-    trp_map_t forwarders; /* By the key of the receiver that they wait for. */
+    bool is_settling;
+    trp_alarm_t sweep;
+    trp_map_t paused; /* Queues of actors, by the key of their throttle. */
     /* channel_stall.c */
     trp_alarm_t channel_check;
     bool is_checking_channels;

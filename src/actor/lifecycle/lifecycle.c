@@ -12,6 +12,7 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
+#include "actor/flow/pause.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/supervise.h"
@@ -239,7 +240,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     end_drop_mail(d, cell);
     trp_congestion_end(d, cell);
-    core->parked -= (cell->flags & TRP_CELL_PAUSED) != 0 ? 1 : 0;
+    trp_pause_end(d, cell);
     trp_events_forget(d, cell);
     if (d->runtime->topics.ended != NULL) {
         d->runtime->topics.ended(d->runtime->topics.context, d, cell->id);

@@ -100,8 +100,9 @@ struct trp_extra {
     /* threads/offload.c */
     uint32_t
         incarnation; /* Restarts so far: results of an earlier one are not given to the next. */
-    /* flow/congestion.c; valid with TRP_CELL_CONGESTED. */
+    /* flow/congestion.c, flow/pause.c */
     struct trp_congestion *congestion;
+    trp_pause_t pause;
     /* events.c */
     bool is_event_subscriber;
     /* threads/inbox.c */

@@ -247,7 +247,7 @@ static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *c
     if ((cell->flags & TRP_CELL_STOPPING) != 0 && trp_stop_try_finish(d, cell)) {
         return false;
     }
-    if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
+    if ((cell->flags & (TRP_CELL_CONGESTED | TRP_CELL_SLOW)) != 0) {
         trp_congestion_ran(d, cell);
     }
     /* Also of one that is parked now: without mail it would not be activated again to say so. */

@@ -85,7 +85,6 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     core->wheel_next = TRP_CLOCK_NEVER;
     core->leases = trp_calloc(runtime->len, sizeof(*core->leases));
     trp_list_init(&core->flow.congestions);
-    trp_list_init(&core->flow.dirty);
     core->flow.channel_check.fn = trp_channel_stall_check;
     core->lap = trp_calloc(1, sizeof(*core->lap));
     troupe_err_t err = trp_slot_table_init(&core->slot_table, &d->slots, index);

@@ -258,8 +258,10 @@ static bool round_incoming(trp_dispatcher_t *d)
         return round_behind(d);
     }
     trp_core(d)->flow.lap_at = d->now;
-    bool worked = round_channels(d, DRAIN_LEN);
-    return round_injector(d, DRAIN_LEN) || worked;
+    /* A slow actor makes rounds rare, which must not limit what comes in for the others. */
+    const uint32_t len = trp_core(d)->flow.congested_len > 0 ? TRP_CHANNEL_LEN : DRAIN_LEN;
+    bool worked = round_channels(d, len);
+    return round_injector(d, len) || worked;
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */

@@ -209,17 +209,14 @@ static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
     return err;
 }
 
-troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns)
+troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender,
+                               uint64_t deadline_ns)
 {
-    if (TRP_LIKELY(!trp_paused_keys_has(&trp_runtime_core(runtime)->paused, key))) {
+    if (!trp_throttle_may_apply(runtime, to, sender)) {
         return TROUPE_OK;
     }
-    if (deadline_ns == 0 || trp_external_is_inside(runtime) ||
-        trp_paused_keys_wait(&trp_runtime_core(runtime)->paused, key, deadline_ns) != TROUPE_OK) {
-        return TROUPE_EFULL;
-    }
-    bool is_running = atomic_load_explicit(&runtime->is_running, memory_order_acquire);
-    return is_running ? TROUPE_OK : TROUPE_ESTOPPED;
+    return trp_throttle_wait(&trp_runtime_core(runtime)->throttles, to, sender,
+                             trp_external_is_inside(runtime) ? 0 : deadline_ns);
 }
 
 TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
@@ -242,8 +239,11 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_external_wait_resumed(
-        runtime, trp_paused_key(letter->from.id, letter->to), letter->deadline_ns);
+    troupe_err_t err = TROUPE_OK;
+    if (trp_is_throttled(runtime) && !trp_id_is_ask(letter->from.id)) {
+        const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
+        err = trp_external_pace(runtime, &to, letter->from.id, letter->deadline_ns);
+    }
     if (err == TROUPE_OK) {
         err = trp_external_wait(runtime, index, letter->to, letter->deadline_ns);
     }

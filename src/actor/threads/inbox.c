@@ -40,8 +40,7 @@
 struct troupe_inbox {
     trp_letter_queue_t queue; /* Its mutex guards the fields below that change. */
     _Atomic bool is_closed;   /* Relaxed: it is written under the mutex. */
-    bool is_dropping;
-    bool is_stopped; /* The actor is gone. */
+    bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
     int fd;
     trp_runtime_t *runtime; /* A reference, as long as there are users. */
@@ -162,9 +161,7 @@ static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
         (void)trp_mailbox_pop(d, self);
     }
     inbox_unlock(inbox);
-    if (!inbox->is_dropping) { /* The one place where flow control learns of a batch. */
-        trp_congestion_queued(d, self);
-    }
+    trp_congestion_ran(d, self);
     return is_queued;
 }
 
@@ -183,10 +180,10 @@ static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *ar
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    self->flags |= TRP_CELL_UNPAUSABLE;
+    trp_cell_serve_threads(self);
     extra->queue = &inbox->queue;
-    extra->bounds.len_max = inbox->is_dropping ? inbox->len_max : INBOX_BOUND_LEN;
-    extra->bounds.size_max = inbox->is_dropping ? inbox->size_max : INBOX_BOUND_SIZE;
+    extra->bounds.len_max = inbox->queue.is_dropping ? inbox->len_max : INBOX_BOUND_LEN;
+    extra->bounds.size_max = inbox->queue.is_dropping ? inbox->size_max : INBOX_BOUND_SIZE;
     pthread_mutex_lock(&inbox->queue.mutex);
     inbox->users++;
     pthread_mutex_unlock(&inbox->queue.mutex);
@@ -261,10 +258,10 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_opti
         return NULL;
     }
     inbox->runtime = trp_runtime_ref(runtime);
-    inbox->is_dropping = options->queue_len_max != 0 || options->queue_size_max != 0;
+    inbox->queue.is_dropping = options->queue_len_max != 0 || options->queue_size_max != 0;
     inbox->len_max = options->queue_len_max != 0 ? options->queue_len_max : TRP_INBOX_MARK_LEN;
     inbox->size_max = options->queue_size_max != 0 ? options->queue_size_max : TRP_INBOX_MARK_SIZE;
-    if (!inbox->is_dropping) {
+    if (!inbox->queue.is_dropping) {
         inbox->len_max = INBOX_BOUND_FACTOR * INBOX_BOUND_LEN;
         inbox->size_max = INBOX_BOUND_FACTOR * INBOX_BOUND_SIZE;
     }
@@ -447,6 +444,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         /* Relaxed: the inbox holds a reference. */
         atomic_fetch_add_explicit(&trp_runtime_core(inbox->runtime)->refs, (uint32_t)*len,
                                   memory_order_relaxed);
+        trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, (int64_t)*len};
         inbox_unlock(inbox);
     }
     return err;
@@ -505,6 +503,7 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
             trp_letter_prefetch(batch.messages[batch.taken + INBOX_PREFETCH]);
         }
         trp_letter_init(&letter, inbox->runtime, batch.messages[batch.taken++]);
+        trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, 1};
         goes_on = fn(&letter, context);
     }
     *len = batch.taken;

@@ -30,6 +30,7 @@ typedef struct trp_letter_queue {
     pthread_mutex_t mutex;
     trp_letter_slot_t *slots;
     uint32_t capacity; /* 0, or a power of two. */
+    bool is_dropping;  /* It has bounds of its own, and slows nobody. Never changes. */
     bool was_emptied;  /* By a removal, and nothing was pushed since. */
     uint64_t tail;
     uint64_t size_total; /* Of all bodies that were pushed; of an object, what it weighs. */

@@ -270,6 +270,13 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
     message->target = cell->id;
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && !trp_mailbox_is_full(cell)) {
         trp_mailbox_push(d, cell, message); /* For its successor. */
+    } else if (TRP_UNLIKELY((cell->flags & TRP_CELL_CONGESTED) != 0)) {
+        const troupe_entity_t to = {shard->lane->config->kind, trp_entity_key(entity)};
+        const trp_arrival_t arrival = {.by = trp_entity_destination(&to)};
+        troupe_drop_t reason = trp_mailbox_offer(d, cell, message, &arrival);
+        if (reason != TROUPE_DROP_LEN) {
+            trp_drop(d, message, reason);
+        }
     } else {
         trp_mailbox_append(d, cell, message);
     }

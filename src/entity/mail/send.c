@@ -66,6 +66,10 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     }
     message->sender = sender;
     trp_balance_enter(d, TRP_USER, TRP_MADE);
+    if (trp_is_throttled(d->runtime)) {
+        const trp_destination_t destination = trp_entity_destination(to);
+        trp_pace(d, &destination, sender);
+    }
     if (is_deferred) {
         trp_transaction_send(local, message,
                              trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
@@ -209,6 +213,11 @@ troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
     trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err =
         send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    if (err == TROUPE_OK && trp_is_throttled(trp_inbox_runtime(inbox))) {
+        const trp_destination_t destination = trp_entity_destination(&to);
+        err = trp_external_pace(trp_inbox_runtime(inbox), &destination, 0,
+                                trp_clock_now() + trp_clock_from_ms(timeout_ms));
+    }
     if (err == TROUPE_OK) {
         err =
             troupe_inbox_tell(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms);

@@ -171,6 +171,11 @@ static troupe_err_t link_account(void *context, uint64_t deadline_ns, troupe_flo
     return err;
 }
 
+static void link_send_notice(void *context, uint64_t node, trp_view_t bytes)
+{
+    (void)!trp_link_control_send(context, node, TRP_SERVICE_FLOW, bytes.data, bytes.size);
+}
+
 /* Registers with the runtime as its way to other nodes. */
 static troupe_err_t link_join_runtime(trp_link_t *link)
 {
@@ -187,11 +192,15 @@ static troupe_err_t link_join_runtime(trp_link_t *link)
             .account = link_account,
             .is_waiting = trp_outbox_is_waiting,
             .counts_copies = trp_outbox_counts_copies,
-            .takes_notices = trp_outbox_takes_notices,
+            .notice_level = trp_outbox_notice_level,
+            .send_notice = link_send_notice,
             .reserve = trp_outbox_reserve,
             .vacate = trp_outbox_vacate,
         };
         link->runtime->remote = port;
+        err = trp_link_service_register(link, TRP_SERVICE_FLOW,
+                                        trp_runtime_system_index(link->runtime), trp_notice_receive,
+                                        NULL);
     }
     return err;
 }

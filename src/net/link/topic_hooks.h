@@ -59,6 +59,8 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
 bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid);
 /* The same for TRP_LINK_CAP_DRAIN. */
 bool trp_link_can_drain(trp_dispatcher_t *d, uint64_t uid);
+/* The same for TRP_LINK_CAP_CREDITS. */
+bool trp_link_takes_credit(trp_dispatcher_t *d, uint64_t uid);
 /* Bytes of d's messages, and of others to the same nodes, that reachable nodes have not yet delivered. On d's thread. */
 uint64_t trp_link_undelivered(trp_dispatcher_t *d);
 

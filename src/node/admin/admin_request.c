@@ -52,6 +52,7 @@ static const admin_field_t admin_fields[] = {
     {"consumer", ADMIN_TEXT, offsetof(trp_admin_request_t, consumer), 0, 0},
     {"to_groups", ADMIN_BOOL, offsetof(trp_admin_request_t, to_groups), 0, 0},
     {"pattern", ADMIN_BOOL, offsetof(trp_admin_request_t, is_pattern), 0, 0},
+    {"drop", ADMIN_BOOL, offsetof(trp_admin_request_t, may_drop), 0, 0},
     {"off", ADMIN_BOOL, offsetof(trp_admin_request_t, is_off), 0, 0},
     {"parts", ADMIN_BOOL, offsetof(trp_admin_request_t, has_parts), 0, 0},
 };

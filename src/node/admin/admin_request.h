@@ -90,6 +90,7 @@ typedef struct trp_admin_request {
     bool is_durable;
     bool to_groups;
     bool is_pattern;
+    bool may_drop;
     bool is_off;
     bool
         has_parts; /* Of `pub`: the body goes on in the next request. Of `sub`: long bodies may come in parts. */

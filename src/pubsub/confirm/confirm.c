@@ -313,6 +313,8 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     if (err != TROUPE_OK) {
         return err;
     }
+    trp_publish_pace(shard, topic, confirm->to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS,
+                     self->id);
     confirm->body = trp_body_ref(body);
     confirm->topic_id = handle.id;
     confirm->topic_generation = handle.generation;

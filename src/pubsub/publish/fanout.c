@@ -38,12 +38,13 @@ typedef enum fanout_outcome {
 } fanout_outcome_t;
 
 TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                                   troupe_actor_t *cell, trp_message_t *message, bool is_lossy)
+                                   troupe_actor_t *cell, trp_message_t *message,
+                                   const trp_arrival_t *arrival)
 {
+    const trp_arrival_t plain = {.by = trp_topic_destination(topic, TROUPE_TO_SUBSCRIBERS)};
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = shard->d;
-    troupe_drop_t reason =
-        trp_mailbox_offer_publish(d, cell, message, trp_atom_view(topic->name), is_lossy);
+    troupe_drop_t reason = trp_mailbox_offer(d, cell, message, arrival != NULL ? arrival : &plain);
     if (reason == TROUPE_DROP_LEN) {
         return true;
     }
@@ -68,11 +69,30 @@ bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *sub
     return (asker != NULL ? asker->id : what->sender) == subscription->actor;
 }
 
-/* Pending, with a policy, or wanting to know the topic; or the message is a job that may move. */
+static trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
+                                    const trp_subscription_t *subscription, bool may_move)
+{
+    const trp_target_group_t *group =
+        subscription->group != NULL ? trp_snapshot_group(topic->targets, subscription->group->id)
+                                    : NULL;
+    trp_arrival_t arrival = {.by = trp_topic_destination(topic, TROUPE_TO_SUBSCRIBERS)};
+    if (subscription->name->space == TRP_SPACE_PATTERN) {
+        arrival.pattern = trp_atom_view(subscription->name);
+    }
+    if (group != NULL) {
+        arrival.group = group->key;
+        arrival.members = may_move ? group->weight : 0;
+    }
+    return arrival;
+}
+
+/* Pending, with a policy, or wanting to know the topic; or the message is a job, or never waits.
+ * `routing` may be NULL. */
 static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
                                                     const trp_route_cache_topic_t *topic,
                                                     const trp_subscriber_t *subscriber,
-                                                    const trp_publication_t *what, bool may_move)
+                                                    const trp_publication_t *what,
+                                                    const trp_routing_words_t *routing)
 {
     trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
     trp_dispatcher_t *d = shard->d;
@@ -81,13 +101,17 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         trp_fanout_is_echo(shard, subscription, what)) {
         return FANOUT_ABSENT;
     }
-    if (subscription->slow != TROUPE_SLOW_MAILBOX &&
-        !trp_slow_subscriber_make_room(shard, topic, subscription, what)) {
+    const bool may_move =
+        routing != NULL &&
+        (routing->route & (TRP_ROUTE_GROUP | TRP_ROUTE_HASHED)) == TRP_ROUTE_GROUP;
+    const bool is_lossy =
+        subscription->slow != TROUPE_SLOW_MAILBOX || (routing != NULL && routing->never_wait);
+    if (is_lossy && !trp_slow_subscriber_make_room(shard, topic, subscription, what)) {
         return FANOUT_MISSED;
     }
-    const bool is_marked = (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0;
+    const bool is_marked = is_lossy || (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0;
     const uint32_t words =
-        (may_move ? TRP_JOB_WORDS : 0) + (is_marked ? trp_slow_subscriber_words(subscription) : 0);
+        (may_move ? TRP_JOB_WORDS : 0) + (is_marked ? trp_slow_subscriber_words(is_lossy) : 0);
     trp_message_t *message = trp_publish_cell(
         shard, what, words, is_marked ? TRP_PUBLISHED_NAME_EXTRA + topic->name->size : 0);
     if (message == NULL) {
@@ -99,10 +123,15 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         memcpy(trp_message_extension(message) + (what->sender_node != 0), &job, sizeof(job));
     }
     if (is_marked) {
-        trp_slow_subscriber_mark(shard, topic, subscription, message);
+        trp_slow_subscriber_mark(shard, topic, is_lossy ? subscription : NULL, message);
     }
-    bool is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
-    bool is_taken = trp_fanout_put(shard, topic, cell, message, is_lossy);
+    trp_arrival_t arrival;
+    const bool is_plain = trp_mailbox_is_plain(cell);
+    if (!is_plain) {
+        arrival = fanout_arrival(topic, subscription, may_move);
+        arrival.is_lossy = is_lossy;
+    }
+    bool is_taken = trp_fanout_put(shard, topic, cell, message, is_plain ? NULL : &arrival);
     if (is_lossy) {
         trp_inbox_refill(cell);
     }
@@ -115,7 +144,7 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
                                           const trp_publication_t *what)
 {
     if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
-        return fanout_special(shard, topic, subscriber, what, false);
+        return fanout_special(shard, topic, subscriber, what, NULL);
     }
     trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -126,14 +155,14 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
         trp_message_free(&shard->d->pool, message);
         return FANOUT_ABSENT;
     }
-    return trp_fanout_put(shard, topic, cell, message, false) ? FANOUT_TAKEN : FANOUT_MISSED;
+    return trp_fanout_put(shard, topic, cell, message, NULL) ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
 trp_publish_reach_t trp_fanout_job(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    const trp_subscriber_t *member, const trp_publication_t *what,
-                                   bool may_move)
+                                   const trp_routing_words_t *words)
 {
-    fanout_outcome_t outcome = fanout_special(shard, topic, member, what, may_move);
+    fanout_outcome_t outcome = fanout_special(shard, topic, member, what, words);
     return (trp_publish_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
 }
 
@@ -178,6 +207,31 @@ trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_
     trp_publish_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
     if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
         return fanout_patterns(shard, topic, what, reach);
+    }
+    return reach;
+}
+
+trp_publish_reach_t trp_fanout_routed(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                                      const trp_publication_t *what,
+                                      const trp_routing_words_t *words)
+{
+    trp_publish_reach_t reach = {0, 0};
+    if (!words->never_wait) {
+        return trp_fanout_plain(shard, topic, what);
+    }
+    for (uint32_t index = 0; index <= topic->targets->pattern_len; index++) {
+        trp_subscribers_t *list = &topic->subscribers;
+        if (index > 0) {
+            const uint64_t *value =
+                trp_map_find(&shard->cache.patterns, topic->targets->patterns[index - 1]);
+            list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
+        }
+        for (uint32_t i = 0; list != NULL && i < list->len; i++) {
+            fanout_outcome_t outcome =
+                fanout_special(shard, topic, &trp_subscribers_items(list)[i], what, words);
+            reach.found += outcome != FANOUT_ABSENT ? 1 : 0;
+            reach.taken += outcome == FANOUT_TAKEN ? 1 : 0;
+        }
     }
     return reach;
 }

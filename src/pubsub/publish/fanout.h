@@ -22,9 +22,14 @@ trp_route_cache_group_t *trp_fanout_group(trp_pubsub_shard_t *shard,
 /* To the plain and pattern subscribers of this dispatcher. */
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                      const trp_publication_t *what);
-/* Into a mailbox that isn't plain. False: it was dropped, with a dead letter that names the topic. */
+/* The same for a publish that has routing words. */
+trp_publish_reach_t trp_fanout_routed(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                                      const trp_publication_t *what,
+                                      const trp_routing_words_t *words);
+/* Into a mailbox that isn't plain; `arrival` is NULL for a plain subscription.
+ * False: it was dropped, with a dead letter that names the topic. */
 bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                      troupe_actor_t *cell, trp_message_t *message, bool is_lossy);
+                      troupe_actor_t *cell, trp_message_t *message, const trp_arrival_t *arrival);
 
 /* Notes a delivery in the shard's busiest topics. The gaps between samples are random, and grow with the deliveries
  * since the last reset. So a quiet node counts exactly, and a busy one takes a few thousand samples. */
@@ -43,14 +48,14 @@ static TRP_ALWAYS_INLINE void trp_fanout_count(trp_pubsub_shard_t *shard,
 static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
                                              const trp_route_cache_topic_t *topic,
                                              troupe_actor_t *cell, trp_message_t *message,
-                                             bool is_lossy)
+                                             const trp_arrival_t *arrival)
 {
     trp_dispatcher_t *d = shard->d;
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_fanout_count(shard, topic);
     message->target = cell->id;
     if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
-        return trp_fanout_offer(shard, topic, cell, message, is_lossy);
+        return trp_fanout_offer(shard, topic, cell, message, arrival);
     }
     trp_mailbox_push(d, cell, message);
     trp_schedule(d, cell);
@@ -70,7 +75,7 @@ typedef struct trp_job_words {
 /* To one member of a group. */
 trp_publish_reach_t trp_fanout_job(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    const trp_subscriber_t *member, const trp_publication_t *what,
-                                   bool may_move);
+                                   const trp_routing_words_t *words);
 /* Whether a subscription of the list is pending. */
 bool trp_fanout_is_pending(trp_subscribers_t *list);
 

@@ -357,7 +357,7 @@ void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
         group_pass_to_free(shard, topic, what, words)) {
         return;
     }
-    trp_publish_reach_t reach = trp_fanout_job(shard, topic, pick.member, what, !is_keyed);
+    trp_publish_reach_t reach = trp_fanout_job(shard, topic, pick.member, what, words);
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
         trp_confirm_reply(shard, words, reach);
     }
@@ -428,7 +428,7 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
     if (other != NULL && (!other->is_busy || pick.rank > GROUP_BUSY)) {
         group_pass(shard, topic, other, &what, &words);
     } else if (pick.rank < GROUP_ECHO) {
-        (void)trp_fanout_job(shard, topic, pick.member, &what, true);
+        (void)trp_fanout_job(shard, topic, pick.member, &what, &words);
     } else if (!group_is_pending(shard, topic, group) ||
                !trp_confirm_reply_hold(shard, topic, &what, &words)) {
         return false;
@@ -539,7 +539,8 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
         return err;
     }
     trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type};
-    trp_choice_t choice = {routing, key};
+    trp_choice_t choice = {.routing = routing, .key = key};
+    trp_publish_pace(shard, topic, TROUPE_TO_GROUPS, self->id);
     if (topic->targets->group_len == 0) {
         trp_publish_drop(shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
     }
@@ -552,6 +553,7 @@ void trp_group_words(const trp_pubsub_shard_t *shard, const trp_choice_t *choice
 {
     memset(ret_words, 0, sizeof(*ret_words));
     ret_words->route = TRP_ROUTE_GROUP;
+    ret_words->never_wait = choice->never_wait;
     if (trp_choice_is_hashed(shard, choice)) {
         ret_words->route |= TRP_ROUTE_HASHED;
         ret_words->token = trp_choice_hash(choice);

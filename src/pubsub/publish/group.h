@@ -23,6 +23,7 @@
 
 typedef struct trp_choice {
     troupe_routing_t routing;
+    bool never_wait; /* As in troupe_publish_options_t. */
     uint64_t key;
 } trp_choice_t;
 

@@ -17,7 +17,7 @@ void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *to
         trp_group_take(shard, topic, what, words);
         return;
     }
-    trp_publish_reach_t reach = trp_fanout_plain(shard, topic, what);
+    trp_publish_reach_t reach = trp_fanout_routed(shard, topic, what, words);
     if (reach.found == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
         trp_fanout_is_pending(&topic->subscribers) &&
         trp_confirm_reply_hold(shard, topic, what, words)) {
@@ -60,7 +60,7 @@ static TRP_ALWAYS_INLINE bool incoming_reuse(trp_pubsub_shard_t *shard,
         return false;
     }
     message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
-    (void)trp_fanout_put(shard, topic, cell, message, false);
+    (void)trp_fanout_put(shard, topic, cell, message, NULL);
     return true;
 }
 

@@ -66,6 +66,10 @@ bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         const trp_routing_words_t *words)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
+    if (words->never_wait && trp_dispatcher_is_jammed(shard->d, cache, what->size)) {
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_SLOW_SUBSCRIBER);
+        return false;
+    }
     trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
     if (message == NULL) {
         return false;
@@ -197,6 +201,9 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
         publish.token = words->token;
         if ((words->route & TRP_ROUTE_CONFIRM) == 0) {
             publish.token |= (uint64_t)words->hops << 32;
+        }
+        if (words->never_wait && trp_link_takes_credit(shard->d, node)) {
+            publish.token |= TRP_TOKEN_NEVER_WAIT;
         }
         publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
         if ((words->route & TRP_ROUTE_GROUP) != 0 && keys.size == 0 &&

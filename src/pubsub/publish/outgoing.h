@@ -57,7 +57,8 @@ typedef struct trp_routing_words {
     uint32_t group; /* Id of its name. */
     uint8_t route;
     uint8_t hops; /* Times that it was passed on to another member. */
-    uint16_t reserved;
+    bool never_wait;
+    uint8_t reserved;
     /* High half: the confirmed publish to answer; of others, between nodes, the hops. Low half: hash of a
      * key. */
     uint64_t token;
@@ -66,6 +67,7 @@ typedef struct trp_routing_words {
 
 #define TRP_ROUTING_WORDS (sizeof(trp_routing_words_t) / sizeof(uint64_t))
 _Static_assert(sizeof(trp_routing_words_t) == 24, "whole words");
+#define TRP_TOKEN_NEVER_WAIT (UINT64_C(1) << 63) /* Between nodes, without TRP_ROUTE_CONFIRM. */
 #define TRP_ROUTE_HOPS_MAX 16u
 
 /* A message with TRP_MESSAGE_PUBLISHED carries its topic's name behind its body, because the name may be evicted
@@ -117,6 +119,24 @@ static inline uint32_t trp_name_word_id(uint32_t word)
 
 /* The topic's line, which is resolved if need be. NULL: the topic is gone. */
 trp_route_cache_topic_t *trp_topic_of_word(trp_pubsub_shard_t *shard, uint32_t word);
+
+static inline trp_destination_t trp_topic_destination(const trp_route_cache_topic_t *topic,
+                                                      troupe_publish_to_t to)
+{
+    return (trp_destination_t){topic->name->space == TRP_SPACE_PATH ? TRP_FLOW_PATH
+                                                                    : TRP_FLOW_TOPIC,
+                               to, .name = trp_atom_view(topic->name)};
+}
+
+/* Charges a publish to the running actor. */
+static inline void trp_publish_pace(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                    troupe_publish_to_t to, uint64_t sender)
+{
+    if (trp_is_throttled(shard->d->runtime)) {
+        const trp_destination_t destination = trp_topic_destination(topic, to);
+        trp_pace(shard->d, &destination, sender);
+    }
+}
 
 /* Counts and reports a cell that the ceiling refused. */
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;

@@ -55,6 +55,7 @@ void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 static inline void publish_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                               const trp_publication_t *what)
 {
+    trp_publish_pace(shard, topic, TROUPE_TO_SUBSCRIBERS, what->sender);
     if (TRP_LIKELY(topic->flags == TRP_ROUTE_CACHE_HERE && topic->near_len == 0)) {
         if (TRP_UNLIKELY(trp_fanout_plain(shard, topic, what).found == 0)) {
             trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
@@ -140,7 +141,7 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
     trp_route_cache_topic_t *topic =
         TRP_LIKELY(shard != NULL) ? trp_route_cache_at(&shard->cache, handle.id, handle.generation)
                                   : NULL;
-    if (TRP_UNLIKELY(topic == NULL)) {
+    if (TRP_UNLIKELY(topic == NULL) || trp_is_throttled(d->runtime)) {
         return publish_any(self, handle, type, body, size);
     }
     if (topic->flags == 0 && topic->near_len == 1 && trp_short_fits(d, type, body, size)) {
@@ -153,7 +154,7 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
                                : NULL;
     if (cell != NULL && trp_short_fits(d, type, body, size)) {
         (void)trp_fanout_put(shard, topic, cell, trp_short_make(d, 0, self->id, type, body, size),
-                             false);
+                             NULL);
         return TROUPE_OK;
     }
     return publish_bytes(shard, self, topic, type, trp_view_make(body, size));

@@ -6,7 +6,25 @@
 #include "actor/api/stats.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
+#include "pubsub/publish/incoming.h"
 #include "pubsub/publish/publish.h"
+
+static void request_never_wait(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                               const trp_publication_t *what)
+{
+    const trp_routing_words_t words = {.never_wait = true};
+    const trp_snapshot_t *targets = topic->targets;
+    for (uint32_t i = 0; i < targets->node_len; i++) {
+        (void)trp_publish_remote(shard, topic, targets->nodes[i], what, &words);
+    }
+    for (uint32_t i = 0; i < targets->cache_len; i++) {
+        if (targets->caches[i] != shard->d->index) {
+            (void)trp_publish_routed(shard, topic, targets->caches[i], what, &words);
+        } else {
+            trp_incoming_publish(shard, topic, what, &words);
+        }
+    }
+}
 
 void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, troupe_publish_to_t to,
@@ -15,7 +33,10 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     const trp_snapshot_t *targets = topic->targets;
     bool has_plain = to != TROUPE_TO_GROUPS && targets->node_len + targets->cache_len > 0;
     bool has_groups = to != TROUPE_TO_SUBSCRIBERS && targets->group_len > 0;
-    if (has_plain) {
+    const bool was_parking = trp_parking_is_entered(shard->d);
+    if (has_plain && choice->never_wait) {
+        request_never_wait(shard, topic, what);
+    } else if (has_plain) {
         trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
     }
     if (has_groups) {
@@ -23,6 +44,9 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     }
     if (!has_plain && !has_groups) {
         trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+    if (choice->never_wait && !was_parking) {
+        trp_parking_cancel(shard->d);
     }
 }
 
@@ -36,7 +60,7 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
         (spec->body == NULL && spec->size > 0)) {
         return trp_send_misfit(d, spec);
     }
-    const trp_choice_t choice = {options->routing, options->key};
+    const trp_choice_t choice = {options->routing, options->never_wait, options->key};
     trp_publication_t what = {spec->sender, 0, spec->body, NULL, (uint32_t)spec->size,
                               spec->type.id};
     if (options->headers_len > 0 || spec->size > TRP_PUBLISH_INLINE_MAX) {
@@ -49,6 +73,9 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
         if (err != TROUPE_OK) {
             return err;
         }
+    }
+    if (!options->never_wait) {
+        trp_publish_pace(shard, topic, options->to, what.sender);
     }
     trp_publish_to(shard, topic, &what, options->to, &choice);
     troupe_body_unref(&what.shared);

@@ -78,11 +78,10 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
                               const trp_subscription_t *subscription, trp_message_t *message)
 {
     uint64_t *end = trp_message_payload(message);
-    slow_subscriber_mark_t mark = slow_subscriber_mark_of(shard->d, topic, subscription);
     message->flags |= TRP_MESSAGE_PUBLISHED;
-    end[-1] = mark.topic;
-    if (subscription->slow != TROUPE_SLOW_MAILBOX) {
-        end[-2] = mark.subscription;
+    end[-1] = (uint64_t)topic->generation << 32 | topic->id;
+    if (subscription != NULL) {
+        end[-2] = slow_subscriber_mark_of(shard->d, topic, subscription).subscription;
     }
     uint8_t *name = trp_published_name_at(message);
     trp_store_le16(name, topic->name->size);
@@ -123,6 +122,16 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
 {
     trp_dispatcher_t *d = shard->d;
     troupe_actor_t *cell = trp_cell_find(d, subscription->actor);
+    if (subscription->slow == TROUPE_SLOW_MAILBOX) {
+        /* Two for one, since the limit falls once the subscriber's pace is known. */
+        for (uint32_t i = 0; i < 2 && trp_mailbox_is_behind(cell, 1); i++) {
+            (void)slow_subscriber_drop_oldest(d, topic, subscription, cell);
+        }
+        if (!trp_mailbox_is_behind(cell, 2)) {
+            trp_slow_subscriber_over(shard, subscription);
+        }
+        return true;
+    }
     if (subscription->slow == TROUPE_SLOW_KEEP_LATEST) {
         if (!slow_subscriber_drop_oldest(d, topic, subscription, cell)) {
             trp_slow_subscriber_over(shard, subscription);

@@ -18,18 +18,18 @@
 
 #include "pubsub/publish/outgoing.h"
 
-/* How many words a message for the subscription needs behind that of a foreign sender. */
-static inline uint32_t trp_slow_subscriber_words(const trp_subscription_t *subscription)
+/* How many words a marked message needs behind that of a foreign sender. */
+static inline uint32_t trp_slow_subscriber_words(bool is_lossy)
 {
-    return subscription->slow != TROUPE_SLOW_MAILBOX ? 2 : 1;
+    return is_lossy ? 2 : 1;
 }
 
-/* Writes these words, and the topic's name behind the body. */
+/* Writes these words, and the topic's name behind the body. `subscription` is NULL unless it is lossy. */
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                               const trp_subscription_t *subscription, trp_message_t *message);
 
-/* Makes room for one more by the subscription's policy. Its actor lives. False: it is the newcomer that was
- * dropped. */
+/* Makes room for one more by the subscription's policy, or without one for a publish that never waits. Its
+ * actor lives. False: it is the newcomer that was dropped. */
 bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    trp_subscription_t *subscription, const trp_publication_t *what);
 /* The subscriber has caught up, or leaves. */

@@ -5,8 +5,8 @@
  *
  *     threads --> [ filling ]  <-- swapped -->  [ draining ] --> the port's actor publishes
  *
- * The first record of a buffer posts a task. The publishes are an actor's, so flow control parks or pauses that actor
- * like any other. The buffer then fills, and the threads wait.
+ * The first record of a buffer posts a task. The publishes are an actor's, so a full channel or link parks that actor.
+ * The buffer then fills, and the threads wait. For a slow subscriber they wait before they write.
  *
  *     record: | size u32 | type u16 | name size u16 | [ port_extra_t ] | body | name |     each part padded to 8
  *
@@ -119,7 +119,7 @@ static void port_publish_buffer(troupe_actor_t *self, const port_buffer_t *buffe
         if (TRP_UNLIKELY(topic == NULL)) {
             trp_drop_new(d, TRP_MADE, is_ending ? TROUPE_DROP_STOPPED : TROUPE_DROP_OVERLOAD,
                          troupe_ref_none(), trp_dispatcher_ref(d, what.sender), what.type);
-        } else if (TRP_LIKELY(extra.to == TROUPE_TO_SUBSCRIBERS)) {
+        } else if (TRP_LIKELY(extra.to == TROUPE_TO_SUBSCRIBERS && !extra.choice.never_wait)) {
             trp_publish_all(shard, topic, &what, TRP_SCOPE_ALL);
         } else {
             trp_publish_to(shard, topic, &what, extra.to, &extra.choice);
@@ -177,6 +177,7 @@ static troupe_err_t port_init(troupe_actor_t *self, void *state, const void *arg
         return TROUPE_ENOTREADY;
     }
     atomic_fetch_add(&port_of(state)->refs, 1);
+    trp_cell_serve_threads(self);
     return TROUPE_OK;
 }
 
@@ -346,11 +347,35 @@ static void port_append(port_publisher_t *publisher, const port_publish_t *publi
     buffer->weight += (size_t)(at - begin);
 }
 
+/* Waits for the credit of slow subscribers, and sets the deadline. */
+static TRP_NOINLINE troupe_err_t port_pace(port_publisher_t *publisher,
+                                           const port_publish_t *publish, uint64_t *ret_deadline_ns)
+{
+    const port_extra_t extra = publish->extra != NULL ? *publish->extra : (port_extra_t){0};
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+    const trp_atom_t *atom = NULL;
+    *ret_deadline_ns = trp_clock_now() + trp_clock_from_ms(publish->timeout_ms);
+    if (extra.choice.never_wait ||
+        (publish->name.size == 0 &&
+         trp_intern_get(&pubsub->names, publish->handle.id, publish->handle.generation, &atom) !=
+             TROUPE_OK)) {
+        return TROUPE_OK;
+    }
+    const trp_destination_t to = {TRP_FLOW_TOPIC, extra.to,
+                                  .name = atom != NULL ? trp_atom_view(atom) : publish->name};
+    troupe_err_t err =
+        trp_external_pace(publisher->runtime, &to,
+                          extra.sender != 0 ? extra.sender : publisher->actor, *ret_deadline_ns);
+    trp_intern_unref(&pubsub->names, &atom);
+    return err;
+}
+
 static troupe_err_t port_write(port_publisher_t *publisher, const port_publish_t *publish)
 {
     uint64_t deadline = 0;
     bool is_new = false;
-    troupe_err_t err = TROUPE_OK;
+    troupe_err_t err =
+        trp_is_throttled(publisher->runtime) ? port_pace(publisher, publish, &deadline) : TROUPE_OK;
     pthread_mutex_lock(&publisher->mutex);
     while (TRP_UNLIKELY(publisher->filling->weight >= PORT_BUFFER_SIZE) && err == TROUPE_OK) {
         err = port_wait(publisher, publish->timeout_ms, &deadline) ? TROUPE_OK : TROUPE_EFULL;
@@ -382,14 +407,10 @@ static TRP_NOINLINE troupe_err_t port_write_extra(port_publisher_t *publisher,
         (!troupe_ref_is_none(options->from) && options->from.node != runtime->uid)) {
         return TROUPE_EINVAL;
     }
-    port_extra_t extra = {NULL, options->from.id, {options->routing, options->key}, options->to};
+    port_extra_t extra = {
+        NULL, options->from.id, {options->routing, options->never_wait, options->key}, options->to};
     troupe_err_t err = TROUPE_OK;
-    if (extra.sender != 0) { /* Subscribers pause the sender that they see. */
-        uint64_t deadline =
-            publish.timeout_ms == 0 ? 0 : trp_clock_now() + trp_clock_from_ms(publish.timeout_ms);
-        err = trp_external_wait_resumed(runtime, extra.sender, deadline);
-    }
-    if (err == TROUPE_OK && (options->headers_len > 0 || publish.body.size > PORT_INLINE_MAX)) {
+    if (options->headers_len > 0 || publish.body.size > PORT_INLINE_MAX) {
         err = trp_publish_headers_body_new(runtime->depot, publish.type.id, publish.body,
                                            options->headers, options->headers_len, &extra.shared);
     }
@@ -488,6 +509,18 @@ static troupe_err_t port_confirm_start(troupe_actor_t *self, uint64_t ask_id, vo
     return err;
 }
 
+static troupe_err_t port_pace_confirmed(port_publisher_t *publisher, const port_call_t *call,
+                                        uint32_t timeout_ms)
+{
+    port_extra_t extra = {.to =
+                              call->options->to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS};
+    const port_publish_t publish = {
+        .handle = call->topic, .extra = &extra, .timeout_ms = timeout_ms};
+    uint64_t deadline_ns = 0;
+    troupe_err_t err = port_pace(publisher, &publish, &deadline_ns);
+    return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+}
+
 troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t topic,
                                            const troupe_confirm_options_t *options,
                                            troupe_type_t type, const void *body, size_t size,
@@ -510,7 +543,10 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
                                 .replies_max = 1};
         ask.deadline_ns =
             trp_clock_now() + trp_clock_from_ms(timeout_ms + options->wait_ms + PORT_GRACE_MS);
-        err = trp_thread_ask(port->runtime, &ask);
+        err = trp_is_throttled(port->runtime)
+                  ? port_pace_confirmed(publisher, &call, (uint32_t)timeout_ms)
+                  : err;
+        err = err == TROUPE_OK ? trp_thread_ask(port->runtime, &ask) : err;
     }
     published.error = (uint32_t)(letter != NULL ? TROUPE_EPROTOCOL : err);
     if (letter != NULL && letter->view.type.id == TROUPE_TYPE_PUBLISHED.id) {

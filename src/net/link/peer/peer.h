@@ -96,8 +96,8 @@ struct trp_peer {
     _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
     _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
     _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
-    _Atomic bool takes_notices;           /* TRP_LINK_CAP_NOTICES. */
     _Atomic bool can_drain;               /* TRP_LINK_CAP_DRAIN. */
+    _Atomic uint8_t notice_level;         /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
     _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
     _Atomic bool takes_large_chunks;      /* TRP_LINK_CAP_LARGE_CHUNKS. */
     _Atomic bool has_entities;            /* TRP_LINK_CAP_ENTITIES. */
@@ -187,8 +187,11 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
 {
     atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
-    atomic_store(&peer->takes_notices, (capabilities & TRP_LINK_CAP_NOTICES) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
+    atomic_store(&peer->notice_level,
+                 (capabilities & TRP_LINK_CAP_CREDITS) != 0   ? TRP_NOTICES_CREDITS
+                 : (capabilities & TRP_LINK_CAP_NOTICES) != 0 ? TRP_NOTICES_PAUSES
+                                                              : TRP_NOTICES_NONE);
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
     atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
     atomic_store(&peer->has_entities, (capabilities & TRP_LINK_CAP_ENTITIES) != 0);

@@ -104,11 +104,13 @@ static inline bool deliver_message(trp_dispatcher_t *d, uint64_t uid, const uint
         return false;
     }
     trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+    trp_deliver_set_source(d, uid);
     trp_deliver(d, message);
+    trp_deliver_set_source(d, 0);
     return true;
 }
 
-/* Whether an actor's mailbox would drop a message or pause its sender. The pub/sub module then delivers it,
+/* Whether an actor's mailbox would drop a message or limit its sender. The pub/sub module then delivers it,
  * so that the dead letter or the notice names the topic. */
 static inline bool deliver_is_refused(const troupe_actor_t *cell)
 {

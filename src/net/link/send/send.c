@@ -365,14 +365,15 @@ bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
     return out != NULL && atomic_load(&out->peer->counts_copies);
 }
 
-bool trp_outbox_takes_notices(void *context, trp_dispatcher_t *d, uint64_t uid)
+trp_notice_level_t trp_outbox_notice_level(void *context, trp_dispatcher_t *d, uint64_t uid)
 {
     trp_outbox_t *outbox = trp_outbox_of(d);
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
     (void)context;
-    return out != NULL && trp_peer_state(out->peer) == TRP_LINK_UP &&
-           atomic_load(&out->peer->takes_notices);
+    return out != NULL && trp_peer_state(out->peer) == TRP_LINK_UP
+               ? atomic_load(&out->peer->notice_level)
+               : TRP_NOTICES_NONE;
 }
 
 /* ---- publishes ------------------------------------------------------------------------------- */
@@ -434,6 +435,12 @@ bool trp_link_can_drain(trp_dispatcher_t *d, uint64_t uid)
 {
     const trp_out_t *out = send_find(d, uid);
     return out != NULL && atomic_load(&out->peer->can_drain);
+}
+
+bool trp_link_takes_credit(trp_dispatcher_t *d, uint64_t uid)
+{
+    const trp_out_t *out = send_find(d, uid);
+    return out != NULL && atomic_load(&out->peer->notice_level) == TRP_NOTICES_CREDITS;
 }
 
 uint64_t trp_link_undelivered(trp_dispatcher_t *d)

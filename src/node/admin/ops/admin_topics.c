@@ -12,6 +12,7 @@
 
 #define TOPICS_LOOK_MS                                                                             \
     100u /* While it waits, so often the session looks whether its client is still there. */
+#define TOPICS_DROP_LEN 4096u /* Messages that wait for a client that slows nobody. */
 
 _Static_assert(TROUPE_TOPIC_SIZE_MAX == 2048, "it is told below");
 
@@ -44,8 +45,12 @@ static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin
 {
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = request->to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS;
-    troupe_err_t err =
-        troupe_port_publish_with(session->port, topic, &options, type, body.data, body.size, 0);
+    troupe_err_t err = TROUPE_EFULL;
+    while (err == TROUPE_EFULL) {
+        err = troupe_port_publish_with(session->port, topic, &options, type, body.data, body.size,
+                                       TOPICS_LOOK_MS);
+        err = err == TROUPE_EFULL && trp_admin_is_deserted(session) ? TROUPE_ECANCELED : err;
+    }
     if (err != TROUPE_OK) {
         return err;
     }
@@ -216,6 +221,10 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
     options.timeout_ms = request->timeout_ms;
     options.group = request->group.size > 0 ? request->group.data : NULL;
     options.group_size = request->group.size;
+    if (request->may_drop) { /* Among many topics, the search for the oldest would be slow. */
+        options.slow = request->is_pattern ? TROUPE_SLOW_DROP_NEWEST : TROUPE_SLOW_DROP_OLDEST;
+        options.queue_len_max = TOPICS_DROP_LEN;
+    }
     if (request->is_pattern) {
         char pattern[TROUPE_TOPIC_SIZE_MAX + 1] = "";
         if (request->topic.size == 0 || request->topic.size >= sizeof(pattern) ||

@@ -1,0 +1,200 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/flow/credits.h"
+
+#include "base/memory.h"
+#include "base/number.h"
+
+#define CREDITS_RECEIVERS_MAX (1u << 20)
+#define CREDITS_UNLIMITED (INT64_MAX / 2)
+#define CREDITS_DEBT_NS (500 * TRP_NS_PER_MS)
+/* The root of a wait changes as soon as one member of a cycle runs, so that member stays exempt. */
+#define CREDITS_EXEMPT_NS TRP_NS_PER_S
+#define CREDITS_DEPTH_MAX 255u /* A longer chain counts as a cycle. */
+#define CREDITS_REROOT_DEPTH 4u
+
+typedef struct credit {
+    trp_table_entry_t entry; /* By receiver. */
+    troupe_ref_t receiver;
+    trp_notice_t notice; /* The last. */
+    int64_t left;
+    int64_t granted; /* Since the last settlement. */
+    uint64_t until;
+    troupe_ref_t exempt;
+    uint64_t exempt_until;
+} credit_t;
+
+static void credit_remove(trp_credits_t *credits, credit_t *credit)
+{
+    trp_table_remove(&credits->receivers, &credit->entry);
+    trp_free(credit);
+}
+
+void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now)
+{
+    *credits = (trp_credits_t){.room = CREDITS_UNLIMITED, .open_at = now};
+    trp_table_init(&credits->receivers, seed, CREDITS_RECEIVERS_MAX);
+}
+
+void trp_credits_fini(trp_credits_t *credits)
+{
+    TRP_TABLE_FOREACH (entry, &credits->receivers) {
+        credit_remove(credits, TRP_CONTAINER_OF(entry, credit_t, entry));
+    }
+    trp_table_fini(&credits->receivers);
+}
+
+static credit_t *credit_add(trp_credits_t *credits, troupe_ref_t receiver)
+{
+    credit_t *credit = trp_calloc(1, sizeof(*credit));
+    if (credit == NULL) {
+        return NULL;
+    }
+    credit->receiver = receiver;
+    credit->left = credits->spent; /* It owes nothing for earlier sends. */
+    if (trp_table_add(&credits->receivers, &credit->entry, &credit->receiver, sizeof(receiver)) !=
+        TROUPE_OK) {
+        trp_free(credit);
+        return NULL;
+    }
+    return credit;
+}
+
+void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_t *notice,
+                        uint64_t now)
+{
+    const troupe_ref_t receiver = {node, notice->receiver};
+    trp_table_entry_t *entry = trp_table_find(&credits->receivers, &receiver, sizeof(receiver));
+    credit_t *credit = entry != NULL ? TRP_CONTAINER_OF(entry, credit_t, entry) : NULL;
+    if (notice->kind == TRP_NOTICE_LIFT) {
+        if (credit != NULL) {
+            credit_remove(credits, credit);
+        }
+        return;
+    }
+    credit = credit != NULL ? credit : credit_add(credits, receiver);
+    if (credit != NULL) {
+        credit->notice = *notice;
+        credit->granted += notice->credits;
+        credit->until = now + trp_clock_from_ms(notice->lease_ms);
+    }
+}
+
+void trp_credits_expire(trp_credits_t *credits, trp_dispatcher_t *d)
+{
+    TRP_TABLE_FOREACH (entry, &credits->receivers) {
+        credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
+        if (credit->until <= d->now ||
+            trp_notice_level(d, credit->receiver.node) == TRP_NOTICES_NONE) {
+            credit_remove(credits, credit);
+        }
+    }
+}
+
+/* ---- settling -------------------------------------------------------------------------------- */
+
+static bool credit_is_hard(const credit_t *credit)
+{
+    return (credit->notice.flags & TRP_NOTICE_HARD) != 0;
+}
+
+static bool credit_is_pooled(const credit_t *credit)
+{
+    return credit->notice.members > 0 && !credit_is_hard(credit);
+}
+
+/* Unused credit does not add up beyond two grants, which keeps bursts small. */
+static void credit_add_grant(credit_t *credit, bool is_forgiven)
+{
+    if (credit->granted > 0) {
+        int64_t left = is_forgiven && credit->left < 0 ? 0 : credit->left;
+        credit->left = credit->granted + (left < credit->granted ? left : credit->granted);
+        credit->granted = 0;
+    }
+}
+
+void trp_credits_settle(trp_credits_t *credits, uint64_t now)
+{
+    const bool is_forgiven = now >= credits->open_at + CREDITS_DEBT_NS;
+    int64_t owed = is_forgiven ? 0 : credits->pool_debt + credits->spent;
+    int64_t pool = 0;
+    uint32_t pooled = 0;
+    uint32_t members = 1;
+    credits->room = CREDITS_UNLIMITED;
+    credits->delay_ms = 0;
+    TRP_TABLE_FOREACH (entry, &credits->receivers) {
+        credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
+        const trp_notice_t *notice = &credit->notice;
+        if (credit_is_pooled(credit)) {
+            credit_add_grant(credit, true);
+            int64_t paid = credit->left < owed ? credit->left : owed;
+            credit->left -= paid;
+            owed -= paid;
+            pool += credit->left;
+            pooled++;
+            members = notice->members > members ? notice->members : members;
+        } else {
+            credit->left -= credits->spent;
+            credit_add_grant(credit, is_forgiven && !credit_is_hard(credit));
+            credits->room = credit->left < credits->room ? credit->left : credits->room;
+        }
+        credits->delay_ms = (uint32_t)trp_max(credits->delay_ms, notice->delay_ms);
+        credits->is_inbox = (notice->flags & TRP_NOTICE_INBOX) != 0;
+    }
+    /* A member that has sent no notice can take any number of jobs. */
+    credits->pool_debt = pooled >= members ? owed : 0;
+    credits->pool = pooled >= members ? pool - owed : CREDITS_UNLIMITED;
+    credits->room = credits->pool < credits->room ? credits->pool : credits->room;
+    credits->spent = 0;
+    credits->open_at = credits->room > 0 ? now : credits->open_at;
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+static bool credit_is_cycle(credit_t *credit, const trp_payer_t *payer)
+{
+    if (!payer->is_congested) {
+        return false;
+    }
+    if (troupe_ref_equal(credit->notice.root, payer->ref) ||
+        troupe_ref_equal(credit->receiver, payer->ref) ||
+        credit->notice.depth >= CREDITS_DEPTH_MAX) {
+        credit->exempt = payer->ref;
+        credit->exempt_until = payer->now + CREDITS_EXEMPT_NS;
+    }
+    return troupe_ref_equal(credit->exempt, payer->ref) && payer->now < credit->exempt_until;
+}
+
+bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
+                           trp_wait_root_t *ret_root)
+{
+    const credit_t *deepest[2] = {NULL, NULL}; /* By whether it is pooled. */
+    bool is_pool_open = credits->pool > credits->spent;
+    if (trp_credits_left(credits) > 0) {
+        return false;
+    }
+    TRP_TABLE_FOREACH (entry, &credits->receivers) {
+        credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
+        bool is_pooled = credit_is_pooled(credit);
+        if (!is_pooled && credit->left > credits->spent) {
+            continue;
+        }
+        if (credit_is_cycle(credit, payer)) {
+            is_pool_open = is_pool_open || is_pooled;
+        } else if (deepest[is_pooled] == NULL ||
+                   credit->notice.depth > deepest[is_pooled]->notice.depth) {
+            deepest[is_pooled] = credit;
+        }
+    }
+    const credit_t *cause = deepest[0] != NULL || is_pool_open ? deepest[0] : deepest[1];
+    if (cause == NULL) {
+        return false;
+    }
+    /* A root that has left a cycle would circle in it for ever. So the payer becomes the root at each
+     * power of two, as in Brent's search for cycles. */
+    uint16_t depth = (uint16_t)trp_min(cause->notice.depth + 1u, CREDITS_DEPTH_MAX);
+    bool is_root = depth >= CREDITS_REROOT_DEPTH && (depth & (depth - 1)) == 0;
+    *ret_root = (trp_wait_root_t){is_root ? payer->ref : cause->notice.root, depth};
+    return true;
+}

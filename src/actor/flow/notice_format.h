@@ -1,0 +1,61 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Notices: what a congested receiver and the nodes of its senders tell each other. docs/wire.md
+ * specifies them.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ACTOR_FLOW_NOTICE_FORMAT_H
+#define TROUPE_ACTOR_FLOW_NOTICE_FORMAT_H
+
+#include "actor/api/dispatcher.h"
+
+typedef enum trp_notice_kind {
+    TRP_NOTICE_CREDIT = 1,  /* Followed by the destination's name. */
+    TRP_NOTICE_LIFT = 2,    /* The same. */
+    TRP_NOTICE_STALLED = 3, /* Followed by the text of the event. */
+    TRP_NOTICE_REPLIES = 4, /* To an inbox: replies fill it, and those do not wait for credit. */
+} trp_notice_kind_t;
+
+enum {
+    TRP_NOTICE_HARD = 1 << 0, /* The mailbox is half full. */
+    TRP_NOTICE_INBOX = 1 << 1,
+};
+
+/* The actor at the end of a chain of waits, and the number of waits that lead there. */
+typedef struct trp_wait_root {
+    troupe_ref_t actor;
+    uint16_t depth;
+} trp_wait_root_t;
+
+/* Crosses links: fixed layout. Release 0.2 knows only the fields before `receiver`. */
+typedef struct trp_notice {
+    troupe_ref_t root;
+    uint32_t lease_ms;
+    uint16_t depth;
+    uint16_t kind;
+    uint64_t receiver;
+    uint64_t subject; /* The id of a sender, or of a kind of entities. */
+    uint64_t group;   /* Its key, or 0. */
+    uint32_t members; /* Of a group whose jobs may go to any member, or 0. */
+    uint32_t credits;
+    uint32_t delay_ms; /* How long a message waits in the mailbox. */
+    uint16_t space;    /* trp_flow_space_t */
+    uint16_t flags;
+} trp_notice_t;
+
+_Static_assert(sizeof(trp_notice_t) == 64, "crosses links");
+
+/* What a node understands. */
+static inline trp_notice_level_t trp_notice_level(trp_dispatcher_t *d, uint64_t node)
+{
+    const trp_remote_port_t *remote = &d->runtime->remote;
+    if (node == d->uid) {
+        return TRP_NOTICES_CREDITS;
+    }
+    return remote->notice_level != NULL ? remote->notice_level(remote->context, d, node)
+                                        : TRP_NOTICES_NONE;
+}
+
+#endif

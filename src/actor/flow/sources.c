@@ -1,0 +1,256 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/flow/sources.h"
+
+#include "actor/events.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/text.h"
+
+#define SOURCES_MAX (1u << 20)
+#define SOURCES_TOPICS_MAX 64u /* Further topics of a pattern share one source for each node. */
+/* While the receiver makes progress, no source goes without credit for longer. */
+#define SOURCES_STARVED_NS (250 * TRP_NS_PER_MS)
+#define SOURCES_IDLE_NS TRP_NS_PER_S
+
+typedef struct trp_source {
+    trp_node_link_t link;
+    uint64_t key;
+    uint64_t node;
+    uint64_t subject;
+    uint64_t group;
+    uint32_t members;
+    trp_flow_space_t space;
+    uint64_t granted_at;
+    uint64_t idle_since; /* The first grant after its last message, or 0. */
+    size_t name_size;
+    uint8_t name[];
+} trp_source_t;
+
+static trp_source_t *source_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, trp_source_t, link);
+}
+
+static void source_tell(trp_dispatcher_t *d, const trp_sources_t *sources,
+                        const trp_source_t *source, trp_notice_kind_t kind, uint64_t credits)
+{
+    trp_notice_t notice = sources->notice;
+    notice.kind = (uint16_t)kind;
+    notice.space = (uint16_t)source->space;
+    notice.subject = source->subject;
+    notice.group = source->group;
+    notice.members = source->members;
+    notice.credits = (uint32_t)trp_min(credits, UINT32_MAX);
+    bool has_name = source->space != TRP_FLOW_SENDER || kind == TRP_NOTICE_CREDIT;
+    trp_notice_send(d, source->node, &notice,
+                    trp_view_make(source->name, has_name ? source->name_size : 0));
+}
+
+static void source_free(trp_sources_t *sources, trp_source_t *source)
+{
+    (void)trp_map_remove(&sources->by_key, source->key, NULL);
+    trp_list_remove(&source->link);
+    trp_free(source);
+}
+
+void trp_sources_init(trp_sources_t *sources, uint64_t receiver)
+{
+    *sources = (trp_sources_t){.notice.receiver = receiver};
+    trp_list_init(&sources->credited);
+    trp_list_init(&sources->paused);
+}
+
+void trp_sources_fini(trp_sources_t *sources)
+{
+    trp_list_append(&sources->paused, &sources->credited);
+    TRP_LIST_FOREACH_SAFE (link, &sources->paused) {
+        source_free(sources, source_of(link));
+    }
+    trp_map_fini(&sources->by_key);
+}
+
+/* ---- arrivals -------------------------------------------------------------------------------- */
+
+static uint64_t source_key(uint64_t node, const trp_arrival_t *arrival)
+{
+    return trp_hash_u64(trp_destination_key(&arrival->by) ^ trp_hash_u64(node + arrival->group)) |
+           1;
+}
+
+static bool source_hear(trp_sources_t *sources, uint64_t node, const trp_arrival_t *arrival)
+{
+    const uint64_t *value = trp_map_find(&sources->by_key, source_key(node, arrival));
+    if (value != NULL) {
+        trp_source_t *source = (trp_source_t *)(uintptr_t)*value;
+        source->idle_since = 0;
+        source->members = arrival->members;
+    }
+    return value != NULL;
+}
+
+/* Without memory the senders go on, and the bound of the mailbox takes over. */
+static void source_add(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t node,
+                       const trp_arrival_t *arrival, trp_view_t name)
+{
+    const uint64_t key = source_key(node, arrival);
+    trp_source_t *source =
+        sources->by_key.len < SOURCES_MAX ? trp_calloc(1, sizeof(*source) + name.size) : NULL;
+    if (source == NULL || trp_map_put(&sources->by_key, key, (uintptr_t)source) != TROUPE_OK) {
+        trp_free(source);
+        return;
+    }
+    *source = (trp_source_t){.key = key,
+                             .node = node,
+                             .subject = arrival->by.ref.id,
+                             .group = arrival->group,
+                             .members = arrival->members,
+                             .space = arrival->by.space,
+                             .granted_at = d->now,
+                             .name_size = name.size};
+    trp_copy(source->name, name.data, name.size);
+    bool is_paused = source->space == TRP_FLOW_SENDER && node != d->uid;
+    trp_list_push_front(is_paused ? &sources->paused : &sources->credited, &source->link);
+    sources->credited_len += is_paused ? 0 : 1;
+    source_tell(d, sources, source, TRP_NOTICE_CREDIT, 0);
+}
+
+/* A tell counts against the node that has forwarded it, a publish against that of its publisher. */
+bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t *message,
+                      const trp_arrival_t *arrival, bool may_add)
+{
+    const troupe_ref_t sender = trp_message_sender(d, message);
+    const trp_view_t topic =
+        arrival->by.space == TRP_FLOW_TOPIC ? arrival->by.name : (trp_view_t){0};
+    uint64_t node = d->source_node != 0 ? d->source_node : d->uid;
+    node = arrival->by.space != TRP_FLOW_ACTOR && sender.id != 0 ? sender.node : node;
+    if (source_hear(sources, node, arrival)) {
+        return true;
+    }
+    trp_arrival_t instead = *arrival;
+    trp_notice_level_t level = trp_notice_level(d, node);
+    if (level == TRP_NOTICES_PAUSES) {
+        instead = (trp_arrival_t){.by = {.space = TRP_FLOW_SENDER, .ref.id = sender.id}};
+        node = sender.id != 0 ? sender.node : node;
+        level = node != d->uid ? trp_notice_level(d, node) : level;
+    } else if (arrival->pattern.size > 0) {
+        instead.by = (trp_destination_t){.space = TRP_FLOW_PATTERN, .name = arrival->pattern};
+    }
+    if (instead.by.space != arrival->by.space && source_hear(sources, node, &instead)) {
+        return true;
+    }
+    if (instead.by.space == TRP_FLOW_PATTERN && sources->credited_len < SOURCES_TOPICS_MAX) {
+        instead = *arrival;
+    }
+    if (may_add && level != TRP_NOTICES_NONE) {
+        bool names_topic = level == TRP_NOTICES_PAUSES && node != d->uid;
+        source_add(d, sources, node, &instead, names_topic ? topic : instead.by.name);
+    }
+    return false;
+}
+
+void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
+{
+    const trp_arrival_t self = {
+        .by = {.space = TRP_FLOW_SENDER, .ref.id = sources->notice.receiver}};
+    if (!source_hear(sources, d->uid, &self)) {
+        source_add(d, sources, d->uid, &self, self.by.name);
+    }
+}
+
+/* ---- notices --------------------------------------------------------------------------------- */
+
+/* A group is limited only while all members limit it, also those that get no jobs. */
+static bool source_is_idle(const trp_source_t *source, uint64_t now)
+{
+    return source->idle_since != 0 && now >= source->idle_since + SOURCES_IDLE_NS &&
+           source->members == 0 && source->space != TRP_FLOW_SENDER;
+}
+
+void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_grant_t *grant)
+{
+    const bool is_hard = (sources->notice.flags & TRP_NOTICE_HARD) != 0;
+    const uint32_t len = sources->credited_len;
+    trp_list_t served;
+    uint32_t at = 0;
+    trp_list_init(&served);
+    TRP_LIST_FOREACH_SAFE (link, &sources->credited) {
+        trp_source_t *source = source_of(link);
+        uint64_t credits = grant->credits / len;
+        if (at++ < grant->credits % len) {
+            credits++;
+            trp_list_remove(link);
+            trp_list_push_back(&served, link);
+        }
+        if (!is_hard && source_is_idle(source, d->now)) {
+            source_tell(d, sources, source, TRP_NOTICE_LIFT, 0);
+            source_free(sources, source);
+            sources->credited_len--;
+            continue;
+        }
+        bool is_starved = !is_hard && grant->has_progress && credits == 0 &&
+                          d->now >= source->granted_at + SOURCES_STARVED_NS;
+        credits += is_starved ? 1 : 0;
+        if (credits > 0) {
+            source->granted_at = d->now;
+            source->idle_since = source->idle_since != 0 ? source->idle_since : d->now;
+        }
+        if (credits > 0 || grant->must_renew) {
+            source_tell(d, sources, source, TRP_NOTICE_CREDIT, credits);
+        }
+    }
+    trp_list_append(&sources->credited, &served);
+    if (grant->must_renew) {
+        TRP_LIST_FOREACH (link, &sources->paused) {
+            source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
+        }
+    }
+}
+
+void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_paused_only)
+{
+    if (!is_paused_only) {
+        trp_list_append(&sources->paused, &sources->credited);
+        sources->credited_len = 0;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &sources->paused) {
+        source_tell(d, sources, source_of(link), TRP_NOTICE_LIFT, 0);
+        source_free(sources, source_of(link));
+    }
+}
+
+/* The receiver's path, a space and the source's name, escaped. */
+static trp_view_t source_describe(const trp_source_t *source, const troupe_actor_t *cell,
+                                  troupe_event_t *event)
+{
+    trp_event_set_path(event, cell);
+    size_t size = trp_min(event->text_size, sizeof(event->text) / 2);
+    if (source->name_size > 0 && source->space != TRP_FLOW_ENTITY) {
+        event->text[size++] = ' ';
+        (void)trp_text_escape(event->text + size, sizeof(event->text) - size, source->name,
+                              source->name_size);
+    }
+    return trp_view_from_string(event->text);
+}
+
+void trp_sources_report_stall(trp_dispatcher_t *d, trp_sources_t *sources,
+                              const troupe_actor_t *cell)
+{
+    const trp_notice_t notice = {.kind = TRP_NOTICE_STALLED, .receiver = cell->id};
+    trp_map_t told = {0};
+    TRP_MAP_FOREACH(at, &sources->by_key)
+    {
+        const trp_source_t *source = (const trp_source_t *)(uintptr_t)at->value;
+        const uint64_t nodes[] = {d->uid, source->node};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(nodes); i++) {
+            troupe_event_t event;
+            if (trp_map_find(&told, nodes[i]) == NULL) {
+                (void)!trp_map_put(&told, nodes[i], 1);
+                trp_notice_send(d, nodes[i], &notice, source_describe(source, cell, &event));
+            }
+        }
+    }
+    trp_map_fini(&told);
+}

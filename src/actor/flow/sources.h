@@ -1,0 +1,56 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The sources that a congested receiver limits. A source is a node and the destination by which its
+ * messages come. A node of release 0.2 knows no credit, so there each sender is a source, and is
+ * paused.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ACTOR_FLOW_SOURCES_H
+#define TROUPE_ACTOR_FLOW_SOURCES_H
+
+#include "actor/flow/notice.h"
+#include "base/list.h"
+#include "base/map.h"
+
+typedef struct trp_sources {
+    trp_notice_t notice; /* What all notices say. The owner keeps it current. */
+    trp_map_t by_key;
+    trp_list_t credited; /* Whose turn is next comes first. */
+    trp_list_t paused;
+    uint32_t credited_len;
+} trp_sources_t;
+
+void trp_sources_init(trp_sources_t *sources, uint64_t receiver);
+/* Sends no notices. */
+void trp_sources_fini(trp_sources_t *sources);
+
+static inline bool trp_sources_is_empty(const trp_sources_t *sources)
+{
+    return sources->by_key.len == 0;
+}
+
+/* Notes the arrival of a message. True if its source was limited already. Otherwise, with `may_add`,
+ * it is limited from now on, if it can be. */
+bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t *message,
+                      const trp_arrival_t *arrival, bool may_add);
+/* Limits what is sent in the receiver's own name. */
+void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources);
+
+typedef struct trp_grant {
+    uint64_t credits; /* To share among all. */
+    bool has_progress;
+    bool must_renew; /* Even those that get no credit are told. */
+} trp_grant_t;
+
+/* Also lifts the limits of sources that do not use their credit. */
+void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_grant_t *grant);
+
+void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_paused_only);
+
+/* Raises one event on this node, and one on each other node with a source. */
+void trp_sources_report_stall(trp_dispatcher_t *d, trp_sources_t *sources,
+                              const troupe_actor_t *cell);
+
+#endif

@@ -1,0 +1,88 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The sender's side of flow control. A node has a *throttle* for each destination that a congested
+ * receiver limits. All actors and threads of the node share its credit, so that their number and
+ * their lifetime do not matter.
+ *
+ * A thread waits here before it sends. An actor sends first, and is paused afterwards (pause.h).
+ *
+ * Thread rule: any thread, or the given dispatcher. */
+
+#ifndef TROUPE_ACTOR_FLOW_THROTTLE_H
+#define TROUPE_ACTOR_FLOW_THROTTLE_H
+
+#include <pthread.h>
+
+#include "actor/flow/credits.h"
+#include "base/list.h"
+#include "base/map.h"
+
+typedef struct trp_throttles {
+    trp_runtime_t *runtime;
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;
+    trp_map_t by_key;
+    trp_list_t all;
+    trp_list_t searched;  /* Those of patterns and groups, whose keys a sender cannot compute. */
+    trp_list_t unsettled; /* Those with new notices. */
+    trp_map_t readers;    /* The key that an inbox's reader has had to wait for, by its id. */
+    bool is_swept;        /* The next sweep will come. */
+    bool is_closed;
+} trp_throttles_t;
+
+/* `throttles` is zeroed. */
+void trp_throttles_init(trp_throttles_t *throttles, trp_runtime_t *runtime);
+/* The node stops: ends all waits, now and later. */
+void trp_throttles_close(trp_throttles_t *throttles);
+void trp_throttles_fini(trp_throttles_t *throttles);
+
+/* Takes a grant or a lift of a receiver on that node. True if the caller must start the sweeps, or
+ * else say that it could not. */
+bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_notice_t *notice,
+                          trp_view_t name, uint64_t now);
+void trp_throttles_miss_sweep(trp_throttles_t *throttles);
+/* Ends leases, and leaves all throttles to be settled. False: there are none, and the sweeps end. */
+bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d);
+
+typedef struct trp_throttle_news {
+    uint64_t key;
+    uint64_t dispatchers[TRP_DISPATCHERS_MAX / 64]; /* Those on which actors have waited for it. */
+} trp_throttle_news_t;
+
+/* Settles one throttle, and wakes its threads. False: none was left. */
+bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now, trp_throttle_news_t *ret_news);
+
+/* A send of an actor. */
+typedef struct trp_spending {
+    trp_payer_t payer;
+    uint64_t sent_at; /* Its last send to a destination without credit, or 0. */
+    bool is_reply;
+    /* Results: */
+    uint64_t short_key; /* Of a throttle that had no credit, or 0. */
+    uint64_t wait_key;  /* Of the throttle to wait for, or 0. */
+    int64_t debt;       /* Of that throttle. */
+    trp_wait_root_t root;
+    bool must_tell; /* The receiver is an inbox, and must learn that replies fill it. */
+} trp_spending_t;
+
+/* Whether trp_throttle_spend has anything to do. Takes no lock. */
+bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to,
+                            uint64_t sender);
+void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
+                        trp_spending_t *spending);
+
+/* The sends that a throttle allows now. INT64_MAX if it has no receiver left; that dispatcher then
+ * gets no more news of it. */
+int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dispatcher);
+bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_payer_t *payer,
+                            trp_wait_root_t *ret_root);
+
+/* As trp_external_pace. */
+troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
+                               uint64_t sender, uint64_t deadline_ns);
+/* Whether a reader of the inbox has had to wait since the last call. */
+bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *inbox,
+                               trp_wait_root_t *ret_root);
+
+#endif

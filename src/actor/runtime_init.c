@@ -1,0 +1,550 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Creating, starting and stopping a runtime, and the calls that threads make on it. */
+
+#include "actor/runtime.h"
+
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <troupe/inbox.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/deliver.h"
+#include "actor/events.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/lifecycle/watch.h"
+#include "actor/scheduler/groups.h"
+#include "actor/scheduler/watchdog.h"
+#include "actor/threads/offload.h"
+#include "base/assert.h"
+#include "base/cond.h"
+#include "base/memory.h"
+#include "base/random.h"
+#include "base/thread.h"
+#include "base/tsan.h"
+
+#define STALL_MS_DEFAULT 10000u
+#define CEILING_DEFAULT ((size_t)1024 * 1024 * 1024)
+#define THROUGHPUT_DEFAULT 64u
+#define SLICE_NS_DEFAULT UINT64_C(1000000)
+#define SLOW_RECEIVE_NS_DEFAULT UINT64_C(200000000)
+#define OFFLOAD_THREADS_DEFAULT 4u
+#define OFFLOAD_QUEUE_DEFAULT 4096u
+
+static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id);
+
+/* ---- options and groups ---------------------------------------------------------------------- */
+
+static void options_fill(trp_runtime_options_t *options)
+{
+    options->dispatchers = options->dispatchers == 0 ? trp_cpu_set_len() : options->dispatchers;
+    options->ceiling = options->ceiling == 0 ? CEILING_DEFAULT : options->ceiling;
+    options->stall_ms = options->stall_ms == 0 ? STALL_MS_DEFAULT : options->stall_ms;
+    options->throughput = options->throughput == 0 ? THROUGHPUT_DEFAULT : options->throughput;
+    options->slice_ns = options->slice_ns == 0 ? SLICE_NS_DEFAULT : options->slice_ns;
+    if (options->slow_receive_ns == 0) {
+        options->slow_receive_ns = SLOW_RECEIVE_NS_DEFAULT;
+    }
+    if (options->offload_threads == 0) {
+        options->offload_threads = OFFLOAD_THREADS_DEFAULT;
+    }
+    if (options->offload_queue_max == 0) {
+        options->offload_queue_max = OFFLOAD_QUEUE_DEFAULT;
+    }
+}
+
+static troupe_err_t group_add(trp_runtime_t *runtime, const char *name, uint32_t len)
+{
+    size_t size = strlen(name);
+    if (size == 0 || size > TRP_GROUP_NAME_SIZE_MAX || len == 0) {
+        return TROUPE_EINVAL;
+    }
+    if (runtime->groups_len == TRP_GROUPS_MAX || len > TRP_DISPATCHERS_MAX - runtime->len) {
+        return TROUPE_EFULL;
+    }
+    for (uint32_t i = 0; i < runtime->groups_len; i++) {
+        if (strcmp(runtime->groups[i].name, name) == 0) {
+            return TROUPE_EEXIST;
+        }
+    }
+    trp_group_t *group = &runtime->groups[runtime->groups_len++];
+    memcpy(group->name, name, size + 1);
+    group->first = runtime->len;
+    group->len = len;
+    runtime->len += len;
+    return TROUPE_OK;
+}
+
+/* The default group is the first, the system's the last. */
+static troupe_err_t groups_fill(trp_runtime_t *runtime)
+{
+    const trp_runtime_options_t *options = &runtime->options;
+    troupe_err_t err = group_add(runtime, TRP_GROUP_DEFAULT, options->dispatchers);
+    for (size_t i = 0; i < options->groups_len && err == TROUPE_OK; i++) {
+        err = group_add(runtime, options->groups[i].name, options->groups[i].len);
+    }
+    return err == TROUPE_OK ? group_add(runtime, TRP_GROUP_SYSTEM, 1) : err;
+}
+
+/* ---- creating -------------------------------------------------------------------------------- */
+
+static troupe_err_t shared_init(trp_runtime_t *runtime)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    uint64_t seed = 0;
+    troupe_err_t err = trp_random_system(&seed, sizeof(seed));
+    if (err == TROUPE_OK) {
+        err = trp_depot_init(runtime->depot, runtime->options.ceiling);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_names_init(&core->names, seed);
+        core->names.has_unnamed = runtime_has_unnamed;
+        core->names.context = runtime;
+    }
+    if (err == TROUPE_OK) {
+        err = trp_types_init(&runtime->types, seed);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_events_create(&core->events);
+    }
+    if (err == TROUPE_OK && pthread_mutex_init(&core->channel_sets_mutex, NULL) != 0) {
+        err = TROUPE_ESYSTEM;
+    }
+    return err;
+}
+
+static troupe_err_t dispatchers_create(trp_runtime_t *runtime)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        troupe_err_t err = trp_dispatcher_create(runtime, i, &runtime->dispatchers[i]);
+        if (err == TROUPE_OK) {
+            core->channel_sets[i] = &trp_core(runtime->dispatchers[i])->channel_set;
+            err = trp_channel_set_connect(core->channel_sets[i]);
+        }
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    atomic_store_explicit(&core->channel_sets_len, runtime->len, memory_order_relaxed);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtime_t **ret_runtime)
+{
+    if (options->uid == 0) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_calloc(1, sizeof(trp_runtime_core_t));
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    if (runtime == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    atomic_init(&core->refs, 1);
+    atomic_init(&runtime->fork_depth, UINT32_MAX);
+    runtime->uid = options->uid;
+    runtime->options = *options;
+    runtime->log = options->log;
+    runtime->depot = &core->depot;
+    options_fill(&runtime->options);
+    (void)pthread_mutex_init(&core->life_mutex, NULL);
+    trp_cond_init(&core->life_changed);
+    trp_throttles_init(&core->throttles, runtime);
+    troupe_err_t err = groups_fill(runtime);
+    if (err == TROUPE_OK) {
+        err = shared_init(runtime);
+    }
+    if (err == TROUPE_OK) {
+        core->watchdog = trp_calloc(1, sizeof(*core->watchdog));
+        err = core->watchdog == NULL ? TROUPE_ENOMEM : dispatchers_create(runtime);
+    }
+    if (err != TROUPE_OK) {
+        trp_runtime_destroy(&runtime);
+        return err;
+    }
+    runtime->options.groups = NULL; /* Borrowed for this call only. */
+    runtime->options.groups_len = 0;
+    *ret_runtime = runtime;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_runtime_add_hook(trp_runtime_t *runtime, const trp_runtime_hook_t *hook)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    if (core->hooks_len == TRP_HOOKS_MAX) {
+        return TROUPE_EFULL;
+    }
+    core->hooks[core->hooks_len++] = *hook;
+    return TROUPE_OK;
+}
+
+void trp_runtime_add_cleanup(trp_runtime_t *runtime, trp_node_cleanup_t *cleanup)
+{
+    cleanup->next = atomic_load(&runtime->cleanups);
+    while (!atomic_compare_exchange_weak(&runtime->cleanups, &cleanup->next, cleanup)) {
+    }
+}
+
+const trp_group_t *trp_runtime_group_of(const trp_runtime_t *runtime, uint32_t index)
+{
+    const trp_group_t *group = runtime->groups;
+    while (index >= group->first + group->len) {
+        group++;
+    }
+    return group;
+}
+
+/* ---- threads --------------------------------------------------------------------------------- */
+
+static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
+{
+    trp_runtime_t *runtime = d->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    troupe_err_t err = TROUPE_OK;
+    if (d->index == trp_runtime_system_index(runtime)) {
+        err = trp_guardians_spawn(d);
+        trp_watchdog_start(d, core->watchdog, runtime->options.slow_receive_ns);
+    }
+    for (uint32_t i = 0; i < core->hooks_len && err == TROUPE_OK; i++) {
+        err = core->hooks[i].attach(core->hooks[i].context, d);
+        trp_core(d)->hooks_attached += err == TROUPE_OK ? 1 : 0;
+    }
+    return err;
+}
+
+static void dispatcher_detach(trp_dispatcher_t *d)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
+    trp_lifecycle_end_all(d);
+    while (core->hooks_attached > 0) {
+        core->hooks_attached--;
+        trp_runtime_core(runtime)->hooks[core->hooks_attached].detach(
+            trp_runtime_core(runtime)->hooks[core->hooks_attached].context, d);
+    }
+}
+
+static void *dispatcher_main(void *argument)
+{
+    trp_dispatcher_t *d = argument;
+    trp_runtime_t *runtime = d->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    trp_here = &d->current;
+    if (runtime->options.pin_threads) {
+        trp_cpu_set_pin(d->index, runtime->log);
+    }
+    troupe_err_t err = dispatcher_attach(d);
+    pthread_mutex_lock(&core->life_mutex);
+    trp_core(d)->start_error = err;
+    core->started++;
+    pthread_cond_broadcast(&core->life_changed);
+    pthread_mutex_unlock(&core->life_mutex);
+    if (err == TROUPE_OK) {
+        trp_dispatcher_run(d);
+    }
+    dispatcher_detach(d);
+    return NULL;
+}
+
+static troupe_err_t dispatcher_start(trp_dispatcher_t *d)
+{
+    char name[16];
+    (void)snprintf(name, sizeof(name), "troupe-d%u", d->index % TRP_DISPATCHERS_MAX);
+    troupe_err_t err = trp_thread_start(name, dispatcher_main, d, &trp_core(d)->thread);
+    trp_core(d)->has_thread = err == TROUPE_OK;
+    return err;
+}
+
+static troupe_err_t threads_await(trp_runtime_t *runtime)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&core->life_mutex);
+    while (core->started < runtime->len) {
+        (void)pthread_cond_wait(&core->life_changed, &core->life_mutex);
+    }
+    for (uint32_t i = 0; i < runtime->len && err == TROUPE_OK; i++) {
+        err = trp_core(runtime->dispatchers[i])->start_error;
+    }
+    pthread_mutex_unlock(&core->life_mutex);
+    return err;
+}
+
+troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
+{
+    TRP_ASSERT(!atomic_load_explicit(&runtime->is_running, memory_order_relaxed));
+    atomic_store_explicit(&runtime->fork_depth, trp_fork_depth, memory_order_relaxed);
+    troupe_err_t err =
+        trp_offload_create(runtime, runtime->options.offload_threads,
+                           runtime->options.offload_queue_max, &trp_runtime_core(runtime)->offload);
+    /* The system's first: the guardians are there before any other dispatcher runs. */
+    for (uint32_t i = runtime->len; i-- > 0 && err == TROUPE_OK;) {
+        err = dispatcher_start(runtime->dispatchers[i]);
+    }
+    if (err == TROUPE_OK) {
+        err = threads_await(runtime);
+    }
+    if (err == TROUPE_OK) {
+        atomic_store_explicit(&runtime->is_running, true, memory_order_release);
+        return TROUPE_OK;
+    }
+    trp_runtime_stop(runtime);
+    return err;
+}
+
+/* ---- stopping -------------------------------------------------------------------------------- */
+
+/* Frees what a dispatcher that has ended will not take any more, so that bodies and jobs in it end and
+ * whoever waits for a task is told. The outboxes of `producers` channel sets have no owner any more. */
+static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
+    trp_message_t *message = NULL;
+    while ((message = trp_injector_pop(&core->injector)) != NULL) {
+        trp_leftover_free(d, message);
+    }
+    for (uint32_t way = 0; way < runtime->len; way++) {
+        trp_injector_open_way(&core->injector, way); /* Waiting threads then see the end. */
+    }
+    uint32_t len =
+        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
+    for (uint32_t from = 0; from < len; from++) {
+        trp_channel_t *channel =
+            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
+        if (channel != NULL) {
+            trp_leftovers_free(d, channel, from < producers);
+        }
+    }
+    while ((message = core->task_first) != NULL) {
+        core->task_first = message->next;
+        trp_leftover_free(d, message);
+    }
+}
+
+static void leftovers_free_all(trp_runtime_t *runtime, uint32_t producers)
+{
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        if (runtime->dispatchers[i] != NULL) {
+            leftovers_free(runtime->dispatchers[i], producers);
+        }
+    }
+}
+
+void trp_runtime_stop(trp_runtime_t *runtime)
+{
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    /* Sequentially consistent: pairs with trp_runtime_post_task. */
+    atomic_store_explicit(&runtime->is_running, false, memory_order_seq_cst);
+    trp_names_close(&core->names);
+    trp_throttles_close(&core->throttles);
+    if (core->offload != NULL) {
+        trp_offload_stop(core->offload);
+    }
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        trp_dispatcher_t *d = runtime->dispatchers[i];
+        if (d != NULL) {
+            atomic_store_explicit(&trp_core(d)->must_end, true, memory_order_release);
+            trp_waker_wake(&trp_core(d)->channel_set.waker);
+        }
+    }
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        trp_dispatcher_t *d = runtime->dispatchers[i];
+        if (d != NULL && trp_core(d)->has_thread) {
+            (void)pthread_join(trp_core(d)->thread, NULL);
+            trp_core(d)->has_thread = false;
+        }
+    }
+    while (atomic_load_explicit(&core->posting, memory_order_seq_cst) > 0) {
+        (void)sched_yield();
+    }
+    leftovers_free_all(runtime, runtime->len);
+}
+
+void trp_runtime_destroy(trp_runtime_t **runtime_p)
+{
+    trp_runtime_t *runtime = *runtime_p;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    if (runtime == NULL) {
+        return;
+    }
+    *runtime_p = NULL;
+    trp_runtime_stop(runtime);
+    leftovers_free_all(runtime, TRP_CHANNEL_SETS_MAX);
+    trp_offload_destroy(&core->offload);
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        trp_dispatcher_destroy(&runtime->dispatchers[i]);
+    }
+    for (uint32_t from = 0; from < TRP_CHANNEL_SETS_MAX; from++) {
+        for (uint32_t to = 0; to < runtime->len; to++) {
+            trp_free(core->channels[from][to]);
+        }
+    }
+    for (trp_node_cleanup_t *next = atomic_exchange(&runtime->cleanups, NULL); next != NULL;) {
+        trp_node_cleanup_t *cleanup = next;
+        next = cleanup->next;
+        cleanup->destroy(cleanup);
+    }
+    trp_free(core->watchdog);
+    trp_events_destroy(&core->events);
+    trp_types_fini(&runtime->types);
+    trp_names_fini(&core->names);
+    (void)pthread_mutex_destroy(&core->channel_sets_mutex);
+    (void)pthread_cond_destroy(&core->life_changed);
+    (void)pthread_mutex_destroy(&core->life_mutex);
+    trp_runtime_unref(runtime);
+}
+
+/* ---- the public calls ------------------------------------------------------------------------ */
+
+/* What the runtime offers to plain threads: spawning, look-up, types, the news that a node has gone. */
+
+/* ---- spawning ---------------------------------------------------------------------------- */
+
+typedef struct external_spawn {
+    uint64_t guardian;
+    const troupe_behavior_t *behavior;
+    const troupe_spawn_options_t *options;
+    trp_spawn_waiter_t *waiter;
+} external_spawn_t;
+
+static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
+    troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
+    troupe_err_t err = TROUPE_ESTOPPED;
+    if (guardian != NULL) {
+        err = trp_spawn_awaited(guardian, order.behavior, order.options, order.waiter, NULL);
+    }
+    if (err != TROUPE_OK) {
+        trp_spawn_waiter_done(order.waiter, err);
+    }
+}
+
+static void external_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
+    trp_spawn_waiter_done(order.waiter, TROUPE_ESTOPPED);
+}
+
+troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
+                               const troupe_behavior_t *behavior,
+                               const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
+{
+    if (trp_external_is_inside(runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    trp_spawn_waiter_t waiter = {.err = TROUPE_OK};
+    external_spawn_t order = {guardian, behavior, options, &waiter};
+    trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
+    troupe_err_t err = trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
+    if (err == TROUPE_OK) {
+        (void)trp_latch_wait(&waiter.done, TRP_CLOCK_NEVER);
+        err = waiter.err;
+    }
+    if (err == TROUPE_OK && ret_ref != NULL) {
+        *ret_ref = waiter.ref;
+    }
+    return err;
+}
+
+troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behavior_t *behavior,
+                                      const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
+{
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    if (options != NULL) {
+        spawn = *options;
+    }
+    spawn.group = TRP_GROUP_SYSTEM;
+    return trp_runtime_spawn(runtime, runtime->guardian_system, behavior, &spawn, ret_ref);
+}
+
+troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *behavior,
+                               const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
+{
+    if (!trp_node_is_usable(node)) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    return trp_runtime_spawn(runtime, runtime->guardian_user, behavior, options, ret_ref);
+}
+
+/* For the directory, which doesn't keep actors without a name: whether that one is a living child of that
+ * parent. The context is the runtime. Any thread. */
+static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
+{
+    trp_runtime_t *runtime = context;
+    uint32_t index = trp_id_dispatcher(id);
+    return index < runtime->len &&
+           trp_slot_table_has_child(&trp_core(runtime->dispatchers[index])->slot_table, id,
+                                    parent_id);
+}
+
+troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_ref_t *ret_ref)
+{
+    if (!trp_node_is_usable(node) || ret_ref == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    uint64_t id = 0;
+    troupe_err_t err = trp_names_resolve(&trp_runtime_core(runtime)->names, path, &id);
+    if (err == TROUPE_OK) {
+        *ret_ref = (troupe_ref_t){runtime->uid, id};
+    }
+    return err;
+}
+
+troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options_t *options,
+                                  troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return trp_types_register(&trp_node_runtime(node)->types, options, ret_type);
+}
+
+troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || name == NULL || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);
+}
+
+const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)
+{
+    const trp_type_t *found = trp_types_at(&trp_node_runtime(node)->types, type.id);
+    return found == NULL ? NULL : found->name;
+}
+
+/* ---- a node goes ----------------------------------------------------------------------------- */
+
+void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_node_down_t down = TRP_PAYLOAD(trp_node_down_t, payload, size);
+    trp_asks_node_down(d, down.uid, down.reason);
+    trp_watch_node_down(d, down.uid, down.reason);
+}
+
+void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason)
+{
+    trp_node_down_t down = {uid, reason};
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        (void)!trp_runtime_post(runtime, i, trp_node_down_task, &down, sizeof(down));
+    }
+    trp_runtime_tell_callers(runtime, uid, reason);
+}
+
+void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason)
+{
+    if (runtime->callers.context != NULL) {
+        runtime->callers.node_down(runtime->callers.context, uid, reason);
+    }
+}
