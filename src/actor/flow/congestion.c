@@ -16,6 +16,7 @@
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
 /* Once the pace is known, the limit falls to so much work, but not below the length of a burst. */
 #define CONGESTION_WORK_NS TRP_NS_PER_S
+#define CONGESTION_QUICK_NS (25 * TRP_NS_PER_MS) /* So little work limits nobody. */
 #define CONGESTION_BURST_LEN 1024u
 #define CONGESTION_PACE_SAMPLES 3u
 #define CONGESTION_PACE_NS (2 * TRP_NS_PER_S) /* Older samples count half. */
@@ -113,16 +114,17 @@ static void congestion_set_busy(trp_dispatcher_t *d, trp_congestion_t *congestio
 
 /* ---- the limit ------------------------------------------------------------------------------- */
 
-/* `taken` is the work of one sample. A quick receiver must have mail until the next one. A mailbox
- * with a small bound of its own has asked for drops, and must not reach the limit. */
+/* A receiver may always have `quick` messages, which it works off in a few samples. A mailbox with a
+ * small bound of its own has asked for drops, and must not reach the limit. */
 static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *congestion,
-                                 uint64_t taken)
+                                 uint64_t quick)
 {
     const congestion_pace_t *pace = &congestion->pace;
     const bool is_bounded = (congestion->cell->flags & TRP_CELL_BOUNDED) != 0;
     const uint64_t sharers = is_bounded ? 1 : trp_max(trp_core(d)->flow.congested_len, 1);
     uint64_t size = trp_max(CONGESTION_HIGH / sharers, CONGESTION_MIN);
-    uint64_t len = size / TRP_MESSAGE_WEIGHT;
+    const bool may_be_quick = pace->ns == 0 && (congestion->cell->flags & TRP_CELL_BLOCKED) == 0;
+    uint64_t len = (may_be_quick ? CONGESTION_HIGH : size) / TRP_MESSAGE_WEIGHT;
     if (congestion_is_inbox(congestion->cell)) {
         len = TRP_INBOX_MARK_LEN;
         size = TRP_INBOX_MARK_SIZE;
@@ -131,9 +133,8 @@ static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *co
         uint64_t work = pace->taken * CONGESTION_WORK_NS / pace->ns;
         len = trp_min(len, trp_max(work, CONGESTION_BURST_LEN));
     }
-    congestion->len_max = trp_max(len, trp_min(4 * taken, TRP_MAILBOX_LEN_MAX / 4));
-    congestion->size_max =
-        trp_max(size, trp_min(4 * taken * congestion->mean_size, CONGESTION_HIGH));
+    congestion->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
+    congestion->size_max = trp_max(size, trp_min(quick * congestion->mean_size, CONGESTION_HIGH));
 }
 
 static bool congestion_has_reached(const trp_congestion_t *congestion, trp_backlog_t backlog,
@@ -288,7 +289,8 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     congestion->mean_size = backlog.len > 0 ? backlog.size / backlog.len : congestion->mean_size;
     congestion_add_pace(congestion, ns, taken);
     congestion_set_limit(d, congestion,
-                         taken * congestion->tick_ns / trp_max(ns, congestion->tick_ns));
+                         taken * trp_max(4 * congestion->tick_ns, CONGESTION_QUICK_NS) /
+                             trp_max(ns, congestion->tick_ns));
     congestion_check_waits(d, congestion, taken > 0 || backlog.len == 0);
     const uint64_t delay_ns = congestion_delay_ns(congestion, backlog);
     congestion_fill_notice(d, congestion, delay_ns);
