@@ -54,6 +54,23 @@ def publishes_arrive_in_both_directions():
                 assert (confirmed["error"], confirmed["subscribers"]) == ("TROUPE_OK", 1), confirmed
 
 
+def a_receiver_that_holds_loses_nothing_in_both_directions():
+    """The senders offer six times what its mailbox takes. Release 0.1.0 has no such flow control."""
+    count, size = 25000, 8000
+    with cluster((OLD, NEW)) as nodes:
+        for sender, receiver in (nodes, nodes[::-1]):
+            topic = hexed(f"to.{receiver.index}")
+            ref = receiver.ask("spawn slow silent")["ref"]
+            receiver.ask(f"subscribe slow {topic} cluster")
+            assert receiver.wait_event(event="ack")["error"] == "TROUPE_OK"
+            receiver.ask("hold slow - 3000")
+            for name, command in (("publisher", f"publish publisher {topic}"), ("teller", f"tell teller {ref}")):
+                sender.ask(f"spawn {name}")
+                sender.ask(f"{command} {count} {size}")
+            wait(60, "all messages", lambda: receiver.counts("slow")["received"] == 2 * count)
+            assert [node.stats()["dropped"] for node in nodes] == [0, 0]
+
+
 def asks_and_watches_work_in_both_directions():
     with cluster((OLD, NEW)) as nodes:
         for sender, receiver in (nodes, nodes[::-1]):
@@ -114,6 +131,8 @@ CASES = [
     services_are_called_in_both_directions,
     a_keyed_service_of_both_releases_has_one_instance_for_each_key,
 ]
+if OLD.parent.name != "0.1.0":
+    CASES.append(a_receiver_that_holds_loses_nothing_in_both_directions)
 
 if __name__ == "__main__":
     sys.exit(run(CASES))
