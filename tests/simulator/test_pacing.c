@@ -24,6 +24,9 @@ typedef struct role {
     const char *publishes; /* Otherwise it tells `to`. */
     uint32_t topics;       /* Not 0: it publishes to so many topics below `publishes`, in turn. */
     troupe_ref_t to;
+    const char *selects;
+    troupe_kind_t *kind; /* It tells one entity. */
+    bool has_key;
     size_t size;
     uint32_t work_ms;
     uint32_t tick_ms;   /* Between two rounds of sends; 0: it makes none. */
@@ -71,6 +74,7 @@ static troupe_publish_options_t role_options(const role_t *role)
 {
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = TROUPE_TO_ALL;
+    options.routing = role->has_key ? TROUPE_ROUTING_HASH : TROUPE_ROUTING_DEFAULT;
     options.never_wait = role->never_wait;
     return options;
 }
@@ -105,6 +109,13 @@ static troupe_err_t role_send(troupe_actor_t *self, role_t *role)
         return troupe_spawn(self, &role_behavior, &spawn, &ref);
     }
     body[0] = ++role->sent;
+    if (role->selects != NULL) {
+        return troupe_tell_selection(self, role->selects, TROUPE_TYPE_BYTES, body, role_size(role));
+    }
+    if (role->kind != NULL) {
+        return troupe_entity_tell(self, troupe_entity(role->kind, "hot"), TROUPE_TYPE_BYTES, body,
+                                  role_size(role));
+    }
     if (role->publishes == NULL) {
         return troupe_tell(self, role->to, TROUPE_TYPE_BYTES, body, role_size(role));
     }
@@ -416,6 +427,55 @@ static void a_group_runs_at_the_pace_of_all_its_members(void)
     check_pace(&publisher, &healthy, &workers);
 }
 
+static void jobs_of_one_key_run_at_the_pace_of_their_member(void)
+{
+    role_t healthy = {.subscribes = TOPIC};
+    role_t workers = {.subscribes = TOPIC, .group = "workers", .work_ms = WORK_MS};
+    role_t publisher = {.publishes = TOPIC, .tick_ms = 10, .batch = 200, .has_key = true};
+    start();
+    run_thread(reader_run, &healthy, 1);
+    run_thread(reader_run, &workers, 1);
+    run_thread(reader_run, &workers, 2);
+    run_thread(publisher_run, &publisher, 0);
+    check_pace(&publisher, &healthy, &workers);
+}
+
+static void a_slow_entity_paces_its_senders(void)
+{
+    role_t slow = {.work_ms = WORK_MS};
+    role_t sender = {.tick_ms = 1, .batch = 4};
+    role_t *args = &slow;
+    troupe_spawn_options_t entities = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+    troupe_kind_t *kind = NULL;
+    entities.args = &args;
+    entities.args_size = sizeof(role_t *);
+    options.name = "slow";
+    options.behavior = &role_behavior;
+    options.spawn = &entities;
+    start();
+    REQUIRE_OK(troupe_kind_offer(troupe_sim_node(sim, 1), &options, &kind));
+    REQUIRE_OK(troupe_kind_open(troupe_sim_node(sim, 0), "slow", &sender.kind));
+    spawn(&sender, 0, 0);
+    check_pace(&sender, &slow, &slow);
+}
+
+static void a_slow_actor_paces_a_selection(void)
+{
+    role_t slow = {.work_ms = WORK_MS};
+    role_t sender = {.selects = "/user/slow*", .tick_ms = 1, .batch = 4};
+    role_t *args = &slow;
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = "slow";
+    options.args = &args;
+    options.args_size = sizeof(role_t *);
+    options.place = TROUPE_PLACE(2);
+    start();
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(sim, 0), &role_behavior, &options, &slow.ref));
+    spawn(&sender, 0, 1);
+    check_pace(&sender, &slow, &slow);
+}
+
 /* ---- whoever causes it ----------------------------------------------------------------------- */
 
 static void a_slow_client_is_slowed_and_its_server_goes_on(void)
@@ -576,6 +636,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_parent_of_short_lived_publishers_is_slowed),
     CHECK_CASE(a_slow_subscriber_of_a_pattern_paces_all_its_topics),
     CHECK_CASE(a_group_runs_at_the_pace_of_all_its_members),
+    CHECK_CASE(jobs_of_one_key_run_at_the_pace_of_their_member),
+    CHECK_CASE(a_slow_entity_paces_its_senders),
+    CHECK_CASE(a_slow_actor_paces_a_selection),
     CHECK_CASE(a_slow_client_is_slowed_and_its_server_goes_on),
     CHECK_CASE(clients_with_one_request_in_flight_are_never_paused),
     CHECK_CASE(a_thread_that_feeds_its_own_topic_goes_on),
