@@ -5,7 +5,11 @@
  *
  * An inbox has a reference, so actors can send to it. Its file descriptor fits into any poll or
  * epoll loop. Ports and inboxes may be used from any thread, and concurrent calls are serialized.
- * Close them before the node is destroyed. <troupe/topics.h> adds topics. Since 0.1. */
+ * Close them before the node is destroyed. <troupe/topics.h> adds topics.
+ *
+ * Any thread or callback may close a port or an inbox, once. A call that waits on it then returns ESTOPPED, and so does
+ * the next call of a thread that has not noticed yet. For that, the node keeps the last 1,024 closed handles. The close
+ * also closes the descriptor, so take that out of the event loop first. Since 0.1. */
 
 #ifndef TROUPE_INBOX_H
 #define TROUPE_INBOX_H
@@ -50,7 +54,7 @@ typedef struct troupe_inbox_options {
 TROUPE_API troupe_err_t troupe_inbox_open(troupe_node_t *node,
                                           const troupe_inbox_options_t *options,
                                           troupe_inbox_t **ret_inbox);
-/* Unread messages are dropped as "stopped with mail". A call that waits on the inbox returns ESTOPPED. */
+/* Unread messages are dropped as "stopped with mail". */
 TROUPE_API void troupe_inbox_close(troupe_inbox_t **inbox);
 TROUPE_API troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox);
 /* Readable while a message waits. Owned by the inbox; poll it, don't read it. */
@@ -96,6 +100,16 @@ TROUPE_API troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to,
 TROUPE_API troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to,
                                           troupe_type_t type, const void *body, size_t size,
                                           uint32_t timeout_ms);
+
+/* Answers `to`, the sender of a received message, at once or later. It never waits for `to`, so a client that reads
+ * slowly does not hold up the others. `timeout_ms` is for a dispatcher or a link that is behind. Errors as
+ * troupe_port_tell. Since 0.3. */
+TROUPE_API troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to,
+                                           troupe_type_t type, const void *body, size_t size,
+                                           uint32_t timeout_ms);
+/* Fails the ask or request of `to`. EINVAL: `error` is no error; ENOENT: `to` is not asking; ESTOPPED. Since 0.3. */
+TROUPE_API troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to,
+                                                 troupe_err_t error);
 
 /* ---- from outside ---------------------------------------------------------------------------- */
 

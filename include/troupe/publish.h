@@ -61,11 +61,14 @@ typedef struct troupe_request_options {
     bool many;   /* Take every answer until the deadline, not only the first. */
     const troupe_header_t *headers;
     size_t headers_len;
+    uint64_t tag; /* For troupe_port_request: comes back with each answer. Since 0.3. */
+    /* For troupe_inbox_request: this port sends the request, in order with its publishes. Since 0.3. */
+    struct troupe_port *port;
 } troupe_request_options_t;
 
 #define TROUPE_REQUEST_OPTIONS_INIT                                                                \
     {                                                                                              \
-        sizeof(troupe_request_options_t), false, 0, 0                                              \
+        sizeof(troupe_request_options_t), false, 0, 0, 0, 0                                        \
     }
 
 /* Publishes to every plain subscriber and to one member of each group of the topic, a zero-terminated name. They

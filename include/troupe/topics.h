@@ -46,6 +46,21 @@ TROUPE_API troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troup
  * this is needed only to order the publishes of different ports. */
 TROUPE_API troupe_err_t troupe_port_flush(troupe_port_t *port, uint32_t timeout_ms);
 
+/* Sends a request as troupe_request does, in order with the port's publishes, and never waits. Each answer enters `inbox`
+ * as a letter: see troupe_letter_answer. The last one always comes, as a reply or as an error, unless the inbox drops it.
+ * Closing the port ends its requests with ESTOPPED. The port is the requester, so the inbox's `no_echo` does not apply.
+ * EFULL: a subscriber or a link is behind, and nothing was sent. Other errors as troupe_port_publish. Since 0.3. */
+TROUPE_API troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox,
+                                            const char *topic,
+                                            const troupe_request_options_t *options,
+                                            troupe_type_t type, const void *body, size_t size,
+                                            uint32_t timeout_ms);
+
+/* Gives a descriptor that is readable while the port may send. After a tell, a publish or a request has returned EFULL,
+ * it is not readable until there is room for that send. Other senders may take the room first. The port owns the
+ * descriptor; poll it, don't read it. ENOMEM, ESYSTEM. Since 0.3. */
+TROUPE_API troupe_err_t troupe_port_fd(troupe_port_t *port, int *ret_fd);
+
 /* As troupe_history_append. Waits up to `timeout_ms`, which is not 0, for the port's dispatcher. ETIMEOUT. */
 TROUPE_API troupe_err_t troupe_port_history_append(troupe_port_t *port, const char *topic,
                                                    const troupe_history_retention_t *retention,
@@ -86,7 +101,8 @@ TROUPE_API bool troupe_inbox_history_read(const troupe_inbox_t *inbox,
                                           troupe_history_event_t *ret_event);
 
 /* Sends a request as troupe_request does, and waits for up to `*len` answers; `options->many` is ignored. Sets `*len` to
- * the number of letters in `ret_replies`. Returns OK if there is at least one, else the request's error. */
+ * the number of letters in `ret_replies`. Returns OK if there is at least one, else the request's error. The request
+ * can overtake the thread's earlier publishes, unless `options->port` is the port that they went through. */
 TROUPE_API troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
                                              const troupe_request_options_t *options,
                                              troupe_type_t type, const void *body, size_t size,
@@ -98,6 +114,10 @@ TROUPE_API troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *
 /* The zero-terminated name of the topic, valid as long as the letter. NULL unless the letter came by a pattern, or by a
  * subscription `with_topic`. `ret_size` may be NULL. */
 TROUPE_API const char *troupe_letter_topic(const troupe_letter_t *letter, size_t *ret_size);
+/* Whether the letter answers a troupe_port_request. If so, gives the request's tag, and OK for a reply or else the error
+ * that on_reply would get. A letter with an error has an empty body. The outputs may be NULL. Since 0.3. */
+TROUPE_API bool troupe_letter_answer(const troupe_letter_t *letter, uint64_t *ret_tag,
+                                     troupe_err_t *ret_error);
 /* As troupe_message_header and troupe_message_header_at. */
 TROUPE_API bool troupe_letter_header(const troupe_letter_t *letter, const char *name,
                                      troupe_text_t *ret_value);

@@ -45,7 +45,7 @@ PARAMETERS_MAX = 6
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell", "troupe_entity_ask", "troupe_producer_ask",
                       "troupe_inbox_entity_ask",
                       "troupe_request", "troupe_inbox_request", "troupe_port_publish_with",
-                      "troupe_port_publish_confirmed", "troupe_port_history_append",
+                      "troupe_port_publish_confirmed", "troupe_port_history_append", "troupe_port_request",
                       "tls_on_message"}  # OpenSSL says what it is called with.
 # Headers never include one another in a circle. Sources of one room may: a dispatcher runs activations,
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.

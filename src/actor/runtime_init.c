@@ -423,15 +423,24 @@ static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
         err = trp_spawn_awaited(guardian, order.behavior, order.options, order.waiter, NULL);
     }
     if (err != TROUPE_OK) {
-        trp_spawn_waiter_done(order.waiter, err);
+        trp_spawn_waiter_done(d, order.waiter, err);
     }
 }
 
 static void external_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    (void)d;
     external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
-    trp_spawn_waiter_done(order.waiter, TROUPE_ESTOPPED);
+    trp_spawn_waiter_done(d, order.waiter, TROUPE_ESTOPPED);
+}
+
+troupe_err_t trp_runtime_spawn_begin(trp_runtime_t *runtime, uint64_t guardian,
+                                     const troupe_behavior_t *behavior,
+                                     const troupe_spawn_options_t *options,
+                                     trp_spawn_waiter_t *waiter)
+{
+    external_spawn_t order = {guardian, behavior, options, waiter};
+    trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
+    return trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
 }
 
 troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
@@ -442,9 +451,7 @@ troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
         return TROUPE_ETHREAD;
     }
     trp_spawn_waiter_t waiter = {.err = TROUPE_OK};
-    external_spawn_t order = {guardian, behavior, options, &waiter};
-    trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
-    troupe_err_t err = trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
+    troupe_err_t err = trp_runtime_spawn_begin(runtime, guardian, behavior, options, &waiter);
     if (err == TROUPE_OK) {
         (void)trp_latch_wait(&waiter.done, TRP_CLOCK_NEVER);
         err = waiter.err;

@@ -30,7 +30,7 @@ enum {
     TRP_MESSAGE_TOPIC = 1 << 3,   /* For a dispatcher: to be expanded to a topic's subscribers. */
     TRP_MESSAGE_TIMER = 1 << 4,   /* Fired by a timer; extension words 0 and 1 are key and turn. */
     TRP_MESSAGE_FRAME = 1 << 5,   /* A gateway's, from the client of the session: never sent on. */
-    TRP_MESSAGE_FAILED = 1 << 6,  /* Answer to an ask that failed: `size` is a troupe_err_t. */
+    TRP_MESSAGE_FAILED = 1 << 6,  /* A failed ask: `size` is its error. See port_request.h too. */
     TRP_MESSAGE_PUBLISHED = 1 << 7, /* The last extension word is the topic it was published to. */
 };
 

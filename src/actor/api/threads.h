@@ -12,6 +12,48 @@
 #include <troupe/offload.h>
 
 #include "actor/api/dispatcher.h"
+#include "base/latch.h"
+
+/* ---- handles --------------------------------------------------------------------------------- */
+
+/* What ports and inboxes share. A handle outlives its close (trp_runtime_retire), so that a call that races with the
+ * close returns ESTOPPED. A call that waits holds a reference. */
+typedef struct trp_handle {
+    trp_node_cleanup_t retired;
+    void (*destroy)(struct trp_handle *handle);
+    _Atomic uint32_t refs;
+    _Atomic bool is_closed;
+} trp_handle_t;
+
+/* The one reference is given away by trp_handle_close. */
+void trp_handle_init(trp_handle_t *handle, void (*destroy)(trp_handle_t *handle));
+void trp_handle_ref(trp_handle_t *handle);
+void trp_handle_unref(trp_handle_t *handle);
+void trp_handle_close(trp_handle_t *handle, trp_runtime_t *runtime);
+
+static inline bool trp_handle_is_closed(const trp_handle_t *handle)
+{
+    return TRP_UNLIKELY(atomic_load(&handle->is_closed));
+}
+
+#define TRP_HANDLE_LOOK_NS (100 * TRP_NS_PER_MS) /* How often a waiting call looks for a close. */
+
+/* Tries something that waits for room until the deadline (0: not at all), and then returns EFULL. */
+typedef troupe_err_t (*trp_attempt_fn)(void *context, uint64_t deadline_ns);
+
+/* Repeats an attempt that has found no room, until the time is over or the handle is closed. */
+troupe_err_t trp_handle_retry(trp_handle_t *handle, uint32_t timeout_ms, trp_attempt_fn attempt,
+                              void *context);
+
+/* Reads no clock unless it must wait. */
+static TRP_ALWAYS_INLINE troupe_err_t trp_handle_try(trp_handle_t *handle, uint32_t timeout_ms,
+                                                     trp_attempt_fn attempt, void *context)
+{
+    troupe_err_t err = trp_handle_is_closed(handle) ? TROUPE_ESTOPPED : attempt(context, 0);
+    return TRP_UNLIKELY(err == TROUPE_EFULL && timeout_ms > 0)
+               ? trp_handle_retry(handle, timeout_ms, attempt, context)
+               : err;
+}
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -26,6 +68,8 @@ typedef struct trp_external_letter {
 
 /* Sends to this or another node. Errors as troupe_port_tell. */
 troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter_t *letter);
+/* Whether such a letter could be sent now. Its type and body are not read. */
+bool trp_external_has_room(trp_runtime_t *runtime, const trp_external_letter_t *letter);
 /* Sends a system message without a body. ENOMEM, ESTOPPED. */
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
 /* True when the calling thread is one of the dispatchers. */
@@ -34,6 +78,11 @@ bool trp_external_is_inside(const trp_runtime_t *runtime);
  * `sender` is an id, or 0. EFULL, ESTOPPED. */
 troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender,
                                uint64_t deadline_ns);
+
+/* Whether that would return at once. Charges nothing. */
+bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
+/* Charges a reply, which never waits for credit. If replies fill an inbox, its own threads wait instead. */
+void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker);
 
 /* What this thread has read last. It shows flow control the cycles that lead through threads. */
 typedef struct trp_inbox_reader {
@@ -66,6 +115,7 @@ typedef struct trp_thread_ask {
     uint64_t node; /* The ask fails when this node goes; 0: none. */
     uint64_t deadline_ns;
     trp_wait_cancel_t cancel;
+    trp_handle_t *handle; /* Its close ends the wait with ESTOPPED. */
     troupe_letter_t **replies;
     size_t replies_max; /* 0: wait only for `start`. */
     size_t replies_len; /* Set by the call. */
@@ -76,13 +126,22 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask);
 
 /* ---- ports and inboxes ----------------------------------------------------------------------- */
 
+/* How a port calls its publisher. */
+typedef struct trp_port_hooks {
+    void (*close)(void *publisher); /* May be called twice. */
+    void (*unref)(void *publisher);
+    void (*refused)(void *publisher,
+                    const trp_external_letter_t *letter); /* A tell has got EFULL. */
+} trp_port_hooks_t;
+
 /* A port's tells take the receiver's injector, whose order is that of the calls. So it keeps nothing for them. */
 struct troupe_port {
-    trp_runtime_t *runtime;
+    trp_handle_t handle;
+    trp_runtime_t *runtime;   /* A reference, until the close. */
     trp_wait_cancel_t cancel; /* Of the wait for a confirmation. */
-    /* The pub/sub module's, made by the first publish. */
+    /* The pub/sub module's, made on first use. */
     void *_Atomic publisher;
-    void (*_Atomic close_publisher)(void *publisher);
+    const trp_port_hooks_t *_Atomic hooks;
 };
 
 struct troupe_letter {
@@ -92,9 +151,27 @@ struct troupe_letter {
 };
 
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
+trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox);
 /* If the cell is an inbox whose last message a policy has dropped, queues the newer one at once. Under a flood the queue
  * would else be empty whenever a reader looks. On the cell's dispatcher. */
 void trp_inbox_refill(troupe_actor_t *cell);
+
+/* ---- spawning -------------------------------------------------------------------------------- */
+
+/* Who waits for an init. Exactly one result comes, also if the node stops. */
+typedef struct trp_spawn_waiter {
+    trp_latch_t done; /* Needs no deadline: a dispatcher that lives always answers. */
+    troupe_err_t err;
+    troupe_ref_t ref; /* The actor's, also when its init fails. */
+    /* If set, it is called instead of opening the latch: on a dispatcher, or on the thread that has ended `d`. */
+    void (*on_done)(trp_dispatcher_t *d, struct trp_spawn_waiter *waiter);
+} trp_spawn_waiter_t;
+
+/* Begins a spawn under the guardian. After OK, `options` and `waiter` must live until the waiter is done. */
+troupe_err_t trp_runtime_spawn_begin(trp_runtime_t *runtime, uint64_t guardian,
+                                     const troupe_behavior_t *behavior,
+                                     const troupe_spawn_options_t *options,
+                                     trp_spawn_waiter_t *waiter);
 
 /* ---- detached jobs --------------------------------------------------------------------------- */
 

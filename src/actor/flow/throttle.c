@@ -243,7 +243,14 @@ bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_n
 /* ---- actors ---------------------------------------------------------------------------------- */
 
 /* A reply never waits. An actor that is behind with its replies asks less by itself, but the threads
- * of an inbox have to be told. */
+ * of an inbox have to be told. True if the caller must do that. */
+static bool throttle_pass_reply(throttle_t *throttle)
+{
+    const bool must_tell = throttle->credits.is_inbox && !throttle->has_told_of_replies;
+    throttle->has_told_of_replies = true;
+    return must_tell;
+}
+
 static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *spending)
 {
     const uint32_t index = trp_id_dispatcher(spending->payer.ref.id);
@@ -259,8 +266,7 @@ static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *
         return;
     }
     if (is_reply) {
-        spending->must_tell = credits->is_inbox && !throttle->has_told_of_replies;
-        throttle->has_told_of_replies = true;
+        spending->must_tell = throttle_pass_reply(throttle);
         return;
     }
     credits->spent++;
@@ -386,6 +392,30 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     troupe_err_t err = throttles->is_closed ? TROUPE_ESTOPPED : TROUPE_EFULL;
     pthread_mutex_unlock(&throttles->mutex);
     return closed == NULL ? TROUPE_OK : err;
+}
+
+bool trp_throttle_pass_reply(trp_throttles_t *throttles, const trp_destination_t *to)
+{
+    bool must_tell = false;
+    pthread_mutex_lock(&throttles->mutex);
+    throttle_t *throttle = throttle_find(throttles, trp_destination_key(to));
+    if (throttle != NULL && trp_credits_left(&throttle->credits) > 0) {
+        throttle->credits.spent++;
+    } else if (throttle != NULL) {
+        must_tell = throttle_pass_reply(throttle);
+    }
+    pthread_mutex_unlock(&throttles->mutex);
+    return must_tell;
+}
+
+bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender)
+{
+    throttle_matches_t matches;
+    pthread_mutex_lock(&throttles->mutex);
+    throttle_match(throttles, to, sender, &matches);
+    bool is_open = throttle_find_closed(&matches, 0) == NULL;
+    pthread_mutex_unlock(&throttles->mutex);
+    return is_open;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

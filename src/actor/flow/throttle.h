@@ -81,6 +81,10 @@ bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_
 /* As trp_external_pace. */
 troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
                                uint64_t sender, uint64_t deadline_ns);
+/* Charges a thread's reply. True: the receiver is an inbox, and must learn that replies fill it. */
+bool trp_throttle_pass_reply(trp_throttles_t *throttles, const trp_destination_t *to);
+/* As trp_external_has_credit. */
+bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender);
 /* Whether a reader of the inbox has had to wait since the last call. */
 bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *inbox,
                                trp_wait_root_t *ret_root);

@@ -53,7 +53,7 @@ void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
         err = cell->behavior->init(cell, cell->state, trp_cell_args(cell));
     }
     if (cell->extra != NULL && cell->extra->waiter != NULL) {
-        trp_spawn_waiter_done(cell->extra->waiter, err);
+        trp_spawn_waiter_done(d, cell->extra->waiter, err);
         cell->extra->waiter = NULL;
     }
     if (err != TROUPE_OK) {
@@ -246,7 +246,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
         d->runtime->topics.ended(d->runtime->topics.context, d, cell->id);
     }
     if (cell->extra != NULL && cell->extra->waiter != NULL) {
-        trp_spawn_waiter_done(cell->extra->waiter, TROUPE_ESTOPPED);
+        trp_spawn_waiter_done(d, cell->extra->waiter, TROUPE_ESTOPPED);
     }
     if ((cell->flags & TRP_CELL_ATTACHED) != 0) {
         d->runtime->attach.ended(d, trp_cell_attachment(cell));

@@ -43,10 +43,14 @@ _Static_assert(sizeof(spawn_order_t) <= TRP_TASK_SIZE_MAX, "an order fits a task
 
 /* ---- waiters --------------------------------------------------------------------------------- */
 
-void trp_spawn_waiter_done(trp_spawn_waiter_t *waiter, troupe_err_t err)
+void trp_spawn_waiter_done(trp_dispatcher_t *d, trp_spawn_waiter_t *waiter, troupe_err_t err)
 {
     waiter->err = err;
-    trp_latch_open(&waiter->done);
+    if (waiter->on_done != NULL) {
+        waiter->on_done(d, waiter);
+    } else {
+        trp_latch_open(&waiter->done);
+    }
 }
 
 /* ---- wishes ---------------------------------------------------------------------------------- */
@@ -134,7 +138,7 @@ static troupe_err_t spec_apply(troupe_actor_t *cell, spawn_spec_t *spec)
 static void order_fail(trp_dispatcher_t *d, const spawn_order_t *order, troupe_err_t err)
 {
     if (order->spec != NULL && order->spec->waiter != NULL) {
-        trp_spawn_waiter_done(order->spec->waiter, err);
+        trp_spawn_waiter_done(d, order->spec->waiter, err);
     }
     trp_free(order->spec);
     trp_free(order->large_args);
@@ -224,7 +228,7 @@ static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     spawn_order_t *order = payload;
     TRP_ASSERT(size >= offsetof(spawn_order_t, args));
     if (order->spec != NULL && order->spec->waiter != NULL) {
-        trp_spawn_waiter_done(order->spec->waiter, TROUPE_ESTOPPED);
+        trp_spawn_waiter_done(d, order->spec->waiter, TROUPE_ESTOPPED);
     }
     trp_free(order->spec);
     trp_free(order->large_args);

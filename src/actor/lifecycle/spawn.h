@@ -9,18 +9,12 @@
 
 #include <stdbool.h>
 
+#include "actor/api/threads.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/latch.h"
 
-/* A plain thread that waits for an init. */
-typedef struct trp_spawn_waiter {
-    trp_latch_t done; /* Needs no deadline: a dispatcher that lives always answers. */
-    troupe_err_t err;
-    troupe_ref_t ref; /* The actor's, also when its init fails. */
-} trp_spawn_waiter_t;
-
 /* Any thread; the waiter may be gone as soon as this has returned. */
-void trp_spawn_waiter_done(trp_spawn_waiter_t *waiter, troupe_err_t err);
+void trp_spawn_waiter_done(trp_dispatcher_t *d, trp_spawn_waiter_t *waiter, troupe_err_t err);
 
 /* Makes a child of `parent`, told to `waiter` (may be NULL) after its init. That may be before this
  * returns, and with it the waiter's memory may end: what lies there is no place for `ret_ref`. */

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/flow/notice.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -219,8 +220,31 @@ troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *
                              trp_external_is_inside(runtime) ? 0 : deadline_ns);
 }
 
-TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
-                                            const trp_external_letter_t *letter)
+static void external_tell_of_replies(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const troupe_ref_t inbox = TRP_PAYLOAD(troupe_ref_t, payload, size);
+    const trp_notice_t notice = {.kind = TRP_NOTICE_REPLIES, .receiver = inbox.id};
+    trp_notice_send(d, inbox.node, &notice, trp_view_make(NULL, 0));
+}
+
+/* If there is no memory for the task, a reply after the next sweep tries again. */
+void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker)
+{
+    const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = asker};
+    if (trp_is_throttled(runtime) && trp_throttle_may_apply(runtime, &to, 0) &&
+        trp_throttle_pass_reply(&trp_runtime_core(runtime)->throttles, &to)) {
+        (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime),
+                                external_tell_of_replies, &asker, sizeof(asker));
+    }
+}
+
+bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender)
+{
+    return trp_throttle_is_open(&trp_runtime_core(runtime)->throttles, to, sender);
+}
+
+static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
+                                               const trp_external_letter_t *letter, bool is_reply)
 {
     if (trp_runtime_is_inherited(runtime) || troupe_ref_is_none(letter->to) ||
         (letter->body == NULL && letter->size > 0) ||
@@ -240,7 +264,7 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
         return TROUPE_EINVAL;
     }
     troupe_err_t err = TROUPE_OK;
-    if (trp_is_throttled(runtime) && !trp_id_is_ask(letter->from.id)) {
+    if (trp_is_throttled(runtime) && !is_reply && !trp_id_is_ask(letter->from.id)) {
         const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
         err = trp_external_pace(runtime, &to, letter->from.id, letter->deadline_ns);
     }
@@ -252,12 +276,45 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
     }
     err = is_local ? external_send_local(runtime, index, letter)
                    : external_send_remote(runtime, index, letter);
+    if (err == TROUPE_OK && is_reply) {
+        trp_external_pass_reply(runtime, letter->to);
+    }
     if (err == TROUPE_EOVERLOAD) {
         trp_shared_counters_t *external = &trp_runtime_core(runtime)->external;
         trp_balance_add_shared(external, TRP_USER, TRP_SHARED_MADE, 1);
         trp_balance_add_shared(external, TRP_USER, TROUPE_DROP_OVERLOAD, 1);
     }
     return err;
+}
+
+troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter_t *letter)
+{
+    return external_send(runtime, letter, false);
+}
+
+troupe_err_t trp_external_tell(void *context, uint64_t deadline_ns)
+{
+    trp_external_tell_t *tell = context;
+    tell->letter.deadline_ns = deadline_ns;
+    return external_send(tell->runtime, &tell->letter, tell->is_reply);
+}
+
+bool trp_external_has_room(trp_runtime_t *runtime, const trp_external_letter_t *letter)
+{
+    const trp_remote_port_t *remote = &runtime->remote;
+    const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
+    void *place = NULL;
+    if (!trp_external_has_credit(runtime, &to, letter->from.id) ||
+        trp_external_wait(runtime, external_way(runtime, letter), letter->to, 0) == TROUPE_EFULL ||
+        (letter->to.node != runtime->uid && remote->reserve != NULL &&
+         remote->reserve(remote->context, letter->to.node, letter->size, 0, &place) ==
+             TROUPE_EFULL)) {
+        return false;
+    }
+    if (place != NULL) {
+        remote->vacate(place, letter->size);
+    }
+    return true;
 }
 
 /* ---- system messages ------------------------------------------------------------------------- */

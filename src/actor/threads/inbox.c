@@ -24,7 +24,6 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/sized.h"
-#include "base/tsan.h"
 
 /* Without bounds of its own, an inbox pushes back from its marks on. What flow control does not hold back is dropped at
  * the bound, and what was under way when it did, at a multiple of that. */
@@ -39,7 +38,7 @@
 
 struct troupe_inbox {
     trp_letter_queue_t queue; /* Its mutex guards the fields below that change. */
-    _Atomic bool is_closed;   /* Relaxed: it is written under the mutex. */
+    trp_handle_t handle;      /* All users together hold a reference. */
     bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
     int fd;
@@ -48,16 +47,14 @@ struct troupe_inbox {
     uint32_t len_max;
     size_t size_max;
     pthread_cond_t stopped;
-    uint32_t users;        /* The owner, the actor, and the calls that wait or run. */
-    _Atomic uint32_t refs; /* Of this struct: one for all users, and one until it has retired. */
-    trp_node_cleanup_t retired;
+    uint32_t users; /* The owner, the actor, and the calls that wait or run. */
     uint32_t spare_len;
     void *spares[TRP_LETTER_BATCH]; /* Blocks for letters. */
 };
 
 static bool inbox_is_closed(const troupe_inbox_t *inbox)
 {
-    return atomic_load_explicit(&inbox->is_closed, memory_order_relaxed);
+    return trp_handle_is_closed(&inbox->handle);
 }
 
 static bool inbox_is_empty(const troupe_inbox_t *inbox)
@@ -65,13 +62,12 @@ static bool inbox_is_empty(const troupe_inbox_t *inbox)
     return trp_letter_queue_head(&inbox->queue) == inbox->queue.tail;
 }
 
-static void inbox_unref(troupe_inbox_t *inbox)
+static void inbox_destroy(trp_handle_t *handle)
 {
-    if (trp_refs_drop(&inbox->refs)) {
-        (void)pthread_cond_destroy(&inbox->stopped);
-        (void)pthread_mutex_destroy(&inbox->queue.mutex);
-        trp_free(inbox);
-    }
+    troupe_inbox_t *inbox = TRP_CONTAINER_OF(handle, troupe_inbox_t, handle);
+    (void)pthread_cond_destroy(&inbox->stopped);
+    (void)pthread_mutex_destroy(&inbox->queue.mutex);
+    trp_free(inbox);
 }
 
 /* Once the actor is gone, the shared counters stand in for its dispatcher's. */
@@ -115,7 +111,7 @@ static void inbox_leave(troupe_inbox_t *inbox)
     trp_free(inbox->queue.slots);
     (void)close(inbox->fd);
     trp_runtime_unref(inbox->runtime);
-    inbox_unref(inbox);
+    trp_handle_unref(&inbox->handle);
 }
 
 /* ---- the actor ------------------------------------------------------------------------------- */
@@ -240,11 +236,6 @@ static const troupe_behavior_t inbox_behavior = {
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-static void inbox_on_retired(trp_node_cleanup_t *retired)
-{
-    inbox_unref(TRP_CONTAINER_OF(retired, troupe_inbox_t, retired));
-}
-
 static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_options_t *options)
 {
     troupe_inbox_t *inbox = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*inbox));
@@ -266,8 +257,7 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_opti
         inbox->size_max = INBOX_BOUND_FACTOR * INBOX_BOUND_SIZE;
     }
     inbox->users = 1;
-    inbox->retired.destroy = inbox_on_retired;
-    atomic_init(&inbox->refs, 2);
+    trp_handle_init(&inbox->handle, inbox_destroy);
     (void)pthread_mutex_init(&inbox->queue.mutex, NULL);
     trp_cond_init(&inbox->stopped);
     return inbox;
@@ -290,11 +280,11 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
     troupe_err_t err =
         trp_runtime_spawn(runtime, runtime->guardian_user, &inbox_behavior, &spawn, &inbox->ref);
     if (err != TROUPE_OK) {
-        atomic_store(&inbox->refs, 1);
         pthread_mutex_lock(&inbox->queue.mutex);
         inbox_leave(inbox);
         return err;
     }
+    trp_handle_ref(&inbox->handle);
     *ret_inbox = inbox;
     return TROUPE_OK;
 }
@@ -313,8 +303,8 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
     }
     trp_message_t *first = NULL;
     trp_message_t *last = NULL;
+    trp_handle_close(&inbox->handle, runtime);
     pthread_mutex_lock(&inbox->queue.mutex);
-    atomic_store_explicit(&inbox->is_closed, true, memory_order_relaxed);
     const bool is_stopped = inbox->is_stopped;
     if (is_stopped) {
         inbox_count_shared(inbox, TROUPE_DROP_STOPPED,
@@ -326,7 +316,6 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
                           trp_external_system(runtime, inbox->ref, TRP_SYSTEM_KILL) == TROUPE_OK &&
                           *trp_here == NULL && !trp_external_is_inside(runtime);
     const uint64_t deadline_ns = trp_clock_now() + INBOX_CLOSE_NS;
-    trp_runtime_retire(runtime, &inbox->retired);
     pthread_mutex_lock(&inbox->queue.mutex);
     while (may_wait && !inbox->is_stopped &&
            trp_cond_wait(&inbox->stopped, &inbox->queue.mutex, deadline_ns)) {
@@ -342,6 +331,11 @@ troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox)
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
 {
     return inbox->runtime;
+}
+
+trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox)
+{
+    return &inbox->handle;
 }
 
 int troupe_inbox_fd(const troupe_inbox_t *inbox)
@@ -512,7 +506,7 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
 
 static void inbox_run_end(troupe_inbox_t **inbox)
 {
-    inbox_unref(*inbox);
+    trp_handle_unref(&(*inbox)->handle);
 }
 
 /* The batches grow while `fn` is quick, and this thread is the only one that takes messages. */
@@ -522,8 +516,7 @@ troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms, troupe
     if (inbox == NULL || fn == NULL) {
         return TROUPE_EINVAL;
     }
-    /* Relaxed: the caller's handle is a reference. */
-    atomic_fetch_add_explicit(&inbox->refs, 1, memory_order_relaxed);
+    trp_handle_ref(&inbox->handle);
     TRP_CLEANUP(inbox_run_end) troupe_inbox_t *kept = inbox;
     uint32_t len = 1;
     for (;;) {
@@ -543,12 +536,54 @@ troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms, troupe
 troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
                                const void *body, size_t size, uint32_t timeout_ms)
 {
-    uint64_t deadline = timeout_ms == 0 ? 0 : trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
     if (inbox == NULL) {
         return TROUPE_EINVAL;
     }
-    trp_external_letter_t letter = {to, inbox->ref, type, body, size, deadline};
-    return trp_external_send(inbox->runtime, &letter);
+    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0}, false};
+    return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
+}
+
+troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
+                                const void *body, size_t size, uint32_t timeout_ms)
+{
+    if (inbox == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0}, true};
+    return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
+}
+
+typedef struct inbox_failure {
+    troupe_ref_t asker;
+    troupe_err_t error;
+} inbox_failure_t;
+
+static void inbox_on_failure(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const inbox_failure_t failure = TRP_PAYLOAD(inbox_failure_t, payload, size);
+    trp_ask_reply_fail(d, failure.asker, failure.error);
+}
+
+troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to, troupe_err_t error)
+{
+    if (inbox == NULL || trp_runtime_is_inherited(inbox->runtime) || error <= TROUPE_OK ||
+        error > TROUPE_EINTERNAL) {
+        return TROUPE_EINVAL;
+    }
+    if (inbox_is_closed(inbox)) {
+        return TROUPE_ESTOPPED;
+    }
+    const inbox_failure_t failure = {to, error};
+    return trp_id_is_ask(to.id) ? trp_runtime_post(inbox->runtime, trp_id_dispatcher(inbox->ref.id),
+                                                   inbox_on_failure, &failure, sizeof(failure))
+                                : TROUPE_ENOENT;
+}
+
+static troupe_err_t inbox_wait_for_room(void *context, uint64_t deadline_ns)
+{
+    const trp_external_tell_t *tell = context;
+    return trp_external_wait(tell->runtime, trp_id_dispatcher(tell->letter.from.id),
+                             tell->letter.to, deadline_ns);
 }
 
 static troupe_err_t inbox_send_question(troupe_actor_t *self, uint64_t ask_id, void *context)
@@ -580,10 +615,11 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
                             .context = &question,
                             .node = to.node,
                             .deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS,
+                            .handle = &inbox->handle,
                             .replies = ret_reply,
                             .replies_max = 1};
-    troupe_err_t err =
-        trp_external_wait(runtime, trp_id_dispatcher(ask.actor), to, ask.deadline_ns);
+    trp_external_tell_t way = {runtime, {.to = to, .from = inbox->ref}, false};
+    troupe_err_t err = trp_handle_try(&inbox->handle, timeout_ms, inbox_wait_for_room, &way);
     if (err != TROUPE_OK) {
         return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
     }

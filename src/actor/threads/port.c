@@ -2,11 +2,19 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "actor/threads/external_send.h"
-#include "base/clock.h"
 #include "base/memory.h"
 
 /* The sender of what a thread of the program asks for; 0 would be the node itself. */
 #define PORT_SENDER trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)
+
+static void port_destroy(trp_handle_t *handle)
+{
+    troupe_port_t *port = TRP_CONTAINER_OF(handle, troupe_port_t, handle);
+    if (port->publisher != NULL) {
+        port->hooks->unref(port->publisher);
+    }
+    trp_free(port);
+}
 
 troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
 {
@@ -17,29 +25,45 @@ troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
     if (port == NULL) {
         return TROUPE_ENOMEM;
     }
-    port->runtime = trp_node_runtime(node);
+    trp_handle_init(&port->handle, port_destroy);
+    port->runtime = trp_runtime_ref(trp_node_runtime(node));
     *ret_port = port;
     return TROUPE_OK;
 }
 
-void troupe_port_close(troupe_port_t **port)
+void troupe_port_close(troupe_port_t **port_p)
 {
-    if (port != NULL && *port != NULL) {
-        if ((*port)->publisher != NULL) {
-            (*port)->close_publisher((*port)->publisher);
-        }
-        trp_free(*port);
-        *port = NULL;
+    troupe_port_t *port = port_p == NULL ? NULL : *port_p;
+    if (port == NULL) {
+        return;
     }
+    *port_p = NULL;
+    trp_runtime_t *runtime = port->runtime;
+    if (trp_runtime_is_inherited(runtime)) {
+        return;
+    }
+    trp_handle_ref(&port->handle);
+    trp_handle_close(&port->handle, runtime);
+    if (port->publisher != NULL) { /* A thread that sets it later sees the close. */
+        port->hooks->close(port->publisher);
+    }
+    trp_handle_unref(&port->handle);
+    trp_runtime_unref(runtime);
 }
 
 troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
                               troupe_type_t type, const void *body, size_t size,
                               uint32_t timeout_ms)
 {
-    uint64_t deadline = timeout_ms == 0 ? 0 : trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
-    trp_external_letter_t letter = {to, from, type, body, size, deadline};
-    return port == NULL ? TROUPE_EINVAL : trp_external_send(port->runtime, &letter);
+    if (port == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0}, false};
+    troupe_err_t err = trp_handle_try(&port->handle, timeout_ms, trp_external_tell, &tell);
+    if (TRP_UNLIKELY(err == TROUPE_EFULL) && port->publisher != NULL) {
+        port->hooks->refused(port->publisher, &tell.letter);
+    }
+    return err;
 }
 
 void troupe_port_poison(troupe_port_t *port, troupe_ref_t who)

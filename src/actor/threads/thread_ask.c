@@ -10,8 +10,6 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 
-#define ASKER_CANCEL_NS (100 * TRP_NS_PER_MS)
-
 /* What the thread and the dispatcher share. Either may leave first. */
 typedef struct ask_wait {
     _Atomic uint32_t refs;
@@ -151,18 +149,20 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-/* False: canceled. */
-static bool asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
+/* Returns the error for an ask that is not settled by then. */
+static troupe_err_t asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
-    while (ask->cancel.is_canceled != NULL &&
-           trp_clock_now() + ASKER_CANCEL_NS < ask->deadline_ns &&
-           !trp_latch_wait(&asker->latch, trp_clock_now() + ASKER_CANCEL_NS)) {
-        if (ask->cancel.is_canceled(ask->cancel.context)) {
-            return false;
+    while (trp_clock_now() + TRP_HANDLE_LOOK_NS < ask->deadline_ns &&
+           !trp_latch_wait(&asker->latch, trp_clock_now() + TRP_HANDLE_LOOK_NS)) {
+        if (trp_handle_is_closed(ask->handle)) {
+            return TROUPE_ESTOPPED;
+        }
+        if (ask->cancel.is_canceled != NULL && ask->cancel.is_canceled(ask->cancel.context)) {
+            return TROUPE_ECANCELED;
         }
     }
     (void)trp_latch_wait(&asker->latch, ask->deadline_ns);
-    return true;
+    return TROUPE_ETIMEOUT;
 }
 
 troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
@@ -170,6 +170,9 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     ask->replies_len = 0;
     if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
+    }
+    if (trp_handle_is_closed(ask->handle)) {
+        return TROUPE_ESTOPPED;
     }
     ask_wait_t *asker = trp_calloc(1, sizeof(*asker));
     if (asker == NULL) {
@@ -183,9 +186,11 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
     troupe_err_t err = trp_runtime_post_task(runtime, trp_id_dispatcher(ask->actor), &task);
     if (err == TROUPE_OK) {
-        bool is_canceled = !asker_wait(asker, ask);
+        trp_handle_ref(ask->handle);
+        troupe_err_t unsettled = asker_wait(asker, ask);
+        trp_handle_unref(ask->handle);
         pthread_mutex_lock(&asker->mutex);
-        asker->err = is_canceled && asker->ask != NULL ? TROUPE_ECANCELED : asker->err;
+        asker->err = asker->ask != NULL ? unsettled : asker->err;
         asker->ask = NULL;
         err = ask->replies_len > 0 ? TROUPE_OK : asker->err;
         pthread_mutex_unlock(&asker->mutex);

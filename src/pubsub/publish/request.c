@@ -109,6 +109,15 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
 }
 
 /* The request fails only when each of its receivers has refused it, as after a router's broadcast. */
+uint64_t trp_topic_request_begin(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                 uint64_t ask_id, bool takes_many)
+{
+    uint32_t copies =
+        topic->targets->group_len + trp_directory_subscribers(&shard->pubsub->directory, topic->id);
+    trp_ask_set_request(shard->d, ask_id, copies > 0 ? copies : 1, takes_many);
+    return ask_id | TRP_ASK_COPY;
+}
+
 troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
                                     const trp_topic_request_t *request)
 {
@@ -123,15 +132,13 @@ troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
     if (err != TROUPE_OK) {
         return err;
     }
-    uint32_t copies =
-        topic->targets->group_len + trp_directory_subscribers(&shard->pubsub->directory, topic->id);
-    trp_ask_set_request(shard->d, ask_id, copies > 0 ? copies : 1, request->options->many);
+    const uint64_t sender = trp_topic_request_begin(shard, topic, ask_id, request->options->many);
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = TROUPE_TO_ALL;
     options.headers = request->options->headers;
     options.headers_len = request->options->headers_len;
-    const trp_letter_spec_t spec = {troupe_ref_none(), ask_id | TRP_ASK_COPY, request->type,
-                                    request->body.data, request->body.size};
+    const trp_letter_spec_t spec = {troupe_ref_none(), sender, request->type, request->body.data,
+                                    request->body.size};
     return request_publish(shard, topic, &options, &spec);
 }
 

@@ -31,6 +31,9 @@ typedef struct trp_topic_request {
     trp_view_t body;
 } trp_topic_request_t;
 
+/* Makes an open ask a request to the topic's subscribers. Returns the sender that it is to be published with. */
+uint64_t trp_topic_request_begin(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                 uint64_t ask_id, bool takes_many);
 /* Publishes a request whose answers go to an ask that the actor has opened. */
 troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
                                     const trp_topic_request_t *request);

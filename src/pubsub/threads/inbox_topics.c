@@ -11,13 +11,15 @@
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/request.h"
 #include "pubsub/subscribe/subscribe.h"
+#include "pubsub/threads/port_publish.h"
 
 /* Beyond the acknowledgement's own deadline, since that says more. */
 #define TOPICS_GRACE_MS 1000u
 
-static trp_thread_ask_t topics_ask(const troupe_inbox_t *inbox, uint64_t timeout_ms)
+static trp_thread_ask_t topics_ask(troupe_inbox_t *inbox, uint64_t timeout_ms)
 {
     return (trp_thread_ask_t){.actor = troupe_inbox_ref(inbox).id,
+                              .handle = trp_inbox_handle(inbox),
                               .deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms)};
 }
 
@@ -199,7 +201,8 @@ troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
     ask.context = &request;
     ask.replies = ret_replies;
     ask.replies_max = len_max;
-    troupe_err_t err = trp_thread_ask(trp_inbox_runtime(inbox), &ask);
+    troupe_err_t err = options->port != NULL ? trp_port_ask(options->port, &ask)
+                                             : trp_thread_ask(trp_inbox_runtime(inbox), &ask);
     *len = ask.replies_len;
     return err;
 }

@@ -509,6 +509,38 @@ static void many_threads_read_one_inbox_and_each_letter_goes_to_one(void)
     end();
 }
 
+/* It unwinds the stack as a C++ exception does. */
+static bool exit_at_150(const troupe_letter_t *letter, void *context)
+{
+    if (letter_number(letter) == 150) {
+        pthread_exit(context);
+    }
+    return true;
+}
+
+static void *run_until_exit(void *argument)
+{
+    (void)!troupe_inbox_run(inbox, STAGE_PATIENCE_MS, exit_at_150, argument);
+    return NULL;
+}
+
+static void a_run_that_is_unwound_loses_and_leaks_nothing(void)
+{
+    pthread_t thread;
+    begin(NULL);
+    send_numbers(0, 1000);
+    CHECK_EVENTUALLY(stage_stats(&stage).user.in_flight == 1000, STAGE_PATIENCE_MS);
+    REQUIRE(pthread_create(&thread, NULL, run_until_exit, NULL) == 0);
+    (void)pthread_join(thread, NULL);
+    for (uint64_t i = 151; i < 1000; i++) {
+        troupe_letter_t *letter = NULL;
+        REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+        CHECK_EQ_U64(letter_number(letter), i);
+        troupe_letter_free(&letter);
+    }
+    end();
+}
+
 /* ---- the end --------------------------------------------------------------------------------- */
 
 static void *wait_run(void *argument)
@@ -573,6 +605,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_inbox_is_the_sender_of_what_it_tells),
     CHECK_CASE(many_threads_ask_by_one_inbox),
     CHECK_CASE(many_threads_read_one_inbox_and_each_letter_goes_to_one),
+    CHECK_CASE(a_run_that_is_unwound_loses_and_leaks_nothing),
     CHECK_CASE(a_thread_that_waits_as_the_users_stop_is_told),
     CHECK_CASE(options_that_make_no_sense_are_refused),
 };

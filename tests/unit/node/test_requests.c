@@ -63,7 +63,7 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state TRP_UNUSED,
         options.size = sizeof(options);
         return troupe_publish_with(self, topic, &options, TROUPE_TYPE_TEXT, "news", 4);
     }
-    troupe_request_options_t options = {0, strcmp(message->body, "many") == 0, &header, 1};
+    troupe_request_options_t options = {0, strcmp(message->body, "many") == 0, &header, 1, 0, NULL};
     CHECK_ERR(
         troupe_request(self, "prices", &options, TROUPE_TYPE_TEXT, "", 0, 1, client_on_reply, NULL),
         TROUPE_EINVAL);

@@ -3,6 +3,7 @@
 
 /* Topics from plain threads, and what else two real nodes do with topics. */
 
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -213,6 +214,44 @@ static void an_unread_inbox_pushes_back_on_a_port_and_loses_nothing(void)
     }
 }
 
+static bool is_readable(int fd, uint32_t timeout_ms)
+{
+    struct pollfd poll_fd = {.fd = fd, .events = POLLIN};
+    return poll(&poll_fd, 1, (int)timeout_ms) == 1;
+}
+
+/* An event loop sends until the descriptor stays quiet, and then reads its inbox empty. */
+static void a_ports_descriptor_says_when_it_can_send_again(void)
+{
+    for (uint32_t kind = 0; kind < 4; kind++) {
+        static uint64_t body[512];
+        tally_t tally = {0, 0, 0};
+        int fd = -1;
+        start(1 + kind % 2);
+        subscribe(inbox, "t", NULL);
+        REQUIRE_OK(troupe_port_fd(port, &fd));
+        CHECK_TRUE(is_readable(fd, 0));
+        troupe_err_t err = TROUPE_OK;
+        uint32_t in_vain = 0;
+        for (body[0] = 0; body[0] < 100000 && (err == TROUPE_OK || is_readable(fd, 300));) {
+            const troupe_err_t before = err;
+            err = kind < 2
+                      ? troupe_port_publish(port, "t", TROUPE_TYPE_BYTES, body, sizeof(body), 0)
+                      : troupe_port_tell(port, troupe_inbox_ref(inbox), troupe_ref_none(),
+                                         TROUPE_TYPE_BYTES, body, sizeof(body), 0);
+            body[0] += err == TROUPE_OK;
+            in_vain += err != TROUPE_OK && before != TROUPE_OK;
+            REQUIRE(in_vain < 100);
+        }
+        CHECK_ERR(err, TROUPE_EFULL);
+        tally.until = body[0];
+        count_all(&tally);
+        CHECK_TRUE(is_readable(fd, WAIT_MS));
+        CHECK_EQ_U64(tally.faults + troupe_inbox_dropped(inbox), 0);
+        finish();
+    }
+}
+
 static void batches_come_in_order_without_allocations(void)
 {
     troupe_letter_t *letters[100];
@@ -252,6 +291,75 @@ static void a_policy_drops_for_an_inbox_and_says_so(void)
     expect(inbox, "4");
     CHECK_EQ_U64(troupe_inbox_dropped(inbox), 3);
     finish();
+}
+
+typedef struct rival {
+    troupe_port_t *port; /* Copies of the handles, which the close does not null. */
+    troupe_inbox_t *inbox;
+    _Atomic uint64_t len;
+} rival_t;
+
+static bool rival_take(const troupe_letter_t *letter, void *len)
+{
+    (void)letter;
+    atomic_fetch_add((_Atomic uint64_t *)len, 1);
+    return true;
+}
+
+static void *rival_read(void *argument)
+{
+    rival_t *rival = argument;
+    CHECK_ERR(troupe_inbox_run(rival->inbox, WAIT_MS, rival_take, &rival->len), TROUPE_ESTOPPED);
+    return NULL;
+}
+
+static void *rival_publish(void *argument)
+{
+    rival_t *rival = argument;
+    troupe_err_t err = TROUPE_OK;
+    while ((err = troupe_port_publish(rival->port, rival->len % 3 == 0 ? "price" : "t",
+                                      TROUPE_TYPE_TEXT, "", 0, WAIT_MS)) == TROUPE_OK) {
+        rival->len++;
+    }
+    CHECK_ERR(err, TROUPE_ESTOPPED);
+    return NULL;
+}
+
+static uint64_t dropped_of(troupe_node_t *node)
+{
+    const troupe_stats_t stats = stats_of(node);
+    uint64_t dropped = 0;
+    for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
+        dropped += stats.user.dropped[i];
+    }
+    return dropped;
+}
+
+static void runs_a_policy_and_closes_race_and_each_message_ends_once(void)
+{
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.slow = TROUPE_SLOW_KEEP_LATEST;
+    for (uint64_t round = 0; round < check_count(10, 300); round++) {
+        pthread_t threads[3];
+        start(1);
+        rival_t reader = {port, inbox, 0};
+        rival_t writer = {port, inbox, 0};
+        subscribe(inbox, "t", NULL);
+        REQUIRE_OK(troupe_inbox_subscribe(inbox, "price", &options));
+        const uint64_t dropped = dropped_of(nodes[0]);
+        for (size_t i = 0; i < 3; i++) {
+            REQUIRE(pthread_create(&threads[i], NULL, i < 2 ? rival_read : rival_publish,
+                                   i < 2 ? &reader : &writer) == 0);
+        }
+        CHECK(CHECK_WAIT(reader.len >= round % 10 * 5000, WAIT_MS));
+        troupe_port_close(&port);
+        troupe_inbox_close(&inbox);
+        for (size_t i = 0; i < 3; i++) {
+            (void)pthread_join(threads[i], NULL);
+        }
+        CHECK(CHECK_WAIT(reader.len + dropped_of(nodes[0]) - dropped == writer.len, WAIT_MS));
+        finish();
+    }
 }
 
 static void threads_append_to_a_history_and_follow_it(void)
@@ -596,8 +704,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(threads_use_names_handles_and_patterns),
     CHECK_CASE(wrong_arguments_are_refused),
     CHECK_CASE(an_unread_inbox_pushes_back_on_a_port_and_loses_nothing),
+    CHECK_CASE(a_ports_descriptor_says_when_it_can_send_again),
     CHECK_CASE(batches_come_in_order_without_allocations),
     CHECK_CASE(a_policy_drops_for_an_inbox_and_says_so),
+    CHECK_CASE(runs_a_policy_and_closes_race_and_each_message_ends_once),
     CHECK_CASE(threads_append_to_a_history_and_follow_it),
     CHECK_CASE(one_publish_reaches_subscribers_and_groups_on_patterns),
     CHECK_CASE(a_publish_to_many_groups_crosses_the_link_once),

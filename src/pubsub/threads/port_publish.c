@@ -1,0 +1,431 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What threads do with a port's publisher: they write records, or wait for its actor. */
+
+#include "pubsub/threads/port_publish.h"
+
+#include "base/cond.h"
+#include "base/sized.h"
+#include "pubsub/publish/headers.h"
+#include "pubsub/publish/publish.h"
+#include "pubsub/threads/port_publisher.h"
+
+#define PORT_CONFIRM_TIMEOUT_MS 5000u
+#define PORT_GRACE_MS 1000u /* Beyond a confirmation's own deadline, since that says more. */
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+typedef struct port_publish {
+    trp_view_t name; /* Empty: by handle. */
+    troupe_topic_t handle;
+    troupe_type_t type;
+    trp_view_t body;
+    trp_port_extra_t *extra; /* NULL: none. */
+    trp_port_publisher_t *publisher;
+} port_publish_t;
+
+/* With the mutex held. The name of a handle goes into the record, because the handle may be closed before the record is
+ * published. */
+static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_publish_t *publish,
+                                   bool *ret_is_new)
+{
+    trp_view_t name = publish->name;
+    if (name.size > 0) {
+        *ret_is_new = !trp_view_equal(name, trp_view_make(publisher->name, publisher->name_size));
+    } else {
+        *ret_is_new = publish->handle.id != publisher->handle.id ||
+                      publish->handle.generation != publisher->handle.generation;
+    }
+    if (TRP_LIKELY(!*ret_is_new)) {
+        return TROUPE_OK;
+    }
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+    const trp_atom_t *atom = NULL;
+    if (name.size == 0) {
+        troupe_err_t err =
+            trp_intern_get(&pubsub->names, publish->handle.id, publish->handle.generation, &atom);
+        if (err != TROUPE_OK || atom->space != TRP_SPACE_TOPIC) {
+            trp_intern_unref(&pubsub->names, &atom);
+            return TROUPE_ENOENT;
+        }
+        name = trp_atom_view(atom);
+    }
+    trp_copy(publisher->name, name.data, name.size);
+    publisher->name_size = name.size;
+    publisher->handle = publish->handle;
+    trp_intern_unref(&pubsub->names, &atom);
+    return TROUPE_OK;
+}
+
+static void port_append(trp_port_publisher_t *publisher, const port_publish_t *publish,
+                        bool with_name)
+{
+    trp_port_buffer_t *buffer = publisher->filling;
+    const trp_port_extra_t *extra = publish->extra;
+    const trp_port_record_t record = {
+        (uint32_t)publish->body.size,
+        (uint16_t)(publish->type.id | (extra != NULL ? TRP_PORT_EXTRA : 0)),
+        (uint16_t)(with_name ? publisher->name_size : 0)};
+    uint8_t *begin = buffer->data + buffer->size;
+    uint8_t *at = begin + sizeof(record);
+    memcpy(begin, &record, sizeof(record));
+    if (extra != NULL) {
+        memcpy(at, extra, sizeof(*extra));
+        at += sizeof(*extra);
+    }
+    if (extra != NULL && extra->shared != NULL) {
+        buffer->weight += extra->shared->size + extra->shared->headers_size;
+    } else {
+        trp_copy(at, publish->body.data, publish->body.size);
+        at += trp_port_pad(publish->body.size);
+    }
+    trp_copy(at, publisher->name, record.name_size);
+    at += trp_port_pad(record.name_size);
+    buffer->size += (size_t)(at - begin);
+    buffer->weight += (size_t)(at - begin);
+}
+
+/* Waits for the credit of slow subscribers. With `is_refused`, it only notes what the descriptor is to wait for. */
+static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64_t deadline_ns,
+                                           bool is_refused)
+{
+    trp_port_publisher_t *publisher = publish->publisher;
+    const trp_port_extra_t extra = publish->extra != NULL ? *publish->extra : (trp_port_extra_t){0};
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
+    const trp_atom_t *atom = NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (publish->name.size == 0 && trp_intern_get(&pubsub->names, publish->handle.id,
+                                                  publish->handle.generation, &atom) != TROUPE_OK) {
+        return TROUPE_OK;
+    }
+    const trp_destination_t to = {TRP_FLOW_TOPIC, extra.to,
+                                  .name = atom != NULL ? trp_atom_view(atom) : publish->name};
+    const troupe_ref_t from = {publisher->runtime->uid,
+                               extra.sender != 0 ? extra.sender : trp_port_actor(publisher)};
+    if (is_refused) {
+        trp_port_refuse(publisher, &to, from, 0, !extra.choice.never_wait);
+    } else if (!extra.choice.never_wait) {
+        err = trp_external_pace(publisher->runtime, &to, from.id, deadline_ns);
+    }
+    trp_intern_unref(&pubsub->names, &atom);
+    return err;
+}
+
+/* With the mutex held. EFULL, ESTOPPED. */
+static inline troupe_err_t port_await_room(trp_port_publisher_t *publisher, uint64_t deadline_ns)
+{
+    while (TRP_LIKELY(!publisher->is_over)) {
+        if (TRP_LIKELY(publisher->filling->weight < TRP_PORT_BUFFER_SIZE)) {
+            return TROUPE_OK;
+        }
+        if (deadline_ns == 0 ||
+            !trp_cond_wait(&publisher->changed, &publisher->mutex, deadline_ns)) {
+            return TROUPE_EFULL;
+        }
+    }
+    return TROUPE_ESTOPPED;
+}
+
+/* A trp_attempt_fn. Credit is spent only when there is room, since the attempt may be repeated. */
+static troupe_err_t port_write(void *context, uint64_t deadline_ns)
+{
+    const port_publish_t *publish = context;
+    trp_port_publisher_t *publisher = publish->publisher;
+    bool is_new = false;
+    pthread_mutex_lock(&publisher->mutex);
+    troupe_err_t err = port_await_room(publisher, deadline_ns);
+    if (trp_is_throttled(publisher->runtime) && err == TROUPE_OK) {
+        pthread_mutex_unlock(&publisher->mutex);
+        err = port_pace(publish, deadline_ns, false);
+        pthread_mutex_lock(&publisher->mutex);
+        err = err == TROUPE_OK ? port_await_room(publisher, deadline_ns) : err;
+    }
+    if (TRP_LIKELY(err == TROUPE_OK)) {
+        err = port_set_topic(publisher, publish, &is_new);
+    }
+    const bool is_first = err == TROUPE_OK && publisher->filling->size == 0;
+    if (TRP_UNLIKELY(is_first)) {
+        const uint64_t actor =
+            trp_port_actor(publisher); /* If it is still to come, its init drains. */
+        err = actor == 0 ? TROUPE_OK
+                         : trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor),
+                                            trp_port_on_records, &actor, sizeof(actor));
+        publisher->begun += err == TROUPE_OK ? 1 : 0;
+    }
+    if (TRP_LIKELY(err == TROUPE_OK)) {
+        port_append(publisher, publish, is_new || is_first);
+    }
+    pthread_mutex_unlock(&publisher->mutex);
+    return err;
+}
+
+static inline troupe_err_t port_send(troupe_port_t *port, port_publish_t *publish,
+                                     uint32_t timeout_ms)
+{
+    troupe_err_t err = trp_handle_try(&port->handle, timeout_ms, port_write, publish);
+    if (TRP_UNLIKELY(err == TROUPE_EFULL)) {
+        (void)!port_pace(publish, 0, true);
+    }
+    return err;
+}
+
+/* A publish with options or a large body, or a request if that has an inbox. */
+static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publish_t publish,
+                                                 const troupe_publish_options_t *options,
+                                                 const trp_port_request_t *request,
+                                                 uint32_t timeout_ms)
+{
+    trp_runtime_t *runtime = port->runtime;
+    options = TRP_SIZED_READ(options);
+    if (!trp_publish_options_are_valid(options) ||
+        (!troupe_ref_is_none(options->from) && options->from.node != runtime->uid)) {
+        return TROUPE_EINVAL;
+    }
+    trp_port_extra_t extra = {NULL,
+                              options->from.id,
+                              {options->routing, options->never_wait, options->key},
+                              options->to,
+                              *request};
+    troupe_err_t err = TROUPE_OK;
+    if (options->headers_len > 0 || publish.body.size > TRP_PORT_INLINE_MAX) {
+        err = trp_publish_headers_body_new(runtime->depot, publish.type.id, publish.body,
+                                           options->headers, options->headers_len, &extra.shared);
+    }
+    publish.extra = &extra;
+    err = err == TROUPE_OK ? port_send(port, &publish, timeout_ms) : err;
+    if (err != TROUPE_OK) {
+        troupe_body_unref(&extra.shared);
+    }
+    return err;
+}
+
+/* Also sets the publisher. */
+static inline troupe_err_t port_check(troupe_port_t *port, port_publish_t *publish)
+{
+    troupe_err_t err = publish->body.data == NULL && publish->body.size > 0
+                           ? TROUPE_EINVAL
+                           : trp_port_get(port, &publish->publisher);
+    if (TRP_LIKELY(err == TROUPE_OK) &&
+        TRP_UNLIKELY(!trp_types_fits(&port->runtime->types, publish->type, publish->body.size))) {
+        return trp_types_check(&port->runtime->types, publish->type, publish->body.size);
+    }
+    return err;
+}
+
+static inline troupe_err_t port_publish(troupe_port_t *port, port_publish_t *publish,
+                                        const troupe_publish_options_t *options,
+                                        uint32_t timeout_ms)
+{
+    static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
+    static const trp_port_request_t none = {0};
+    troupe_err_t err = port_check(port, publish);
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        return err;
+    }
+    if (TRP_LIKELY(options == NULL && publish->body.size <= TRP_PORT_INLINE_MAX)) {
+        return port_send(port, publish, timeout_ms);
+    }
+    return port_send_extra(port, *publish, options != NULL ? options : &defaults, &none,
+                           timeout_ms);
+}
+
+troupe_err_t troupe_port_publish(troupe_port_t *port, const char *topic, troupe_type_t type,
+                                 const void *body, size_t size, uint32_t timeout_ms)
+{
+    size_t name_size = topic != NULL ? strlen(topic) : 0;
+    port_publish_t publish = {trp_view_make(topic, name_size), .type = type, .body = {body, size}};
+    return name_size == 0 || name_size > TROUPE_TOPIC_SIZE_MAX
+               ? TROUPE_EINVAL
+               : port_publish(port, &publish, NULL, timeout_ms);
+}
+
+troupe_err_t troupe_port_publish_with(troupe_port_t *port, troupe_topic_t topic,
+                                      const troupe_publish_options_t *options, troupe_type_t type,
+                                      const void *body, size_t size, uint32_t timeout_ms)
+{
+    port_publish_t publish = {.handle = topic, .type = type, .body = {body, size}};
+    return topic.generation == 0 ? TROUPE_ENOENT
+                                 : port_publish(port, &publish, options, timeout_ms);
+}
+
+troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox, const char *topic,
+                                 const troupe_request_options_t *options, troupe_type_t type,
+                                 const void *body, size_t size, uint32_t timeout_ms)
+{
+    size_t name_size = topic != NULL ? strlen(topic) : 0;
+    port_publish_t publish = {trp_view_make(topic, name_size), .type = type, .body = {body, size}};
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (inbox == NULL || options == NULL || name_size == 0 || name_size > TROUPE_TOPIC_SIZE_MAX ||
+        timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_publish_options_t with = {.size = sizeof(with),
+                                           .to = TROUPE_TO_ALL,
+                                           .headers = options->headers,
+                                           .headers_len = options->headers_len,
+                                           .from = troupe_inbox_ref(inbox)};
+    const trp_port_request_t request = {
+        with.from.id, options->tag, trp_clock_now() + trp_clock_from_ms(timeout_ms), options->many};
+    troupe_err_t err = port_check(port, &publish);
+    return err == TROUPE_OK ? port_send_extra(port, publish, &with, &request, 0) : err;
+}
+
+/* ---- calls that wait for the actor ----------------------------------------------------------- */
+
+troupe_err_t troupe_port_flush(troupe_port_t *port, uint32_t timeout_ms)
+{
+    trp_port_publisher_t *publisher = NULL;
+    troupe_err_t err = trp_port_get(port, &publisher);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    trp_handle_ref(&port->handle);
+    pthread_mutex_lock(&publisher->mutex);
+    const uint64_t number = publisher->begun;
+    while (publisher->done < number && !publisher->is_over &&
+           trp_cond_wait(&publisher->changed, &publisher->mutex, deadline_ns)) {
+    }
+    if (publisher->done < number) {
+        err = publisher->is_over ? TROUPE_ESTOPPED : TROUPE_ETIMEOUT;
+    }
+    pthread_mutex_unlock(&publisher->mutex);
+    trp_handle_unref(&port->handle);
+    return err;
+}
+
+/* A trp_attempt_fn that waits for the actor's init. */
+static troupe_err_t port_await_actor(void *context, uint64_t deadline_ns)
+{
+    trp_port_publisher_t *publisher = context;
+    pthread_mutex_lock(&publisher->mutex);
+    while (trp_port_actor(publisher) == 0 && !publisher->is_over && deadline_ns != 0 &&
+           trp_cond_wait(&publisher->changed, &publisher->mutex, deadline_ns)) {
+    }
+    troupe_err_t err = trp_port_actor(publisher) != 0 ? TROUPE_OK : TROUPE_EFULL;
+    err = publisher->is_over ? TROUPE_ESTOPPED : err;
+    pthread_mutex_unlock(&publisher->mutex);
+    return err;
+}
+
+static troupe_err_t port_ask_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    const trp_thread_ask_t *ask = context;
+    trp_port_drain_now(self, NULL);
+    return ask->start(self, ask_id, ask->context);
+}
+
+troupe_err_t trp_port_ask(troupe_port_t *port, trp_thread_ask_t *ask)
+{
+    trp_port_publisher_t *publisher = NULL;
+    troupe_err_t err = trp_port_get(port, &publisher);
+    if (err == TROUPE_OK) {
+        err = trp_handle_try(&port->handle, trp_clock_left_ms(ask->deadline_ns), port_await_actor,
+                             publisher);
+    }
+    if (err != TROUPE_OK) {
+        return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+    }
+    trp_thread_ask_t ordered = *ask;
+    ordered.actor = trp_port_actor(publisher);
+    ordered.start = port_ask_start;
+    ordered.context = ask;
+    ordered.handle = ask->handle != NULL ? ask->handle : &port->handle;
+    err = trp_thread_ask(port->runtime, &ordered);
+    ask->replies_len = ordered.replies_len;
+    return err;
+}
+
+typedef struct port_call {
+    troupe_topic_t topic;
+    const troupe_confirm_options_t *options;
+    troupe_text_t name;
+    const troupe_history_retention_t *retention;
+    troupe_type_t type;
+    trp_view_t body;
+} port_call_t;
+
+static troupe_err_t port_confirm_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    const port_call_t *call = context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
+    troupe_body_t *body = NULL;
+    troupe_err_t err =
+        troupe_body_create(self, call->type, call->body.data, call->body.size, &body);
+    if (err == TROUPE_OK) {
+        shard->reply_to = ask_id;
+        err = troupe_publish_confirmed(self, call->topic, call->options, body);
+        shard->reply_to = 0;
+    }
+    troupe_body_unref(&body);
+    return err;
+}
+
+static troupe_err_t port_pace_confirmed(void *publish, uint64_t deadline_ns)
+{
+    return port_pace(publish, deadline_ns, false);
+}
+
+troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t topic,
+                                           const troupe_confirm_options_t *options,
+                                           troupe_type_t type, const void *body, size_t size,
+                                           troupe_published_t *ret_published)
+{
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    port_publish_t publish = {.handle = topic};
+    troupe_published_t published = {0, 0, 0, TROUPE_OK};
+    troupe_err_t err = options != NULL ? trp_port_get(port, &publish.publisher) : TROUPE_EINVAL;
+    troupe_letter_t *letter = NULL;
+    if (err == TROUPE_OK) {
+        uint32_t timeout_ms =
+            options->timeout_ms != 0 ? options->timeout_ms : PORT_CONFIRM_TIMEOUT_MS;
+        trp_port_extra_t extra = {.to = options->to_groups ? TROUPE_TO_GROUPS
+                                                           : TROUPE_TO_SUBSCRIBERS};
+        port_call_t call = {topic, options, .type = type, .body = {body, size}};
+        trp_thread_ask_t ask = {.start = port_confirm_start,
+                                .context = &call,
+                                .cancel = port->cancel,
+                                .replies = &letter,
+                                .replies_max = 1};
+        ask.deadline_ns = trp_clock_now() + trp_clock_from_ms((uint64_t)timeout_ms +
+                                                              options->wait_ms + PORT_GRACE_MS);
+        publish.extra = &extra;
+        if (trp_is_throttled(port->runtime)) {
+            err = trp_handle_try(&port->handle, timeout_ms, port_pace_confirmed, &publish);
+            err = err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+        }
+        err = err == TROUPE_OK ? trp_port_ask(port, &ask) : err;
+    }
+    published.error = (uint32_t)(letter != NULL ? TROUPE_EPROTOCOL : err);
+    if (letter != NULL && letter->view.type.id == TROUPE_TYPE_PUBLISHED.id) {
+        memcpy(&published, letter->view.body, sizeof(published));
+    }
+    troupe_letter_free(&letter);
+    if (ret_published != NULL) {
+        *ret_published = published;
+    }
+    return (troupe_err_t)published.error;
+}
+
+static troupe_err_t port_append_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    const port_call_t *call = context;
+    (void)ask_id;
+    return troupe_history_append(self, call->name, call->retention, call->type, call->body.data,
+                                 call->body.size);
+}
+
+troupe_err_t troupe_port_history_append(troupe_port_t *port, const char *topic,
+                                        const troupe_history_retention_t *retention,
+                                        troupe_type_t type, const void *body, size_t size,
+                                        uint32_t timeout_ms)
+{
+    port_call_t call = {.name = troupe_text_from(topic),
+                        .retention = retention,
+                        .type = type,
+                        .body = {body, size}};
+    trp_thread_ask_t ask = {.start = port_append_start, .context = &call};
+    ask.deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    return topic != NULL && timeout_ms != 0 ? trp_port_ask(port, &ask) : TROUPE_EINVAL;
+}

@@ -1,0 +1,125 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Publishing through ports. Threads write records into a buffer, and a dispatcher publishes a whole buffer at once.
+ *
+ *     threads --> [ filling ]  <-- swapped -->  [ draining ] --> the port's actor publishes
+ *
+ * The first record of a buffer posts a task. The publishes are an actor's, so a full channel or link parks that actor.
+ * The buffer then fills, and the threads wait. For a slow subscriber they wait before they write.
+ *
+ *     record: | size u32 | type u16 | name size u16 | [ trp_port_extra_t ] | body | name |     each part padded to 8
+ *
+ * A name size of 0 means the topic of the record before.
+ *
+ * The actor is spawned on first use. No call depends on that, because its dispatcher may be stuck in a callback.
+ *
+ * Thread rule: any thread but a dispatcher, unless a function says otherwise. */
+
+#ifndef TROUPE_PUBSUB_THREADS_PORT_PUBLISHER_H
+#define TROUPE_PUBSUB_THREADS_PORT_PUBLISHER_H
+
+#include <troupe/topics.h>
+
+#include "actor/api/threads.h"
+#include "pubsub/threads/port_request.h"
+
+#define TRP_PORT_BUFFER_SIZE                                                                       \
+    (64u * 1024u) /* A buffer with so many bytes is full; shared bodies count. */
+#define TRP_PORT_INLINE_MAX (8u * 1024u) /* Larger bodies are shared ones. */
+#define TRP_PORT_EXTRA 0x8000u           /* Bit of a record's type. */
+
+_Static_assert(TROUPE_TYPES_MAX <= TRP_PORT_EXTRA, "the bit is free");
+
+typedef struct trp_port_record {
+    uint32_t size;
+    uint16_t type;
+    uint16_t name_size;
+} trp_port_record_t;
+
+typedef struct trp_port_extra {
+    trp_body_t *shared; /* A reference; NULL: the body follows. */
+    uint64_t sender;    /* 0: the port's actor. */
+    trp_choice_t choice;
+    troupe_publish_to_t to;
+    trp_port_request_t request; /* Without an inbox: it is none. */
+} trp_port_extra_t;
+
+typedef struct trp_port_buffer {
+    size_t size;
+    size_t weight;
+    TRP_ALIGNED(TRP_CACHE_LINE)
+    uint8_t data[TRP_PORT_BUFFER_SIZE + sizeof(trp_port_record_t) + sizeof(trp_port_extra_t) +
+                 TRP_PORT_INLINE_MAX + TRP_ATOM_SIZE_MAX];
+} trp_port_buffer_t;
+
+/* The last send that has got EFULL. */
+typedef struct trp_port_refusal {
+    trp_destination_t to;
+    troupe_ref_t from;
+    size_t size;
+    bool is_paced;
+    uint8_t name[TRP_ATOM_SIZE_MAX];
+} trp_port_refusal_t;
+
+typedef struct trp_port_publisher {
+    _Atomic uint32_t refs; /* The port's, and the actor's from the beginning of its spawn. */
+    trp_runtime_t *runtime;
+    _Atomic uint64_t actor; /* 0 before its init. Relaxed: it is written under the mutex. */
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;     /* There is room or an actor, a buffer is done, or it is over. */
+    trp_port_buffer_t *buffers; /* Two; NULL once the actor has stopped. */
+    trp_port_buffer_t *filling;
+    uint64_t begun; /* Buffers that have had a record. */
+    uint64_t done;
+    bool is_over;          /* Closed or stopped. */
+    troupe_topic_t handle; /* That `name` is of; generation 0: none. */
+    size_t name_size;      /* Of the last record's topic. */
+    uint8_t name[TRP_ATOM_SIZE_MAX];
+    struct trp_port_publisher *self; /* The args of the spawn. */
+    troupe_spawn_options_t spawn;
+    trp_spawn_waiter_t waiter;
+    int fd;                      /* Of troupe_port_fd, or -1. */
+    trp_port_refusal_t *refusal; /* With `fd`. */
+    uint64_t look_ns; /* Not 0: `fd` is not readable, and the actor looks for room so often. */
+    trp_alarm_t look;
+} trp_port_publisher_t;
+
+static inline size_t trp_port_pad(size_t size)
+{
+    return (size + 7u) & ~(size_t)7u;
+}
+
+static inline uint64_t trp_port_actor(const trp_port_publisher_t *publisher)
+{
+    return atomic_load_explicit(&publisher->actor, memory_order_relaxed);
+}
+
+/* Makes the publisher, and begins to spawn its actor. */
+troupe_err_t trp_port_first_use(troupe_port_t *port);
+
+static inline troupe_err_t trp_port_get(troupe_port_t *port, trp_port_publisher_t **ret_publisher)
+{
+    if (TRP_UNLIKELY(port == NULL || *trp_here != NULL) ||
+        trp_runtime_is_inherited(port->runtime)) {
+        return port != NULL && *trp_here != NULL ? TROUPE_ETHREAD : TROUPE_EINVAL;
+    }
+    *ret_publisher = atomic_load_explicit(&port->publisher, memory_order_acquire);
+    if (TRP_LIKELY(*ret_publisher != NULL)) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_port_first_use(port);
+    *ret_publisher = atomic_load_explicit(&port->publisher, memory_order_acquire);
+    return err;
+}
+
+/* The task for a buffer's first record. Its payload is the actor's id. */
+void trp_port_on_records(trp_dispatcher_t *d, void *payload, size_t size);
+/* Publishes what the threads have written. In a callback of the actor; `context` is unused. */
+void trp_port_drain_now(troupe_actor_t *self, void *context);
+
+/* Makes the descriptor, if there is one, wait for room. An actor that is still to come looks in its init. */
+void trp_port_refuse(trp_port_publisher_t *publisher, const trp_destination_t *to,
+                     troupe_ref_t from, size_t size, bool is_paced);
+
+#endif
