@@ -99,6 +99,72 @@ run 2 "$TROUPE" pub pipe.file body --file "$WORK/file" "${S[@]}"
 run 4 "$TROUPE" sub 'orders.>' --timeout 100 "${S[@]}"
 has ERR "add --pattern"
 
+# ---- headers go with a publish
+"$TROUPE" sub mail --headers --count 2 --timeout 20000 "${P[@]}" >"$WORK/mail" 2>"$WORK/sub3" &
+SUB=$!
+wait_line "$WORK/sub3" subscribed
+run 0 "$TROUPE" pub mail one --header a=1 --header 'b=x=y' "${S[@]}"
+run 0 "$TROUPE" pub mail two --header c= "${S[@]}"
+ended 0 "$SUB"
+printf '> a: 1\n> b: x=y\nmail: one\n> c: \nmail: two\n' | cmp - "$WORK/mail" || fail "it got: $(cat "$WORK/mail")"
+run 1 "$TROUPE" pub mail one --header nameless "${S[@]}"
+has ERR "NAME=VALUE"
+run 2 "$TROUPE" pub mail one --header a=1 --confirm "${S[@]}"
+
+# ---- lines travel in batches, in order, and leave at once when the input pauses
+{ seq 20000; echo; printf '%040000d\n' 0; seq 5; } >"$WORK/many"
+"$TROUPE" sub many --raw --count 20008 --timeout 20000 "${P[@]}" >"$WORK/got" 2>"$WORK/sub4" &
+SUB=$!
+wait_line "$WORK/sub4" subscribed
+mkfifo "$WORK/input"
+"$TROUPE" pub many --lines "${S[@]}" <"$WORK/input" &
+PUB=$!
+exec 5>"$WORK/input"
+printf 'first\n1' >&5
+wait_line "$WORK/got" first
+tail -c +2 "$WORK/many" >&5
+exec 5>&-
+ended 0 "$PUB"
+ended 0 "$SUB"
+echo first | cat - "$WORK/many" | cmp - "$WORK/got" || fail "other lines came out"
+printf 'a\nb\n%070000d\nc\n' 0 >"$WORK/long"
+run 1 "$TROUPE" pub many --lines --file "$WORK/long" "${S[@]}"
+has ERR "stopped at line 3"
+
+# ---- reply answers a request of another node: with its own body, with a given one, or with an error
+# serve NAME ARGUMENTS...: starts `troupe reply`, whose process is $SUB.
+serve() {
+    "$TROUPE" reply "${@:2}" --timeout 20000 "${P[@]}" >"$WORK/$1" 2>"$WORK/$1.err" &
+    SUB=$!
+    wait_line "$WORK/$1.err" subscribed
+}
+run 1 "$TROUPE" request time now "${S[@]}"
+has ERR "nobody is subscribed"
+serve echoes time --group clocks --headers --count 2
+run 0 "$TROUPE" request time now --header zone=utc --timeout 20000 "${S[@]}"
+is OUT now
+run 0 "$TROUPE" request time later --json --timeout 20000 "${S[@]}"
+has OUT '"body":"later"'
+ended 0 "$SUB"
+printf '> zone: utc\ntime: now\ntime: later\n' | cmp - "$WORK/echoes" || fail "it got: $(cat "$WORK/echoes")"
+serve first 'vote.*' yes --pattern --count 1
+FIRST=$SUB
+serve second vote.now yes --count 1
+run 0 "$TROUPE" request vote.now '' --count 2 --timeout 20000 "${S[@]}"
+is OUT $'yes\nyes'
+ended 0 "$FIRST"
+ended 0 "$SUB"
+serve busy shop --error EBUSY --count 1
+run 1 "$TROUPE" request shop order --json --timeout 20000 "${S[@]}"
+ended 0 "$SUB"
+run 1 "$TROUPE" reply shop --error EBORED "${S[@]}"
+has ERR "no error has that name"
+"$TROUPE" sub silent --count 2 --timeout 20000 "${P[@]}" >/dev/null 2>"$WORK/sub5" &
+SUB=$!
+wait_line "$WORK/sub5" subscribed
+run 4 "$TROUPE" request silent hello --timeout 100 "${S[@]}"
+kill "$SUB"
+
 # ---- topics are any bytes
 for topic in 'two words' $'\377\376' $'two\nlines' '*' -x; do
     rm -f "$WORK/sub"

@@ -1,13 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The commands `pub` and `sub`. */
+/* The commands `pub`, `sub`, `request` and `reply`. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -15,7 +17,20 @@
 #include "input.h"
 #include "print.h"
 
-#define TOPICS_PART_SIZE (64u * 1024u) /* Bytes of a body that fit one request. */
+#define TOPICS_PART_SIZE (64u * 1024u)  /* Bytes of a body that fit one request. */
+#define TOPICS_BATCH_SIZE (32u * 1024u) /* Bytes of lines that are sent together. */
+
+static bool topics_is(const tool_args_t *args, const char *command)
+{
+    return strcmp(args->command->name, command) == 0;
+}
+
+/* Whether the node is too old to know a field of the request. */
+static bool topics_is_unknown(const cJSON *answer)
+{
+    const cJSON *error = cJSON_GetObjectItemCaseSensitive(answer, "error");
+    return cJSON_IsString(error) && strcmp(error->valuestring, "TROUPE_EPROTOCOL") == 0;
+}
 
 /* Topics may have bytes that no argument can have. */
 static void topics_add_topic(cJSON *request, const tool_args_t *args)
@@ -27,31 +42,115 @@ static void topics_add_topic(cJSON *request, const tool_args_t *args)
     }
 }
 
-/* ---- pub ------------------------------------------------------------------------------------- */
-
-static cJSON *pub_request(const tool_args_t *args, trp_view_t part, bool is_last)
+/* The type and the headers of what is sent. */
+static void topics_add_kind(cJSON *request, const tool_args_t *args)
 {
-    cJSON *request = tool_request("pub");
-    const char *type = tool_flag(args, "type");
-    uint32_t wait_ms = tool_flag_number(args, "wait", 0);
+    if (tool_flag(args, "type") != NULL) {
+        cJSON_AddStringToObject(request, "type", tool_flag(args, "type"));
+    }
+    if (args->options_len > 0) {
+        cJSON_AddItemToObject(request, "message_headers",
+                              cJSON_CreateStringArray(args->options, (int)args->options_len));
+    }
+}
+
+/* ---- printing messages ----------------------------------------------------------------------- */
+
+static bool sub_is_raw(const tool_args_t *args)
+{
+    return !args->is_json && (topics_is(args, "request") || tool_flag(args, "raw") != NULL ||
+                              tool_flag(args, "no-newline") != NULL);
+}
+
+static void sub_print_pair(const cJSON *object, const char *left_key, const char *right_key)
+{
+    char *left = print_cell(object, left_key);
+    char *right = print_cell(object, right_key);
+    printf("%s: %s\n", left != NULL ? left : "", right != NULL ? right : "");
+    free(right);
+    free(left);
+}
+
+static void sub_print_headers(const cJSON *reply)
+{
+    const cJSON *headers = cJSON_GetObjectItemCaseSensitive(reply, "headers");
+    for (const cJSON *at = headers != NULL ? headers->child : NULL; at != NULL; at = at->next) {
+        (void)fputs("> ", stdout);
+        sub_print_pair(at, "name", "value");
+    }
+}
+
+/* Returns whether the message is complete. */
+static bool sub_print(const tool_args_t *args, cJSON *reply)
+{
+    cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
+    cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
+    const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
+    bool is_complete = !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "continued"));
+    const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
+    if (cJSON_IsNumber(missed)) {
+        tool_complain("%.0f entries expired before they were read", missed->valuedouble);
+    }
+    if (cJSON_IsNumber(lost)) {
+        tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
+    }
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
+        tool_complain("the next body is too long, and not shown whole");
+    }
+    if (!args->is_json && tool_flag(args, "headers") != NULL) {
+        sub_print_headers(reply);
+    }
+    if (args->is_json) {
+        print_json(reply);
+    } else if (sub_is_raw(args)) {
+        print_raw(reply, "body");
+        (void)fputs(is_complete && tool_flag(args, "no-newline") == NULL ? "\n" : "", stdout);
+    } else {
+        sub_print_pair(reply, "topic", "body");
+    }
+    (void)fflush(stdout);
+    return is_complete;
+}
+
+/* ---- pub and request ------------------------------------------------------------------------- */
+
+typedef struct pub {
+    const tool_args_t *args;
+    tool_client_t client;
+    int fd;           /* Of the input, if its lines are gathered. */
+    bool is_batching; /* Lines wait in `batch` until it is full, or the input pauses. */
+    tool_exit_t code; /* Of a batch that was sent while the input was read. */
+    size_t sent;      /* Messages. */
+    size_t batch_size;
+    uint8_t batch[TOPICS_BATCH_SIZE];
+} pub_t;
+
+static bool pub_is_confirmed(const tool_args_t *args)
+{
+    return tool_flag(args, "confirm") != NULL || tool_flag_number(args, "wait", 0) > 0;
+}
+
+/* `mark` is a field to set, or NULL. */
+static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *mark)
+{
+    cJSON *request = tool_request(args->command->name);
     if (request == NULL) {
         return NULL;
     }
     topics_add_topic(request, args);
+    topics_add_kind(request, args);
     tool_request_add(request, "body", part.data, part.size);
     cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    if (type != NULL) {
-        cJSON_AddStringToObject(request, "type", type);
-    }
-    if (!is_last) {
-        cJSON_AddBoolToObject(request, "parts", true);
+    if (mark != NULL) {
+        cJSON_AddBoolToObject(request, mark, true);
     }
     if (tool_flag(args, "durable") != NULL) {
         cJSON_AddBoolToObject(request, "durable", true);
     }
-    cJSON_AddBoolToObject(request, "confirm", tool_flag(args, "confirm") != NULL || wait_ms > 0);
+    cJSON_AddBoolToObject(request, "confirm", pub_is_confirmed(args));
     cJSON_AddBoolToObject(request, "to_groups", tool_flag(args, "groups") != NULL);
-    cJSON_AddNumberToObject(request, "wait_ms", wait_ms);
+    cJSON_AddNumberToObject(request, "wait_ms", tool_flag_number(args, "wait", 0));
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 1));
     return request;
 }
 
@@ -72,146 +171,203 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
     return !is_confirmed || subscribers->valuedouble > 0 ? TOOL_OK : TOOL_FAILED;
 }
 
-/* The node closes an idle connection, so after a long wait for input there is a new one. Lines wait for slow subscribers
- * without a deadline, unless --timeout gives one. */
-static tool_exit_t pub_send(tool_client_t *client, const tool_args_t *args, trp_view_t part,
-                            bool is_first, bool is_last)
+/* Takes the node's next answer, which may be a refusal. Lines wait for slow subscribers without a deadline, unless
+ * --timeout gives one. */
+static tool_exit_t pub_take(pub_t *pub, cJSON **ret_answer)
 {
-    struct pollfd idle = {client->fd, POLLIN, 0};
-    cJSON *request = pub_request(args, part, is_last);
-    cJSON *reply = NULL;
-    if (is_first && client->fd >= 0 && poll(&idle, 1, 0) > 0) {
-        tool_client_close(client);
-    }
-    tool_exit_t code = client->fd < 0 || request == NULL ? tool_client_begin(client, args, request)
-                                                         : tool_client_send(client, request);
+    const tool_args_t *args = pub->args;
     bool is_patient = tool_flag(args, "lines") != NULL && !args->is_timed;
-    if (code == TOOL_OK) {
-        code = tool_client_receive(
-            client, is_patient ? UINT32_MAX : args->timeout_ms + tool_flag_number(args, "wait", 0),
-            &reply);
+    uint32_t timeout_ms =
+        is_patient ? UINT32_MAX : args->timeout_ms + tool_flag_number(args, "wait", 0);
+    tool_exit_t code = tool_client_take(&pub->client, tool_client_deadline(timeout_ms), ret_answer);
+    if (code != TOOL_OK) {
+        tool_client_complain(&pub->client);
     }
-    if (code == TOOL_OK && is_last) {
-        code = pub_print(args, reply);
-    }
-    cJSON_Delete(reply);
     return code;
 }
 
+/* The node closes an idle connection, so after a long wait for input there is a new one. */
+static tool_exit_t pub_exchange(pub_t *pub, cJSON *request, bool is_first, cJSON **ret_answer)
+{
+    tool_client_t *client = &pub->client;
+    struct pollfd idle = {client->fd, POLLIN, 0};
+    if (is_first && client->fd >= 0 && poll(&idle, 1, 0) > 0) {
+        tool_client_close(client);
+    }
+    tool_exit_t code = client->fd < 0 || request == NULL
+                           ? tool_client_begin(client, pub->args, request)
+                           : tool_client_send(client, request);
+    return code == TOOL_OK ? pub_take(pub, ret_answer) : code;
+}
+
+/* The replies to a request come before the node's last answer. */
+static tool_exit_t pub_send(pub_t *pub, trp_view_t part, bool is_first, bool is_last)
+{
+    cJSON *answer = NULL;
+    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, part, is_last ? NULL : "parts"),
+                                    is_first, &answer);
+    while (code == TOOL_OK && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "more"))) {
+        (void)sub_print(pub->args, answer);
+        cJSON_Delete(answer);
+        code = pub_take(pub, &answer);
+    }
+    code = code == TOOL_OK ? tool_client_judge(answer) : code;
+    if (code == TOOL_OK && is_last && topics_is(pub->args, "pub")) {
+        code = pub_print(pub->args, answer);
+    }
+    pub->sent += code == TOOL_OK && is_last ? 1 : 0;
+    cJSON_Delete(answer);
+    return code;
+}
+
+/* Sends lines, of which the node may take only the first few. Returns their number in `ret_len`. */
+static tool_exit_t pub_send_lines(pub_t *pub, trp_view_t lines, size_t *ret_len)
+{
+    cJSON *answer = NULL;
+    tool_exit_t code = pub_exchange(pub, pub_request(pub->args, lines, "lines"), true, &answer);
+    pub->is_batching = !topics_is_unknown(answer);
+    code = code == TOOL_OK && pub->is_batching ? tool_client_judge(answer) : code;
+    const cJSON *len = cJSON_GetObjectItemCaseSensitive(answer, "lines");
+    *ret_len = cJSON_IsNumber(len) && len->valueint > 0 ? (size_t)len->valueint : 0;
+    pub->sent += *ret_len;
+    cJSON_DeleteItemFromObjectCaseSensitive(answer, "lines");
+    for (size_t i = 0; i < *ret_len && pub->args->is_json; i++) {
+        print_json(answer);
+    }
+    cJSON_Delete(answer);
+    return code;
+}
+
+static tool_exit_t pub_flush(pub_t *pub)
+{
+    const uint8_t *at = pub->batch;
+    const uint8_t *end = at + pub->batch_size;
+    pub->batch_size = 0;
+    while (at < end && pub->code == TOOL_OK) {
+        size_t len = 1;
+        trp_view_t rest = trp_view_make(at, (size_t)(end - at));
+        if (pub->is_batching) {
+            pub->code = pub_send_lines(pub, rest, &len);
+        } else {
+            rest.size = (size_t)((const uint8_t *)memchr(at, '\n', rest.size) - at);
+            pub->code = pub_send(pub, rest, true, true);
+        }
+        for (; len > 0 && at < end; at++) {
+            len -= *at == '\n' ? 1 : 0;
+        }
+    }
+    return pub->code;
+}
+
+/* The stream's read function. The batch leaves before a read that would wait. */
+static ssize_t pub_read(void *context, char *data, size_t size)
+{
+    pub_t *pub = context;
+    struct pollfd input = {pub->fd, POLLIN, 0};
+    if (poll(&input, 1, 0) <= 0 && pub_flush(pub) != TOOL_OK) {
+        return 0;
+    }
+    return read(pub->fd, data, size);
+}
+
 /* Reads one body, which begins with `byte` and is a line or the whole input, and sends it. */
-static tool_exit_t pub_body(tool_client_t *client, const tool_args_t *args, tool_input_t *input,
-                            int byte)
+static tool_exit_t pub_body(pub_t *pub, tool_input_t *input, int byte)
 {
     static uint8_t part[TOPICS_PART_SIZE];
-    tool_exit_t code = TOOL_OK;
     bool is_first = true;
     size_t size = 0;
     const int end = input->is_text ? '\n' : EOF;
-    for (; byte != EOF && byte != end && code == TOOL_OK; byte = tool_input_next(input)) {
+    for (; byte != EOF && byte != end; byte = tool_input_next(input)) {
         if (size == sizeof(part)) {
-            code = pub_send(client, args, trp_view_make(part, size), is_first, false);
+            if (pub_flush(pub) != TOOL_OK || (pub->code = pub_send(pub, trp_view_make(part, size),
+                                                                   is_first, false)) != TOOL_OK) {
+                return pub->code;
+            }
             is_first = false;
             size = 0;
         }
         part[size++] = (uint8_t)byte;
     }
+    const bool joins = pub->is_batching && is_first && size < sizeof(pub->batch);
+    if (!joins || pub->batch_size + size >= sizeof(pub->batch) || input->problem != NULL) {
+        (void)pub_flush(pub);
+    }
+    if (pub->code != TOOL_OK) {
+        return pub->code;
+    }
     if (input->problem != NULL) {
         tool_complain("the input can't be read: %s", input->problem);
         return TOOL_FAILED;
     }
-    return code == TOOL_OK ? pub_send(client, args, trp_view_make(part, size), is_first, true)
-                           : code;
+    if (!joins) {
+        return pub_send(pub, trp_view_make(part, size), is_first, true);
+    }
+    memcpy(pub->batch + pub->batch_size, part, size);
+    pub->batch_size += size;
+    pub->batch[pub->batch_size++] = '\n';
+    return TOOL_OK;
 }
 
-static tool_exit_t pub_input(const tool_args_t *args, FILE *stream)
+static tool_exit_t pub_input(pub_t *pub, FILE *stream)
 {
-    tool_client_t client = {.args = args, .fd = -1};
     tool_exit_t code = TOOL_OK;
-    bool is_lines = tool_flag(args, "lines") != NULL;
+    bool is_lines = tool_flag(pub->args, "lines") != NULL;
     tool_input_t input;
     tool_input_init(&input, stream, is_lines);
-    size_t line = 0;
     do {
-        line++;
         int byte = tool_input_next(&input);
         if (is_lines && byte == EOF && input.problem == NULL) {
+            code = pub_flush(pub);
             break;
         }
-        code = pub_body(&client, args, &input, byte);
+        code = pub_body(pub, &input, byte);
     } while (is_lines && code == TOOL_OK);
     if (is_lines && code != TOOL_OK) {
-        tool_complain("pub: stopped at line %zu%s", line,
-                      line > 1 ? "; the lines before it were sent" : "");
+        tool_complain("pub: stopped at line %zu%s", pub->sent + 1,
+                      pub->sent > 0 ? "; the lines before it were sent" : "");
     }
-    tool_client_close(&client);
+    tool_client_close(&pub->client);
     return code;
 }
 
+/* Also runs `request`. */
 tool_exit_t tool_run_pub(const tool_args_t *args)
 {
+    pub_t pub = {.args = args, .client = {.args = args, .fd = -1}, .fd = STDIN_FILENO};
     const char *path = tool_flag(args, "file");
     const char *body = args->len > 1 && strcmp(args->items[1], "-") != 0 ? args->items[1] : NULL;
+    const bool is_durable = tool_flag(args, "durable") != NULL;
     if (path != NULL && args->len > 1) {
-        tool_complain("pub: give either BODY or --file");
+        tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
     }
+    if ((is_durable || pub_is_confirmed(args)) && args->options_len > 0) {
+        tool_complain("pub: --header does not go with --confirm, --wait or --durable");
+        return TOOL_USAGE;
+    }
+    pub.is_batching = tool_flag(args, "lines") != NULL && !is_durable && !pub_is_confirmed(args);
+    pub.fd = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : pub.fd;
     char *copy = body != NULL ? strdup(body) : NULL;
-    FILE *input = body == NULL ? stdin : NULL;
-    if (path != NULL || copy != NULL) {
-        input = path != NULL ? fopen(path, "rbe") : fmemopen(copy, strlen(copy), "r");
+    FILE *input = copy != NULL ? fmemopen(copy, strlen(copy), "r") : NULL;
+    if (body == NULL && pub.fd >= 0) {
+        input = fopencookie(&pub, "r", (cookie_io_functions_t){.read = pub_read});
     }
     tool_exit_t code = TOOL_FAILED;
     if (input == NULL) {
         tool_complain("%s can't be read: %s", path != NULL ? path : "the body",
                       trp_text_of_errno(errno));
     } else {
-        code = pub_input(args, input);
-    }
-    if (input != NULL && input != stdin) {
+        code = pub_input(&pub, input);
         (void)fclose(input);
+    }
+    if (path != NULL && pub.fd >= 0) {
+        (void)close(pub.fd);
     }
     free(copy);
     return code;
 }
 
-/* ---- sub ------------------------------------------------------------------------------------- */
-
-static bool sub_is_raw(const tool_args_t *args)
-{
-    return !args->is_json &&
-           (tool_flag(args, "raw") != NULL || tool_flag(args, "no-newline") != NULL);
-}
-
-/* Returns whether the message is complete. */
-static bool sub_print(const tool_args_t *args, const cJSON *reply)
-{
-    const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
-    bool is_complete = !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "continued"));
-    const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
-    if (cJSON_IsNumber(missed)) {
-        tool_complain("%.0f entries expired before they were read", missed->valuedouble);
-    }
-    if (cJSON_IsNumber(lost)) {
-        tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
-    }
-    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
-        tool_complain("the next body is too long, and not shown whole");
-    }
-    if (args->is_json) {
-        print_json(reply);
-    } else if (sub_is_raw(args)) {
-        print_raw(reply, "body");
-        (void)fputs(is_complete && tool_flag(args, "no-newline") == NULL ? "\n" : "", stdout);
-    } else {
-        char *topic = print_cell(reply, "topic");
-        char *body = print_cell(reply, "body");
-        printf("%s: %s\n", topic != NULL ? topic : "", body != NULL ? body : "");
-        free(body);
-        free(topic);
-    }
-    (void)fflush(stdout);
-    return is_complete;
-}
+/* ---- sub and reply --------------------------------------------------------------------------- */
 
 /* The next message. There is a deadline only with --count or --timeout. */
 static tool_exit_t sub_receive(const tool_args_t *args, tool_client_t *client, cJSON **ret_reply)
@@ -240,8 +396,6 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
         cJSON *reply = NULL;
         code = sub_receive(args, client, &reply);
         if (code == TOOL_OK) {
-            cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
-            cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
             bool is_complete = sub_print(args, reply);
             left -= is_complete && is_bounded ? 1 : 0;
             code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
@@ -259,10 +413,29 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
     return code;
 }
 
+/* What `reply` answers with. False, with words, if the body cannot be had. */
+static bool sub_add_answer(cJSON *request, const tool_args_t *args)
+{
+    char *body = NULL;
+    size_t size = 0;
+    if (args->len > 1 && !tool_body(args->items[1], TOPICS_PART_SIZE, &body, &size)) {
+        return false;
+    }
+    topics_add_kind(request, args);
+    tool_request_add(request, "body", body, size);
+    cJSON_AddBoolToObject(request, "echo", args->len == 1);
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
+    if (tool_flag(args, "error") != NULL) {
+        cJSON_AddStringToObject(request, "error", tool_flag(args, "error"));
+    }
+    free(body);
+    return true;
+}
+
 static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, bool with_parts,
                              cJSON **ret_answer)
 {
-    cJSON *request = tool_request("sub");
+    cJSON *request = tool_request(args->command->name);
     const char *group = tool_flag(args, "group");
     if (request != NULL) {
         topics_add_topic(request, args);
@@ -280,6 +453,10 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     }
     if (request != NULL && with_parts) {
         cJSON_AddBoolToObject(request, "parts", true);
+    }
+    if (request != NULL && topics_is(args, "reply") && !sub_add_answer(request, args)) {
+        cJSON_Delete(request);
+        return TOOL_FAILED;
     }
     tool_exit_t code = tool_client_begin(client, args, request);
     if (code == TOOL_OK) {
@@ -301,6 +478,7 @@ static bool sub_looks_like_pattern(const char *topic)
     return false;
 }
 
+/* Also runs `reply`. */
 tool_exit_t tool_run_sub(const tool_args_t *args)
 {
     tool_client_t client = {.args = args, .fd = -1};
@@ -309,9 +487,7 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
         tool_complain("the topic is taken literally; add --pattern to make * and > match");
     }
     tool_exit_t code = sub_begin(&client, args, sub_is_raw(args), &answer);
-    const cJSON *error = cJSON_GetObjectItemCaseSensitive(answer, "error");
-    if (sub_is_raw(args) && cJSON_IsString(error) &&
-        strcmp(error->valuestring, "TROUPE_EPROTOCOL") == 0) {
+    if (topics_is(args, "sub") && sub_is_raw(args) && topics_is_unknown(answer)) {
         cJSON_Delete(answer); /* A node of release 0.1 knows no parts. */
         answer = NULL;
         tool_client_close(&client);

@@ -57,6 +57,7 @@ static const tool_flag_t tool_tree_flags[] = {
 static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
+    {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the message; may be given often"},
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
@@ -76,6 +77,29 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
     {TOOL_FLAG_BOOL, "no-newline", "",
      "print bodies only, byte for byte, with nothing between them"},
+    {TOOL_FLAG_BOOL, "headers", "", "print a message's headers before it"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_request_flags[] = {
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
+    {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the request; may be given often"},
+    {TOOL_FLAG_TEXT, "file", "FILE", "read the body from this file"},
+    {TOOL_FLAG_NUMBER, "count", "N", "wait for so many replies (1; 0: all until --timeout)"},
+    {TOOL_FLAG_BOOL, "no-newline", "", "print bodies byte for byte, with nothing between them"},
+    {TOOL_FLAG_BOOL, "headers", "", "print a reply's headers before it"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_reply_flags[] = {
+    {TOOL_FLAG_TEXT, "group", "NAME", "share the requests with the members of this group"},
+    {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
+    {TOOL_FLAG_TEXT, "type", "NAME", "message type of BODY (text)"},
+    {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with each reply; may be given often"},
+    {TOOL_FLAG_TEXT, "error", "NAME", "fail each request with this error, such as EBUSY"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
+    {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
+    {TOOL_FLAG_BOOL, "headers", "", "print a request's headers before it"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -172,6 +196,15 @@ const tool_command_t tool_commands[] = {
      "Ends after --count messages, or by SIGINT; with --count or --timeout also when none came\n"
      "for so long, with exit code 4.\n",
      1, 1, tool_sub_flags, false, false, tool_run_sub},
+    {"request", "TOPIC [BODY]", "send a request over a topic and print the reply",
+     "The request goes to every subscriber, and to one member of each group. BODY is as for\n"
+     "`troupe pub`. The exit code is 1 when nobody is subscribed or all refuse, and 4 when too\n"
+     "few replies come within --timeout.\n",
+     1, 2, tool_request_flags, false, false, tool_run_pub},
+    {"reply", "TOPIC [BODY]", "answer the requests of a topic, and print them",
+     "Answers with BODY; when it is -, with standard input. Without BODY, a request's own body\n"
+     "is its reply. Ends as `troupe sub` does.\n",
+     1, 2, tool_reply_flags, false, false, tool_run_sub},
     {"tell", "ACTOR [BODY]", "send a message to an actor", TOOL_MESSAGE_HELP, 1, 2, tool_tell_flags,
      false, false, tool_run_tell},
     {"ask", "ACTOR [BODY]", "send a message to an actor and print its answer", TOOL_MESSAGE_HELP, 1,

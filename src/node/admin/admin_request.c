@@ -39,6 +39,9 @@ static const admin_field_t admin_fields[] = {
     {"servant", ADMIN_TEXT, offsetof(trp_admin_request_t, servant), 0, 0},
     {"principal", ADMIN_TEXT, offsetof(trp_admin_request_t, principal), 0, 0},
     {"headers", ADMIN_TEXTS, offsetof(trp_admin_request_t, headers), 0, 0},
+    /* A name of its own, since a node of release 0.2 would ignore `headers` in a `pub`. */
+    {"message_headers", ADMIN_TEXTS, offsetof(trp_admin_request_t, headers), 0, 0},
+    {"error", ADMIN_TEXT, offsetof(trp_admin_request_t, error), 0, 0},
     {"node", ADMIN_TEXT, offsetof(trp_admin_request_t, node), 0, TRP_ADMIN_HAS_NODE},
     {"type", ADMIN_TEXT, offsetof(trp_admin_request_t, type), 0, 0},
     {"level", ADMIN_TEXT, offsetof(trp_admin_request_t, level), 0, TRP_ADMIN_HAS_LEVEL},
@@ -54,6 +57,8 @@ static const admin_field_t admin_fields[] = {
     {"pattern", ADMIN_BOOL, offsetof(trp_admin_request_t, is_pattern), 0, 0},
     {"drop", ADMIN_BOOL, offsetof(trp_admin_request_t, may_drop), 0, 0},
     {"off", ADMIN_BOOL, offsetof(trp_admin_request_t, is_off), 0, 0},
+    {"lines", ADMIN_BOOL, offsetof(trp_admin_request_t, is_lines), 0, 0},
+    {"echo", ADMIN_BOOL, offsetof(trp_admin_request_t, is_echo), 0, 0},
     {"parts", ADMIN_BOOL, offsetof(trp_admin_request_t, has_parts), 0, 0},
 };
 

@@ -46,7 +46,9 @@
     X(ENTITIES, "entities", 0)                                                                     \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \
-    X(TOP, "top", 0)
+    X(TOP, "top", 0)                                                                               \
+    X(REQUEST, "request", TRP_ADMIN_HAS_TOPIC)                                                     \
+    X(REPLY, "reply", TRP_ADMIN_HAS_TOPIC)
 
 typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,
@@ -82,6 +84,7 @@ typedef struct trp_admin_request {
     const char *type;             /* Name of a registered message type; NULL: text. */
     const char *level;            /* Of a log. */
     const char *room;
+    const char *error;    /* The name of the error that `reply` answers with. */
     const char *consumer; /* Of a durable topic. */
     uint32_t timeout_ms;
     uint32_t wait_ms;
@@ -92,6 +95,8 @@ typedef struct trp_admin_request {
     bool is_pattern;
     bool may_drop;
     bool is_off;
+    bool is_lines; /* Of `pub`: each line of the body is a message. */
+    bool is_echo;  /* Of `reply`: a request is its own answer. */
     bool
         has_parts; /* Of `pub`: the body goes on in the next request. Of `sub`: long bodies may come in parts. */
 } trp_admin_request_t;

@@ -1,8 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The operations `pub` and `sub`, through a port and an inbox of the session. A body that is larger than one frame
- * travels in parts. */
+/* The operations `pub`, `sub`, `request` and `reply`, through a port and an inbox of the session. A body that is larger
+ * than one frame travels in parts. */
+
+#include <poll.h>
 
 #include <troupe/topics.h>
 
@@ -23,7 +25,9 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
     if (trp_admin_is_over(err)) {
         return err;
     }
-    if (err == TROUPE_ETYPE) {
+    if (err == TROUPE_EBODY) {
+        text = "headers are NAME=VALUE: at most 32, of 8,192 bytes in all, with names of up to 255";
+    } else if (err == TROUPE_ETYPE) {
         text = TRP_ADMIN_NO_TYPE_TEXT;
     } else if (err == TROUPE_ETOOBIG) {
         text = "the body is larger than its type allows";
@@ -37,99 +41,55 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
     return trp_admin_refuse(session, err, text);
 }
 
-/* ---- pub ------------------------------------------------------------------------------------- */
+/* What the client has asked to send. */
+typedef struct topics_message {
+    troupe_message_t message;
+    troupe_publish_options_t options;
+    troupe_header_t headers[TRP_DYNAMIC_HEADERS_MAX];
+} topics_message_t;
 
-/* Waits for as long as a slow subscriber pushes back. The flush keeps the order of consecutive clients. */
-static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   troupe_topic_t topic, troupe_type_t type, trp_view_t body)
+/* ETYPE; EBODY: the headers are wrong. */
+static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                topics_message_t *ret)
 {
-    troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
-    options.to = request->to_groups ? TROUPE_TO_GROUPS : TROUPE_TO_SUBSCRIBERS;
-    troupe_err_t err = TROUPE_EFULL;
-    while (err == TROUPE_EFULL) {
-        err = troupe_port_publish_with(session->port, topic, &options, type, body.data, body.size,
-                                       TOPICS_LOOK_MS);
-        err = err == TROUPE_EFULL && trp_admin_is_deserted(session) ? TROUPE_ECANCELED : err;
+    size_t size = 0;
+    ret->message = (troupe_message_t){
+        .type = TROUPE_TYPE_TEXT, .body = request->body.data, .size = request->body.size};
+    ret->options = (troupe_publish_options_t){.size = sizeof(ret->options),
+                                              .to = request->to_groups ? TROUPE_TO_GROUPS
+                                                                       : TROUPE_TO_SUBSCRIBERS,
+                                              .headers = ret->headers,
+                                              .headers_len = request->headers.len};
+    bool is_good =
+        trp_dynamic_read_headers(request->headers.items, request->headers.len, ret->headers);
+    for (size_t i = 0; is_good && i < request->headers.len; i++) {
+        size += 3 + ret->headers[i].name.size + ret->headers[i].value.size;
+        is_good = ret->headers[i].name.size <= UINT8_MAX && size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
     }
-    if (err != TROUPE_OK) {
-        return err;
+    if (!is_good || (request->headers.len > 0 && (request->confirm || request->is_durable))) {
+        return TROUPE_EBODY;
     }
-    while ((err = troupe_port_flush(session->port, TOPICS_LOOK_MS)) == TROUPE_ETIMEOUT) {
-        if (trp_admin_is_deserted(session)) {
-            return TROUPE_ECANCELED;
-        }
-    }
-    return err;
+    return request->type == NULL || troupe_type_find(&session->node->base, request->type,
+                                                     &ret->message.type) == TROUPE_OK
+               ? TROUPE_OK
+               : TROUPE_ETYPE;
 }
 
-static bool topics_is_deserted(const void *session)
+/* False: it is no name for a function that takes text. */
+static bool topics_name(const trp_admin_request_t *request,
+                        char ret_name[TROUPE_TOPIC_SIZE_MAX + 1])
 {
-    return trp_admin_is_deserted(session);
+    const trp_view_t topic = request->topic;
+    if (topic.size == 0 || topic.size > TROUPE_TOPIC_SIZE_MAX ||
+        memchr(topic.data, 0, topic.size) != NULL) {
+        return false;
+    }
+    memcpy(ret_name, topic.data, topic.size);
+    ret_name[topic.size] = 0;
+    return true;
 }
 
-static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                               troupe_type_t type, trp_view_t body,
-                               troupe_published_t *ret_published)
-{
-    troupe_node_t *node = &session->node->base;
-    troupe_topic_t topic = {0, 0, 0};
-    troupe_err_t err = session->port == NULL ? troupe_port_open(node, &session->port) : TROUPE_OK;
-    if (err == TROUPE_OK) {
-        err = troupe_topic_open(node, request->topic.data, request->topic.size, NULL, &topic);
-    }
-    if (err == TROUPE_OK && request->confirm) {
-        troupe_confirm_options_t options = TROUPE_CONFIRM_OPTIONS_INIT;
-        options.timeout_ms = request->timeout_ms;
-        options.wait_ms = request->wait_ms;
-        options.to_groups = request->to_groups;
-        session->port->cancel = (trp_wait_cancel_t){topics_is_deserted, session};
-        err = troupe_port_publish_confirmed(session->port, topic, &options, type, body.data,
-                                            body.size, ret_published);
-    } else if (err == TROUPE_OK) {
-        err = topics_publish(session, request, topic, type, body);
-    }
-    troupe_topic_close(node, &topic);
-    return err == TROUPE_ENOSUBSCRIBER ? TROUPE_OK : err; /* That is an answer, not an error. */
-}
-
-troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request)
-{
-    troupe_published_t published = {0, 0, 0, TROUPE_OK};
-    troupe_type_t type = TROUPE_TYPE_TEXT;
-    troupe_node_t *node = &session->node->base;
-    troupe_err_t err =
-        request->type != NULL && troupe_type_find(node, request->type, &type) != TROUPE_OK
-            ? TROUPE_ETYPE
-            : TROUPE_OK;
-    if (err == TROUPE_OK) {
-        bool fits = session->parts.size + request->body.size <=
-                    trp_types_at(&node->runtime->types, type.id)->size_max;
-        err = fits ? trp_buf_append(&session->parts, request->body.data, request->body.size)
-                   : TROUPE_ETOOBIG;
-    }
-    if (err == TROUPE_OK && !request->has_parts && request->is_durable) {
-        err = trp_admin_durable_pub(session, request, type, trp_buf_view(&session->parts));
-        trp_buf_fini(&session->parts);
-        return err;
-    }
-    if (err == TROUPE_OK && !request->has_parts) {
-        err = topics_pub(session, request, type, trp_buf_view(&session->parts), &published);
-    }
-    if (err != TROUPE_OK || !request->has_parts) {
-        trp_buf_fini(&session->parts);
-    }
-    if (err != TROUPE_OK) {
-        return topics_refuse(session, request, err);
-    }
-    trp_admin_reply_begin(session);
-    if (request->confirm && !request->has_parts) {
-        trp_json_u64(&session->json, "subscribers", published.subscribers);
-        trp_json_u64(&session->json, "nodes", published.nodes);
-    }
-    return trp_admin_reply_send(session, false);
-}
-
-/* ---- sub ------------------------------------------------------------------------------------- */
+/* ---- showing messages ------------------------------------------------------------------------ */
 
 /* The body as bytes. An object is encoded into the session's buffer. False: that has failed. */
 static bool topics_bytes(trp_admin_session_t *session, const troupe_message_t *message,
@@ -153,8 +113,24 @@ static bool topics_bytes(trp_admin_session_t *session, const troupe_message_t *m
     return type->encode == NULL;
 }
 
-static troupe_err_t topics_send(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                const troupe_letter_t *letter, uint64_t lost)
+static void topics_write_headers(trp_json_t *json, const troupe_letter_t *letter)
+{
+    troupe_header_t header;
+    if (!troupe_letter_header_at(letter, 0, &header)) {
+        return;
+    }
+    trp_json_array_begin(json, "headers");
+    for (size_t i = 0; troupe_letter_header_at(letter, i, &header); i++) {
+        trp_json_object_begin(json, NULL);
+        trp_json_bytes(json, "name", header.name.data, header.name.size);
+        trp_json_bytes(json, "value", header.value.data, header.value.size);
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+}
+
+static troupe_err_t topics_send(trp_admin_session_t *session, const troupe_letter_t *letter,
+                                bool has_parts, uint64_t lost)
 {
     const troupe_message_t *message = troupe_letter_message(letter);
     trp_json_t *json = &session->json;
@@ -163,11 +139,14 @@ static troupe_err_t topics_send(trp_admin_session_t *session, const trp_admin_re
     const char *topic = troupe_letter_topic(letter, &topic_size);
     trp_view_t rest;
     bool is_encoded = topics_bytes(session, message, &rest);
+    bool is_first = true;
     troupe_err_t err = TROUPE_OK;
     do {
         size_t size = rest.size < TRP_ADMIN_BODY_SIZE_MAX ? rest.size : TRP_ADMIN_BODY_SIZE_MAX;
         trp_admin_reply_begin(session);
-        trp_json_bytes(json, "topic", topic, topic_size);
+        if (!troupe_letter_answer(letter, NULL, NULL)) {
+            trp_json_bytes(json, "topic", topic, topic_size);
+        }
         trp_json_text(json, "type", troupe_type_name(&session->node->base, message->type));
         trp_json_bytes(json, "body", rest.data, size);
         trp_json_text(
@@ -176,40 +155,260 @@ static troupe_err_t topics_send(trp_admin_session_t *session, const trp_admin_re
         rest = size < rest.size ? trp_view_make(rest.data + size, rest.size - size)
                                 : trp_view_make(NULL, 0);
         if (!is_encoded || rest.size > 0) {
-            trp_json_bool(json, is_encoded && request->has_parts ? "continued" : "cut", true);
+            trp_json_bool(json, is_encoded && has_parts ? "continued" : "cut", true);
         }
-        if (lost > 0) {
+        if (is_first && lost > 0) {
             trp_json_u64(json, "lost_before", lost);
-            lost = 0;
         }
+        if (is_first) {
+            topics_write_headers(json, letter);
+        }
+        is_first = false;
         err = trp_admin_reply_send(session, true);
-    } while (err == TROUPE_OK && rest.size > 0 && request->has_parts);
+    } while (err == TROUPE_OK && rest.size > 0 && has_parts);
     return err;
 }
 
-/* Passes messages on until the client goes or the node stops. A client that reads slowly fills the inbox, which then
- * pushes back on the publishers. */
-static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                  troupe_inbox_t *inbox)
+/* Waits for a letter until the client goes or the node stops. */
+static troupe_err_t topics_receive(trp_admin_session_t *session, troupe_inbox_t *inbox,
+                                   uint64_t deadline_ns, troupe_letter_t **ret_letter)
 {
+    troupe_err_t err = TROUPE_OK;
+    while ((err = troupe_inbox_receive(inbox, 0, ret_letter)) == TROUPE_EAGAIN &&
+           (err = trp_admin_poll(session, inbox, deadline_ns)) == TROUPE_OK) {
+    }
+    return err;
+}
+
+/* ---- pub and request ------------------------------------------------------------------------- */
+
+/* Waits for as long as a slow subscriber pushes back. Of lines, only the first waits longer than a moment, and the client
+ * sends the rest again. The flush keeps the order of consecutive clients. */
+static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                   troupe_topic_t topic, const topics_message_t *what,
+                                   uint64_t *len)
+{
+    const char *at = what->message.size > 0 ? what->message.body : "";
+    const char *end = at + what->message.size;
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(TOPICS_LOOK_MS);
+    troupe_err_t err = TROUPE_OK;
+    while (*len == 0 ? err == TROUPE_OK || err == TROUPE_EFULL : err == TROUPE_OK && at < end) {
+        const char *line_end = request->is_lines ? memchr(at, '\n', (size_t)(end - at)) : NULL;
+        err = troupe_port_publish_with(session->port, topic, &what->options, what->message.type, at,
+                                       (size_t)((line_end != NULL ? line_end : end) - at),
+                                       *len == 0 ? TOPICS_LOOK_MS : trp_clock_left_ms(deadline_ns));
+        if (err == TROUPE_OK) {
+            at = line_end != NULL ? line_end + 1 : end;
+            ++*len;
+        } else if (trp_admin_is_deserted(session)) {
+            return TROUPE_ECANCELED;
+        }
+    }
+    if (*len == 0) {
+        return err;
+    }
+    while ((err = troupe_port_flush(session->port, TOPICS_LOOK_MS)) == TROUPE_ETIMEOUT) {
+        if (trp_admin_is_deserted(session)) {
+            return TROUPE_ECANCELED;
+        }
+    }
+    return err;
+}
+
+static bool topics_is_deserted(const void *session)
+{
+    return trp_admin_is_deserted(session);
+}
+
+/* Begins the answer, unless it fails. */
+static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
+                               const topics_message_t *what)
+{
+    troupe_node_t *node = &session->node->base;
+    troupe_published_t published = {0, 0, 0, TROUPE_OK};
+    troupe_topic_t topic = {0, 0, 0};
+    uint64_t len = 0;
+    troupe_err_t err =
+        troupe_topic_open(node, request->topic.data, request->topic.size, NULL, &topic);
+    if (err == TROUPE_OK && request->confirm) {
+        troupe_confirm_options_t options = TROUPE_CONFIRM_OPTIONS_INIT;
+        options.timeout_ms = request->timeout_ms;
+        options.wait_ms = request->wait_ms;
+        options.to_groups = request->to_groups;
+        session->port->cancel = (trp_wait_cancel_t){topics_is_deserted, session};
+        err = troupe_port_publish_confirmed(session->port, topic, &options, what->message.type,
+                                            what->message.body, what->message.size, &published);
+    } else if (err == TROUPE_OK) {
+        err = topics_publish(session, request, topic, what, &len);
+    }
+    troupe_topic_close(node, &topic);
+    trp_admin_reply_begin(session);
+    if (request->confirm) {
+        trp_json_u64(&session->json, "subscribers", published.subscribers);
+        trp_json_u64(&session->json, "nodes", published.nodes);
+    } else if (request->is_lines) {
+        trp_json_u64(&session->json, "lines", len);
+    }
+    return err == TROUPE_ENOSUBSCRIBER ? TROUPE_OK : err; /* That is an answer, not an error. */
+}
+
+/* Waits for slow subscribers, within the request's own time. */
+static troupe_err_t topics_ask(trp_admin_session_t *session, const trp_admin_request_t *request,
+                               const topics_message_t *what, troupe_inbox_t *inbox,
+                               uint64_t deadline_ns)
+{
+    char name[TROUPE_TOPIC_SIZE_MAX + 1];
+    const troupe_request_options_t options = {.size = sizeof(options),
+                                              .many = request->limit != 1,
+                                              .headers = what->headers,
+                                              .headers_len = what->options.headers_len};
+    struct pollfd room = {.events = POLLIN};
+    troupe_err_t err =
+        topics_name(request, name) ? troupe_port_fd(session->port, &room.fd) : TROUPE_EINVAL;
+    for (err = err == TROUPE_OK ? TROUPE_EFULL : err; err == TROUPE_EFULL;) {
+        const uint32_t left_ms = trp_clock_left_ms(deadline_ns);
+        if (left_ms == 0 || trp_admin_is_deserted(session)) {
+            return left_ms == 0 ? TROUPE_ETIMEOUT : TROUPE_ECANCELED;
+        }
+        err = troupe_port_request(session->port, inbox, name, &options, what->message.type,
+                                  what->message.body, what->message.size, left_ms);
+        (void)poll(&room, 1, err == TROUPE_EFULL ? (int)TOPICS_LOOK_MS : 0);
+    }
+    return err;
+}
+
+/* Passes `limit` replies on, or with 0 all that come in time. Begins the last answer, unless it fails. The
+ * receivers may fail a request with any error, so that is `ret_failure`, and says nothing of the session. */
+static troupe_err_t topics_request(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                   const topics_message_t *what, troupe_err_t *ret_failure)
+{
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(request->timeout_ms);
+    troupe_inbox_t *inbox = NULL;
+    uint32_t len = 0;
+    troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+    err = err == TROUPE_OK ? topics_ask(session, request, what, inbox, deadline_ns) : err;
+    while (err == TROUPE_OK && *ret_failure == TROUPE_OK &&
+           (len < request->limit || request->limit == 0)) {
+        troupe_letter_t *letter = NULL;
+        err = topics_receive(session, inbox, deadline_ns, &letter);
+        if (troupe_letter_answer(letter, NULL, ret_failure) && *ret_failure == TROUPE_OK) {
+            err = topics_send(session, letter, true, 0);
+            len++;
+        }
+        troupe_letter_free(&letter);
+    }
+    troupe_port_close(&session->port); /* It ends the request. */
+    troupe_inbox_close(&inbox);
+    trp_admin_reply_begin(session);
+    if (err == TROUPE_ETIMEOUT || *ret_failure == TROUPE_ETIMEOUT) {
+        *ret_failure = request->limit == 0 && len > 0 ? TROUPE_OK : TROUPE_ETIMEOUT;
+        return TROUPE_OK;
+    }
+    return err;
+}
+
+/* Also runs `request`. */
+troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    topics_message_t what;
+    troupe_err_t failure = TROUPE_OK;
+    troupe_node_t *node = &session->node->base;
+    troupe_err_t err = topics_read(session, request, &what);
+    if (err == TROUPE_OK) {
+        bool fits = (request->is_lines && !request->has_parts) ||
+                    session->parts.size + request->body.size <=
+                        trp_types_at(&node->runtime->types, what.message.type.id)->size_max;
+        err = fits ? trp_buf_append(&session->parts, request->body.data, request->body.size)
+                   : TROUPE_ETOOBIG;
+    }
+    if (err == TROUPE_OK && request->has_parts) {
+        trp_admin_reply_begin(session);
+        return trp_admin_reply_send(session, false);
+    }
+    if (err == TROUPE_OK && request->is_durable) {
+        err = trp_admin_durable_pub(session, request, what.message.type,
+                                    trp_buf_view(&session->parts));
+        trp_buf_fini(&session->parts);
+        return err;
+    }
+    err = err == TROUPE_OK && session->port == NULL ? troupe_port_open(node, &session->port) : err;
+    if (err == TROUPE_OK) {
+        what.message.body = session->parts.data;
+        what.message.size = session->parts.size;
+        err = request->op == TRP_ADMIN_PUB ? topics_pub(session, request, &what)
+                                           : topics_request(session, request, &what, &failure);
+    }
+    trp_buf_fini(&session->parts);
+    if (failure != TROUPE_OK) {
+        return trp_admin_refuse(
+            session, failure,
+            failure == TROUPE_ENOSUBSCRIBER ? "nobody is subscribed to the topic" : NULL);
+    }
+    return err == TROUPE_OK ? trp_admin_reply_send(session, false)
+                            : topics_refuse(session, request, err);
+}
+
+/* ---- sub and reply --------------------------------------------------------------------------- */
+
+/* What `reply` answers with. */
+typedef struct topics_answer {
+    topics_message_t what;
+    troupe_err_t error;
+} topics_answer_t;
+
+/* An error's name may lack its prefix. OK: there is none of that name. */
+static troupe_err_t topics_find_error(const char *name)
+{
+    for (int err = TROUPE_OK + 1; err <= TROUPE_EINTERNAL; err++) {
+        const char *known = troupe_err_name((troupe_err_t)err);
+        if (strcmp(name, known) == 0 || strcmp(name, known + strlen("TROUPE_")) == 0) {
+            return (troupe_err_t)err;
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* A reply that cannot be sent fails the request. A publish that is no request gets neither. */
+static void topics_answer(const trp_admin_request_t *request, const topics_answer_t *answer,
+                          troupe_inbox_t *inbox, const troupe_message_t *asked)
+{
+    const troupe_message_t *reply = request->is_echo ? asked : &answer->what.message;
+    troupe_err_t err = answer->error;
+    if (err == TROUPE_OK && trp_id_is_ask(asked->sender.id)) {
+        err = troupe_inbox_reply(inbox, asked->sender, reply->type, reply->body, reply->size,
+                                 request->timeout_ms);
+    }
+    if (err != TROUPE_OK) {
+        (void)!troupe_inbox_reply_error(inbox, asked->sender, err);
+    }
+}
+
+/* Passes messages on until the client goes or the node stops. A client that reads slowly fills the inbox, which then
+ * pushes back on the publishers. With `answer`, it ends after `limit` messages. */
+static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                  troupe_inbox_t *inbox, const topics_answer_t *answer)
+{
+    const uint64_t len_max = answer != NULL && request->limit > 0 ? request->limit : UINT64_MAX;
     uint64_t told = 0;
     trp_admin_reply_begin(session);
     trp_json_bool(&session->json, "subscribed", true);
     troupe_err_t err = trp_admin_reply_send(session, true);
     session->is_patient = true;
-    while (err == TROUPE_OK) {
+    for (uint64_t len = 0; err == TROUPE_OK && len < len_max; len++) {
         troupe_letter_t *letter = NULL;
-        err = troupe_inbox_receive(inbox, 0, &letter);
-        if (err == TROUPE_EAGAIN) {
-            err = trp_admin_poll(session, inbox, TRP_CLOCK_NEVER);
-        } else if (err == TROUPE_OK) {
+        err = topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter);
+        if (err == TROUPE_OK && answer != NULL) {
+            topics_answer(request, answer, inbox, troupe_letter_message(letter));
+        }
+        if (err == TROUPE_OK) {
             uint64_t dropped = troupe_inbox_dropped(inbox);
-            err = topics_send(session, request, letter, dropped - told);
+            err = topics_send(session, letter, request->has_parts, dropped - told);
             told = dropped;
         }
         troupe_letter_free(&letter);
     }
-    return err;
+    trp_admin_reply_begin(session);
+    return err == TROUPE_OK ? trp_admin_reply_send(session, false) : err;
 }
 
 static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_request_t *request,
@@ -226,13 +425,10 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
         options.queue_len_max = TOPICS_DROP_LEN;
     }
     if (request->is_pattern) {
-        char pattern[TROUPE_TOPIC_SIZE_MAX + 1] = "";
-        if (request->topic.size == 0 || request->topic.size >= sizeof(pattern) ||
-            memchr(request->topic.data, 0, request->topic.size) != NULL) {
-            return TROUPE_EINVAL;
-        }
-        memcpy(pattern, request->topic.data, request->topic.size);
-        return troupe_inbox_subscribe_pattern(inbox, pattern, &options);
+        char pattern[TROUPE_TOPIC_SIZE_MAX + 1];
+        return topics_name(request, pattern)
+                   ? troupe_inbox_subscribe_pattern(inbox, pattern, &options)
+                   : TROUPE_EINVAL;
     }
     troupe_topic_t topic = {0, 0, 0};
     troupe_err_t err =
@@ -244,19 +440,28 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
     return err;
 }
 
+/* Also runs `reply`. */
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     if (request->consumer != NULL) {
         return trp_admin_durable_sub(session, request);
     }
+    const bool is_reply = request->op == TRP_ADMIN_REPLY;
+    topics_answer_t answer = {.error = request->error != NULL ? topics_find_error(request->error)
+                                                              : TROUPE_OK};
+    if (request->error != NULL && answer.error == TROUPE_OK) {
+        return trp_admin_refuse(session, TROUPE_EINVAL, "no error has that name; one is EBUSY");
+    }
     troupe_inbox_t *inbox = NULL;
-    troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+    troupe_err_t err = is_reply ? topics_read(session, request, &answer.what) : TROUPE_OK;
+    err = err == TROUPE_OK ? troupe_inbox_open(&session->node->base, NULL, &inbox) : err;
     if (err == TROUPE_OK) {
         err = topics_subscribe(&session->node->base, request, inbox);
     }
     /* Members that were slow to answer hear of the subscription all the same. */
-    err = err == TROUPE_OK || err == TROUPE_ETIMEOUT ? topics_stream(session, request, inbox)
-                                                     : topics_refuse(session, request, err);
+    err = err == TROUPE_OK || err == TROUPE_ETIMEOUT
+              ? topics_stream(session, request, inbox, is_reply ? &answer : NULL)
+              : topics_refuse(session, request, err);
     troupe_inbox_close(&inbox);
     return err;
 }
