@@ -171,6 +171,26 @@ TROUPE_API troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_
  * one batch, or the start or the end of one writer. A second call forgets nothing more. */
 TROUPE_API troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim);
 
+/* ---- random plans of faults ------------------------------------------------------------------ */
+
+/* A plan is a text with up to 32 faults, such as "crash@9000+500:2/=0 delay@4200+15000:0/12=40". docs/testing.md
+ * explains it. Since 0.3. */
+#define TROUPE_SIM_PLAN_SIZE 2048u
+
+/* Draws 1 to 8 faults for 2 to 10 nodes. `kinds` lists names, such as "crash partition"; NULL: the faults of the
+ * network, and pause, crash, stop and drift. Needs no simulation. EINVAL. */
+TROUPE_API troupe_err_t troupe_sim_plan_draw(uint64_t seed, uint32_t nodes, const char *kinds,
+                                             char ret_plan[TROUPE_SIM_PLAN_SIZE]);
+/* Applies the plan from now on, and returns when its last fault has ended. Meanwhile it starts every node that should
+ * run and does not, and overrides faults that were set by hand. EINVAL; the errors of troupe_sim_start; ETIMEOUT: a
+ * node does not finish stopping. */
+TROUPE_API troupe_err_t troupe_sim_plan_run(troupe_sim_t *sim, const char *plan);
+/* Removes and shortens the faults of a plan for as long as `fails` returns true. That callback runs the test in a
+ * simulation of its own. EINVAL. */
+TROUPE_API troupe_err_t troupe_sim_plan_shrink(char plan[TROUPE_SIM_PLAN_SIZE],
+                                               bool (*fails)(const char *plan, void *user),
+                                               void *user);
+
 /* ---- probes ---------------------------------------------------------------------------------- */
 
 /* Spawns a probe: an actor that keeps the messages that it receives for the test. The simulation

@@ -29,8 +29,8 @@ static uint64_t flood_sent_ms;
 
 static bool flood_is_calm_since(uint64_t since_ms)
 {
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
         if (fault->at_ms <= record_now() &&
             fault->at_ms + fault->duration_ms + FLOOD_CALM_MS >= since_ms) {
             return false;

@@ -73,10 +73,10 @@ static uint64_t stored_epoch;
 
 /* ---- what the plan excuses ------------------------------------------------------------------- */
 
-static bool plan_has(fault_kind_t first, fault_kind_t last, uint32_t hosts)
+static bool plan_has(trp_fault_kind_t first, trp_fault_kind_t last, uint32_t hosts)
 {
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
         if (fault->kind >= first && fault->kind <= last && (fault->from & hosts) != 0) {
             return true;
         }
@@ -99,11 +99,11 @@ static bool account_is_durable(const account_t *account)
 static excuse_t may_overlap(const account_t *account, const life_t *life)
 {
     int32_t drift = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
-        drift += fault->kind == FAULT_DRIFT ? abs(fault->value) : 0;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        drift += fault->kind == TRP_FAULT_DRIFT ? abs(fault->value) : 0;
     }
-    if (plan_has(FAULT_PAUSE, FAULT_PAUSE, 1u << life->host)) {
+    if (plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host)) {
         return EXCUSE_PAUSE;
     }
     const bool is_apart = !account_is_durable(account) && account->owner != NULL &&
@@ -115,17 +115,19 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
 static excuse_t may_lose(void)
 {
     uint32_t stops = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        stops |= record.plan->faults[i].kind == FAULT_STOP ? record.plan->faults[i].from : 0;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        stops |= record.plan->faults.items[i].kind == TRP_FAULT_STOP
+                     ? record.plan->faults.items[i].from
+                     : 0;
     }
-    const bool has_crash = plan_has(FAULT_CRASH, FAULT_CRASH, UINT32_MAX) ||
-                           plan_has(FAULT_LOSS, FAULT_LOSS, UINT32_MAX);
+    const bool has_crash = plan_has(TRP_FAULT_CRASH, TRP_FAULT_CRASH, UINT32_MAX) ||
+                           plan_has(TRP_FAULT_LOSS, TRP_FAULT_LOSS, UINT32_MAX);
     excuse_t excuse = excuse_either(record.may_down, excuse_if(has_crash, EXCUSE_CRASH));
-    excuse =
-        excuse_either(excuse, excuse_if(plan_has(FAULT_LATE, FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
-    excuse =
-        excuse_either(excuse, excuse_if(plan_has(FAULT_STORE_DELAY, FAULT_STORE_OUTAGE, UINT32_MAX),
-                                        EXCUSE_STORE));
+    excuse = excuse_either(
+        excuse, excuse_if(plan_has(TRP_FAULT_LATE, TRP_FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
+    excuse = excuse_either(
+        excuse, excuse_if(plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX),
+                          EXCUSE_STORE));
     return excuse_either(excuse,
                          excuse_if(stops == (1u << record.plan->nodes) - 1, EXCUSE_ALL_STOP));
 }

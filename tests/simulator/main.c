@@ -127,41 +127,31 @@ static outcome_t judge(const plan_t *plan, bool is_verbose)
     return second;
 }
 
-/* Removes faults, and then halves their durations, for as long as the same invariant breaks. */
-static plan_t shrink(plan_t plan, const char *invariant)
+typedef struct failure {
+    plan_t plan;
+    const char *invariant;
+} failure_t;
+
+static bool fails_alike(const trp_plan_t *faults, void *user)
 {
-    for (bool has_shrunk = true; has_shrunk;) {
-        has_shrunk = false;
-        for (uint32_t i = plan.faults_len; i > 0; i--) {
-            plan_t less = plan;
-            less.faults_len--;
-            memmove(&less.faults[i - 1], &less.faults[i], (plan.faults_len - i) * sizeof(fault_t));
-            if (strcmp(judge(&less, false).invariant, invariant) == 0) {
-                plan = less;
-                has_shrunk = true;
-            }
-        }
-    }
-    for (uint32_t i = 0; i < plan.faults_len; i++) {
-        plan_t less = plan;
-        while ((less.faults[i].duration_ms /= 2) >= 500 &&
-               strcmp(judge(&less, false).invariant, invariant) == 0) {
-            plan = less;
-        }
-    }
-    return plan;
+    failure_t *failure = user;
+    failure->plan.faults = *faults;
+    return strcmp(judge(&failure->plan, false).invariant, failure->invariant) == 0;
 }
 
 static void report(const plan_t *plan, const outcome_t *outcome)
 {
-    const plan_t small = options.is_verbose ? *plan : shrink(*plan, outcome->invariant);
+    plan_t small = *plan;
+    if (!options.is_verbose) {
+        trp_plan_shrink(&small.faults, fails_alike, &(failure_t){*plan, outcome->invariant});
+    }
     printf("seed %" PRIu64 " FAILED %s at %.3f s: %s\n", plan->seed, outcome->invariant,
            (double)outcome->virtual_ms / 1000, outcome->detail);
     if (options.plan == NULL && options.plans_file == NULL) {
         printf("replay: scripts/sim %s--seed %" PRIu64 "\n", plan->program ? "--programs " : "",
                plan->seed);
     }
-    printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults_len, small.faults_len);
+    printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults.len, small.faults.len);
     plan_print(&small, stdout);
     printf("'\n");
     (void)fflush(stdout);

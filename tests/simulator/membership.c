@@ -172,8 +172,8 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
 
 static bool has_fault_beginning_now(void)
 {
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        uint64_t at_ms = record.plan->faults[i].at_ms;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        uint64_t at_ms = record.plan->faults.items[i].at_ms;
         if (at_ms + MEMBERSHIP_VERDICT_MS >= record_now() &&
             at_ms <= record_now() + MEMBERSHIP_VERDICT_MS) {
             return true;

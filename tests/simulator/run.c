@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The course of a run. Faults may overlap, so the state of the world is worked out anew from all
- * faults whenever one begins or ends. */
+/* The course of a run. */
 
 #include "simulator/run.h"
 
@@ -25,8 +24,7 @@
 typedef struct run {
     char addresses[PLAN_NODES_MAX][24];
     const char *seeds[PLAN_NODES_MAX];
-    bool has_begun[PLAN_FAULTS_MAX];
-    bool is_active[PLAN_FAULTS_MAX];
+    trp_plan_player_t player;
     bool was_silenced[PLAN_NODES_MAX][PLAN_NODES_MAX];
     uint32_t crashes;
     uint32_t stops;
@@ -136,14 +134,15 @@ static void run_judge_silence(uint32_t a, uint32_t b)
     *was_silenced = true;
 }
 
-static excuse_t run_severity(fault_kind_t kind, int32_t delay_ms)
+static excuse_t run_severity(trp_fault_kind_t kind, int32_t delay_ms)
 {
-    if (kind == FAULT_PARTITION || kind == FAULT_CUT) {
+    if (kind == TRP_FAULT_PARTITION || kind == TRP_FAULT_CUT) {
         return EXCUSE_PARTITION;
     }
-    return kind == FAULT_PAUSE
+    return kind == TRP_FAULT_PAUSE
                ? EXCUSE_PAUSE
-               : excuse_if(kind == FAULT_BANDWIDTH || delay_ms > RUN_MILD_DELAY_MS, EXCUSE_SLOW);
+               : excuse_if(kind == TRP_FAULT_BANDWIDTH || delay_ms > RUN_MILD_DELAY_MS,
+                           EXCUSE_SLOW);
 }
 
 /* Notes what the faults that are active now can excuse. */
@@ -152,14 +151,14 @@ static void run_judge_faults(void)
     int32_t delay_ms = 0;
     excuse_t severe = EXCUSE_NONE;
     bool is_dns = false;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
-        if (!run.is_active[i]) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        if (!run.player.is_active[i]) {
             continue;
         }
-        delay_ms += fault->kind == FAULT_DELAY ? fault->value : 0;
+        delay_ms += fault->kind == TRP_FAULT_DELAY ? fault->value : 0;
         severe = excuse_either(severe, run_severity(fault->kind, delay_ms));
-        is_dns = is_dns || fault->kind == FAULT_DNS_SLOW || fault->kind == FAULT_DNS_FAIL;
+        is_dns = is_dns || fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL;
     }
     run_hinder(record_now(), excuse_either(severe, excuse_if(is_dns, EXCUSE_DNS)));
     record_allow_down(severe);
@@ -186,23 +185,18 @@ static bool has(uint32_t nodes, uint32_t index)
     return (nodes >> index & 1) != 0;
 }
 
-static void run_end_process(uint32_t index, fault_kind_t kind)
+static void run_on_ended(const trp_fault_t *fault, uint32_t index)
 {
     host_t *host = &record.hosts[index];
-    host->is_lost = host->is_lost || kind == FAULT_LOSS;
-    troupe_err_t err = kind == FAULT_STOP ? troupe_sim_stop(record.sim, index)
-                                          : troupe_sim_crash(record.sim, index);
-    if (err == TROUPE_OK) {
-        run_judge_end(kind != FAULT_STOP);
-        host->life->has_ended = true;
-        host->is_running = false;
-        /* The memory of a split is certain to be in the file only after an orderly end. */
-        host->remembers_split = host->remembers_split && record.plan->peers_file &&
-                                (kind == FAULT_STOP || !host->life->was_up);
-    }
+    run_judge_end(fault->kind != TRP_FAULT_STOP);
+    host->life->has_ended = true;
+    host->is_running = false;
+    /* The memory of a split is certain to be in the file only after an orderly end. */
+    host->remembers_split = host->remembers_split && record.plan->peers_file &&
+                            (fault->kind == TRP_FAULT_STOP || !host->life->was_up);
 }
 
-static void run_begin_fault(const fault_t *fault)
+static void run_on_begin(const trp_fault_t *fault)
 {
     if (record.is_verbose) {
         printf("%8.3f ----- ", (double)record_now() / 1000);
@@ -210,60 +204,12 @@ static void run_begin_fault(const fault_t *fault)
         printf("\n");
     }
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
-        if (has(fault->from, from) && fault->kind >= FAULT_CRASH && fault->kind <= FAULT_LOSS) {
-            run_end_process(from, fault->kind);
-        }
-        if (has(fault->from, from) && fault->kind == FAULT_STORE_LOSS) {
-            (void)!troupe_sim_store_lose_answers(record.sim, from, (uint32_t)fault->value);
-        }
+        record.hosts[from].is_lost |= has(fault->from, from) && fault->kind == TRP_FAULT_LOSS;
         for (uint32_t to = 0; to < record.plan->nodes && has(fault->from, from); to++) {
-            if (has(fault->to, to) && fault->kind == FAULT_BREAK) {
-                (void)!troupe_sim_break_connection(record.sim, from, to);
-            } else if (has(fault->to, to) && fault->kind == FAULT_SILENCE) {
+            if (has(fault->to, to) && fault->kind == TRP_FAULT_SILENCE) {
                 run_judge_silence(from, to);
-                (void)!troupe_sim_silence_connection(record.sim, from, to);
             }
         }
-    }
-}
-
-/* The sum of the values of the active faults of that kind; with `count`, their number. */
-static int32_t run_sum(fault_kind_t kind, uint32_t from, uint32_t to, bool counts)
-{
-    int32_t sum = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
-        bool is_hit = has(fault->from, from) && (kind >= FAULT_PAUSE || has(fault->to, to));
-        if (kind == FAULT_PARTITION || kind == FAULT_DELAY) {
-            is_hit = is_hit || (has(fault->from, to) && has(fault->to, from));
-        }
-        if (run.is_active[i] && fault->kind == kind && is_hit) {
-            sum += counts ? 1 : fault->value;
-        }
-    }
-    return sum;
-}
-
-static bool run_has(fault_kind_t kind, uint32_t index)
-{
-    return run_sum(kind, index, index, true) > 0;
-}
-
-static void run_set_host(uint32_t i)
-{
-    troupe_sim_t *sim = record.sim;
-    for (uint32_t to = 0; to < record.plan->nodes; to++) {
-        int32_t cuts = run_sum(FAULT_PARTITION, i, to, true) + run_sum(FAULT_CUT, i, to, true);
-        MUST(troupe_sim_cut(sim, i, to, cuts > 0));
-        MUST(troupe_sim_delay(sim, i, to, (uint32_t)run_sum(FAULT_DELAY, i, to, false)));
-        MUST(troupe_sim_bandwidth(sim, i, to, (uint64_t)run_sum(FAULT_BANDWIDTH, i, to, false)));
-    }
-    int32_t lookup_ms = run_sum(FAULT_DNS_SLOW, i, i, false) + run_sum(FAULT_DNS_FAIL, i, i, false);
-    MUST(troupe_sim_name_service(sim, i, (uint32_t)lookup_ms, run_has(FAULT_DNS_FAIL, i)));
-    MUST(troupe_sim_drift(sim, i, run_sum(FAULT_DRIFT, i, i, false)));
-    if (record.plan->store) {
-        MUST(troupe_sim_store_delay(sim, i, (uint32_t)run_sum(FAULT_STORE_DELAY, i, i, false)));
-        MUST(troupe_sim_store_outage(sim, i, run_has(FAULT_STORE_OUTAGE, i)));
     }
 }
 
@@ -271,41 +217,22 @@ static void run_set_host(uint32_t i)
 static void run_keep_process(uint32_t index)
 {
     host_t *host = &record.hosts[index];
-    if (!host->is_running && !host->is_lost && !run_has(FAULT_CRASH, index) &&
-        !run_has(FAULT_STOP, index) && !run_has(FAULT_LATE, index)) {
+    if (!host->is_running && trp_plan_should_run(&run.player, index)) {
         host->has_been_member = false;
         host->remembers_split = host->remembers_split && record.plan->peers_file;
         troupe_err_t err = troupe_sim_start(record.sim, index);
         host->is_running = err == TROUPE_OK;
         MUST(err == TROUPE_EBUSY ? TROUPE_OK : err);
     }
-    host->is_paused = run_has(FAULT_PAUSE, index);
+    host->is_paused = trp_plan_has(&run.player, TRP_FAULT_PAUSE, index);
     (void)!troupe_sim_pause(record.sim, index, host->is_paused);
 }
 
 /* Brings the world up to date. Returns when the next fault begins or ends, or UINT64_MAX. */
 static uint64_t run_apply(void)
 {
-    const uint64_t now = record_now();
-    uint64_t next = UINT64_MAX;
-    bool has_changed = false;
     run_judge_faults();
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
-        const fault_t *fault = &record.plan->faults[i];
-        const uint64_t end = (uint64_t)fault->at_ms + fault->duration_ms;
-        if (now >= fault->at_ms && !run.has_begun[i]) {
-            run.has_begun[i] = true;
-            run_begin_fault(fault);
-        }
-        const bool is_active = now >= fault->at_ms && now < end;
-        has_changed = has_changed || is_active != run.is_active[i];
-        run.is_active[i] = is_active;
-        const uint64_t change = now < fault->at_ms ? fault->at_ms : end;
-        next = change > now && change < next ? change : next;
-    }
-    for (uint32_t i = 0; i < record.plan->nodes && has_changed; i++) {
-        run_set_host(i);
-    }
+    const uint64_t next = trp_plan_play(&run.player);
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         run_keep_process(i);
     }
@@ -404,11 +331,16 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
                        plan->names ? "node%u:7000" : "10.0.0.%u:7000", plan->names ? i : i + 1);
         run.seeds[i] = run.addresses[i];
     }
-    for (uint32_t i = 0; i < plan->faults_len; i++) {
-        const uint64_t at = (uint64_t)plan->faults[i].at_ms + RUN_SETTLE_MS;
-        settled_ms = plan->faults[i].kind == FAULT_SILENCE && at > settled_ms ? at : settled_ms;
+    for (uint32_t i = 0; i < plan->faults.len; i++) {
+        const uint64_t at = (uint64_t)plan->faults.items[i].at_ms + RUN_SETTLE_MS;
+        settled_ms =
+            plan->faults.items[i].kind == TRP_FAULT_SILENCE && at > settled_ms ? at : settled_ms;
     }
     MUST(troupe_sim_create(&options, &record.sim));
+    run.player = (trp_plan_player_t){.sim = record.sim,
+                                     .plan = &plan->faults,
+                                     .on_begin = run_on_begin,
+                                     .on_ended = run_on_ended};
     while (run_step() || record_now() < settled_ms) {
     }
     run_converge();

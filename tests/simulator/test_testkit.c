@@ -326,6 +326,56 @@ static void misuse_is_refused(void)
     end();
 }
 
+static void a_plan_is_played_and_leaves_no_fault_behind(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){.rejoin = true});
+    const uint64_t start_ms = troupe_sim_now_ms(sim);
+    REQUIRE_OK(troupe_sim_plan_run(
+        sim, "partition@100+20000:2/01=0 stop@25000+1:1/=0 pause@25000+500:0/=0"));
+    CHECK_GE_U64(troupe_sim_now_ms(sim), start_ms + 25500);
+    REQUIRE_OK(troupe_sim_start_all(sim));
+    CHECK_EQ_U64(scene.starts[0], 1);
+    CHECK_EQ_U64(scene.starts[1], 2);
+    CHECK_EQ_U64(scene.starts[2], 2);
+    REQUIRE_OK(troupe_sim_plan_run(sim, "loss@0+0:1/=0"));
+    CHECK(troupe_sim_node(sim, 1) == NULL);
+    CHECK_OK(troupe_sim_plan_run(sim, ""));
+    CHECK_ERR(troupe_sim_plan_run(sim, "crash@1+1:3/=0"), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_plan_run(sim, "flood@1+1:0/=0"), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_plan_run(NULL, ""), TROUPE_EINVAL);
+    end();
+}
+
+/* Stands for a program that cannot bear a restart of node 1. */
+static bool node_1_restarts(const char *plan, void *user)
+{
+    (void)user;
+    create((troupe_sim_options_t){.nodes = 3});
+    REQUIRE_OK(troupe_sim_plan_run(scene.sim, plan));
+    const bool has_restarted = scene.starts[1] > 1;
+    troupe_sim_destroy(&scene.sim);
+    return has_restarted;
+}
+
+static void a_drawn_plan_shrinks_to_the_fault_that_matters(void)
+{
+    char plan[TROUPE_SIM_PLAN_SIZE];
+    char again[TROUPE_SIM_PLAN_SIZE];
+    uint64_t seed = 0;
+    do {
+        REQUIRE(++seed < 100);
+        REQUIRE_OK(troupe_sim_plan_draw(seed, 3, "drift crash", plan));
+    } while (strstr(plan, "drift") == NULL || !node_1_restarts(plan, NULL));
+    REQUIRE_OK(troupe_sim_plan_draw(seed, 3, "drift crash", again));
+    CHECK(strcmp(plan, again) == 0);
+    REQUIRE_OK(troupe_sim_plan_shrink(plan, node_1_restarts, NULL));
+    CHECK(strncmp(plan, "crash@", 6) == 0 && strchr(plan, ' ') == NULL);
+    CHECK_OK(troupe_sim_plan_draw(seed, 10, NULL, plan));
+    CHECK_ERR(troupe_sim_plan_draw(seed, 1, NULL, plan), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_plan_draw(seed, 3, "crash flood", plan), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_plan_shrink(plan, NULL, NULL), TROUPE_EINVAL);
+}
+
 static void a_node_needs_a_simulation(void)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
@@ -494,6 +544,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(files_outlive_a_restart),
     CHECK_CASE(the_seed_decides_the_run),
     CHECK_CASE(misuse_is_refused),
+    CHECK_CASE(a_plan_is_played_and_leaves_no_fault_behind),
+    CHECK_CASE(a_drawn_plan_shrinks_to_the_fault_that_matters),
     CHECK_CASE(a_node_needs_a_simulation),
     CHECK_CASE(a_listener_is_refused),
     CHECK_CASE(a_wait_without_end_aborts),

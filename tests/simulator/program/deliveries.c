@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define DELIVERIES_MAX (PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
+#define DELIVERIES_MAX (TRP_PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
 #define DELIVERIES_GAP_MS (1000u + PROGRAM_SLOW_MS)
 #define DELIVERIES_JOB_WAIT_MS 2000u
 #define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* Of a slow server, in a second. */
@@ -28,9 +28,9 @@ typedef struct delivery {
 
 static struct {
     uint32_t subscribed[TOPICS];
-    uint64_t heard_ms[PLAN_FAULTS_MAX];
-    uint32_t last_seen[PLAN_FAULTS_MAX][PLAN_FAULTS_MAX]; /* By reader and sender. */
-    uint32_t stale[PLAN_FAULTS_MAX];
+    uint64_t heard_ms[TRP_PLAN_FAULTS_MAX];
+    uint32_t last_seen[TRP_PLAN_FAULTS_MAX][TRP_PLAN_FAULTS_MAX]; /* By reader and sender. */
+    uint32_t stale[TRP_PLAN_FAULTS_MAX];
     uint32_t len;
     delivery_t items[DELIVERIES_MAX]; /* Numbers begin at 1. */
 } deliveries;
@@ -38,9 +38,9 @@ static struct {
 static uint32_t readers_with(uint32_t digit, uint32_t choice)
 {
     uint32_t set = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
-        set |= (uint32_t)(step->kind == FAULT_READER && step->choices[digit] == choice) << i;
+        set |= (uint32_t)(step->kind == PLAN_READER && step->choices[digit] == choice) << i;
     }
     return set;
 }
@@ -48,7 +48,7 @@ static uint32_t readers_with(uint32_t digit, uint32_t choice)
 static uint32_t readers_staying(void)
 {
     uint32_t set = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         set |= (uint32_t)program.steps[i].stays << i;
     }
     return set;
@@ -247,9 +247,9 @@ static void audit_requests(void)
 void deliveries_audit(void)
 {
     uint32_t misses = 0;
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
-        if (step->kind == FAULT_READER && step->choices[STEP_TOPIC] < TOPIC_JOBS) {
+        if (step->kind == PLAN_READER && step->choices[STEP_TOPIC] < TOPIC_JOBS) {
             misses += audit_subscriber(step);
         }
     }

@@ -15,25 +15,25 @@ program_t program;
 
 /* ---- steps ----------------------------------------------------------------------------------- */
 
-uint32_t step_choices(fault_kind_t kind, uint32_t digit)
+uint32_t step_choices(uint32_t kind, uint32_t digit)
 {
     static const uint32_t choices[][STEP_DIGITS] = {
         {TOPICS, READER_STYLES, SPEEDS, TROUPE_SLOW_KEEP_LATEST + 1, ENDINGS, 2},
         {TOPICS, SENDER_STYLES, 3, 1, 1, 2},
         {1, 2, 1, 1, 1, 1},
     };
-    return choices[kind - FAULT_READER][digit];
+    return choices[kind - PLAN_READER][digit];
 }
 
-static uint32_t step_digit(const fault_t *step, uint32_t digit)
+static uint32_t step_digit(const trp_fault_t *step, uint32_t digit)
 {
     static const uint32_t units[STEP_DIGITS] = {100000, 10000, 1000, 100, 10, 1};
     return (uint32_t)step->value / units[digit] % 10;
 }
 
-bool step_is_valid(const fault_t *step)
+bool step_is_valid(const trp_fault_t *step)
 {
-    bool is_valid = step->kind >= FAULT_READER && __builtin_popcount(step->from) == 1;
+    bool is_valid = step->kind >= PLAN_READER && __builtin_popcount(step->from) == 1;
     for (uint32_t i = 0; i < STEP_DIGITS && is_valid; i++) {
         is_valid = step_digit(step, i) < step_choices(step->kind, i);
     }
@@ -73,13 +73,13 @@ static void step_run(troupe_node_t *node, void *user)
     const troupe_topic_options_t options = {
         .size = sizeof(options), .priority = step->choices[STEP_TOPIC] == TOPIC_PRIORITY};
     troupe_sim_sleep(record.sim, step->begin_ms > record_now() ? step->begin_ms - record_now() : 0);
-    if (step->kind == FAULT_QUIT) {
+    if (step->kind == PLAN_QUIT) {
         program.quitting |= 1u << step->host;
         MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node)
                                        : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
     } else if (STEP_TRY(step,
                         troupe_topic_open(node, name, strlen(name), &options, &step->topic))) {
-        (step->kind == FAULT_READER ? reader_run : sender_run)(step, node);
+        (step->kind == PLAN_READER ? reader_run : sender_run)(step, node);
         troupe_topic_close(node, &step->topic);
     }
     step->is_running = false;
@@ -87,13 +87,13 @@ static void step_run(troupe_node_t *node, void *user)
 
 static void step_start(const plan_t *plan, uint32_t index)
 {
-    const fault_t *fault = &plan->faults[index];
+    const trp_fault_t *fault = &plan->faults.items[index];
     step_t *step = &program.steps[index];
     *step = (step_t){.index = index,
                      .host = (uint32_t)__builtin_ctz(fault->from),
                      .kind = fault->kind,
                      .begin_ms = record_now() + fault->at_ms,
-                     .stays = fault->kind == FAULT_READER && fault->duration_ms == 0,
+                     .stays = fault->kind == PLAN_READER && fault->duration_ms == 0,
                      .is_running = true};
     step->end_ms = step->stays ? UINT64_MAX : step->begin_ms + fault->duration_ms;
     for (uint32_t i = 0; i < STEP_DIGITS; i++) {
@@ -102,8 +102,8 @@ static void step_start(const plan_t *plan, uint32_t index)
     if (step->choices[STEP_TOPIC] >= TOPIC_JOBS) {
         step->choices[STEP_POLICY] = TROUPE_SLOW_MAILBOX;
     }
-    for (uint32_t i = 0; i < plan->faults_len; i++) {
-        if (plan->faults[i].kind == FAULT_QUIT && plan->faults[i].from == fault->from) {
+    for (uint32_t i = 0; i < plan->faults.len; i++) {
+        if (plan->faults.items[i].kind == PLAN_QUIT && plan->faults.items[i].from == fault->from) {
             step->stays = false;
             step->choices[STEP_ENDING] = ENDING_DRAIN; /* The node's drop counts end with it. */
         }
@@ -118,13 +118,13 @@ static void program_configure(uint32_t index, troupe_node_options_t *options, vo
     (void)index;
     (void)user;
     options->dispatchers = record.plan->dispatchers;
-    options->offload_threads = record.plan->faults_len;
+    options->offload_threads = record.plan->faults.len;
     options->log_level = record.is_verbose ? TROUPE_LOG_INFO : TROUPE_LOG_OFF;
 }
 
 static void program_wait(void)
 {
-    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
         while (step->is_running && !step->stays) {
             if (record_check("progress", record_now() > step->begin_ms + PROGRAM_PATIENCE_MS,
@@ -150,7 +150,7 @@ void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     MUST(troupe_sim_create(&options, &record.sim));
     MUST(troupe_sim_start_all(record.sim));
     troupe_sim_sleep(record.sim, 1000); /* Until each node sees the others as up. */
-    for (uint32_t i = 0; i < plan->faults_len; i++) {
+    for (uint32_t i = 0; i < plan->faults.len; i++) {
         step_start(plan, i);
     }
     program_wait();

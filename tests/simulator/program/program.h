@@ -35,7 +35,7 @@ enum { ENDING_DRAIN, ENDING_ABRUPT, ENDING_CALLBACK, ENDINGS };
 typedef struct step {
     uint32_t index;
     uint32_t host;
-    fault_kind_t kind;
+    uint32_t kind;
     uint32_t choices[STEP_DIGITS];
     uint64_t begin_ms;
     uint64_t end_ms;
@@ -46,14 +46,14 @@ typedef struct step {
 } step_t;
 
 typedef struct program {
-    step_t steps[PLAN_FAULTS_MAX];
+    step_t steps[TRP_PLAN_FAULTS_MAX];
     uint32_t quitting; /* One bit for each node that has begun to stop or leave. */
 } program_t;
 
 extern program_t program;
 
-uint32_t step_choices(fault_kind_t kind, uint32_t digit);
-bool step_is_valid(const fault_t *step);
+uint32_t step_choices(uint32_t kind, uint32_t digit);
+bool step_is_valid(const trp_fault_t *step);
 const char *step_topic(const step_t *step);
 /* Returns whether a call has succeeded. Only a node that quits may refuse it. */
 #define STEP_TRY(step, call) step_try((step), (call), #call)
