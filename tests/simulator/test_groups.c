@@ -326,6 +326,21 @@ static void the_unread_jobs_of_a_stopped_member_go_to_another(void)
     }
 }
 
+static void the_unread_jobs_of_a_closed_inbox_go_to_another_member(void)
+{
+    member_t other = {0};
+    const troupe_subscribe_options_t options = options_of(&other);
+    troupe_inbox_t *inbox = NULL;
+    start();
+    REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 1), NULL, &inbox));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "jobs", &options));
+    publish(100, TROUPE_ROUTING_RANDOM);
+    troupe_sim_sleep(sim, 50);
+    join(&other, 2, 0);
+    troupe_inbox_close(&inbox);
+    finish_without_loss();
+}
+
 /* A keyed job would arrive behind later ones with its key, and a forwarded job has been read. */
 static void unread_jobs_that_cannot_move_are_counted(void)
 {
@@ -408,6 +423,45 @@ static void a_job_passes_a_full_mailbox(void)
     troupe_sim_sleep(sim, 50);
     CHECK_GE_U64(other.jobs, jobs.sent - 4);
     finish();
+}
+
+/* Half of the jobs would keep the slow member busy for over 8 minutes. */
+static void a_slow_member_gets_only_the_jobs_that_it_can_do(void)
+{
+    static const uint32_t places[][2] = {{1, 0}, {1, 1}, {2, 0}, {0, 0}};
+    for (uint32_t i = 0; i < 2 * TRP_ARRAY_LEN(places); i++) {
+        member_t slow = {.work_ms = 50, .by_pattern = i % 2 == 1};
+        member_t quick = {0};
+        start();
+        join(&slow, 1, 0);
+        join(&quick, places[i / 2][0], places[i / 2][1]);
+        const uint64_t start_ms = troupe_sim_now_ms(sim);
+        publish_for(2000, TROUPE_ROUTING_RANDOM);
+        CHECK_LE_U64(troupe_sim_now_ms(sim), start_ms + 3000);
+        await(&jobs.done, jobs.sent);
+        CHECK_LE_U64(slow.jobs, 400); /* 250 come before its pace is first sampled. */
+        const uint64_t before = slow.jobs;
+        troupe_sim_sleep(sim, 1000);
+        publish_for(5, TROUPE_ROUTING_ROUND_ROBIN);
+        await(&jobs.done, jobs.sent);
+        CHECK_GE_U64(slow.jobs, before + 1);
+        finish_without_loss();
+    }
+}
+
+static void keys_stay_with_a_slow_member(void)
+{
+    member_t slow = {.work_ms = 5};
+    member_t quick = {0};
+    start();
+    join(&slow, 1, 0);
+    join(&quick, 2, 0);
+    publish_for(160, TROUPE_ROUTING_HASH);
+    await(&jobs.done, jobs.sent);
+    CHECK_GE_U64(slow.jobs, 100);
+    CHECK_EQ_U64(slow.jobs % (jobs.sent / KEYS), 0);
+    CHECK_EQ_U64(jobs.out_of_order, 0);
+    finish_without_loss();
 }
 
 /* ---- draining -------------------------------------------------------------------------------- */
@@ -500,10 +554,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(jobs_do_not_wait_for_a_member_that_joins_slowly),
     CHECK_CASE(keyed_jobs_wait_in_order_for_a_member_that_joins_slowly),
     CHECK_CASE(the_unread_jobs_of_a_stopped_member_go_to_another),
+    CHECK_CASE(the_unread_jobs_of_a_closed_inbox_go_to_another_member),
     CHECK_CASE(unread_jobs_that_cannot_move_are_counted),
     CHECK_CASE(a_member_that_waits_for_its_children_gets_no_jobs),
     CHECK_CASE(a_confirmed_job_that_finds_its_member_gone_goes_to_another_node),
     CHECK_CASE(a_job_passes_a_full_mailbox),
+    CHECK_CASE(a_slow_member_gets_only_the_jobs_that_it_can_do),
+    CHECK_CASE(keys_stay_with_a_slow_member),
     CHECK_CASE(a_drain_delivers_what_was_published_before_it),
     CHECK_CASE(a_draining_member_gets_no_jobs_and_keeps_its_deadline),
     CHECK_CASE(subscribing_again_ends_a_drain),
