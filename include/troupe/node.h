@@ -220,14 +220,23 @@ TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
  * EUNREACHABLE when it was downed; ESTOPPED. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
-/* Stops in order: end the sessions of clients (see troupe_listener_drain), answer what other nodes have called,
- * withdraw the node's subscriptions, work off the mailboxes, hand histories over, leave the cluster, stop /user, stop
- * /system, flush the links, join the threads. Each step has its share of `timeout_ms` (0: no step waits). Mail that is
- * left is counted as dropped. ETIMEOUT when something was cut short; the node is stopped all the
- * same. What can't be cut short is a callback that doesn't return, and offloaded work: the threads are joined,
- * however long that takes; the log names whose work it is. A second call waits for the first. A start on another
- * thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback of the node. */
+/* Stops in order: ends the sessions of clients, withdraws the node's subscriptions, finishes accepted work, stops /user,
+ * leaves the cluster, and joins the threads (docs/embedding.md). Accepted work is mail, offloads, holds, stashes, open
+ * asks, inbox queues and declared work. After that work, the sends of threads fail with ESTOPPED. What a `stop`
+ * callback sends still reaches other nodes.
+ *
+ * Each step has its share of `timeout_ms` (0: no step waits). ETIMEOUT: a step was cut short, or accepted work made no
+ * progress and was given up. The node is stopped all the same, and the mail that is left is counted as dropped. A
+ * callback or an offloaded job that has begun is waited for, however long it takes. A second call waits for the first.
+ * A start on another thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback
+ * of the node. */
 TROUPE_API troupe_err_t troupe_node_stop(troupe_node_t *node, uint32_t timeout_ms);
+
+/* Declares work that the node cannot see, such as a job in the program's own thread pool. A stop or a leave waits
+ * until each successful begin has had its end, which may come from another thread. ESTOPPED: the node has finished
+ * waiting, so do not start the work. Any thread. Since 0.3. */
+TROUPE_API troupe_err_t troupe_node_work_begin(troupe_node_t *node);
+TROUPE_API void troupe_node_work_end(troupe_node_t *node);
 
 /* Stops at once if need be, and frees the node; nulls the pointer. NULL is allowed. Close all ports
  * and inboxes before. */
@@ -254,9 +263,10 @@ TROUPE_API uint64_t troupe_node_uid(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_address(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_cluster(const troupe_node_t *node);
 
-/* Asks the node to leave its cluster, without waiting and without stopping it: TROUPE_NODE_LEFT
- * follows. Calls of other nodes that are in flight then fail as with any node that is gone;
- * troupe_node_stop answers them first. Any thread. */
+/* Asks the node to leave its cluster, without waiting and without stopping it. The node first finishes accepted work as
+ * troupe_node_stop does, for at most `leave_timeout_ms`. TROUPE_NODE_LEFT follows, with the reason ETIMEOUT if work was
+ * cut short. From shortly before that, publishes through ports and all sends to other nodes fail with ESTOPPED.
+ * ESYSTEM: no thread can be started. Any thread. */
 TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 
 /* ---- keys ------------------------------------------------------------------------------------- */

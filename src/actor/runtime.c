@@ -8,10 +8,16 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 
-trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
+void trp_runtime_ref_letters(trp_runtime_t *runtime, uint32_t len)
 {
     /* Relaxed: a new reference is made from one that is held. */
-    atomic_fetch_add_explicit(&trp_runtime_core(runtime)->refs, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&trp_runtime_core(runtime)->refs, len, memory_order_relaxed);
+}
+
+trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
+{
+    atomic_fetch_add(&trp_runtime_core(runtime)->handles, 1);
+    trp_runtime_ref_letters(runtime, 1);
     return runtime;
 }
 
@@ -28,8 +34,11 @@ void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
     }
 }
 
-void trp_runtime_unref(trp_runtime_t *runtime)
+void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
 {
+    if (len > 1) { /* Relaxed: the reference that is dropped last orders these too. */
+        atomic_fetch_sub_explicit(&trp_runtime_core(runtime)->refs, len - 1, memory_order_relaxed);
+    }
     if (trp_refs_drop(&trp_runtime_core(runtime)->refs)) {
         for (uint32_t i = 0; i < TRP_RETIRED_LEN; i++) {
             trp_runtime_retire(runtime, NULL);
@@ -38,4 +47,10 @@ void trp_runtime_unref(trp_runtime_t *runtime)
         trp_depot_fini(runtime->depot);
         trp_free(runtime);
     }
+}
+
+void trp_runtime_unref(trp_runtime_t *runtime)
+{
+    atomic_fetch_sub(&trp_runtime_core(runtime)->handles, 1);
+    trp_runtime_unref_letters(runtime, 1);
 }

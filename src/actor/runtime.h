@@ -59,6 +59,7 @@ typedef struct trp_runtime_core {
     bool is_system_ended;
     trp_shared_counters_t external; /* Of application threads and offloaded jobs. */
     _Atomic uint32_t refs;          /* The node's, and one for each letter, port and inbox. */
+    _Atomic uint32_t handles;       /* The same without the letters. */
     _Atomic uint32_t retired_next;
     trp_node_cleanup_t *_Atomic retired[TRP_RETIRED_LEN];
 } trp_runtime_core_t;
@@ -71,6 +72,9 @@ static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)
 /* Whoever has a reference may use the depot, and nothing else, after the runtime was destroyed. Any thread. */
 trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime);
 void trp_runtime_unref(trp_runtime_t *runtime);
+/* The same for letters, which a stop takes for work in progress. */
+void trp_runtime_ref_letters(trp_runtime_t *runtime, uint32_t len);
+void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len);
 
 /* Keeps the handle of a closed port or inbox until TRP_RETIRED_LEN more are closed, or the last reference is gone. A
  * thread cannot know whether another is about to call, and that call must find the handle closed. Any thread. */

@@ -147,6 +147,7 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
         return TROUPE_ENOMEM;
     }
     atomic_init(&core->refs, 1);
+    atomic_init(&core->handles, 1);
     atomic_init(&runtime->fork_depth, UINT32_MAX);
     runtime->uid = options->uid;
     runtime->options = *options;
@@ -398,7 +399,7 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
     (void)pthread_mutex_destroy(&core->channel_sets_mutex);
     (void)pthread_cond_destroy(&core->life_changed);
     (void)pthread_mutex_destroy(&core->life_mutex);
-    trp_runtime_unref(runtime);
+    trp_runtime_unref_letters(runtime, 1);
 }
 
 /* ---- the public calls ------------------------------------------------------------------------ */

@@ -7,6 +7,7 @@
 #include "actor/api/stats.h"
 #include "actor/delivery/early_mail.h"
 #include "actor/memory/cell_extra.h"
+#include "actor/threads/letter_queue.h"
 #include "base/clock.h"
 #include "base/sized.h"
 
@@ -140,6 +141,62 @@ trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d)
         waiting += channel != NULL ? trp_channel_poll(channel) : 0;
     }
     return (trp_dispatcher_stats_t){waiting, trp_core(d)->parked, trp_core(d)->spawned};
+}
+
+static void work_lower(uint64_t *earliest_ns, uint64_t ns)
+{
+    *earliest_ns = ns < *earliest_ns ? ns : *earliest_ns;
+}
+
+static void work_add_actor(trp_work_t *work, const troupe_actor_t *cell)
+{
+    trp_extra_t *extra = cell->extra;
+    bool is_held = (cell->flags & TRP_CELL_HELD) != 0;
+    bool waits = is_held || (cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING)) != 0;
+    work->owed += extra->bounds.stash_len + (waits ? cell->mail_len : 0);
+    work->open += extra->offloads + (is_held ? 1 : 0);
+    if (is_held && cell->mail_len > 0) {
+        work_lower(&work->owed_until_ns, extra->hold.timer.deadline_ns);
+    }
+    if (extra->offloads > 0) {
+        work_lower(&work->offload_since_ns, extra->offloads_since_ns);
+    }
+    TRP_LIST_FOREACH (link, &extra->asks) {
+        const trp_ask_t *ask = TRP_CONTAINER_OF(link, trp_ask_t, owner_link);
+        work->open += ask->purpose == TRP_ASK_OWN ? 1 : 0;
+        if (ask->purpose == TRP_ASK_OWED) {
+            work->owed++;
+            work_lower(&work->owed_until_ns, ask->alarm.timer.deadline_ns);
+        }
+    }
+}
+
+/* A letter does not know its inbox, so each inbox that another thread reads is charged with all letters. */
+static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
+{
+    trp_runtime_core_t *core = trp_runtime_core(cell->dispatcher->runtime);
+    trp_letter_queue_t *queue = cell->extra->queue;
+    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    pthread_mutex_lock(&queue->mutex);
+    const int32_t letters = (int32_t)(atomic_load(&core->refs) - atomic_load(&core->handles));
+    const bool was_read = trp_letter_queue_head(queue) > queue->removed;
+    if (!was_read || !pthread_equal(queue->reader, work->waiter)) {
+        work->unread += backlog.len;
+        work->owed += queue->batches + (was_read && letters > 0 ? (uint32_t)letters : 0);
+    }
+    pthread_mutex_unlock(&queue->mutex);
+}
+
+void trp_dispatcher_add_work(trp_dispatcher_t *d, trp_work_t *work)
+{
+    const troupe_actor_t *cell = NULL;
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        if (cell->extra != NULL && cell->extra->queue != NULL) {
+            work_add_inbox(work, cell);
+        } else if (cell->extra != NULL && cell->parent != d->runtime->guardian_system) {
+            work_add_actor(work, cell);
+        }
+    }
 }
 
 uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d)

@@ -7,7 +7,7 @@
  *           <-- FETCH with -       <-- verdicts ---
  *               verdicts */
 
-#include "actor/api/actor.h"
+#include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/sized.h"
@@ -156,9 +156,11 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
 static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
 {
     const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
-    return trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) == TROUPE_OK
-               ? TROUPE_OK
-               : trp_durable_client_pause(self, &worker->client);
+    if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
+        return trp_durable_client_pause(self, &worker->client);
+    }
+    trp_ask_set_poll(self);
+    return TROUPE_OK;
 }
 
 /* The verdicts that worker_on_entries has prepared are failures. They stand if the parent fails or is late. */

@@ -1,6 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
+/* Draining: counts the node's unfinished work again and again, and waits while a count reaches new lows. */
+
 #include "node/drain.h"
 
 #include "actor/api/balance.h"
@@ -11,135 +13,267 @@
 #include "pubsub/pubsub.h"
 
 #define DRAIN_LOOK_NS (2 * TRP_NS_PER_MS)
-/* How long the waiting mail may fail to shrink: while nothing crosses a link, and otherwise. */
+/* How long the mail may fail to shrink: while nothing crosses a link, and otherwise. */
 #define DRAIN_PATIENCE_NS (50 * TRP_NS_PER_MS)
 #define DRAIN_LINK_PATIENCE_NS (500 * TRP_NS_PER_MS)
+/* The same for work that nobody may be waiting for. */
+#define DRAIN_OPEN_PATIENCE_NS TRP_NS_PER_S
 /* Actors that have taken so many times what waits, and still have as much, feed themselves or are fed without end. */
 #define DRAIN_TURNOVER 4u
+/* A bit of `declared`: once the count is zero, it stays zero. */
+#define DRAIN_DECLARED_CLOSING (UINT64_C(1) << 63)
+
+enum {
+    DRAIN_MAIL,        /* Messages, by weight. */
+    DRAIN_UNDELIVERED, /* Bytes for other nodes. */
+    DRAIN_OWED,        /* From here on as in trp_work_t. */
+    DRAIN_OPEN,
+    DRAIN_UNREAD,
+    DRAIN_COUNTS,
+};
 
 typedef struct drain_look {
-    uint64_t waiting;     /* Messages, by weight. */
-    uint64_t undelivered; /* Bytes for other nodes. */
+    uint64_t counts[DRAIN_COUNTS];
+    trp_work_t work;
     uint64_t taken;
     uint64_t received;
     uint64_t parked;
     bool is_running;
+    bool wants_work;
+    bool is_withdrawn;
 } drain_look_t;
 
 typedef struct drain_gather {
     trp_scatter_gather_t gather;
     drain_look_t look;
-    bool is_withdrawn;
 } drain_gather_t;
 
-static void drain_visit_mail(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
+/* Progress is a count that is lower than ever, or than ever since its peak. */
+typedef struct drain_progress {
+    uint64_t lows[DRAIN_COUNTS];
+    uint64_t peaks[DRAIN_COUNTS];
+    uint64_t at_ns;
+    uint64_t taken; /* At that time, as is the next. */
+    uint64_t received;
+    uint64_t idle_since_ns; /* Later than `at_ns` if the offloads of that time ran on. */
+    bool has_read;          /* A thread has taken something from an inbox. */
+} drain_progress_t;
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+static void drain_visit_work(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
-    const trp_runtime_t *runtime = d->runtime;
     drain_look_t *look = &((drain_gather_t *)gather)->look;
-    look->undelivered += trp_link_undelivered(d);
-    if (d->index == trp_runtime_system_index(runtime)) {
+    look->counts[DRAIN_UNDELIVERED] += trp_link_undelivered(d);
+    if (d->index == trp_runtime_system_index(d->runtime)) {
         return;
     }
     const trp_dispatcher_stats_t stats = trp_dispatcher_stats(d);
-    look->waiting += stats.waiting;
+    look->counts[DRAIN_MAIL] += stats.waiting;
     look->taken += trp_balance_of(d, TRP_USER)->taken;
     look->received += trp_balance_of(d, TRP_USER)->received;
     look->parked += stats.parked;
     look->is_running = look->is_running || trp_dispatcher_has_runnable(d);
+    if (look->wants_work) {
+        trp_dispatcher_add_work(d, &look->work);
+    }
 }
 
 static void drain_visit_registry(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
     if (d->index == trp_runtime_system_index(d->runtime)) {
-        ((drain_gather_t *)gather)->is_withdrawn = trp_pubsub_withdraw(d);
+        ((drain_gather_t *)gather)->look.is_withdrawn = trp_pubsub_withdraw(d);
     }
 }
 
-static troupe_err_t drain_gather(trp_node_t *node,
-                                 void (*visit)(trp_scatter_gather_t *, trp_dispatcher_t *),
-                                 uint64_t deadline_ns, drain_look_t *ret_look,
-                                 bool *ret_is_withdrawn)
+static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit, bool wants_work,
+                                 uint64_t deadline_ns, drain_look_t *ret_look)
 {
     drain_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), visit, NULL);
     if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
+    gather->look.wants_work = wants_work;
+    gather->look.work = (trp_work_t){
+        .waiter = pthread_self(), .owed_until_ns = UINT64_MAX, .offload_since_ns = UINT64_MAX};
     troupe_err_t err = trp_scatter_gather_take(&gather->gather, node->base.runtime, deadline_ns);
     if (err == TROUPE_OK) {
         *ret_look = gather->look;
-        *ret_is_withdrawn = gather->is_withdrawn;
+        ret_look->counts[DRAIN_OWED] = ret_look->work.owed;
+        ret_look->counts[DRAIN_OPEN] = ret_look->work.open;
+        ret_look->counts[DRAIN_UNREAD] = ret_look->work.unread;
     }
     trp_scatter_gather_unref(&gather->gather);
     return err;
 }
 
-static troupe_err_t drain_rest(uint64_t deadline_ns)
+troupe_err_t trp_node_drain_rest(trp_node_t *node, uint64_t deadline_ns)
 {
     trp_latch_t never;
     trp_latch_init(&never);
     (void)trp_latch_wait(&never, trp_clock_now() + DRAIN_LOOK_NS);
+    if (atomic_load(&node->is_leave_canceled)) {
+        return TROUPE_ECANCELED;
+    }
     return trp_clock_now() < deadline_ns ? TROUPE_OK : TROUPE_ETIMEOUT;
 }
 
 troupe_err_t trp_node_withdraw(trp_node_t *node, uint64_t deadline_ns)
 {
-    drain_look_t look;
-    bool is_withdrawn = false;
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && troupe_node_state(&node->base) <= TROUPE_NODE_LEAVING) {
-        err = drain_gather(node, drain_visit_registry, deadline_ns, &look, &is_withdrawn);
-        if (is_withdrawn) {
+    while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
+        drain_look_t look;
+        err = drain_gather(node, drain_visit_registry, false, deadline_ns, &look);
+        if (err != TROUPE_OK || look.is_withdrawn) {
             break;
         }
-        err = err == TROUPE_OK ? drain_rest(deadline_ns) : err;
+        err = trp_node_drain_rest(node, deadline_ns);
     }
     return err;
 }
 
-/* Whether it is of no use to wait longer. `best` is the look that had the least, and was taken `age_ns` ago. */
-static bool drain_is_futile(const drain_look_t *best, const drain_look_t *look, uint64_t age_ns)
+/* ---- judging --------------------------------------------------------------------------------- */
+
+static bool drain_is_empty(const drain_look_t *look)
 {
-    bool uses_links = look->received != best->received || look->undelivered > 0;
-    if (age_ns < (uses_links ? DRAIN_LINK_PATIENCE_NS : DRAIN_PATIENCE_NS)) {
-        return false;
+    uint64_t any = 0;
+    for (size_t i = 0; i < DRAIN_COUNTS; i++) {
+        any |= look->counts[i];
     }
-    return look->taken - best->taken > DRAIN_TURNOVER * look->waiting ||
-           (!look->is_running && look->parked == 0);
+    return any == 0;
+}
+
+static void drain_note(drain_progress_t *progress, const drain_look_t *look, uint64_t now)
+{
+    bool is_first = progress->at_ns == 0;
+    bool has_progress = is_first;
+    for (size_t i = 0; i < DRAIN_COUNTS; i++) {
+        uint64_t count = look->counts[i];
+        if (is_first || (i >= DRAIN_OWED && count > progress->peaks[i])) {
+            progress->peaks[i] = count;
+            progress->lows[i] = count;
+        } else if (count < progress->lows[i]) {
+            progress->lows[i] = count;
+            progress->has_read = progress->has_read || i == DRAIN_UNREAD;
+            has_progress = true;
+        }
+    }
+    if (has_progress) {
+        progress->at_ns = now;
+        progress->taken = look->taken;
+        progress->received = look->received;
+    }
+    if (has_progress || look->work.offload_since_ns <= progress->at_ns) {
+        progress->idle_since_ns = now;
+    }
+}
+
+static bool drain_is_fed(const drain_progress_t *progress, const drain_look_t *look)
+{
+    return look->taken - progress->taken > DRAIN_TURNOVER * look->counts[DRAIN_MAIL];
+}
+
+/* Whether a sender waits for what is left. The backlog of an inbox counts only if a thread works on it. */
+static bool drain_is_owed(const drain_progress_t *progress, const drain_look_t *look)
+{
+    return look->work.owed > 0 || (look->work.unread > 0 && progress->has_read) ||
+           (look->parked > 0 && look->counts[DRAIN_MAIL] > 0 && !drain_is_fed(progress, look));
+}
+
+static bool drain_is_futile(const drain_progress_t *progress, const drain_look_t *look,
+                            uint64_t owed_patience_ns, uint64_t now)
+{
+    bool uses_links = look->received != progress->received || look->counts[DRAIN_UNDELIVERED] > 0;
+    uint64_t patience_ns = uses_links ? DRAIN_LINK_PATIENCE_NS : DRAIN_PATIENCE_NS;
+    if (drain_is_owed(progress, look)) {
+        patience_ns = owed_patience_ns;
+    } else if (look->counts[DRAIN_OPEN] + look->counts[DRAIN_UNREAD] > 0) {
+        patience_ns =
+            owed_patience_ns < DRAIN_OPEN_PATIENCE_NS ? owed_patience_ns : DRAIN_OPEN_PATIENCE_NS;
+    }
+    return now - progress->idle_since_ns >= patience_ns &&
+           (!look->is_running || drain_is_fed(progress, look));
 }
 
 /* The dispatchers are not seen at one instant, so the node is idle only if two looks in a row find it so, and nothing
  * has moved between them. */
-troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns)
+static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadline_ns)
 {
-    drain_look_t best = {.waiting = UINT64_MAX, .undelivered = UINT64_MAX};
-    drain_look_t last = best;
-    uint64_t best_ns = 0;
+    uint64_t now = trp_clock_now();
+    const uint64_t owed_patience_ns = deadline_ns > now ? (deadline_ns - now) / 2 : 0;
+    drain_progress_t progress = {0};
+    drain_look_t last = {.counts = {1}};
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
         drain_look_t look;
-        bool unused = false;
-        err = drain_gather(node, drain_visit_mail, deadline_ns, &look, &unused);
+        err = drain_gather(node, drain_visit_work, wants_work, deadline_ns, &look);
         if (err != TROUPE_OK) {
             break;
         }
-        bool is_idle = look.waiting == 0 && look.undelivered == 0;
-        if (is_idle && last.waiting == 0 && look.taken == last.taken &&
+        bool is_empty = drain_is_empty(&look);
+        if (is_empty && drain_is_empty(&last) && look.taken == last.taken &&
             look.received == last.received) {
             break;
         }
-        uint64_t now = trp_clock_now();
-        if (look.waiting < best.waiting || look.undelivered < best.undelivered) {
-            best.waiting = look.waiting < best.waiting ? look.waiting : best.waiting;
-            best.undelivered =
-                look.undelivered < best.undelivered ? look.undelivered : best.undelivered;
-            best.taken = look.taken;
-            best.received = look.received;
-            best_ns = now;
-        } else if (drain_is_futile(&best, &look, now - best_ns)) {
-            break;
+        now = trp_clock_now();
+        drain_note(&progress, &look, now);
+        if (look.work.owed_until_ns >= deadline_ns &&
+            drain_is_futile(&progress, &look, owed_patience_ns, now)) {
+            return drain_is_owed(&progress, &look) ? TROUPE_ETIMEOUT : TROUPE_OK;
         }
+        bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
         last = look;
-        err = is_idle && node->link == NULL && best_ns == now ? TROUPE_OK : drain_rest(deadline_ns);
+        err = looks_again ? TROUPE_OK : trp_node_drain_rest(node, deadline_ns);
     }
     return err;
+}
+
+troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns)
+{
+    return drain_run(node, false, deadline_ns);
+}
+
+/* ---- declared work --------------------------------------------------------------------------- */
+
+/* The actors and inboxes go first, because what they handle may declare more work. */
+troupe_err_t trp_node_drain_work(trp_node_t *node, uint64_t deadline_ns)
+{
+    troupe_err_t err = drain_run(node, true, deadline_ns);
+    if (err == TROUPE_ECANCELED ||
+        (atomic_fetch_or(&node->declared, DRAIN_DECLARED_CLOSING) & ~DRAIN_DECLARED_CLOSING) == 0) {
+        return err;
+    }
+    err = TROUPE_OK;
+    while (err == TROUPE_OK && atomic_load(&node->declared) != DRAIN_DECLARED_CLOSING) {
+        err = trp_node_drain_rest(node, deadline_ns);
+    }
+    return err == TROUPE_OK ? drain_run(node, true, deadline_ns) : err;
+}
+
+troupe_err_t troupe_node_work_begin(troupe_node_t *public_node)
+{
+    if (!trp_node_is_usable(public_node)) {
+        return TROUPE_EINVAL;
+    }
+    trp_node_t *node = trp_node_of(public_node);
+    uint64_t declared = atomic_load(&node->declared);
+    do {
+        if (declared == DRAIN_DECLARED_CLOSING ||
+            trp_runtime_is_closed(node->base.runtime, TRP_CLOSED_PORTS)) {
+            return TROUPE_ESTOPPED;
+        }
+    } while (!atomic_compare_exchange_weak(&node->declared, &declared, declared + 1));
+    return TROUPE_OK;
+}
+
+void troupe_node_work_end(troupe_node_t *public_node)
+{
+    if (!trp_node_is_usable(public_node)) {
+        return;
+    }
+    trp_node_t *node = trp_node_of(public_node);
+    uint64_t declared = atomic_load(&node->declared);
+    while ((declared & ~DRAIN_DECLARED_CLOSING) > 0 &&
+           !atomic_compare_exchange_weak(&node->declared, &declared, declared - 1)) {
+    }
 }

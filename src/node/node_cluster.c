@@ -21,9 +21,6 @@
  * and doesn't wait for longer than this. */
 #define CLUSTER_SYNC_LOOK_MS 10u
 #define CLUSTER_SYNC_MAX_MS 5000u
-/* Likewise a node that is asked to leave, for the hand-over of its histories and entities. */
-#define CLUSTER_HAND_OVER_LOOK_MS 10u
-#define CLUSTER_HAND_OVER_MAX_MS 10000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
 
 struct trp_node_cluster {
@@ -45,8 +42,6 @@ struct trp_node_cluster {
     bool was_member;
     trp_alarm_t sync;
     uint64_t sync_until;
-    trp_alarm_t hand_over;
-    uint64_t hand_over_until;
 };
 
 _Static_assert((int)TROUPE_SPLIT_KEEP_MAJORITY == (int)TRP_QUORUM_MAJORITY, "same numbers");
@@ -112,31 +107,6 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     (void)!trp_cluster_ready(own->cluster);
 }
 
-static bool cluster_may_go(const trp_node_cluster_t *own)
-{
-    return trp_history_owner_may_go(own->node->history_owner) &&
-           trp_entities_may_go(own->node->entities);
-}
-
-static void cluster_on_hand_over_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
-{
-    trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, hand_over);
-    uint64_t now = trp_clock_now();
-    if (!cluster_may_go(own) && now < own->hand_over_until) {
-        trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_HAND_OVER_LOOK_MS));
-        return;
-    }
-    (void)!trp_cluster_leave(own->cluster); /* Fails only when the node has stopped meanwhile. */
-}
-
-static void cluster_await_hand_over(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    trp_node_cluster_t *own = TRP_PAYLOAD(trp_node_cluster_t *, payload, size);
-    own->hand_over.fn = cluster_on_hand_over_alarm;
-    own->hand_over_until = trp_clock_now() + trp_clock_from_ms(CLUSTER_HAND_OVER_MAX_MS);
-    cluster_on_hand_over_alarm(d, &own->hand_over);
-}
-
 /* ---- known peers: on the system dispatcher -------------------------------------------------------- */
 
 /* Who leaves in order doesn't come back to be looked for; who is down may. */
@@ -196,7 +166,8 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
         trp_runtime_end_users(d);
     }
     trp_node_set_state(own->node, has_left ? TROUPE_NODE_LEFT : TROUPE_NODE_DOWN,
-                       has_left ? TROUPE_OK : TROUPE_EUNREACHABLE);
+                       has_left ? (troupe_err_t)atomic_load(&own->node->leave_error)
+                                : TROUPE_EUNREACHABLE);
 }
 
 /* The peers carry the promise to the next incarnation, in the file or through troupe_node_recreate. */
@@ -413,26 +384,14 @@ troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
 
 /* ---- leaving ----------------------------------------------------------------------------------------- */
 
-static troupe_err_t cluster_leave_in_order(trp_node_cluster_t *own)
+bool trp_node_cluster_has_begun(const trp_node_cluster_t *own)
 {
-    trp_runtime_t *runtime = own->node->base.runtime;
-    trp_history_owner_leave(own->node->history_owner);
-    trp_entities_withdraw(own->node->entities);
-    if (cluster_may_go(own)) {
-        return trp_cluster_leave(own->cluster);
-    }
-    return trp_runtime_post(runtime, trp_runtime_system_index(runtime), cluster_await_hand_over,
-                            &own, sizeof(trp_node_cluster_t *));
+    return own != NULL && cluster_has_begun(own);
 }
 
-/* Asks to leave; the node's state tells the rest. Any thread. */
-static troupe_err_t node_cluster_leave(trp_node_cluster_t *own)
+troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *own)
 {
-    if (cluster_has_begun(own)) {
-        return cluster_leave_in_order(own);
-    }
-    trp_node_set_state(own->node, TROUPE_NODE_LEFT, TROUPE_OK); /* It never was a member. */
-    return TROUPE_OK;
+    return trp_cluster_leave(own->cluster);
 }
 
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *own, uint64_t deadline_ns)
@@ -581,17 +540,4 @@ const char *troupe_node_address(const troupe_node_t *node)
 const char *troupe_node_cluster(const troupe_node_t *node)
 {
     return node != NULL ? trp_node_of_const(node)->settings.values.node.cluster_name : "";
-}
-
-troupe_err_t troupe_node_leave(troupe_node_t *node)
-{
-    if (!trp_node_is_usable(node)) {
-        return TROUPE_EINVAL;
-    }
-    trp_node_t *own = trp_node_of(node);
-    if (own->cluster != NULL) {
-        return node_cluster_leave(own->cluster);
-    }
-    trp_node_set_state(own, TROUPE_NODE_LEFT, TROUPE_OK);
-    return TROUPE_OK;
 }

@@ -26,6 +26,10 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
                                      trp_node_cluster_t **ret_cluster);
 /* After the link has started: begins to join. */
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
+/* Whether the node has begun to join. NULL is fine. Any thread. */
+bool trp_node_cluster_has_begun(const trp_node_cluster_t *cluster);
+/* Asks to leave; the node's state tells the rest. Any thread. */
+troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *cluster);
 /* Leaves and waits until the node is out. ETIMEOUT. A deadline that has passed: doesn't even ask. */
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *cluster, uint64_t deadline_ns);
 /* All members as this node sees them, in new memory for trp_free. Any thread but a dispatcher's. */

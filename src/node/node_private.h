@@ -67,6 +67,12 @@ typedef struct trp_node {
     bool is_stop_begun;
     bool is_stop_done;
     troupe_err_t stop_error;
+    bool is_leave_begun; /* `leave_thread` runs, or is to be joined. */
+    pthread_t leave_thread;
+    _Atomic bool is_leave_canceled; /* While a stop waits for that thread. */
+    _Atomic uint32_t leave_error;   /* The troupe_err_t of its drain. */
+    bool stops_to_leave;            /* The program stops the node when the state is LEAVING. */
+    _Atomic uint64_t declared;      /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
 
 static inline trp_node_t *trp_node_of(troupe_node_t *node)

@@ -64,11 +64,14 @@ void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_
 {
     TRP_ASSERT(node != NULL);
     const troupe_node_options_t *options = &node->settings.values.node;
+    if (node->cluster != NULL && (state == TROUPE_NODE_LEFT || state == TROUPE_NODE_DOWN)) {
+        trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS | TRP_CLOSED_NODES);
+    }
     pthread_mutex_lock(&node->telling);
     if (node_change_state(node, state, reason)) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.state", "state=%s reason=%s",
                 troupe_node_state_name(state), troupe_err_name(reason));
-        if (state == TROUPE_NODE_LEAVING) { /* A stop has withdrawn already; a leave has not. */
+        if (state == TROUPE_NODE_LEAVING) { /* Another member may have begun the leave. */
             trp_runtime_t *runtime = node->base.runtime;
             (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), node_withdraw,
                                     &state, sizeof(state));

@@ -117,6 +117,9 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     if (err != TROUPE_OK) {
         return err;
     }
+    if (trp_publish_is_closed(shard, topic)) {
+        return TROUPE_ESTOPPED;
+    }
     trp_publication_t what = {self->id,     0, send->body.data, NULL, (uint32_t)send->body.size,
                               send->type.id};
     if (what.size > TRP_PUBLISH_INLINE_MAX) {

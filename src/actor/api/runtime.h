@@ -50,6 +50,13 @@ typedef struct trp_node_cleanup {
     void (*destroy)(struct trp_node_cleanup *cleanup);
 } trp_node_cleanup_t;
 
+/* What fails with ESTOPPED near the end of a node. */
+enum {
+    TRP_CLOSED_PORTS = 1 << 0,   /* Threads' publishes, and their messages to other nodes. */
+    TRP_CLOSED_THREADS = 1 << 1, /* Threads' messages within the node. */
+    TRP_CLOSED_NODES = 1 << 2,   /* What the program's actors send to other nodes. */
+};
+
 /* After the start, only the atomic fields and `types` change. */
 typedef struct trp_runtime {
     uint64_t uid;
@@ -65,6 +72,7 @@ typedef struct trp_runtime {
     uint64_t guardian_system;
     _Atomic uint64_t throttled; /* A Bloom filter of the destinations that flow control limits. */
     _Atomic bool is_running;
+    _Atomic uint8_t closed;      /* TRP_CLOSED_*. Bits are only added. */
     _Atomic uint32_t fork_depth; /* Of the process that started it; before that UINT32_MAX. */
     sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
     trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
@@ -104,6 +112,17 @@ static TRP_ALWAYS_INLINE bool trp_is_throttled(const trp_runtime_t *runtime)
 static inline bool trp_node_is_usable(const troupe_node_t *node)
 {
     return node != NULL && !trp_runtime_is_inherited(node->runtime);
+}
+
+/* Relaxed: a sender that misses the change is covered by the drain that follows it. */
+static inline bool trp_runtime_is_closed(const trp_runtime_t *runtime, uint8_t what)
+{
+    return TRP_UNLIKELY((atomic_load_explicit(&runtime->closed, memory_order_relaxed) & what) != 0);
+}
+
+static inline void trp_runtime_close(trp_runtime_t *runtime, uint8_t what)
+{
+    atomic_fetch_or(&runtime->closed, what);
 }
 
 static inline uint32_t trp_runtime_system_index(const trp_runtime_t *runtime)

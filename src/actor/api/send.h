@@ -37,6 +37,14 @@ void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kin
                      const void *body, size_t size);
 void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message);
 
+/* Whether the running actor's messages can no longer leave the node. The node's own actors may try to the end. */
+static inline bool trp_send_is_closed(const trp_dispatcher_t *d)
+{
+    return trp_runtime_is_closed(d->runtime, TRP_CLOSED_NODES) && d->current != NULL &&
+           d->current->parent != d->runtime->guardian_system &&
+           d->index != trp_runtime_system_index(d->runtime);
+}
+
 /* Takes over a counted message whose target is on this node. */
 static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *message)
 {
@@ -99,6 +107,8 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id);
 /* Sets the function for the actor's newest ask, and returns that ask's id. */
 uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon);
+/* Declares the actor's newest ask a long poll, for which a stop does not wait. */
+void trp_ask_set_poll(troupe_actor_t *cell);
 /* Makes an open ask a request to `copies` subscribers, which fails once all have refused it. */
 void trp_ask_set_request(trp_dispatcher_t *d, uint64_t id, uint32_t copies, bool takes_many);
 /* Fails the ask `asker`, which may be on any node. */

@@ -19,6 +19,20 @@ typedef struct trp_dispatcher_stats {
 } trp_dispatcher_stats_t;
 
 trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d);
+
+/* Unfinished work besides the mail that can be handled now. */
+typedef struct trp_work {
+    pthread_t waiter; /* Set by the caller: the thread that waits, and so does no work. */
+    /* Mail that is held or stashed, asks that were made to handle a message, and what other threads are handling. */
+    uint64_t owed;
+    uint64_t open;   /* Offloads, holds and other asks. Some never end, such as long polls. */
+    uint64_t unread; /* Messages in inboxes that `waiter` does not read. */
+    uint64_t owed_until_ns;    /* The earliest time-out of what is owed. */
+    uint64_t offload_since_ns; /* Since when an actor has had offloads without a break. */
+} trp_work_t;
+
+/* Adds the work of the program's actors. Walks all actors of the dispatcher. */
+void trp_dispatcher_add_work(trp_dispatcher_t *d, trp_work_t *work);
 /* The time that the dispatcher has worked. It may go back by one round. Any thread. */
 uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d);
 /* The id of the actor that runs now or ran a moment ago, or 0. Any thread. */

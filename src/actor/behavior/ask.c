@@ -109,7 +109,7 @@ static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
         ask->copies = (uint32_t)(body >> COPIES_SHIFT);
     } else if (marks == TRP_ASK_COPY) {
         ask->refusals++;
-        ask->refusal = (uint16_t)(body <= TROUPE_EINTERNAL ? body : TROUPE_EFAILED);
+        ask->refusal = (uint8_t)(body <= TROUPE_EINTERNAL ? body : TROUPE_EFAILED);
     } else {
         return marks != 0;
     }
@@ -270,6 +270,16 @@ static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadl
     }
 }
 
+static uint8_t ask_purpose(const trp_message_t *cause, const troupe_actor_t *cell,
+                           uint32_t timeout_ms)
+{
+    if (TRP_UNLIKELY(timeout_ms == TROUPE_ASK_TIMEOUT_MAX_MS)) {
+        return TRP_ASK_POLL;
+    }
+    bool is_owed = cause != NULL && !trp_id_is_ask(cause->target) && cause->sender != cell->id;
+    return is_owed ? TRP_ASK_OWED : TRP_ASK_OWN;
+}
+
 troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id)
 {
@@ -284,6 +294,7 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     }
     ask->on_reply = on_reply;
     ask->context = context;
+    ask->purpose = ask_purpose(d->message, cell, timeout_ms);
     ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
     trp_ask_table_trail(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
     *ret_id = ask->id;
@@ -317,6 +328,11 @@ uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon)
     trp_ask_t *ask = ask_of_link(trp_list_last(&cell->extra->asks));
     ask->on_abandon = on_abandon;
     return ask->id;
+}
+
+void trp_ask_set_poll(troupe_actor_t *cell)
+{
+    ask_of_link(trp_list_last(&cell->extra->asks))->purpose = TRP_ASK_POLL;
 }
 
 TRP_NOINLINE void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)

@@ -40,6 +40,13 @@ typedef enum trp_ask_kind {
     TRP_ASK_SURVEY,  /* A request that takes answers until it fails. */
 } trp_ask_kind_t;
 
+/* Decides how long a stop waits for the ask. */
+typedef enum trp_ask_purpose {
+    TRP_ASK_OWN,  /* Made in an init, for a timer or after a reply. */
+    TRP_ASK_OWED, /* Made to handle another's message. */
+    TRP_ASK_POLL, /* Known to wait for new work. */
+} trp_ask_purpose_t;
+
 typedef struct trp_ask {
     uint64_t id;           /* Present id; its generation moves on as the ask ends. */
     troupe_actor_t *owner; /* NULL: free. An actor that ends takes its asks with it. */
@@ -57,7 +64,8 @@ typedef struct trp_ask {
     uint32_t later;    /* Its index + 1; 0: there is none. */
     uint32_t copies;   /* That a broadcast has made of the question; 0: none is known of. */
     uint32_t refusals; /* Of these. */
-    uint16_t refusal;  /* The last; a troupe_err_t. */
+    uint8_t refusal;   /* The last; a troupe_err_t. */
+    uint8_t purpose;   /* trp_ask_purpose_t */
     bool is_answered;  /* Its answer is in the asker's mailbox. */
     uint8_t kind;      /* trp_ask_kind_t */
 } trp_ask_t;

@@ -46,6 +46,9 @@ static troupe_err_t send_to_link(trp_dispatcher_t *d, const trp_outgoing_t *out)
 
 static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
+    if (trp_send_is_closed(d)) {
+        return TROUPE_ESTOPPED;
+    }
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     send_pace(d, out->to, out->sender.id);
     return send_to_link(d, out);
@@ -398,6 +401,9 @@ troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
     }
     if (d->fate != TRP_FATE_FREE) {
         return TROUPE_EBUSY;
+    }
+    if (to.node != d->uid && trp_send_is_closed(d)) {
+        return TROUPE_ESTOPPED;
     }
     /* Sent after the callback has returned: until then it reads the body. */
     d->fate = TRP_FATE_FORWARD;

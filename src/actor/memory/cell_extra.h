@@ -99,7 +99,9 @@ struct trp_extra {
     trp_becomes_t *becomes;
     /* threads/offload.c */
     uint32_t
-        incarnation; /* Restarts so far: results of an earlier one are not given to the next. */
+        incarnation;   /* Restarts so far: results of an earlier one are not given to the next. */
+    uint32_t offloads; /* Unfinished, without detached jobs. */
+    uint64_t offloads_since_ns; /* When there were none last. */
     /* flow/congestion.c, flow/pause.c */
     struct trp_congestion *congestion;
     trp_pause_t pause;

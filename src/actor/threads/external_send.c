@@ -220,6 +220,14 @@ troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *
                              trp_external_is_inside(runtime) ? 0 : deadline_ns);
 }
 
+/* A callback that uses a port is treated as an actor. */
+static bool external_is_closed(const trp_runtime_t *runtime, bool is_local)
+{
+    return trp_runtime_is_closed(runtime, is_local ? TRP_CLOSED_THREADS : TRP_CLOSED_PORTS) &&
+           (!trp_external_is_inside(runtime) ||
+            (!is_local && trp_runtime_is_closed(runtime, TRP_CLOSED_NODES)));
+}
+
 static void external_tell_of_replies(trp_dispatcher_t *d, void *payload, size_t size)
 {
     const troupe_ref_t inbox = TRP_PAYLOAD(troupe_ref_t, payload, size);
@@ -254,10 +262,11 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
     if (!trp_types_fits(&runtime->types, letter->type, letter->size)) {
         return trp_types_check(&runtime->types, letter->type, letter->size);
     }
-    if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+    bool is_local = letter->to.node == runtime->uid;
+    if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire) ||
+        external_is_closed(runtime, is_local)) {
         return TROUPE_ESTOPPED;
     }
-    bool is_local = letter->to.node == runtime->uid;
     uint32_t index = external_way(runtime, letter);
     if (index >= runtime->len || (is_local && (trp_id_slot(letter->to.id) == TRP_SLOT_DISPATCHER ||
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {

@@ -435,9 +435,8 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
     while (*len == 0 && err == TROUPE_OK &&
            (err = inbox_await(inbox, timeout_ms, &deadline_ns)) == TROUPE_OK) {
         err = inbox_take(inbox, ret_letters, len_max, len);
-        /* Relaxed: the inbox holds a reference. */
-        atomic_fetch_add_explicit(&trp_runtime_core(inbox->runtime)->refs, (uint32_t)*len,
-                                  memory_order_relaxed);
+        trp_runtime_ref_letters(inbox->runtime, (uint32_t)*len);
+        inbox->queue.reader = pthread_self();
         trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, (int64_t)*len};
         inbox_unlock(inbox);
     }
@@ -467,6 +466,7 @@ static void inbox_batch_end(inbox_batch_t *batch)
     }
     trp_messages_free(batch->inbox->runtime, done);
     pthread_mutex_lock(&batch->inbox->queue.mutex);
+    batch->inbox->queue.batches--;
     inbox_leave(batch->inbox);
 }
 
@@ -488,6 +488,8 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
         }
     }
     inbox->users++;
+    queue->batches++;
+    queue->reader = pthread_self();
     pthread_mutex_unlock(&queue->mutex);
     bool goes_on = true;
     while (goes_on && batch.taken < copied && !inbox_is_closed(inbox) &&

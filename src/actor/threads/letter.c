@@ -64,11 +64,7 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
         }
         if (runtime != NULL) {
             trp_depot_put_many(runtime->depot, blocks, used);
-            if (used > 2) { /* Relaxed: the reference that is dropped last orders these too. */
-                atomic_fetch_sub_explicit(&trp_runtime_core(runtime)->refs, used / 2 - 1,
-                                          memory_order_relaxed);
-            }
-            trp_runtime_unref(runtime);
+            trp_runtime_unref_letters(runtime, used / 2);
         }
     }
 }

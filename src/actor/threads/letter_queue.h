@@ -36,6 +36,8 @@ typedef struct trp_letter_queue {
     uint64_t size_total; /* Of all bodies that were pushed; of an object, what it weighs. */
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
     uint64_t counted;    /* Taken messages that the balance knows of. */
+    pthread_t reader;    /* The thread that has taken a message last. */
+    uint32_t batches;    /* That troupe_inbox_run is handling. */
     _Atomic uint64_t dropped;
     /* Relaxed: the mutex passes the messages, and this only decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;

@@ -306,6 +306,9 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
         trp_free(job);
         return err;
     }
+    if (size == 0 && extra->offloads++ == 0) {
+        extra->offloads_since_ns = d->now;
+    }
     return TROUPE_OK;
 }
 
@@ -331,6 +334,7 @@ troupe_err_t trp_offload_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_mes
     (void)d;
     offload_job_t job = *job_of(message);
     trp_free(job_of(message));
+    cell->extra->offloads -= job.job_size == 0 ? 1 : 0;
     if (job.incarnation != cell->extra->incarnation || (cell->flags & TRP_CELL_STOPPING) != 0) {
         (void)!job.done(NULL, NULL, job.result, job.context);
         return TROUPE_OK;

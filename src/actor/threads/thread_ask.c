@@ -54,7 +54,8 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
         trp_drop_taken(self, view, ask != NULL ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_LATE_REPLY);
         return TROUPE_ENOMEM;
     }
-    trp_letter_init(letter, trp_runtime_ref(d->runtime), d->message);
+    trp_runtime_ref_letters(d->runtime, 1);
+    trp_letter_init(letter, d->runtime, d->message);
     d->fate = TRP_FATE_KEPT;
     ask->replies[ask->replies_len++] = letter;
     return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;

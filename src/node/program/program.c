@@ -221,7 +221,7 @@ static node_end_t node_judge_state(const node_program_t *program)
     if (state == TROUPE_NODE_DOWN) {
         return NODE_IS_DOWN;
     }
-    return state == TROUPE_NODE_LEFT ? NODE_HAS_LEFT : NODE_RUNS;
+    return state == TROUPE_NODE_LEAVING || state == TROUPE_NODE_LEFT ? NODE_HAS_LEFT : NODE_RUNS;
 }
 
 /* Waits until something ends this incarnation. */
@@ -329,6 +329,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
                            ? troupe_node_create(&program->options, &program->node)
                            : troupe_node_recreate(&program->options, &program->node);
     if (err == TROUPE_OK) {
+        trp_node_of(program->node)->stops_to_leave = true;
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {

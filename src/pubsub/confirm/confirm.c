@@ -307,6 +307,9 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
     }
+    if (err == TROUPE_OK && trp_publish_is_closed(shard, topic)) {
+        err = TROUPE_ESTOPPED;
+    }
     if (err == TROUPE_OK) {
         err = confirm_create(shard, self, used, &confirm);
     }

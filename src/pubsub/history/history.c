@@ -140,7 +140,10 @@ troupe_err_t troupe_history_append(troupe_actor_t *self, troupe_text_t topic,
     }
     troupe_err_t err = trp_history_check(self, topic);
     if (err == TROUPE_OK) {
-        err = history_make_entry(self->dispatcher->types, type, trp_view_make(body, size), &entry);
+        err = trp_send_is_closed(self->dispatcher)
+                  ? TROUPE_ESTOPPED
+                  : history_make_entry(self->dispatcher->types, type, trp_view_make(body, size),
+                                       &entry);
     }
     return err == TROUPE_OK ? history_send_entry(self, topic, retention, &entry) : err;
 }

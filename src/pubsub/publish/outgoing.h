@@ -138,6 +138,20 @@ static inline void trp_publish_pace(trp_pubsub_shard_t *shard, const trp_route_c
     }
 }
 
+/* Whether a publish must fail with ESTOPPED, because it has receivers on other nodes and cannot leave this one. */
+static inline bool trp_publish_is_closed(const trp_pubsub_shard_t *shard,
+                                         const trp_route_cache_topic_t *topic)
+{
+    if (!trp_send_is_closed(shard->d)) {
+        return false;
+    }
+    bool is_remote = topic->targets->node_len > 0;
+    for (uint32_t i = 0; i < topic->targets->member_len; i++) {
+        is_remote = is_remote || topic->targets->members[i].node != 0;
+    }
+    return is_remote;
+}
+
 /* Counts and reports a cell that the ceiling refused. */
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;
 

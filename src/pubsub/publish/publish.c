@@ -102,6 +102,9 @@ static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe
                      (body.data == NULL && body.size > 0))) {
         return publish_misfit(shard, self, type, body.size);
     }
+    if (trp_publish_is_closed(shard, topic)) {
+        return TROUPE_ESTOPPED;
+    }
     trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id};
     if (TRP_UNLIKELY(body.size > TRP_PUBLISH_INLINE_MAX)) {
         return publish_large(shard, topic, &what);
@@ -191,6 +194,9 @@ troupe_err_t troupe_publish_shared(troupe_actor_t *self, troupe_topic_t handle, 
     troupe_err_t err = body != NULL ? trp_pubsub_shard_get(self, &shard) : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
+    }
+    if (err == TROUPE_OK && trp_publish_is_closed(shard, topic)) {
+        err = TROUPE_ESTOPPED;
     }
     if (err == TROUPE_OK) {
         trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type};

@@ -142,7 +142,9 @@ static troupe_err_t port_write(void *context, uint64_t deadline_ns)
         err = err == TROUPE_OK ? port_await_room(publisher, deadline_ns) : err;
     }
     if (TRP_LIKELY(err == TROUPE_OK)) {
-        err = port_set_topic(publisher, publish, &is_new);
+        err = trp_runtime_is_closed(publisher->runtime, TRP_CLOSED_PORTS)
+                  ? TROUPE_ESTOPPED
+                  : port_set_topic(publisher, publish, &is_new);
     }
     const bool is_first = err == TROUPE_OK && publisher->filling->size == 0;
     if (TRP_UNLIKELY(is_first)) {

@@ -54,6 +54,14 @@ static void node_check_links(troupe_node_t *node)
     }
 }
 
+void node_kill_servant(troupe_node_t *node, troupe_ref_t servant)
+{
+    troupe_port_t *port = NULL;
+    REQUIRE_OK(troupe_port_open(node, &port));
+    troupe_port_kill(port, servant);
+    troupe_port_close(&port);
+}
+
 void node_end(troupe_node_t **node)
 {
     node_check_links(*node);

@@ -20,6 +20,8 @@
 troupe_node_t *node_up(const troupe_node_t *seed);
 troupe_node_t *node_up_at(const char *seed);
 void node_end(troupe_node_t **node);
+/* For a servant that holds mail, which a stop would wait for. */
+void node_kill_servant(troupe_node_t *node, troupe_ref_t servant);
 /* Of `calc.desk`, whoever serves it. */
 troupe_proxy_t *node_proxy(troupe_node_t *node);
 /* Servants that the node knows and can reach. */

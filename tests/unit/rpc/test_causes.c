@@ -234,6 +234,7 @@ static void overload_and_time_say_so(void)
     check_call(proxy, CALC_ADD, &(calc_pair_t){0, 0}, TROUPE_EFULL, "too many calls");
     troupe_slot_cancel(&slots[0]);
     troupe_slot_cancel(&slots[1]);
+    node_kill_servant(scene.node, options.servant);
     node_end(&scene.node);
 }
 

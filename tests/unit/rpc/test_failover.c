@@ -119,6 +119,7 @@ static void what_one_servant_refuses_another_one_does(void)
     CHECK_EVENTUALLY(services_count(first) == 2, WAIT_MS);
     check_refusals(endpoint_proxy(first));
     check_refusals(node_proxy(first));
+    node_kill_servant(first, ref);
     node_end(&second);
     node_end(&first);
 }
