@@ -75,7 +75,8 @@ static void port_append(trp_port_publisher_t *publisher, const port_publish_t *p
         at += sizeof(*extra);
     }
     if (extra != NULL && extra->shared != NULL) {
-        buffer->weight += extra->shared->size + extra->shared->headers_size;
+        buffer->weight +=
+            (extra->shared->size + extra->shared->headers_size) / TRP_PORT_SHARED_FACTOR;
     } else {
         trp_copy(at, publish->body.data, publish->body.size);
         at += trp_port_pad(publish->body.size);

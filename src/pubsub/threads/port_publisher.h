@@ -24,10 +24,10 @@
 #include "actor/api/threads.h"
 #include "pubsub/threads/port_request.h"
 
-#define TRP_PORT_BUFFER_SIZE                                                                       \
-    (64u * 1024u) /* A buffer with so many bytes is full; shared bodies count. */
-#define TRP_PORT_INLINE_MAX (8u * 1024u) /* Larger bodies are shared ones. */
-#define TRP_PORT_EXTRA 0x8000u           /* Bit of a record's type. */
+#define TRP_PORT_BUFFER_SIZE (64u * 1024u) /* A buffer with so many bytes is full, */
+#define TRP_PORT_SHARED_FACTOR 16u         /* or with so many times that in shared bodies. */
+#define TRP_PORT_INLINE_MAX (8u * 1024u)   /* Larger bodies are shared ones. */
+#define TRP_PORT_EXTRA 0x8000u             /* Bit of a record's type. */
 
 _Static_assert(TROUPE_TYPES_MAX <= TRP_PORT_EXTRA, "the bit is free");
 
