@@ -33,6 +33,27 @@ typedef troupe_err_t (*troupe_setup_fn)(troupe_node_t *node, troupe_config_t *co
  * `setup` may be NULL. */
 TROUPE_API int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user);
 
+typedef struct troupe_main_options {
+    size_t size;           /* sizeof(troupe_main_options_t) */
+    troupe_setup_fn setup; /* Each callback may be NULL. */
+    /* These two follow each call of `setup`, also one that failed. They may block, and run on a thread of their own, so
+     * that a second signal still ends the process. Before the stop, threads can finish what they are sending. */
+    void (*before_stop)(troupe_node_t *node, void *user);
+    /* The node has stopped, so calls on its ports and inboxes have returned. It is destroyed or replaced next: join
+     * the threads that use it, and close its ports, inboxes and proxies. */
+    void (*after_stop)(troupe_node_t *node, void *user);
+    void *user;
+} troupe_main_options_t;
+
+#define TROUPE_MAIN_OPTIONS_INIT                                                                   \
+    {                                                                                              \
+        sizeof(troupe_main_options_t), 0, 0, 0, 0                                                  \
+    }
+
+/* troupe_main for a program with threads of its own. Under both functions, a stopped node is freed only when its last
+ * port and inbox are closed. Since 0.3. */
+TROUPE_API int troupe_main_with(int argc, char **argv, const troupe_main_options_t *options);
+
 TROUPE_END_DECLS
 
 #endif

@@ -49,8 +49,21 @@ void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
     }
 }
 
+static void runtime_drop_handle(trp_runtime_t *runtime)
+{
+    if (trp_refs_drop(&trp_runtime_core(runtime)->handles)) {
+        trp_runtime_core(runtime)->on_unused(runtime->node);
+    }
+}
+
+void trp_runtime_when_unused(trp_runtime_t *runtime, void (*fn)(troupe_node_t *node))
+{
+    trp_runtime_core(runtime)->on_unused = fn;
+    runtime_drop_handle(runtime);
+}
+
 void trp_runtime_unref(trp_runtime_t *runtime)
 {
-    atomic_fetch_sub(&trp_runtime_core(runtime)->handles, 1);
+    runtime_drop_handle(runtime);
     trp_runtime_unref_letters(runtime, 1);
 }

@@ -60,6 +60,7 @@ typedef struct trp_runtime_core {
     trp_shared_counters_t external; /* Of application threads and offloaded jobs. */
     _Atomic uint32_t refs;          /* The node's, and one for each letter, port and inbox. */
     _Atomic uint32_t handles;       /* The same without the letters. */
+    void (*on_unused)(troupe_node_t *node);
     _Atomic uint32_t retired_next;
     trp_node_cleanup_t *_Atomic retired[TRP_RETIRED_LEN];
 } trp_runtime_core_t;

@@ -452,19 +452,9 @@ troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
     return err;
 }
 
-void troupe_node_destroy(troupe_node_t **public_node)
+static void node_free(troupe_node_t *public_node)
 {
-    if (public_node == NULL || *public_node == NULL) {
-        return;
-    }
-    trp_node_t *node = trp_node_of(*public_node);
-    if (node->started_ms != 0 && !trp_node_is_usable(*public_node)) {
-        *public_node = NULL; /* Its threads and sockets are the parent process's. */
-        return;
-    }
-    if (node->started_ms != 0) {
-        (void)!troupe_node_stop(*public_node, 0);
-    }
+    trp_node_t *node = trp_node_of(public_node);
     trp_node_cluster_destroy(&node->cluster);
     trp_rpc_destroy(&node->rpc);
     trp_entities_destroy(&node->entities);
@@ -480,6 +470,27 @@ void troupe_node_destroy(troupe_node_t **public_node)
     pthread_mutex_destroy(&node->mutex);
     trp_settings_fini(&node->settings);
     trp_free(node);
+}
+
+void troupe_node_destroy(troupe_node_t **public_node)
+{
+    if (public_node == NULL || *public_node == NULL) {
+        return;
+    }
+    trp_node_t *node = trp_node_of(*public_node);
+    if (node->started_ms != 0 && !trp_node_is_usable(*public_node)) {
+        *public_node = NULL; /* Its threads and sockets are the parent process's. */
+        return;
+    }
+    if (node->started_ms != 0) {
+        (void)!troupe_node_stop(*public_node, 0);
+    }
+    if (node->is_of_main) {
+        trp_log_init(&node->log, NULL, NULL, TROUPE_LOG_ERROR); /* Its sink may go first. */
+        trp_runtime_when_unused(node->base.runtime, node_free);
+    } else {
+        node_free(*public_node);
+    }
     *public_node = NULL;
 }
 
@@ -531,7 +542,7 @@ troupe_err_t troupe_node_leave(troupe_node_t *public_node)
         trp_node_set_state(node, TROUPE_NODE_LEFT, TROUPE_OK); /* It never was a member. */
         return TROUPE_OK;
     }
-    if (node->stops_to_leave && troupe_node_is_up(public_node)) {
+    if (node->is_of_main && troupe_node_is_up(public_node)) {
         trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
         return TROUPE_OK;
     }

@@ -71,8 +71,9 @@ typedef struct trp_node {
     pthread_t leave_thread;
     _Atomic bool is_leave_canceled; /* While a stop waits for that thread. */
     _Atomic uint32_t leave_error;   /* The troupe_err_t of its drain. */
-    bool stops_to_leave;            /* The program stops the node when the state is LEAVING. */
-    _Atomic uint64_t declared;      /* Unfinished work of troupe_node_work_begin. */
+    /* Run by troupe_main, which stops it when it is LEAVING, and cannot know when threads are done with it. */
+    bool is_of_main;
+    _Atomic uint64_t declared; /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
 
 static inline trp_node_t *trp_node_of(troupe_node_t *node)

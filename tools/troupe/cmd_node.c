@@ -25,7 +25,8 @@ tool_exit_t tool_run_node(const tool_args_t *args)
             puts(args->is_json ? "{\"ok\":true}" : "the configuration is good");
         }
     } else {
-        code = (tool_exit_t)trp_program_run("troupe", config, NULL, NULL);
+        code = (tool_exit_t)trp_program_run("troupe", config,
+                                            &(troupe_main_options_t)TROUPE_MAIN_OPTIONS_INIT);
     }
     troupe_config_destroy(&config);
     return code;

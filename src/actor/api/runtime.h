@@ -152,6 +152,8 @@ void trp_runtime_end_users(trp_dispatcher_t *d);
 /* Ends the dispatchers. A receive that does not return holds it up. */
 void trp_runtime_stop(trp_runtime_t *runtime);
 void trp_runtime_destroy(trp_runtime_t **runtime);
+/* Calls `fn` with the node as soon as no port or inbox is open: at once, or in the last close. Call it once. */
+void trp_runtime_when_unused(trp_runtime_t *runtime, void (*fn)(troupe_node_t *node));
 
 /* ---- other nodes ----------------------------------------------------------------------------- */
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/memory.h"
+#include "base/sized.h"
 #include "node/config/option.h"
 #include "node/program/program.h"
 #include "node/program/program_config.h"
@@ -56,7 +57,7 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
     return true;
 }
 
-static trp_exit_t main_run(const main_args_t *args, troupe_setup_fn setup, void *user)
+static trp_exit_t main_run(const main_args_t *args, const troupe_main_options_t *options)
 {
     if (args->is_help) {
         (void)fprintf(stdout,
@@ -79,7 +80,7 @@ static trp_exit_t main_run(const main_args_t *args, troupe_setup_fn setup, void 
         code = trp_program_check(args->name, config);
         (void)fputs(code == TRP_EXIT_OK ? "the configuration is good\n" : "", stdout);
     } else {
-        code = trp_program_run(args->name, config, setup, user);
+        code = trp_program_run(args->name, config, options);
     }
     troupe_config_destroy(&config);
     return code;
@@ -87,13 +88,23 @@ static trp_exit_t main_run(const main_args_t *args, troupe_setup_fn setup, void 
 
 int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user)
 {
+    const troupe_main_options_t options = {.size = sizeof(options), .setup = setup, .user = user};
+    return troupe_main_with(argc, argv, &options);
+}
+
+int troupe_main_with(int argc, char **argv, const troupe_main_options_t *options)
+{
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (options == NULL) {
+        return TRP_EXIT_USAGE;
+    }
     const char *path = argc > 0 && argv != NULL ? argv[0] : "troupe";
     const char *slash = strrchr(path, '/');
     main_args_t args = {.name = slash != NULL ? slash + 1 : path};
     args.flags = trp_calloc(argc > 0 ? (size_t)argc : 1, sizeof(*args.flags));
     trp_exit_t code = TRP_EXIT_FAILED;
     if (args.flags != NULL) {
-        code = main_parse(argv != NULL ? argc : 0, argv, &args) ? main_run(&args, setup, user)
+        code = main_parse(argv != NULL ? argc : 0, argv, &args) ? main_run(&args, options)
                                                                 : TRP_EXIT_USAGE;
     }
     trp_free((void *)args.flags);

@@ -47,8 +47,7 @@ typedef enum node_end {
 
 typedef struct node_program {
     const char *name;
-    troupe_setup_fn setup;
-    void *user;
+    troupe_main_options_t hooks;
     troupe_config_t *config;
     troupe_node_options_t options;
     trp_log_sink_t sink;
@@ -261,7 +260,13 @@ static node_end_t node_wait(node_program_t *program)
 static void *node_stop_main(void *user)
 {
     node_program_t *program = user;
+    if (program->hooks.before_stop != NULL) {
+        program->hooks.before_stop(program->node, program->hooks.user);
+    }
     program->stop_error = troupe_node_stop(program->node, program->stop_timeout_ms);
+    if (program->hooks.after_stop != NULL) {
+        program->hooks.after_stop(program->node, program->hooks.user);
+    }
     /* Release: pairs with the acquire of node_stop, which reads stop_error. */
     atomic_store_explicit(&program->is_stopped, true, memory_order_release);
     node_wake(program);
@@ -289,7 +294,8 @@ static troupe_err_t node_stop(node_program_t *program)
     pthread_t thread;
     atomic_store(&program->is_stopped, false);
     if (trp_thread_start("troupe-stop", node_stop_main, program, &thread) != TROUPE_OK) {
-        return troupe_node_stop(program->node, program->stop_timeout_ms);
+        (void)node_stop_main(program);
+        return program->stop_error;
     }
     node_stop_wait(program);
     pthread_join(thread, NULL);
@@ -329,14 +335,15 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
                            ? troupe_node_create(&program->options, &program->node)
                            : troupe_node_recreate(&program->options, &program->node);
     if (err == TROUPE_OK) {
-        trp_node_of(program->node)->stops_to_leave = true;
+        trp_node_of(program->node)->is_of_main = true;
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {
         return node_complain_start(program, err);
     }
-    err = program->setup != NULL ? program->setup(program->node, program->config, program->user)
-                                 : TROUPE_OK;
+    if (program->hooks.setup != NULL) {
+        err = program->hooks.setup(program->node, program->config, program->hooks.user);
+    }
     if (err != TROUPE_OK) {
         trp_program_complain(program->name, "setup failed: %s", troupe_err_text(err));
         trp_notify_stopping(&program->notify);
@@ -385,10 +392,10 @@ static trp_exit_t node_live(node_program_t *program)
     }
 }
 
-trp_exit_t trp_program_run(const char *name, troupe_config_t *config, troupe_setup_fn setup,
-                           void *user)
+trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
+                           const troupe_main_options_t *hooks)
 {
-    node_program_t program = {.name = name, .setup = setup, .user = user, .config = config};
+    node_program_t program = {.name = name, .hooks = *hooks, .config = config};
     node_read_config(&program);
     if (!node_open_log(&program)) {
         return TRP_EXIT_FAILED;

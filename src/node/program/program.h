@@ -20,9 +20,9 @@ typedef enum trp_exit {
     TRP_EXIT_DOWNED = 6,  /* The cluster downed the node, and it was not to come back. */
 } trp_exit_t;
 
-/* Runs a node until it is told to stop. `name` begins each message on standard error. `setup` may be NULL. */
-trp_exit_t trp_program_run(const char *name, troupe_config_t *config, troupe_setup_fn setup,
-                           void *user);
+/* Runs a node until it is told to stop. `name` begins each message on standard error. */
+trp_exit_t trp_program_run(const char *name, troupe_config_t *config,
+                           const troupe_main_options_t *hooks);
 
 /* Opens the files of a checked configuration, and reports on standard error. USAGE: the node would not start. */
 trp_exit_t trp_program_check(const char *name, const troupe_config_t *config);

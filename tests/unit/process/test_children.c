@@ -199,6 +199,46 @@ static void under_troupe_main_a_job_in_system_does_not_swallow_sigint(void)
     run_in_child(run_main);
 }
 
+static troupe_err_t open_port_and_leave(troupe_node_t *own, troupe_config_t *config, void *calls)
+{
+    (void)config;
+    *(uint32_t *)calls = 1;
+    CHECK_OK(troupe_port_open(own, &port));
+    return troupe_node_leave(own);
+}
+
+static void note_before_stop(troupe_node_t *own, void *calls)
+{
+    CHECK_LT_U64(troupe_node_state(own), TROUPE_NODE_STOPPING);
+    CHECK_EQ_U64((*(uint32_t *)calls)++, 1);
+}
+
+static void note_after_stop(troupe_node_t *own, void *calls)
+{
+    CHECK_EQ_U64(troupe_node_state(own), TROUPE_NODE_STOPPED);
+    CHECK_EQ_U64((*(uint32_t *)calls)++, 2);
+    node = own;
+}
+
+static void run_main_with_a_port(void)
+{
+    uint32_t calls = 0;
+    const troupe_main_options_t options = {sizeof(options), open_port_and_leave, note_before_stop,
+                                           note_after_stop, &calls};
+    char *words[] = {(char[]){"test"}, (char[]){"--log.level=error"},
+                     (char[]){"--admin.socket=none"}, NULL};
+    CHECK_EQ_I64(troupe_main_with(3, words, &options), 0);
+    CHECK_EQ_U64(calls, 3);
+    CHECK_EQ_U64(troupe_node_state(node), TROUPE_NODE_STOPPED);
+    CHECK_ERR(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "a", 1, 0), TROUPE_ESTOPPED);
+    troupe_port_close(&port);
+}
+
+static void troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port(void)
+{
+    run_in_child(run_main_with_a_port);
+}
+
 /* ---- fork ------------------------------------------------------------------------------------ */
 
 static void call_the_parents_node(void)
@@ -285,6 +325,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
     CHECK_CASE(under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order),
     CHECK_CASE(under_troupe_main_a_job_in_system_does_not_swallow_sigint),
+    CHECK_CASE(troupe_main_tells_of_its_stop_and_keeps_the_node_for_an_open_port),
     CHECK_CASE(a_forked_child_is_refused_and_the_parent_goes_on),
     CHECK_CASE(a_child_of_a_callback_is_not_the_actor),
     CHECK_CASE(a_daemon_starts_a_node_that_was_created_before_its_fork),
