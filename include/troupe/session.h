@@ -8,7 +8,8 @@
  * Input is split into frames (<troupe/framing.h>). `receive` gets each frame in order, as a
  * TROUPE_TYPE_BYTES message with `is_frame` and without a sender. It also gets messages from other
  * actors. Reading pauses while the mailbox is half full or holds more than 1,024 messages or 1 MiB,
- * so TCP slows the client and nothing is dropped.
+ * so TCP slows the client and nothing is dropped. Stashed frames count too, so do not stash that
+ * much while waiting for a later frame.
  *
  * With TROUPE_TRANSPORT_DATAGRAM (UDP), each sent frame is one datagram of at most 65,507 bytes.
  * Without framing, each received datagram is a frame, even if empty. With framing, it holds one or

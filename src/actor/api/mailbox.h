@@ -23,6 +23,8 @@ typedef struct trp_mailbox_bounds {
     uint32_t stash_len;
     uint32_t len_max; /* Valid with TRP_CELL_BOUNDED and for an inbox, as is the next. */
     size_t size_max;
+    uint32_t stashed_frames; /* The part of the stash that a session's client has sent. */
+    size_t stashed_frames_size;
 } trp_mailbox_bounds_t;
 
 /* Whether a message can be pushed without any further check. */

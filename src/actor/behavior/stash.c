@@ -20,6 +20,10 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
     extra->stash_tail = message;
     extra->bounds.stash_len++;
     extra->stash_size += message->size;
+    if ((message->flags & TRP_MESSAGE_FRAME) != 0) {
+        extra->bounds.stashed_frames++;
+        extra->bounds.stashed_frames_size += message->size;
+    }
 }
 
 trp_message_t *trp_stash_pop(troupe_actor_t *cell)
@@ -45,6 +49,8 @@ void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
     extra->stash_head = NULL;
     extra->bounds.stash_len = 0;
     extra->stash_size = 0;
+    extra->bounds.stashed_frames = 0;
+    extra->bounds.stashed_frames_size = 0;
     trp_mailbox_prepend(d, cell, first, extra->stash_tail);
     trp_mailbox_kick(d, cell);
 }

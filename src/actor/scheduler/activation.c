@@ -445,6 +445,7 @@ static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, tr
 
 bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err)
 {
+    const bool is_stashed = d->fate == TRP_FATE_STASH; /* The reader must check its mark. */
     if (d->fate != TRP_FATE_FREE) {
         spot_keep(d, cell, &spot->header, trp_view_make(spot->view.body, spot->view.size));
     }
@@ -454,7 +455,7 @@ bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot
     if (d->attention) {
         activation_attend(d, cell);
     }
-    if (cell->head != NULL || cell->urgent != NULL || d->park_on != NULL ||
+    if (is_stashed || cell->head != NULL || cell->urgent != NULL || d->park_on != NULL ||
         (cell->flags & TRP_CELL_BLOCKED) != 0) {
         return false;
     }

@@ -58,7 +58,11 @@ static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *a
 /* A text goes round for as long as the case lasts. */
 static troupe_err_t keeper_told(troupe_actor_t *self, const troupe_message_t *message)
 {
+    if (message->size == 2 && message->type.id == TROUPE_TYPE_BYTES.id) {
+        return troupe_stash(self);
+    }
     atomic_fetch_add(&record.told, 1);
+    troupe_unstash_all(self);
     if (message->type.id != TROUPE_TYPE_TEXT.id || atomic_load(&record.is_over)) {
         return TROUPE_OK;
     }
@@ -75,7 +79,7 @@ static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
         return keeper_told(self, message);
     }
     if (message->size == 2) {
-        return troupe_stash(self);
+        return atomic_load(&record.told) > 0 ? TROUPE_OK : troupe_stash(self);
     }
     if (message->size < sizeof(number)) { /* An order to wait. */
         CHECK_OK(troupe_watch(self, record.gate));
@@ -404,7 +408,6 @@ static void a_client_gets_half_of_a_small_mailbox_and_waits_then(void)
 /* What is put aside counts as well, and there is no mail whose end could be waited for. */
 static void a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either(void)
 {
-    static const uint8_t aside[] = {2, 0, 0, 0, 'a', 'a'};
     const uint32_t len = 100;
     size_t size = 0;
     uint8_t *numbers = make_numbers(len, 4, &size);
@@ -412,10 +415,12 @@ static void a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either(vo
     lobby.options.session.mail_len_max = 4;
     begin();
     int client = client_connect(&lobby);
+    CHECK_EVENTUALLY(atomic_load(&record.book.opened) == 1, STAGE_PATIENCE_MS);
     for (uint32_t i = 0; i < 4; i++) {
-        CHECK_TRUE(client_write(client, aside, sizeof(aside)));
-        CHECK_EVENTUALLY(lobby_traffic(&lobby).frames_in == i + 1, STAGE_PATIENCE_MS);
+        CHECK_OK(troupe_port_tell(lobby.stage.port, latest_ref(&record.who), troupe_ref_none(),
+                                  TROUPE_TYPE_BYTES, "aa", 2, STAGE_PATIENCE_MS));
     }
+    (void)stage_stats(&lobby.stage); /* It follows the four to the session's dispatcher. */
     CHECK_TRUE(client_write(client, wait_order, sizeof(wait_order)));
     CHECK_EVENTUALLY(atomic_load(&record.waits), STAGE_PATIENCE_MS);
     const uint64_t before = lobby_traffic(&lobby).bytes_in;
@@ -426,6 +431,28 @@ static void a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either(vo
     CHECK_EQ_U64(atomic_load(&record.unordered), 0);
     CHECK_EQ_U64(full_drops(), 0);
     free(numbers);
+    (void)close(client);
+    finish();
+}
+
+static void a_session_that_stashes_its_frames_stops_reading(void)
+{
+    static const uint8_t aside[] = {2, 0, 0, 0, 'a', 'a'};
+    uint8_t frames[100 * sizeof(aside)];
+    for (size_t i = 0; i < sizeof(frames); i += sizeof(aside)) {
+        memcpy(frames + i, aside, sizeof(aside));
+    }
+    prepare();
+    lobby.options.session.mail_len_max = 10;
+    begin();
+    int client = client_connect(&lobby);
+    CHECK_TRUE(client_write(client, frames, sizeof(frames)));
+    CHECK_EVENTUALLY(lobby_traffic(&lobby).frames_in >= 5, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(lobby_traffic(&lobby).frames_in, 5);
+    CHECK_OK(troupe_port_tell(lobby.stage.port, latest_ref(&record.who), troupe_ref_none(),
+                              TROUPE_TYPE_BYTES, "go!", 3, STAGE_PATIENCE_MS));
+    CHECK_EVENTUALLY(lobby_traffic(&lobby).frames_in == 100, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(full_drops(), 0);
     (void)close(client);
     finish();
 }
@@ -475,6 +502,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(nor_do_windows_that_close_meanwhile),
     CHECK_CASE(a_client_is_read_though_others_always_have_something_to_say),
     CHECK_CASE(a_client_gets_half_of_a_small_mailbox_and_waits_then),
+    CHECK_CASE(a_session_that_stashes_its_frames_stops_reading),
     CHECK_CASE(a_mailbox_that_is_full_of_what_was_put_aside_makes_no_hole_either),
     CHECK_CASE(sockets_have_the_buffers_that_were_asked_for),
 };

@@ -23,9 +23,12 @@ typedef struct trp_mail_mark {
     size_t size;
 } trp_mail_mark_t;
 
+/* Stashed frames count. Stashed messages of others do not, because they may be waiting for the client's next frame. */
 static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
-    return cell->mail_len >= mark->len || cell->mail_size >= mark->size;
+    const trp_mailbox_bounds_t *bounds = (const void *)cell->extra;
+    return cell->mail_len + (bounds != NULL ? bounds->stashed_frames : 0) >= mark->len ||
+           cell->mail_size + (bounds != NULL ? bounds->stashed_frames_size : 0) >= mark->size;
 }
 
 /* Whether there is room for another frame. What the actor has put aside may fill the mailbox before the mark is reached;
@@ -41,8 +44,8 @@ static inline bool trp_mail_mark_has_room(const trp_mail_mark_t *mark, const tro
  * client's, of which there are few left then, or none. */
 static inline bool trp_mail_mark_has_eased(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
-    return cell->head == NULL ||
-           ((cell->head->flags & TRP_MESSAGE_FRAME) == 0 && !trp_mail_mark_is_reached(mark, cell));
+    return (cell->head == NULL || (cell->head->flags & TRP_MESSAGE_FRAME) == 0) &&
+           !trp_mail_mark_is_reached(mark, cell);
 }
 
 #endif

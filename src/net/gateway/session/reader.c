@@ -211,7 +211,8 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
         if (reader_is_over(session)) {
             return READER_OVER;
         }
-        if (!trp_spot_is_free(session->cell)) {
+        if (!trp_spot_is_free(session->cell) ||
+            trp_mail_mark_is_reached(&session->source->rules.mail, session->cell)) {
             return reader_queue(session, bytes);
         }
         verdict = session->source->framer.opcode == 0 ? reader_hand_over_bytes(session, bytes)
