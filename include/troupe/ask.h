@@ -6,7 +6,10 @@
  * `on_reply` is called exactly once, on the asker's dispatcher, between two receives. It gets the
  * reply or an error: ETIMEOUT, ENOACTOR, EUNREACHABLE or ENODE (the receiver's node), EFULL (its
  * mailbox), ESTOPPED, or the error that its receive returned. After the asker stops or restarts,
- * `on_reply` is not called. Late replies are dead letters. Since 0.1. */
+ * `on_reply` is not called. Late replies are dead letters.
+ *
+ * The question carries the deadline. A receiver skips a question that has expired. Under a lasting
+ * overload it also skips older questions, to answer the newer ones in time. Since 0.1. */
 
 #ifndef TROUPE_ASK_H
 #define TROUPE_ASK_H
@@ -35,6 +38,27 @@ TROUPE_API troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe
 /* Fails the ask or request being handled with that error. The actor itself goes on. EINVAL: `error` is no error;
  * ENOENT: the sender is not asking. Since 0.2. */
 TROUPE_API troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error);
+
+/* The rest is since 0.3. */
+
+/* Whether a sender waits for an answer. Any thread. */
+TROUPE_API bool troupe_ref_is_ask(troupe_ref_t ref);
+
+/* As troupe_reply_error, at any later time. `asker` is the sender of the question. */
+TROUPE_API troupe_err_t troupe_ask_fail(troupe_actor_t *self, troupe_ref_t asker,
+                                        troupe_err_t error);
+
+#define TROUPE_NO_DEADLINE UINT32_MAX
+
+/* The time until the ask or request being handled times out; 0 if it has. Time on the network is not subtracted.
+ * TROUPE_NO_DEADLINE for other messages, service calls, troupe_entity_ask, asks of durable entities, and older nodes. */
+TROUPE_API uint32_t troupe_time_left_ms(const troupe_actor_t *self);
+
+/* The actor's newest open ask or request, or none. Call it right after troupe_ask or troupe_request. */
+TROUPE_API troupe_ref_t troupe_ask_last(const troupe_actor_t *self);
+/* Ends that ask, so that its `on_reply` is not called any more. The receiver may still handle the question. ENOENT: the
+ * ask has ended, or is another actor's; EPERM: it belongs to a service call or a hub's client. */
+TROUPE_API troupe_err_t troupe_ask_cancel(troupe_actor_t *self, troupe_ref_t asker);
 
 TROUPE_END_DECLS
 

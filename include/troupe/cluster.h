@@ -127,7 +127,7 @@ TROUPE_API troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *con
 TROUPE_API troupe_err_t troupe_cluster_found(troupe_node_t *node);
 
 /* Makes a member leave gracefully, with handover. ENODE: no such member. To make this node leave,
- * use troupe_node_leave. */
+ * use troupe_node_leave. Unlike that and `troupe leave`, this call does not wait for the member's work. */
 TROUPE_API troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid);
 
 /* Declares a member down, at once and for good. Use it only if the process is gone or will be: a

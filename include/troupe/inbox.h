@@ -67,6 +67,8 @@ TROUPE_API uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox);
 typedef struct troupe_letter troupe_letter_t;
 /* The message inside; valid until the letter is freed. */
 TROUPE_API const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter);
+/* As troupe_time_left_ms of <troupe/ask.h>. A receive skips requests as an actor does. Since 0.3. */
+TROUPE_API uint32_t troupe_letter_time_left_ms(const troupe_letter_t *letter);
 /* Frees and nulls. NULL is allowed. */
 TROUPE_API void troupe_letter_free(troupe_letter_t **letter);
 /* The same for an array of letters, which is faster than one by one. Since 0.2. */

@@ -48,11 +48,22 @@ TROUPE_API troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t
                                             troupe_type_t type, const void *body, size_t size);
 
 /* Finds a header of the message being handled, by name or by index. The text is valid as long as the body, and is not
- * zero-terminated. A forward keeps the headers within a node, but not to another node. */
+ * zero-terminated. A forward keeps the headers, except to a node before release 0.3. Also works in `on_reply`. */
 TROUPE_API bool troupe_message_header(const troupe_actor_t *self, const char *name,
                                       troupe_text_t *ret_value);
 TROUPE_API bool troupe_message_header_at(const troupe_actor_t *self, size_t index,
                                          troupe_header_t *ret_header);
+
+typedef struct troupe_header_list {
+    const troupe_header_t *items;
+    size_t len;
+} troupe_header_list_t;
+
+/* As troupe_tell, with headers, which are copied. To reply, pass the sender of the question. A node before release 0.3
+ * gets the body alone. EINVAL and ETOOBIG also for the headers. Since 0.3. */
+TROUPE_API troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
+                                                 troupe_header_list_t headers, troupe_type_t type,
+                                                 const void *body, size_t size);
 
 /* ---- requests -------------------------------------------------------------------------------- */
 

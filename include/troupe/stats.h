@@ -41,6 +41,8 @@ typedef struct troupe_stats {
     /* Memory that the message pools hold, used or not, without an unassigned rest below 2 MiB. Each
      * power-of-two size class keeps its peak until the node ends. */
     uint64_t pool_kept_bytes;
+    /* Requests skipped for their deadline. They are a part of TROUPE_DROP_LATE_REPLY. Since 0.3. */
+    uint64_t expired;
 } troupe_stats_t;
 
 /* Reads the counters of each dispatcher in turn. TROUPE_ETIMEOUT: a dispatcher or the link did not

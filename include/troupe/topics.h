@@ -118,6 +118,12 @@ TROUPE_API const char *troupe_letter_topic(const troupe_letter_t *letter, size_t
  * that on_reply would get. A letter with an error has an empty body. The outputs may be NULL. Since 0.3. */
 TROUPE_API bool troupe_letter_answer(const troupe_letter_t *letter, uint64_t *ret_tag,
                                      troupe_err_t *ret_error);
+/* As troupe_inbox_reply, with headers as for troupe_tell_with_headers. Uses the type, body and size of `reply`. Since
+ * 0.3. */
+TROUPE_API troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
+                                                        troupe_header_list_t headers,
+                                                        const troupe_message_t *reply,
+                                                        uint32_t timeout_ms);
 /* As troupe_message_header and troupe_message_header_at. */
 TROUPE_API bool troupe_letter_header(const troupe_letter_t *letter, const char *name,
                                      troupe_text_t *ret_value);

@@ -37,6 +37,9 @@ typedef struct troupe_type {
 #define TROUPE_TYPE_BYTES ((troupe_type_t){1})
 /* UTF-8 text; registered on every node. */
 #define TROUPE_TYPE_TEXT ((troupe_type_t){2})
+/* Bytes, up to TROUPE_BLOB_SIZE_MAX of them; registered on every node. Since 0.3. */
+#define TROUPE_TYPE_BLOB ((troupe_type_t){6})
+#define TROUPE_BLOB_SIZE_MAX 1048576u
 
 #define TROUPE_TYPES_MAX 4096                       /* Types a node can register. */
 #define TROUPE_TYPE_NAME_SIZE_MAX 255               /* Bytes of a type's name. */

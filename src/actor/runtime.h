@@ -58,6 +58,7 @@ typedef struct trp_runtime_core {
     bool is_user_ended;
     bool is_system_ended;
     trp_shared_counters_t external; /* Of application threads and offloaded jobs. */
+    _Atomic uint64_t expired;       /* Requests that were skipped. */
     _Atomic uint32_t refs;          /* The node's, and one for each letter, port and inbox. */
     _Atomic uint32_t handles;       /* The same without the letters. */
     void (*on_unused)(troupe_node_t *node);

@@ -233,6 +233,7 @@ static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
     stats->pool_bytes = trp_depot_used(runtime->depot);
     stats->pool_kept_bytes = trp_depot_kept(runtime->depot);
     stats->dispatchers = runtime->len;
+    stats->expired = atomic_load(&trp_runtime_core(runtime)->expired);
     const trp_remote_port_t *remote = &runtime->remote;
     return remote->account == NULL
                ? TROUPE_OK

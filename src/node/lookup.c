@@ -17,6 +17,7 @@
 #define LOOKUP_TYPE_NAME "troupe.lookup"
 #define LOOKUP_SCHEME "troupe://"
 #define LOOKUP_REQUEST_SIZE_MAX (1u + 8u + TROUPE_PATH_SIZE_MAX)
+#define LOOKUP_LEAVE 3u /* A message of this one byte asks the node to leave. */
 #define LOOKUP_REPLY_SIZE (1u + 3u * 8u)
 
 /* What the service passes on to the actor when a reply has come. */
@@ -126,6 +127,10 @@ static void lookup_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, 
 {
     trp_node_t *node = context;
     trp_lookup_message_t message;
+    if (data.size == 1 && data.data[0] == LOOKUP_LEAVE) {
+        (void)!troupe_node_leave(&node->base);
+        return;
+    }
     if (trp_lookup_read(data, &message) != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "lookup.malformed",
                 "peer=%016llx size=%zu", (unsigned long long)uid, data.size);
@@ -144,6 +149,16 @@ static void lookup_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, 
     in.type = node->lookup_type.id;
     in.origin = TRP_MADE;
     trp_deliver_user(d, &in);
+}
+
+troupe_err_t trp_lookup_ask_to_leave(trp_node_t *node, uint64_t uid)
+{
+    const uint8_t wish = LOOKUP_LEAVE;
+    trp_link_peer_info_t peer;
+    bool can_ask = trp_link_peer(node->link, uid, &peer) == TROUPE_OK &&
+                   peer.state == TRP_LINK_UP && peer.takes_requests;
+    return can_ask ? trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, &wish, sizeof(wish))
+                   : TROUPE_EUNREACHABLE;
 }
 
 /* ---- the actor ----------------------------------------------------------------------------------------- */

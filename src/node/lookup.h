@@ -52,4 +52,7 @@ enum {
 
 troupe_err_t trp_lookup_read(trp_view_t data, trp_lookup_message_t *ret_message);
 
+/* Asks a member to finish its work and leave. Fails if it is unreachable, or too old for that. Any thread. */
+troupe_err_t trp_lookup_ask_to_leave(trp_node_t *node, uint64_t uid);
+
 #endif

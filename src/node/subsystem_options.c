@@ -198,11 +198,29 @@ static bool node_has_pubsub_role(const trp_node_t *node, const char *const *role
     return has_role;
 }
 
+/* The ids before the blob's are those of pub/sub, which a node may lack. */
+static troupe_err_t node_add_blob_type(trp_node_t *node)
+{
+    trp_types_t *types = &node->base.runtime->types;
+    const troupe_type_options_t options = {.size = sizeof(options),
+                                           .name = "troupe.blob",
+                                           .version = 1,
+                                           .size_max = TROUPE_BLOB_SIZE_MAX};
+    troupe_type_t type = {0};
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && trp_types_at(types, TROUPE_TYPE_BLOB.id - 1) == NULL) {
+        err = trp_types_register_local(types, "troupe.unused", 1, &type);
+    }
+    err = err == TROUPE_OK ? trp_types_register(types, &options, &type) : err;
+    TRP_ASSERT(err != TROUPE_OK || type.id == TROUPE_TYPE_BLOB.id);
+    return err;
+}
+
 troupe_err_t trp_node_make_pubsub(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
     if (!node_has_pubsub_role(node, own->roles.items, own->roles.len)) {
-        return TROUPE_OK;
+        return node_add_blob_type(node);
     }
     trp_pubsub_options_t options;
     memset(&options, 0, sizeof(options));
@@ -215,6 +233,9 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
     options.routing = (troupe_routing_t)own->pubsub_routing;
     options.no_dead_letters = own->pubsub_no_dead_letters;
     troupe_err_t err = trp_pubsub_create(&options, &node->pubsub);
+    if (err == TROUPE_OK) {
+        err = node_add_blob_type(node);
+    }
     if (err != TROUPE_OK) {
         return err;
     }

@@ -244,7 +244,7 @@ static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_l
 {
     (void)context;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    trp_publication_t what = {.sender = in->sender.id, .type = in->type};
+    trp_publication_t what = {.sender = in->sender.id, .type = in->type, .deadline = in->deadline};
     if (shard == NULL) {
         return false;
     }

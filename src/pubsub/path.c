@@ -120,8 +120,8 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     if (trp_publish_is_closed(shard, topic)) {
         return TROUPE_ESTOPPED;
     }
-    trp_publication_t what = {self->id,     0, send->body.data, NULL, (uint32_t)send->body.size,
-                              send->type.id};
+    trp_publication_t what = {self->id,      0, send->body.data, NULL, (uint32_t)send->body.size,
+                              send->type.id, 0};
     if (what.size > TRP_PUBLISH_INLINE_MAX) {
         return path_large(shard, topic, &what, send);
     }

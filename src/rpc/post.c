@@ -25,7 +25,8 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         return trp_external_outboxes_send(rpc->doors, &message, room_deadline_ns, is_last);
     }
     const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
-                                          frame.data, frame.size, room_deadline_ns};
+                                          frame.data, frame.size, room_deadline_ns,
+                                          NULL};
     return trp_external_send(rpc->runtime, &letter);
 }
 

@@ -170,6 +170,7 @@ typedef struct trp_incoming {
     uint16_t type;
     bool is_frame; /* From a gateway's client. */
     trp_origin_t origin;
+    trp_deadline_t deadline;
 } trp_incoming_t;
 
 /* Makes the message, and counts nothing. NULL at the memory limit. */

@@ -21,16 +21,18 @@
 
 #include "actor/api/memory.h"
 #include "base/assert.h"
+#include "base/clock.h"
 
 /* Flags of a message. */
 enum {
-    TRP_MESSAGE_SYSTEM = 1 << 0,  /* `type` is a trp_system_kind, not a user's type. */
-    TRP_MESSAGE_FOREIGN = 1 << 1, /* The sender is on another node: its uid is extension word 0. */
-    TRP_MESSAGE_SHARED = 1 << 2,  /* The body is a pointer to a trp_body. */
-    TRP_MESSAGE_TOPIC = 1 << 3,   /* For a dispatcher: to be expanded to a topic's subscribers. */
-    TRP_MESSAGE_TIMER = 1 << 4,   /* Fired by a timer; extension words 0 and 1 are key and turn. */
-    TRP_MESSAGE_FRAME = 1 << 5,   /* A gateway's, from the client of the session: never sent on. */
-    TRP_MESSAGE_FAILED = 1 << 6,  /* A failed ask: `size` is its error. See port_request.h too. */
+    TRP_MESSAGE_SYSTEM = 1 << 0,   /* `type` is a trp_system_kind, not a user's type. */
+    TRP_MESSAGE_FOREIGN = 1 << 1,  /* The sender is on another node: its uid is extension word 0. */
+    TRP_MESSAGE_SHARED = 1 << 2,   /* The body is a pointer to a trp_body. */
+    TRP_MESSAGE_TOPIC = 1 << 3,    /* For a dispatcher: to be expanded to a topic's subscribers. */
+    TRP_MESSAGE_TIMER = 1 << 4,    /* Fired by a timer; extension words 0 and 1 are key and turn. */
+    TRP_MESSAGE_FRAME = 1 << 5,    /* A gateway's, from the client of the session: never sent on. */
+    TRP_MESSAGE_FAILED = 1 << 6,   /* A failed ask: `size` is its error. */
+    TRP_MESSAGE_DEADLINE = 1 << 6, /* The same bit of a user message: see trp_deadline_t. */
     TRP_MESSAGE_PUBLISHED = 1 << 7, /* The last extension word is the topic it was published to. */
 };
 
@@ -154,6 +156,60 @@ static inline void trp_message_free(trp_pool_t *pool, trp_message_t *message)
         trp_pool_put(pool, 0, message);
     } else {
         trp_pool_put(pool, message->shape & 15u, message);
+    }
+}
+
+/* ---- deadlines ------------------------------------------------------------------------------- */
+
+/* The deadline that a request carries is one word, in the last 8 bytes of the message's cell:
+ *
+ *     | the whole timeout: 32 bits | its end: the low 32 bits of this node's clock |      in milliseconds; 0: none */
+typedef uint64_t trp_deadline_t;
+
+static inline trp_deadline_t trp_deadline_make(uint64_t end_ns, uint32_t timeout_ms)
+{
+    return (uint64_t)timeout_ms << 32 | (uint32_t)((end_ns + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS);
+}
+
+static inline uint32_t trp_deadline_timeout_ms(trp_deadline_t deadline)
+{
+    return (uint32_t)(deadline >> 32);
+}
+
+/* Rounded up. 0: it has passed. */
+static inline uint32_t trp_deadline_left_ms(trp_deadline_t deadline, uint64_t now_ns)
+{
+    const uint32_t left = (uint32_t)deadline - (uint32_t)(now_ns / TRP_NS_PER_MS);
+    return left <= INT32_MAX ? left : 0;
+}
+
+/* The bytes that a cell needs for it. */
+static inline size_t trp_deadline_size(trp_deadline_t deadline)
+{
+    return deadline != 0 ? sizeof(deadline) : 0;
+}
+
+static inline bool trp_message_has_deadline(const trp_message_t *message)
+{
+    return (message->flags & (TRP_MESSAGE_DEADLINE | TRP_MESSAGE_SYSTEM)) == TRP_MESSAGE_DEADLINE;
+}
+
+static inline trp_deadline_t *trp_message_deadline_at(trp_message_t *message)
+{
+    return (trp_deadline_t *)(void *)((char *)message + trp_pool_block_size(message->shape & 15u)) -
+           1;
+}
+
+static inline trp_deadline_t trp_message_deadline(trp_message_t *message)
+{
+    return trp_message_has_deadline(message) ? *trp_message_deadline_at(message) : 0;
+}
+
+static inline void trp_message_set_deadline(trp_message_t *message, trp_deadline_t deadline)
+{
+    if (deadline != 0) {
+        message->flags |= TRP_MESSAGE_DEADLINE;
+        *trp_message_deadline_at(message) = deadline;
     }
 }
 

@@ -105,6 +105,11 @@ troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t
  * fails when `node` goes down, unless that is 0. EFULL, ENOMEM, ESTOPPED. */
 troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id);
+/* The deadline of an open ask of this dispatcher, which begins now. */
+trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id);
+/* trp_send for the question of such an ask. The question carries the deadline. */
+troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                               trp_deadline_t deadline);
 /* Sets the function for the actor's newest ask, and returns that ask's id. */
 uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon);
 /* Declares the actor's newest ask a long poll, for which a stop does not wait. */

@@ -64,6 +64,7 @@ typedef struct trp_external_letter {
     const void *body;
     size_t size;
     uint64_t deadline_ns; /* Until when to wait for room. */
+    trp_body_t *shared;   /* Not NULL: holds the same bytes and their headers. Borrowed. */
 } trp_external_letter_t;
 
 /* Sends to this or another node. Errors as troupe_port_tell. */
@@ -151,6 +152,9 @@ struct troupe_letter {
 };
 
 trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
+/* troupe_inbox_reply with a shared body of bytes, which the caller keeps. */
+troupe_err_t trp_inbox_reply_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
+                                    uint32_t timeout_ms);
 trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox);
 /* If the cell is an inbox whose last message a policy has dropped, queues the newer one at once. Under a flood the queue
  * would else be empty whenever a reader looks. On the cell's dispatcher. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/behavior/ask_reply.h"
+#include "actor/behavior/shedding.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
 #include "actor/memory/cell_extra.h"
@@ -139,7 +140,9 @@ void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
-    if (TRP_UNLIKELY(is_system) && (message->flags & TRP_MESSAGE_FAILED) == 0) {
+    if (TRP_LIKELY(!is_system)) { /* A forwarded request may be the answer. */
+        message->flags &= (uint8_t)~TRP_MESSAGE_DEADLINE;
+    } else if ((message->flags & TRP_MESSAGE_FAILED) == 0) {
         if (message->type != TRP_SYSTEM_ASK_FAILED) {
             trp_drop(d, message, TROUPE_DROP_PROTOCOL);
             return;
@@ -347,12 +350,79 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
                                     const void *body, size_t size, uint32_t timeout_ms,
                                     troupe_reply_fn on_reply, void *context)
 {
-    trp_letter_spec_t question = {to, 0, type, body, size};
-    return trp_is_here(self) ? trp_ask(self, &question, timeout_ms, on_reply, context)
-                             : trp_here_error(self);
+    uint64_t id = 0;
+    troupe_err_t err = trp_is_here(self)
+                           ? trp_ask_open(self, to.node, timeout_ms, on_reply, context, &id)
+                           : trp_here_error(self);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_deadline_t deadline =
+        trp_deadline_make(d->now + timeout_ms * TRP_NS_PER_MS, timeout_ms);
+    if (to.node == d->uid && !trp_cell_is_stateful(self) &&
+        size <= TRP_COPY_SHORT_MAX - sizeof(deadline) && trp_short_fits(d, type, body, size)) {
+        trp_message_t *question = trp_short_make(d, to.id, id, type, body, size);
+        trp_message_set_deadline(question, deadline);
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
+        return trp_send_made(d, question);
+    }
+    err = trp_send_question(d, &(trp_letter_spec_t){to, id, type, body, size}, deadline);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(d, id);
+    }
+    return err;
+}
+
+trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id)
+{
+    const uint64_t end_ns =
+        trp_ask_table_find(&trp_core(d)->asks, id & ~TRP_ASK_MARKS)->alarm.timer.deadline_ns;
+    return trp_deadline_make(
+        end_ns, (uint32_t)(end_ns > d->now ? (end_ns - d->now) / TRP_NS_PER_MS : 0) + 1);
+}
+
+uint32_t troupe_time_left_ms(const troupe_actor_t *self)
+{
+    return trp_shedding_time_left_ms(trp_is_here(self) ? self->dispatcher->message : NULL);
+}
+
+troupe_ref_t troupe_ask_last(const troupe_actor_t *self)
+{
+    if (!trp_is_here(self) || !trp_cell_has_asks(self)) {
+        return troupe_ref_none();
+    }
+    return trp_dispatcher_ref(self->dispatcher, ask_of_link(trp_list_last(&self->extra->asks))->id);
+}
+
+troupe_err_t troupe_ask_cancel(troupe_actor_t *self, troupe_ref_t asker)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_ask_t *ask = asker.node == d->uid ? trp_ask_table_find(&trp_core(d)->asks, asker.id) : NULL;
+    if (ask == NULL || ask->owner != self) {
+        return TROUPE_ENOENT;
+    }
+    if (ask->on_abandon != NULL) {
+        return TROUPE_EPERM;
+    }
+    ask_end(d, ask);
+    return TROUPE_OK;
+}
+
+bool troupe_ref_is_ask(troupe_ref_t ref)
+{
+    return trp_id_is_ask(ref.id);
 }
 
 troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
+{
+    return troupe_ask_fail(self, troupe_sender(self), error);
+}
+
+troupe_err_t troupe_ask_fail(troupe_actor_t *self, troupe_ref_t asker, troupe_err_t error)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -360,9 +430,11 @@ troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
     if (error <= TROUPE_OK || error > TROUPE_EINTERNAL) {
         return TROUPE_EINVAL;
     }
-    troupe_ref_t asker = troupe_sender(self);
     if (!trp_id_is_ask(asker.id)) {
         return TROUPE_ENOENT;
+    }
+    if (asker.node != self->dispatcher->uid && trp_send_is_closed(self->dispatcher)) {
+        return TROUPE_ESTOPPED;
     }
     if (trp_cell_is_stateful(self)) {
         const trp_outgoing_t out = {.to = asker,

@@ -352,7 +352,8 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
     bool is_foreign = in->sender.node != d->uid && in->sender.node != 0;
     bool is_shared = in->shared != NULL;
     size_t size = is_shared ? sizeof(in->shared) : in->size;
-    trp_message_t *message = trp_message_take(&d->pool, is_foreign ? 1 : 0, size, is_system);
+    trp_message_t *message = trp_message_take(&d->pool, is_foreign ? 1 : 0,
+                                              size + trp_deadline_size(in->deadline), is_system);
     if (message == NULL) {
         return NULL;
     }
@@ -360,6 +361,8 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
     message->sender = in->sender.id;
     message->type = in->type;
     message->flags |= in->is_frame ? TRP_MESSAGE_FRAME : 0;
+    message->size = (uint32_t)size;
+    trp_message_set_deadline(message, in->deadline);
     if (is_foreign) {
         message->flags |= TRP_MESSAGE_FOREIGN;
         trp_message_extension(message)[0] = in->sender.node;

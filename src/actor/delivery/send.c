@@ -140,6 +140,38 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     return TROUPE_OK;
 }
 
+troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                               trp_deadline_t deadline)
+{
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec) ||
+                     trp_send_must_defer(d, spec->sender))) {
+        return trp_send(d, spec);
+    }
+    const troupe_ref_t sender = trp_dispatcher_ref(d, spec->sender);
+    if (spec->to.node != d->uid) {
+        const trp_outgoing_t out = {.to = spec->to,
+                                    .sender = sender,
+                                    .data = spec->body,
+                                    .size = spec->size,
+                                    .type = spec->type.id,
+                                    .deadline = deadline};
+        return send_remote(d, &out);
+    }
+    const trp_incoming_t in = {.target = spec->to.id,
+                               .sender = sender,
+                               .data = spec->body,
+                               .size = spec->size,
+                               .type = spec->type.id,
+                               .deadline = deadline};
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    if (message == NULL) {
+        return send_refused(d);
+    }
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    trp_route(d, message);
+    return TROUPE_OK;
+}
+
 /* An over-size or unknown message is never made, but a sender that ignores the error is not to lose it
  * silently either: it is counted as made and dropped. */
 troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
@@ -200,6 +232,7 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
         .data = trp_message_payload(message),
         .size = message->size,
         .type = message->type,
+        .deadline = trp_message_deadline(message),
     };
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
         memcpy(&out.shared, out.data, sizeof(out.shared));

@@ -13,6 +13,7 @@
 
 #include <troupe/actor.h>
 
+#include "actor/behavior/shedding.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
@@ -89,6 +90,8 @@ struct trp_extra {
     trp_alarm_t idle;
     /* behavior/ask.c */
     trp_list_t asks;
+    /* scheduler/activation.c */
+    trp_shedding_t shedding;
     /* behavior/stash.c */
     trp_message_t *stash_head;
     trp_message_t *stash_tail;

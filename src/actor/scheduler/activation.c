@@ -127,6 +127,28 @@ static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_act
     return true;
 }
 
+/* Drops a request that its asker cannot get an answer to in time. The ask ends by its own timeout. An inbox leaves the
+ * decision to its readers. */
+static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                         trp_message_t *message)
+{
+    const trp_deadline_t deadline = trp_message_deadline(message);
+    const uint64_t now = trp_dispatcher_now(d);
+    if (cell->extra == NULL && trp_deadline_left_ms(deadline, now) > 0) {
+        return false;
+    }
+    trp_extra_t *extra = trp_extra_get(cell);
+    if (extra != NULL && (extra->queue != NULL || !trp_shedding_skips(&extra->shedding, deadline,
+                                                                      now, cell->head != NULL))) {
+        return false;
+    }
+    atomic_fetch_add_explicit(&trp_runtime_core(d->runtime)->expired, 1, memory_order_relaxed);
+    trp_dispatcher_drop(d, TROUPE_DROP_LATE_REPLY, trp_dispatcher_ref(d, cell->id),
+                        troupe_ref_none(), message->type, NULL);
+    trp_message_free(&d->pool, message);
+    return true;
+}
+
 /* Of a short message from this node the compiler knows so much that half of the work falls away. */
 static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               trp_message_t *message)
@@ -139,7 +161,9 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         }
     } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
         activation_take_other(d, cell, message);
-    } else if (activation_receive(d, cell, message)) {
+    } else if (((message->flags & TRP_MESSAGE_DEADLINE) == 0 ||
+                !activation_skip(d, cell, message)) &&
+               activation_receive(d, cell, message)) {
         trp_message_free(&d->pool, message);
     }
 }

@@ -111,7 +111,9 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
 
 static trp_body_t *external_body(trp_runtime_t *runtime, const trp_external_letter_t *letter)
 {
-    return trp_body_copy(runtime->depot, letter->type.id, letter->body, letter->size);
+    return letter->shared != NULL
+               ? trp_body_ref(letter->shared)
+               : trp_body_copy(runtime->depot, letter->type.id, letter->body, letter->size);
 }
 
 /* What is sent in an actor's name (an inbox's) goes by that actor's dispatcher, so that it keeps its order
@@ -132,7 +134,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
                                         const trp_external_letter_t *letter)
 {
     size_t room = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t);
-    bool is_shared = letter->size > room;
+    bool is_shared = letter->size > room || letter->shared != NULL;
     trp_message_t *message =
         external_cell(runtime, 0, is_shared ? sizeof(void *) : letter->size, false);
     if (message == NULL) {

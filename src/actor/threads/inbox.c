@@ -48,6 +48,7 @@ struct troupe_inbox {
     size_t size_max;
     pthread_cond_t stopped;
     uint32_t users; /* The owner, the actor, and the calls that wait or run. */
+    trp_shedding_t shedding;
     uint32_t spare_len;
     void *spares[TRP_LETTER_BATCH]; /* Blocks for letters. */
 };
@@ -393,9 +394,23 @@ static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms, uint
     return err;
 }
 
+/* With the mutex held: whether a request that was just taken is to be skipped. It then counts as dropped instead. */
+static TRP_NOINLINE bool inbox_skips(troupe_inbox_t *inbox, trp_message_t *message, bool has_more)
+{
+    trp_runtime_core_t *core = trp_runtime_core(inbox->runtime);
+    if (!trp_shedding_skips(&inbox->shedding, trp_message_deadline(message), trp_clock_now(),
+                            has_more || !inbox_is_empty(inbox))) {
+        return false;
+    }
+    trp_balance_add_shared(&core->external, TRP_USER, TRP_SHARED_TAKEN, UINT64_MAX);
+    trp_balance_add_shared(&core->external, TRP_USER, TROUPE_DROP_LATE_REPLY, 1);
+    atomic_fetch_add_explicit(&core->expired, 1, memory_order_relaxed);
+    return true;
+}
+
 /* Makes letters of up to `len_max` messages. ENOMEM; else it stops early only if there are no more. */
 static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters, size_t len_max,
-                               size_t *len)
+                               size_t *len, trp_message_t **skipped)
 {
     trp_letter_queue_t *queue = &inbox->queue;
     uint64_t unread = 0;
@@ -414,9 +429,14 @@ static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters,
             if (at + INBOX_PREFETCH < queue->tail) {
                 trp_letter_prefetch(trp_letter_queue_at(queue, at + INBOX_PREFETCH)->message);
             }
+            trp_message_t *message = trp_letter_queue_at(queue, at)->message;
+            if (trp_message_deadline(message) != 0 && inbox_skips(inbox, message, left > 1)) {
+                message->next = *skipped;
+                *skipped = message;
+                continue;
+            }
             letters[*len] = inbox->spares[--inbox->spare_len];
-            trp_letter_init(letters[(*len)++], inbox->runtime,
-                            trp_letter_queue_at(queue, at)->message);
+            trp_letter_init(letters[(*len)++], inbox->runtime, message);
         }
     }
     return TROUPE_OK;
@@ -434,11 +454,17 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
     *len = 0;
     while (*len == 0 && err == TROUPE_OK &&
            (err = inbox_await(inbox, timeout_ms, &deadline_ns)) == TROUPE_OK) {
-        err = inbox_take(inbox, ret_letters, len_max, len);
-        trp_runtime_ref_letters(inbox->runtime, (uint32_t)*len);
+        trp_message_t *skipped = NULL;
+        trp_runtime_t *runtime = inbox->runtime;
+        err = inbox_take(inbox, ret_letters, len_max, len, &skipped);
+        trp_runtime_ref_letters(runtime, (uint32_t)*len + (skipped != NULL ? 1 : 0));
         inbox->queue.reader = pthread_self();
         trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, (int64_t)*len};
         inbox_unlock(inbox);
+        if (TRP_UNLIKELY(skipped != NULL)) {
+            trp_messages_free(runtime, skipped);
+            trp_runtime_unref_letters(runtime, 1);
+        }
     }
     return err;
 }
@@ -498,7 +524,16 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
         if (batch.taken + INBOX_PREFETCH < copied) {
             trp_letter_prefetch(batch.messages[batch.taken + INBOX_PREFETCH]);
         }
-        trp_letter_init(&letter, inbox->runtime, batch.messages[batch.taken++]);
+        trp_message_t *message = batch.messages[batch.taken++];
+        if (trp_message_deadline(message) != 0) {
+            pthread_mutex_lock(&queue->mutex);
+            const bool is_skipped = inbox_skips(inbox, message, false);
+            pthread_mutex_unlock(&queue->mutex);
+            if (is_skipped) {
+                continue;
+            }
+        }
+        trp_letter_init(&letter, inbox->runtime, message);
         trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, 1};
         goes_on = fn(&letter, context);
     }
@@ -541,7 +576,7 @@ troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to, troupe_ty
     if (inbox == NULL) {
         return TROUPE_EINVAL;
     }
-    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0}, false};
+    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0, NULL}, false};
     return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
 }
 
@@ -551,7 +586,15 @@ troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to, troupe_t
     if (inbox == NULL) {
         return TROUPE_EINVAL;
     }
-    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0}, true};
+    trp_external_tell_t tell = {inbox->runtime, {to, inbox->ref, type, body, size, 0, NULL}, true};
+    return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
+}
+
+troupe_err_t trp_inbox_reply_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
+                                    uint32_t timeout_ms)
+{
+    trp_external_tell_t tell = {
+        inbox->runtime, {to, inbox->ref, {body->type}, body->data, body->size, 0, body}, true};
     return trp_handle_try(&inbox->handle, timeout_ms, trp_external_tell, &tell);
 }
 
@@ -592,7 +635,8 @@ static troupe_err_t inbox_send_question(troupe_actor_t *self, uint64_t ask_id, v
 {
     trp_letter_spec_t *question = context;
     question->sender = ask_id;
-    return trp_send(self->dispatcher, question);
+    return trp_send_question(self->dispatcher, question,
+                             trp_ask_deadline(self->dispatcher, ask_id));
 }
 
 troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,

@@ -4,6 +4,7 @@
 #include "actor/threads/letter.h"
 
 #include "actor/api/mailbox.h"
+#include "actor/behavior/shedding.h"
 
 _Static_assert(sizeof(troupe_letter_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a letter is a smallest block");
@@ -39,6 +40,11 @@ void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first)
 const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter)
 {
     return &letter->view;
+}
+
+uint32_t troupe_letter_time_left_ms(const troupe_letter_t *letter)
+{
+    return trp_shedding_time_left_ms(letter != NULL ? letter->message : NULL);
 }
 
 void troupe_letters_free(troupe_letter_t **letters, size_t len)

@@ -58,7 +58,7 @@ troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t
     if (port == NULL) {
         return TROUPE_EINVAL;
     }
-    trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0}, false};
+    trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0, NULL}, false};
     troupe_err_t err = trp_handle_try(&port->handle, timeout_ms, trp_external_tell, &tell);
     if (TRP_UNLIKELY(err == TROUPE_EFULL) && port->publisher != NULL) {
         port->hooks->refused(port->publisher, &tell.letter);

@@ -162,6 +162,7 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->is_stalled = info->state == TRP_LINK_UP &&
                        (trp_credit_is_stalled(peer) || atomic_load(&peer->is_blocked));
     info->has_entities = atomic_load(&peer->has_entities);
+    info->takes_requests = atomic_load(&peer->takes_requests);
     info->bytes_out = trp_counter_get(&peer->bytes_out);
     info->frames_out = trp_counter_get(&peer->frames_out);
     info->messages_out = trp_counter_get(&peer->messages_out);

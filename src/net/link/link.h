@@ -120,7 +120,8 @@ typedef struct trp_link_peer_info {
     char release[TRP_LINK_RELEASE_SIZE]; /* Of its library; "": it has not greeted yet. */
     char address[304];
     bool is_stalled;
-    bool has_entities; /* It has greeted with that capability. */
+    bool takes_requests; /* It takes a wish to leave, among others. */
+    bool has_entities;   /* It has greeted with that capability. */
     uint64_t bytes_out, frames_out, messages_out;
     uint64_t bytes_in, frames_in, messages_in;
     uint64_t queue_bytes;             /* Accepted and not yet released by the peer. */

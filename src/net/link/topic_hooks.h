@@ -95,6 +95,7 @@ typedef struct trp_link_topic_in {
     troupe_drop_t reason; /* Why. */
     trp_view_t body;      /* The bytes as they came. */
     trp_view_t trailer;
+    trp_deadline_t deadline;
     /* Borrowed; reference it to keep it. Not NULL for large bodies, and for types with a codec: then it
      * holds the object that was decoded. NULL: `body` is the body. */
     trp_body_t *shared;

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-#include "actor/api/actor.h"
+#include "actor/api/send.h"
+#include "actor/api/stats.h"
 #include "base/bytes.h"
 #include "base/copy.h"
 
@@ -120,4 +121,24 @@ bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_h
 {
     return trp_is_here(self) && ret_header != NULL &&
            trp_publish_headers_find(self->dispatcher->message, NULL, index, ret_header);
+}
+
+troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
+                                      troupe_header_list_t headers, troupe_type_t type,
+                                      const void *body, size_t size)
+{
+    if (!trp_is_here(self) || headers.len == 0 || (body == NULL && size > 0) ||
+        !trp_types_fits(self->dispatcher->types, type, size)) {
+        return troupe_tell(self, to, type, body, size);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_body_t *shared = NULL;
+    troupe_err_t err = trp_publish_headers_body_new(
+        d->runtime->depot, type.id, trp_view_make(body, size), headers.items, headers.len, &shared);
+    if (err == TROUPE_EOVERLOAD) {
+        trp_events_overload(d);
+    }
+    err = err == TROUPE_OK ? trp_send_shared(d, to, self->id, shared) : err;
+    trp_body_unref(shared);
+    return err;
 }

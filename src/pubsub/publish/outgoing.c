@@ -33,6 +33,7 @@ void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
     ret_what->shared = NULL;
     ret_what->size = message->size;
     ret_what->type = message->type;
+    ret_what->deadline = trp_message_deadline(message);
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
         memcpy(&ret_what->shared, ret_what->data, sizeof(ret_what->shared));
         ret_what->data = NULL;
@@ -217,6 +218,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     publish.body.shared = what->shared;
     publish.body.size = what->size;
     publish.body.type = what->type;
+    publish.body.deadline = what->deadline;
     if (TRP_UNLIKELY(keys.size + trp_publish_headers_of(what->shared).size > 0) && link != NULL &&
         (publish.route & TRP_ROUTE_CONFIRM) == 0 && trp_link_takes_trailers(shard->d, node)) {
         extended = outgoing_with_trailer(shard->d, what, keys);
@@ -238,8 +240,8 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         uint64_t node, const trp_publication_t *what,
                         const trp_routing_words_t *words)
 {
-    if (TRP_LIKELY(words == NULL && what->shared == NULL && what->sender_node == 0 &&
-                   !outgoing_is_priority(topic))) {
+    if (TRP_LIKELY(words == NULL && what->shared == NULL &&
+                   (what->sender_node | what->deadline) == 0 && !outgoing_is_priority(topic))) {
         const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
                                         what->data, what->size,        what->type};
         if (TRP_LIKELY(trp_link_publish_brief(shard->d, node, &brief))) {

@@ -23,6 +23,7 @@ typedef struct trp_publication {
     trp_body_t *shared;
     uint32_t size;
     uint16_t type;
+    trp_deadline_t deadline; /* Of a request. */
 } trp_publication_t;
 
 static inline troupe_ref_t trp_publication_sender(const trp_pubsub_shard_t *shard,
@@ -91,7 +92,7 @@ static inline trp_view_t trp_published_name(trp_message_t *message, trp_space_t 
 
 /* The largest body that lies in its cell, whatever extension the cell has. */
 #define TRP_PUBLISH_INLINE_MAX                                                                     \
-    (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 2) * sizeof(uint64_t) -     \
+    (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 3) * sizeof(uint64_t) -     \
      TRP_PUBLISHED_NAME_EXTRA - TRP_ATOM_SIZE_MAX)
 
 /* The publication that a cell holds, and its routing words (all 0 for a plain one). */
@@ -166,7 +167,8 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     bool is_foreign = what->sender_node != 0;
     size_t room = what->shared != NULL ? sizeof(what->shared) : what->size;
     trp_message_t *message =
-        trp_message_take(&d->pool, words + (is_foreign ? 1 : 0), room + spare, false);
+        trp_message_take(&d->pool, words + (is_foreign ? 1 : 0),
+                         room + spare + trp_deadline_size(what->deadline), false);
     if (TRP_UNLIKELY(message == NULL)) {
         trp_publish_refused(d, what);
         return NULL;
@@ -174,6 +176,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     message->sender = what->sender;
     message->size = what->size;
     message->type = what->type;
+    trp_message_set_deadline(message, what->deadline);
     if (TRP_UNLIKELY(is_foreign)) {
         message->flags |= TRP_MESSAGE_FOREIGN;
         trp_message_extension(message)[0] = what->sender_node;

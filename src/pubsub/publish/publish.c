@@ -105,7 +105,7 @@ static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe
     if (trp_publish_is_closed(shard, topic)) {
         return TROUPE_ESTOPPED;
     }
-    trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id};
+    trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id, 0};
     if (TRP_UNLIKELY(body.size > TRP_PUBLISH_INLINE_MAX)) {
         return publish_large(shard, topic, &what);
     }
@@ -199,7 +199,7 @@ troupe_err_t troupe_publish_shared(troupe_actor_t *self, troupe_topic_t handle, 
         err = TROUPE_ESTOPPED;
     }
     if (err == TROUPE_OK) {
-        trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type};
+        trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type, 0};
         publish_go(shard, topic, &what);
     }
     return err;

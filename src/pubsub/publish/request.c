@@ -64,8 +64,9 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
         return TROUPE_ESTOPPED;
     }
     const trp_choice_t choice = {options->routing, options->never_wait, options->key};
-    trp_publication_t what = {spec->sender, 0, spec->body, NULL, (uint32_t)spec->size,
-                              spec->type.id};
+    trp_publication_t what = {spec->sender,  0, spec->body, NULL, (uint32_t)spec->size,
+                              spec->type.id, 0};
+    what.deadline = trp_id_is_ask(spec->sender) ? trp_ask_deadline(d, spec->sender) : 0;
     if (options->headers_len > 0 || spec->size > TRP_PUBLISH_INLINE_MAX) {
         troupe_err_t err = trp_publish_headers_body_new(
             d->runtime->depot, what.type, trp_view_make(spec->body, spec->size), options->headers,

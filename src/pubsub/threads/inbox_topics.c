@@ -238,3 +238,26 @@ bool troupe_letter_header_at(const troupe_letter_t *letter, size_t index,
     return letter != NULL && ret_header != NULL &&
            trp_publish_headers_find(letter->message, NULL, index, ret_header);
 }
+
+troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t to,
+                                             troupe_header_list_t headers,
+                                             const troupe_message_t *reply, uint32_t timeout_ms)
+{
+    if (inbox == NULL || reply == NULL || (reply->body == NULL && reply->size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    if (troupe_inbox_fd(inbox) < 0) { /* It is closed, or a parent process's. */
+        return troupe_inbox_reply(inbox, to, reply->type, reply->body, reply->size, timeout_ms);
+    }
+    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    trp_body_t *body = NULL;
+    troupe_err_t err = trp_types_check(&runtime->types, reply->type, reply->size);
+    if (err == TROUPE_OK) {
+        err = trp_publish_headers_body_new(runtime->depot, reply->type.id,
+                                           trp_view_make(reply->body, reply->size), headers.items,
+                                           headers.len, &body);
+    }
+    err = err == TROUPE_OK ? trp_inbox_reply_shared(inbox, to, body, timeout_ms) : err;
+    trp_body_unref(body);
+    return err;
+}

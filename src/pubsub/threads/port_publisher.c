@@ -111,7 +111,7 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
         }
         const trp_publication_t what = {
             extra->sender != 0 ? extra->sender : actor, 0, at, extra->shared, record.size,
-            (uint16_t)(record.type & ~TRP_PORT_EXTRA)};
+            (uint16_t)(record.type & ~TRP_PORT_EXTRA),  0};
         at += extra->shared == NULL ? trp_port_pad(record.size) : 0;
         if (record.name_size > 0 && self != NULL &&
             trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,

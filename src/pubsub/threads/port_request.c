@@ -8,7 +8,7 @@
 #include "actor/api/threads.h"
 #include "base/number.h"
 
-#define ANSWER_FLAG TRP_MESSAGE_FAILED /* Otherwise only system messages have it. */
+#define ANSWER_FLAG TRP_MESSAGE_DEADLINE /* With a deadline of 0, which no request has. */
 #define ANSWER_WORDS 2u
 
 _Static_assert(sizeof(trp_port_request_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
@@ -27,16 +27,18 @@ static trp_message_t *answer_make(trp_dispatcher_t *d, trp_message_t *message,
             return NULL;
         }
     }
-    trp_message_t *answer =
-        trp_message_take(&d->pool, words, body != NULL ? sizeof(body) : reply->size, true);
+    trp_message_t *answer = trp_message_take(
+        &d->pool, words, (body != NULL ? sizeof(body) : reply->size) + sizeof(trp_deadline_t),
+        true);
     if (answer == NULL) {
         troupe_body_unref(&body);
     } else if (body != NULL) {
         answer->flags = TRP_MESSAGE_SHARED;
-        answer->size = message != NULL ? message->size : 0;
+        answer->size = trp_body_weight(body);
         memcpy(trp_message_payload(answer), &body, sizeof(body));
     } else {
         answer->flags = 0;
+        answer->size = (uint32_t)reply->size;
         trp_copy(trp_message_payload(answer), reply->body, reply->size);
     }
     return answer;
@@ -61,6 +63,7 @@ static void answer_send(trp_dispatcher_t *d, const trp_port_request_t *request,
     words[first] = (uint64_t)error;
     words[first + 1] = request->tag;
     answer->flags |= ANSWER_FLAG | (first > 0 ? TRP_MESSAGE_FOREIGN : 0);
+    *trp_message_deadline_at(answer) = 0;
     answer->target = request->inbox;
     answer->sender = reply->sender.id;
     answer->type = reply->type.id;
@@ -117,6 +120,7 @@ void trp_port_request_send(troupe_actor_t *self, trp_route_cache_topic_t *topic,
         return;
     }
     *kept = *request;
+    what.deadline = trp_ask_deadline(d, what.sender);
     (void)trp_ask_on_abandon(self, request_on_abandon);
     what.sender =
         trp_topic_request_begin(trp_pubsub_shard_of(d), topic, what.sender, request->many);
@@ -125,7 +129,8 @@ void trp_port_request_send(troupe_actor_t *self, trp_route_cache_topic_t *topic,
 
 bool troupe_letter_answer(const troupe_letter_t *letter, uint64_t *ret_tag, troupe_err_t *ret_error)
 {
-    if (letter == NULL || (letter->message->flags & ANSWER_FLAG) == 0) {
+    if (letter == NULL || (letter->message->flags & ANSWER_FLAG) == 0 ||
+        trp_message_deadline(letter->message) != 0) {
         return false;
     }
     const uint64_t *end = trp_message_payload(letter->message);

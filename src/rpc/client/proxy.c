@@ -302,7 +302,7 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
         return err;
     }
     const trp_external_letter_t letter = {
-        lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns};
+        lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns, NULL};
     err = trp_external_send(rpc->runtime, &letter);
     if (err != TROUPE_OK) {
         trp_pending_table_put(slot);

@@ -98,6 +98,7 @@ struct trp_peer {
     _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
     _Atomic bool can_drain;               /* TRP_LINK_CAP_DRAIN. */
     _Atomic uint8_t notice_level;         /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
+    _Atomic bool takes_requests;          /* TRP_LINK_CAP_REQUESTS. */
     _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
     _Atomic bool takes_large_chunks;      /* TRP_LINK_CAP_LARGE_CHUNKS. */
     _Atomic bool has_entities;            /* TRP_LINK_CAP_ENTITIES. */
@@ -192,6 +193,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
                  (capabilities & TRP_LINK_CAP_CREDITS) != 0   ? TRP_NOTICES_CREDITS
                  : (capabilities & TRP_LINK_CAP_NOTICES) != 0 ? TRP_NOTICES_PAUSES
                                                               : TRP_NOTICES_NONE);
+    atomic_store(&peer->takes_requests, (capabilities & TRP_LINK_CAP_REQUESTS) != 0);
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
     atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
     atomic_store(&peer->has_entities, (capabilities & TRP_LINK_CAP_ENTITIES) != 0);

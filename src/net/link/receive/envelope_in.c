@@ -5,6 +5,8 @@
 
 #include "net/link/receive/envelope_in.h"
 
+#include <troupe/publish.h>
+
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
@@ -83,11 +85,38 @@ static troupe_drop_t incoming_body(trp_outbox_t *outbox, const trp_envelope_in_t
                : TROUPE_DROP_LEN;
 }
 
+/* The same for a body that ends in headers. */
+static troupe_drop_t incoming_body_with_headers(trp_outbox_t *outbox,
+                                                const trp_envelope_in_t *whole,
+                                                trp_body_t **ret_body)
+{
+    const uint64_t size = whole->envelope->token;
+    if (size > TROUPE_PUBLISH_HEADERS_SIZE_MAX || size > whole->body.size) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    trp_envelope_in_t incoming = *whole;
+    incoming.body.size -= size;
+    incoming.shared = NULL;
+    if (!trp_types_fits(outbox->d->types, (troupe_type_t){whole->envelope->type},
+                        incoming.body.size)) {
+        return incoming_body(outbox, &incoming, ret_body); /* An object, or a drop. */
+    }
+    troupe_drop_t reason = incoming_copy(outbox->d, whole->envelope->type, whole->body, ret_body);
+    if (reason == TROUPE_DROP_LEN) {
+        (*ret_body)->size -= size;
+        (*ret_body)->headers_size = size;
+    }
+    return reason;
+}
+
 static void incoming_user(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
 {
     trp_dispatcher_t *d = outbox->d;
     trp_body_t *body = NULL;
-    troupe_drop_t reason = incoming_body(outbox, incoming, &body);
+    troupe_drop_t reason =
+        (incoming->envelope->flags & TRP_ENVELOPE_TOKEN) != 0 && !incoming->is_lost
+            ? incoming_body_with_headers(outbox, incoming, &body)
+            : incoming_body(outbox, incoming, &body);
     if (reason != TROUPE_DROP_LEN) {
         incoming_drop_user(d, incoming, reason);
         return;
@@ -100,6 +129,7 @@ static void incoming_user(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
         .shared = body,
         .type = incoming->envelope->type,
         .origin = TRP_RECEIVED,
+        .deadline = incoming->envelope->deadline_ms,
     };
     trp_deliver_user(d, &in);
     trp_body_unref(body);
@@ -120,6 +150,7 @@ trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming)
         .sender = trp_envelope_in_sender(incoming),
         .type = envelope->type,
         .body = incoming->body,
+        .deadline = envelope->deadline_ms,
     };
 }
 

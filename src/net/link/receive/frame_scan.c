@@ -9,6 +9,7 @@
 
 #include <troupe/events.h>
 
+#include "actor/api/message.h"
 #include "base/attr.h"
 #include "base/clock.h"
 
@@ -166,6 +167,21 @@ static void frame_scan_newer(trp_frame_scan_t *scan, uint8_t *at)
     frame_scan_set(scan->mask, 0);
 }
 
+/* The time that a request has left becomes a deadline of this node's clock, before it waits for a dispatcher. */
+static void frame_scan_deadline(const trp_frame_scan_t *scan, uint8_t *at)
+{
+    uint8_t *field = at + TRP_WIRE_ENVELOPE_SIZE +
+                     trp_wire_extra(at[5] & (TRP_ENVELOPE_FOREIGN | TRP_ENVELOPE_TRACE)) -
+                     sizeof(uint64_t);
+    const uint32_t left_ms = trp_load_le32(field);
+    const uint32_t timeout_ms = trp_load_le32(field + sizeof(left_ms));
+    const bool is_valid = timeout_ms > 0 && left_ms <= INT32_MAX / 2 &&
+                          trp_id_is_ask(trp_load_le64(at + TRP_FRAME_SCAN_SENDER_OFFSET));
+    const uint64_t end_ns =
+        left_ms > 0 ? scan->now_ns + left_ms * TRP_NS_PER_MS : scan->now_ns - TRP_NS_PER_MS;
+    trp_store_le64(field, is_valid ? trp_deadline_make(end_ns, timeout_ms) : 0);
+}
+
 /* Everything but a plain message. */
 static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_t *at, size_t size)
 {
@@ -177,6 +193,9 @@ static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_
             return TROUPE_EPROTOCOL;
         }
         scan->has_standins = true;
+    }
+    if ((flags & TRP_ENVELOPE_TRACE) != 0) {
+        frame_scan_deadline(scan, at);
     }
     const uint8_t *body = at + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(flags);
     switch (at[4]) {

@@ -220,6 +220,33 @@ static void send_set_sender(const trp_outbox_t *outbox, trp_envelope_t *envelope
     }
 }
 
+/* The clocks of nodes differ, so the time that is left crosses the link. */
+static void send_set_deadline(const trp_outbox_t *outbox, const trp_out_t *out,
+                              trp_envelope_t *envelope, trp_deadline_t deadline)
+{
+    if (deadline != 0 && atomic_load(&out->peer->takes_requests)) {
+        envelope->flags |= TRP_ENVELOPE_TRACE;
+        envelope->deadline_ms = (uint64_t)trp_deadline_timeout_ms(deadline) << 32 |
+                                trp_deadline_left_ms(deadline, trp_dispatcher_now(outbox->d));
+    }
+}
+
+/* A shared body's headers lie behind its bytes, and go with them. The token is their size. */
+static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
+                             trp_envelope_t *envelope, send_bytes_t *bytes)
+{
+    const size_t size =
+        what->shared != NULL && !what->shared->is_object ? what->shared->headers_size : 0;
+    if (size > 0 && envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_caller(what->to.id) &&
+        bytes->view.size + size <= TROUPE_BULK_SIZE_MAX &&
+        atomic_load(&out->peer->takes_requests)) {
+        envelope->flags |= TRP_ENVELOPE_TOKEN;
+        envelope->token = size;
+        bytes->view.size += size;
+        troupe_body_unref(&bytes->body);
+    }
+}
+
 /* Writes definitions and the envelope into the open frame. Nothing can fail any more. */
 static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
                        trp_envelope_t *envelope, trp_view_t body)
@@ -253,6 +280,7 @@ static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
     if (err != TROUPE_DROP_LEN) {
         return err;
     }
+    send_add_headers(out, what, envelope, &bytes);
     uint8_t standin[TRP_WIRE_STANDIN_SIZE];
     trp_view_t body = bytes.view;
     if (bytes.view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
@@ -295,6 +323,7 @@ static TRP_NOINLINE troupe_drop_t send_slow(trp_outbox_t *outbox, trp_out_t *out
         .target = what->to.id,
     };
     send_set_sender(outbox, &envelope, what->sender);
+    send_set_deadline(outbox, out, &envelope, what->deadline);
     if (what->is_urgent && what->shared == NULL) {
         envelope.size = (uint32_t)what->size;
         return send_urgent(outbox, out, &envelope, trp_view_make(what->data, what->size));
@@ -307,7 +336,7 @@ static inline bool send_is_plain(const trp_outbox_t *outbox, const trp_out_t *ou
                                  const trp_outgoing_t *what)
 {
     return what->shared == NULL && !what->is_system && what->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
-           out->frame != NULL && what->sender.node == outbox->uid &&
+           out->frame != NULL && what->sender.node == outbox->uid && what->deadline == 0 &&
            trp_ids_out_knows_type(out, what->type);
 }
 
@@ -489,6 +518,7 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
         .token = publish->token,
     };
     send_set_sender(outbox, &envelope, publish->body.sender);
+    send_set_deadline(outbox, out, &envelope, publish->body.deadline);
     if (TRP_UNLIKELY(publish->is_priority)) {
         return send_priority(outbox, out, publish, &envelope, verdict);
     }

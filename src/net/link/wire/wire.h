@@ -89,8 +89,8 @@ typedef struct trp_envelope {
     uint64_t sender;
     uint64_t sender_node; /* With FOREIGN. */
     uint64_t trace[2];    /* With TRACE. */
-    uint64_t deadline_ms;
-    uint64_t token; /* With TOKEN. */
+    uint64_t deadline_ms; /* The timeout and the time left. After the scan, a trp_deadline_t. */
+    uint64_t token;       /* With TOKEN. */
 } trp_envelope_t;
 
 /* The body of an envelope whose real one comes through the bulk lane. */

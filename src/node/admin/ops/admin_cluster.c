@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "node/admin/ops/admin_ops.h"
+#include "node/lookup.h"
 #include "node/monitor/cluster_view.h"
 #include "node/node_cluster.h"
 
@@ -139,7 +140,9 @@ troupe_err_t trp_admin_leave(trp_admin_session_t *session, const trp_admin_reque
         err = node->cluster != NULL ? cluster_find(node, request->node, &uid) : TROUPE_ENODE;
     }
     if (err == TROUPE_OK && uid != node->uid) {
-        err = trp_node_cluster_leave_member(node->cluster, uid);
+        err = trp_lookup_ask_to_leave(node, uid) == TROUPE_OK
+                  ? TROUPE_OK
+                  : trp_node_cluster_leave_member(node->cluster, uid);
     } else if (err == TROUPE_OK) {
         err = troupe_node_leave(&node->base);
     }
