@@ -9,8 +9,17 @@
 #include "actor/api/stats.h"
 #include "base/clock.h"
 #include "base/latch.h"
+#include "base/thread.h"
 #include "net/link/topic_hooks.h"
+#include "node/node_cluster.h"
 #include "pubsub/pubsub.h"
+
+/* What a step may take of the time that is left then, in percent. */
+#define DRAIN_WITHDRAW_SHARE 20u
+#define DRAIN_WORK_SHARE 80u
+
+#define DRAIN_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
+#define DRAIN_HAND_OVER_MS 10000u     /* For the histories and entities of a node that leaves. */
 
 #define DRAIN_LOOK_NS (2 * TRP_NS_PER_MS)
 /* How long the mail may fail to shrink: while nothing crosses a link, and otherwise. */
@@ -107,7 +116,8 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit, bool want
     return err;
 }
 
-troupe_err_t trp_node_drain_rest(trp_node_t *node, uint64_t deadline_ns)
+/* Sleeps between two checks of something that the node waits for. */
+static troupe_err_t drain_rest(trp_node_t *node, uint64_t deadline_ns)
 {
     trp_latch_t never;
     trp_latch_init(&never);
@@ -118,7 +128,8 @@ troupe_err_t trp_node_drain_rest(trp_node_t *node, uint64_t deadline_ns)
     return trp_clock_now() < deadline_ns ? TROUPE_OK : TROUPE_ETIMEOUT;
 }
 
-troupe_err_t trp_node_withdraw(trp_node_t *node, uint64_t deadline_ns)
+/* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
+static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
@@ -127,7 +138,7 @@ troupe_err_t trp_node_withdraw(trp_node_t *node, uint64_t deadline_ns)
         if (err != TROUPE_OK || look.is_withdrawn) {
             break;
         }
-        err = trp_node_drain_rest(node, deadline_ns);
+        err = drain_rest(node, deadline_ns);
     }
     return err;
 }
@@ -223,7 +234,7 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         }
         bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
         last = look;
-        err = looks_again ? TROUPE_OK : trp_node_drain_rest(node, deadline_ns);
+        err = looks_again ? TROUPE_OK : drain_rest(node, deadline_ns);
     }
     return err;
 }
@@ -236,7 +247,9 @@ troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns)
 /* ---- declared work --------------------------------------------------------------------------- */
 
 /* The actors and inboxes go first, because what they handle may declare more work. */
-troupe_err_t trp_node_drain_work(trp_node_t *node, uint64_t deadline_ns)
+/* Waits for mail, offloads, asks, holds, stashes, inboxes and declared work. It gives up early on what makes no
+ * progress, such as a long poll or actors that keep each other busy. */
+static troupe_err_t drain_work(trp_node_t *node, uint64_t deadline_ns)
 {
     troupe_err_t err = drain_run(node, true, deadline_ns);
     if (err == TROUPE_ECANCELED ||
@@ -245,7 +258,7 @@ troupe_err_t trp_node_drain_work(trp_node_t *node, uint64_t deadline_ns)
     }
     err = TROUPE_OK;
     while (err == TROUPE_OK && atomic_load(&node->declared) != DRAIN_DECLARED_CLOSING) {
-        err = trp_node_drain_rest(node, deadline_ns);
+        err = drain_rest(node, deadline_ns);
     }
     return err == TROUPE_OK ? drain_run(node, true, deadline_ns) : err;
 }
@@ -276,4 +289,96 @@ void troupe_node_work_end(troupe_node_t *public_node)
     while ((declared & ~DRAIN_DECLARED_CLOSING) > 0 &&
            !atomic_compare_exchange_weak(&node->declared, &declared, declared - 1)) {
     }
+}
+
+uint64_t trp_node_time_share(uint64_t end_ns, uint32_t percent)
+{
+    uint64_t now = trp_clock_now();
+    return now < end_ns ? now + (end_ns - now) / 100 * percent : now;
+}
+
+void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err, const char *step)
+{
+    if (err != TROUPE_OK && err != TROUPE_ECANCELED) {
+        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.stop_cut_short",
+                "step=%s error=%s", step, troupe_err_name(err));
+        *first = *first == TROUPE_OK ? err : *first;
+    }
+}
+
+void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err)
+{
+    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
+        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
+    }
+    trp_node_note_step(node, err,
+                       drain_withdraw(node, trp_node_time_share(end_ns, DRAIN_WITHDRAW_SHARE)),
+                       "subscriptions");
+    trp_node_note_step(node, err, drain_work(node, trp_node_time_share(end_ns, DRAIN_WORK_SHARE)),
+                       "work");
+}
+
+/* ---- leave -------------------------------------------------------------------------------------- */
+
+/* The steps of a stop that other members depend on. The actors and their clients stay. */
+static void *drain_leave_main(void *context)
+{
+    trp_node_t *node = context;
+    uint32_t timeout_ms = node->settings.values.node.leave_timeout_ms;
+    uint64_t end =
+        trp_clock_now() + trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : DRAIN_LEAVE_TIMEOUT_MS);
+    troupe_err_t err = TROUPE_OK;
+    trp_rpc_begin_drain(node->rpc);
+    trp_entities_leave(node->entities);
+    trp_node_finish_work(node, end, &err);
+    if (atomic_load(&node->is_leave_canceled)) {
+        return NULL;
+    }
+    trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS);
+    trp_node_note_step(node, &err,
+                       trp_node_drain_mail(node, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE)),
+                       "mailboxes");
+    trp_history_owner_leave(node->history_owner);
+    trp_entities_withdraw(node->entities);
+    end = trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS);
+    troupe_err_t waited = TROUPE_OK;
+    while (waited == TROUPE_OK && !(trp_history_owner_may_go(node->history_owner) &&
+                                    trp_entities_may_go(node->entities))) {
+        waited = drain_rest(node, end);
+    }
+    trp_node_note_step(node, &err, waited, "hand-over");
+    if (atomic_load(&node->is_leave_canceled)) {
+        return NULL;
+    }
+    trp_runtime_close(node->base.runtime, TRP_CLOSED_NODES);
+    trp_node_note_step(node, &err,
+                       trp_node_drain_mail(node, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE)),
+                       "links");
+    atomic_store(&node->leave_error, (uint32_t)err);
+    (void)!trp_node_cluster_leave(node->cluster); /* Fails only if the node is out already. */
+    return NULL;
+}
+
+troupe_err_t troupe_node_leave(troupe_node_t *public_node)
+{
+    if (!trp_node_is_usable(public_node)) {
+        return TROUPE_EINVAL;
+    }
+    trp_node_t *node = trp_node_of(public_node);
+    if (!trp_node_cluster_has_begun(node->cluster)) {
+        trp_node_set_state(node, TROUPE_NODE_LEFT, TROUPE_OK); /* It never was a member. */
+        return TROUPE_OK;
+    }
+    if (node->is_of_main && troupe_node_is_up(public_node)) {
+        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
+        return TROUPE_OK;
+    }
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&node->mutex);
+    if (!node->is_leave_begun && !node->is_stop_begun) {
+        err = trp_thread_start("troupe-leave", drain_leave_main, node, &node->leave_thread);
+        node->is_leave_begun = err == TROUPE_OK;
+    }
+    pthread_mutex_unlock(&node->mutex);
+    return err;
 }

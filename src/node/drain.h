@@ -11,15 +11,17 @@
 
 #include "node/node_private.h"
 
-/* Sleeps between two checks of something that the node waits for. */
-troupe_err_t trp_node_drain_rest(trp_node_t *node, uint64_t deadline_ns);
+/* What a step of a stop may take of the time that is left then, in percent, unless it has a share of its own. */
+#define TRP_NODE_DRAIN_SHARE 50u
 
-/* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
-troupe_err_t trp_node_withdraw(trp_node_t *node, uint64_t deadline_ns);
+/* The deadline of a step that may take `percent` of the time until `end_ns`. */
+uint64_t trp_node_time_share(uint64_t end_ns, uint32_t percent);
 
-/* Waits for mail, offloads, asks, holds, stashes, inboxes and declared work. It gives up early on what makes no
- * progress, such as a long poll or actors that keep each other busy. */
-troupe_err_t trp_node_drain_work(trp_node_t *node, uint64_t deadline_ns);
+/* Logs a step that was cut short, and keeps the first such error in `*first`. */
+void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err, const char *step);
+
+/* Turns new work away to other members, and finishes the work that was accepted. */
+void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err);
 
 /* Waits only for the mail that can be handled now, and until other nodes have what was sent to them. */
 troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns);

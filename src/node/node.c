@@ -27,15 +27,9 @@
 #include "node/subsystem_options.h"
 
 /* What each step of a stop may take of the time that is left then, in percent. */
-#define NODE_DRAIN_SHARE 50u
-#define NODE_WITHDRAW_SHARE 20u
-#define NODE_WORK_SHARE 80u
 #define NODE_LEAVE_SHARE 50u
 #define NODE_USERS_SHARE 60u
 #define NODE_SYSTEM_SHARE 75u
-
-#define NODE_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
-#define NODE_HAND_OVER_MS 10000u     /* For the histories and entities of a node that leaves. */
 
 /* ---- signals ------------------------------------------------------------------------------------ */
 
@@ -288,27 +282,11 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
 
 /* ---- stop --------------------------------------------------------------------------------------- */
 
-static uint64_t node_share(uint64_t end_ns, uint32_t percent)
-{
-    uint64_t now = trp_clock_now();
-    return now < end_ns ? now + (end_ns - now) / 100 * percent : now;
-}
-
-/* Keeps the first error and goes on. */
-static void node_note(trp_node_t *node, troupe_err_t *first, troupe_err_t err, const char *step)
-{
-    if (err != TROUPE_OK && err != TROUPE_ECANCELED) {
-        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.stop_cut_short",
-                "step=%s error=%s", step, troupe_err_name(err));
-        *first = *first == TROUPE_OK ? err : *first;
-    }
-}
-
 /* Clients first: what they are told may come from anywhere in the cluster. */
 static troupe_err_t node_drain(trp_node_t *node, uint64_t end_ns)
 {
     uint64_t wish = trp_clock_from_ms(node->settings.values.node.gateway_drain_ms);
-    uint64_t share = node_share(end_ns, NODE_DRAIN_SHARE);
+    uint64_t share = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
     uint64_t own = trp_clock_add(trp_clock_now(), wish);
     return trp_gateway_drain(node->gateway, own < share ? own : share);
 }
@@ -317,7 +295,7 @@ static troupe_err_t node_drain(trp_node_t *node, uint64_t end_ns)
 static troupe_err_t node_drain_services(trp_node_t *node, uint64_t end_ns)
 {
     uint64_t wish = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
-    uint64_t share = node_share(end_ns, NODE_DRAIN_SHARE);
+    uint64_t share = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
     uint64_t own = trp_clock_add(trp_clock_now(), wish);
     return trp_rpc_drain(node->rpc, own < share ? own : share);
 }
@@ -330,18 +308,7 @@ static troupe_err_t node_hand_over(trp_node_t *node, uint64_t end_ns)
         return TROUPE_OK;
     }
     return trp_history_owner_leave_and_wait(node->history_owner,
-                                            node_share(end_ns, NODE_DRAIN_SHARE));
-}
-
-/* Turns new work away to other members, and finishes the work that was accepted. */
-static void node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err)
-{
-    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
-        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
-    }
-    node_note(node, err, trp_node_withdraw(node, node_share(end_ns, NODE_WITHDRAW_SHARE)),
-              "subscriptions");
-    node_note(node, err, trp_node_drain_work(node, node_share(end_ns, NODE_WORK_SHARE)), "work");
+                                            trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE));
 }
 
 /* The node is still a member, so that what the actors send in their `stop` callbacks arrives. */
@@ -349,26 +316,29 @@ static void node_stop_users(trp_node_t *node, uint64_t end_ns, bool waits, troup
 {
     trp_runtime_t *runtime = node->base.runtime;
     if (waits) {
-        node_finish_work(node, end_ns, err);
+        trp_node_finish_work(node, end_ns, err);
     }
     trp_runtime_close(runtime, TRP_CLOSED_PORTS | TRP_CLOSED_THREADS);
     if (waits) {
-        node_note(node, err, trp_node_drain_mail(node, node_share(end_ns, NODE_DRAIN_SHARE)),
-                  "mailboxes");
-        node_note(
-            node, err,
-            trp_entities_withdraw_and_wait(node->entities, node_share(end_ns, NODE_DRAIN_SHARE)),
-            "entities");
+        trp_node_note_step(
+            node, err, trp_node_drain_mail(node, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
+            "mailboxes");
+        trp_node_note_step(node, err,
+                           trp_entities_withdraw_and_wait(
+                               node->entities, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
+                           "entities");
     }
     if (node->cluster == NULL) {
         trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
     }
     trp_rpc_stop(node->rpc);
-    node_note(node, err, trp_runtime_stop_users(runtime, node_share(end_ns, NODE_USERS_SHARE)),
-              "users");
+    trp_node_note_step(
+        node, err, trp_runtime_stop_users(runtime, trp_node_time_share(end_ns, NODE_USERS_SHARE)),
+        "users");
     if (waits && troupe_node_state(&node->base) <= TROUPE_NODE_LEAVING) {
-        node_note(node, err, trp_node_drain_mail(node, node_share(end_ns, NODE_DRAIN_SHARE)),
-                  "links");
+        trp_node_note_step(
+            node, err, trp_node_drain_mail(node, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
+            "links");
     }
 }
 
@@ -380,26 +350,28 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     if (node->has_runtime_started) {
         trp_rpc_begin_drain(node->rpc);
         trp_entities_leave(node->entities);
-        node_note(node, &err, node_drain(node, end), "drain");
-        node_note(node, &err, node_drain_services(node, end), "services");
+        trp_node_note_step(node, &err, node_drain(node, end), "drain");
+        trp_node_note_step(node, &err, node_drain_services(node, end), "services");
         node_stop_users(node, end,
                         timeout_ms > 0 && troupe_node_state(&node->base) != TROUPE_NODE_DOWN, &err);
     }
     if (node->cluster != NULL && node->has_link_started) {
-        node_note(node, &err, node_hand_over(node, end), "histories");
-        node_note(node, &err,
-                  trp_node_cluster_leave_and_wait(node->cluster, node_share(end, NODE_LEAVE_SHARE)),
-                  "leave");
+        trp_node_note_step(node, &err, node_hand_over(node, end), "histories");
+        trp_node_note_step(node, &err,
+                           trp_node_cluster_leave_and_wait(
+                               node->cluster, trp_node_time_share(end, NODE_LEAVE_SHARE)),
+                           "leave");
     }
     trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
     trp_monitor_stop(node->monitor);
     trp_rpc_stop(node->rpc);
     if (node->has_runtime_started) {
-        trp_entities_close_store(node->entities, node_share(end, NODE_DRAIN_SHARE));
+        trp_entities_close_store(node->entities, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE));
         trp_node_cluster_stop(node->cluster);
-        node_note(node, &err,
-                  trp_runtime_stop_system(node->base.runtime, node_share(end, NODE_SYSTEM_SHARE)),
-                  "system");
+        trp_node_note_step(node, &err,
+                           trp_runtime_stop_system(node->base.runtime,
+                                                   trp_node_time_share(end, NODE_SYSTEM_SHARE)),
+                           "system");
     }
     if (node->has_link_started) {
         trp_link_stop(node->link);
@@ -492,68 +464,6 @@ void troupe_node_destroy(troupe_node_t **public_node)
         node_free(*public_node);
     }
     *public_node = NULL;
-}
-
-/* ---- leave -------------------------------------------------------------------------------------- */
-
-/* The steps of a stop that other members depend on. The actors and their clients stay. */
-static void *node_leave_main(void *context)
-{
-    trp_node_t *node = context;
-    uint32_t timeout_ms = node->settings.values.node.leave_timeout_ms;
-    uint64_t end =
-        trp_clock_now() + trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : NODE_LEAVE_TIMEOUT_MS);
-    troupe_err_t err = TROUPE_OK;
-    trp_rpc_begin_drain(node->rpc);
-    trp_entities_leave(node->entities);
-    node_finish_work(node, end, &err);
-    if (atomic_load(&node->is_leave_canceled)) {
-        return NULL;
-    }
-    trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS);
-    node_note(node, &err, trp_node_drain_mail(node, node_share(end, NODE_DRAIN_SHARE)),
-              "mailboxes");
-    trp_history_owner_leave(node->history_owner);
-    trp_entities_withdraw(node->entities);
-    end = trp_clock_now() + trp_clock_from_ms(NODE_HAND_OVER_MS);
-    troupe_err_t waited = TROUPE_OK;
-    while (waited == TROUPE_OK && !(trp_history_owner_may_go(node->history_owner) &&
-                                    trp_entities_may_go(node->entities))) {
-        waited = trp_node_drain_rest(node, end);
-    }
-    node_note(node, &err, waited, "hand-over");
-    if (atomic_load(&node->is_leave_canceled)) {
-        return NULL;
-    }
-    trp_runtime_close(node->base.runtime, TRP_CLOSED_NODES);
-    node_note(node, &err, trp_node_drain_mail(node, node_share(end, NODE_DRAIN_SHARE)), "links");
-    atomic_store(&node->leave_error, (uint32_t)err);
-    (void)!trp_node_cluster_leave(node->cluster); /* Fails only if the node is out already. */
-    return NULL;
-}
-
-troupe_err_t troupe_node_leave(troupe_node_t *public_node)
-{
-    if (!trp_node_is_usable(public_node)) {
-        return TROUPE_EINVAL;
-    }
-    trp_node_t *node = trp_node_of(public_node);
-    if (!trp_node_cluster_has_begun(node->cluster)) {
-        trp_node_set_state(node, TROUPE_NODE_LEFT, TROUPE_OK); /* It never was a member. */
-        return TROUPE_OK;
-    }
-    if (node->is_of_main && troupe_node_is_up(public_node)) {
-        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
-        return TROUPE_OK;
-    }
-    troupe_err_t err = TROUPE_OK;
-    pthread_mutex_lock(&node->mutex);
-    if (!node->is_leave_begun && !node->is_stop_begun) {
-        err = trp_thread_start("troupe-leave", node_leave_main, node, &node->leave_thread);
-        node->is_leave_begun = err == TROUPE_OK;
-    }
-    pthread_mutex_unlock(&node->mutex);
-    return err;
 }
 
 /* ---- questions ------------------------------------------------------------------------------------ */
