@@ -109,6 +109,7 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
             .expand = trp_incoming_topic_fn,
             .ended = trp_pubsub_shard_ended_fn,
             .busy = trp_pubsub_shard_busy_fn,
+            .shed = trp_group_shed_fn,
             .unread = trp_group_unread_fn,
             .is_lossy = trp_incoming_is_lossy_fn,
             .matches = trp_pattern_matches,

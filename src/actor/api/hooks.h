@@ -122,6 +122,8 @@ typedef struct trp_topic_hooks {
     /* An actor's backlog has become long, or short again. Its groups prefer other members meanwhile.
      * May be called inside an append or a fan-out, and delivers nothing itself. May be NULL. */
     void (*busy)(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
+    /* A sample has found an actor's backlog long. Jobs may be taken out of it for other members. May be NULL. */
+    void (*shed)(void *context, trp_dispatcher_t *d, troupe_actor_t *cell);
     /* An actor ends with this user message unread. True: it was a group's job, and has been taken over for another
      * member. May be NULL. */
     bool (*unread)(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message);

@@ -316,6 +316,11 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
                    taken > 0
                        ? trp_min(ns / taken * backlog.len / CONGESTION_TICKS, CONGESTION_TICK_NS)
                        : 2 * congestion->tick_ns);
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    if (delay_ns >= CONGESTION_BUSY_NS && topics->shed != NULL) {
+        topics->shed(topics->context, d, congestion->cell);
+        congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
+    }
 }
 
 /* NULL without memory: the mail then goes on counting in the backlog. */

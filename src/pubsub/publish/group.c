@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"
@@ -16,6 +17,9 @@
 
 #define GROUP_LOOKS_MAX 64u  /* Members of one list that a job looks at for a free one. */
 #define GROUP_DETOURS_MAX 2u /* Hops that a job makes to avoid a member that could take it. */
+/* What a busy member gives up at a time, and the messages that are searched for that. */
+#define GROUP_SHED_SIZE_MAX (1u << 20)
+#define GROUP_SHED_LOOKS_MAX 4096u
 
 /* ---- the dispatcher or node ------------------------------------------------------------------- */
 
@@ -381,19 +385,27 @@ void trp_group_here(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     (void)trp_group_send(shard, topic, member, what, words);
 }
 
-/* ---- the jobs of a member that ends ---------------------------------------------------------- */
+/* ---- unread jobs ----------------------------------------------------------------------------- */
+
+/* Zero if the message is too short to be a job. */
+static trp_job_words_t group_job_words(trp_message_t *message)
+{
+    const uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
+    trp_job_words_t job = {0};
+    if (trp_message_words(message) >= first + TRP_JOB_WORDS &&
+        (message->flags & TRP_MESSAGE_SYSTEM) == 0) {
+        memcpy(&job, trp_message_extension(message) + first, sizeof(job));
+    }
+    return job;
+}
 
 /* The topic of an unread job, and its group's id. NULL: the message is no job of that actor, or its names are gone. */
 static trp_route_cache_topic_t *group_of_job(trp_pubsub_shard_t *shard, uint64_t id,
                                              trp_message_t *message, uint32_t *ret_group)
 {
-    const uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
+    const trp_job_words_t job = group_job_words(message);
     trp_route_cache_topic_t *topic = NULL;
     const trp_atom_t *group = NULL;
-    trp_job_words_t job = {0};
-    if (trp_message_words(message) >= first + TRP_JOB_WORDS) {
-        memcpy(&job, trp_message_extension(message) + first, sizeof(job));
-    }
     if (job.member != ~id || trp_intern_get(&shard->pubsub->names, trp_name_word_id(job.group), 0,
                                             &group) != TROUPE_OK) {
         return NULL;
@@ -436,6 +448,78 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
     trp_balance_take(d, TRP_USER); /* Its copy counts as a new message. */
     trp_message_free(&d->pool, message);
     return true;
+}
+
+typedef struct group_search {
+    trp_job_words_t job; /* Without a topic and a group until the first job is found. */
+    uint32_t looks;
+    bool is_found;
+} group_search_t;
+
+/* Finds the member's oldest job, and matches nothing. */
+static bool group_peek(trp_message_t *message, const void *context)
+{
+    group_search_t *search = *(group_search_t *const *)context;
+    if (!search->is_found && search->looks++ < GROUP_SHED_LOOKS_MAX &&
+        group_job_words(message).member == search->job.member) {
+        search->job = group_job_words(message);
+        search->is_found = true;
+    }
+    return false;
+}
+
+static bool group_is_like(trp_message_t *message, const void *context)
+{
+    group_search_t *search = *(group_search_t *const *)context;
+    const trp_job_words_t job = group_job_words(message);
+    search->looks++;
+    return memcmp(&job, &search->job, sizeof(job)) == 0;
+}
+
+/* A node of an older release never says that its members are busy. */
+static bool group_has_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job)
+{
+    static const trp_publication_t nothing = {0};
+    const trp_routing_words_t words = {.group = trp_name_word_id(job->group)};
+    const trp_route_cache_topic_t *topic = trp_topic_of_word(shard, job->topic);
+    if (topic == NULL) {
+        return false;
+    }
+    const trp_target_member_t *other = trp_group_choose_other(shard, topic, &words, 0);
+    return group_pick_next(shard, topic, &nothing, words.group).rank == GROUP_FREE ||
+           (other != NULL && !other->is_busy &&
+            (other->node == 0 || trp_link_takes_credit(shard->d, other->node)));
+}
+
+/* Half at a time, so that two members of the same speed end up with the same backlog. */
+void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const trp_subscription_t *subscription =
+        shard != NULL ? trp_subscription_first(&shard->cache, cell->id) : NULL;
+    group_search_t state = {.job.member = ~cell->id};
+    group_search_t *search = &state;
+    while (subscription != NULL && subscription->group == NULL) {
+        subscription = subscription->actor_next;
+    }
+    if (subscription != NULL) {
+        (void)trp_mailbox_take_oldest(d, cell, group_peek, &search);
+    }
+    if (!state.is_found || !group_has_free(shard, &state.job)) {
+        return;
+    }
+    uint32_t left = (trp_mailbox_backlog(cell).len + 1) / 2;
+    trp_message_t *message = NULL;
+    state.looks = 0;
+    for (size_t size = 0;
+         left-- > 0 && size < GROUP_SHED_SIZE_MAX && state.looks < GROUP_SHED_LOOKS_MAX &&
+         (message = trp_mailbox_take_oldest(d, cell, group_is_like, &search)) != NULL;) {
+        size += message->size;
+        if (!trp_group_unread_fn(context, d, cell->id, message)) {
+            trp_drop(d, message, TROUPE_DROP_NO_SUBSCRIBER);
+        }
+    }
+    trp_inbox_refill(cell);
 }
 
 /* ---- all groups of a topic ------------------------------------------------------------------- */
