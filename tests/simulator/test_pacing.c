@@ -21,6 +21,7 @@ typedef struct role {
     const char *subscribes;
     const char *group;
     bool is_pattern;
+    bool has_history;      /* It follows, or appends. */
     const char *publishes; /* Otherwise it tells `to`. */
     uint32_t topics;       /* Not 0: it publishes to so many topics below `publishes`, in turn. */
     troupe_ref_t to;
@@ -112,6 +113,12 @@ static troupe_err_t role_send(troupe_actor_t *self, role_t *role)
     if (role->selects != NULL) {
         return troupe_tell_selection(self, role->selects, TROUPE_TYPE_BYTES, body, role_size(role));
     }
+    if (role->has_history) {
+        return troupe_history_append(self,
+                                     (troupe_text_t){role->publishes, strlen(role->publishes)},
+                                     &(troupe_history_retention_t){.len_max = 100},
+                                     TROUPE_TYPE_BYTES, body, role_size(role));
+    }
     if (role->kind != NULL) {
         return troupe_entity_tell(self, troupe_entity(role->kind, "hot"), TROUPE_TYPE_BYTES, body,
                                   role_size(role));
@@ -138,7 +145,10 @@ static troupe_err_t role_init(troupe_actor_t *self, void *state, const void *arg
     role_t *role = *(role_t *const *)args;
     const troupe_subscribe_options_t options = role_subscription(role);
     *(role_t **)state = role;
-    if (role->subscribes != NULL) {
+    if (role->subscribes != NULL && role->has_history) {
+        CHECK_OK(troupe_history_subscribe(
+            self, (troupe_text_t){role->subscribes, strlen(role->subscribes)}, NULL, NULL));
+    } else if (role->subscribes != NULL) {
         CHECK_OK(role->is_pattern
                      ? troupe_subscribe_pattern(self, role->subscribes, strlen(role->subscribes),
                                                 &options)
@@ -163,7 +173,9 @@ static troupe_err_t role_receive(troupe_actor_t *self, void *state, const troupe
         }
         return role->tick_ms > 0 ? role_tick_after(self, role->tick_ms) : TROUPE_OK;
     }
-    if (message->type.id != TROUPE_TYPE_BYTES.id) {
+    troupe_history_event_t event;
+    if (troupe_history_read(self, message, &event) ? event.kind != TROUPE_HISTORY_ENTRY
+                                                   : message->type.id != TROUPE_TYPE_BYTES.id) {
         return TROUPE_OK;
     }
     role_hear(role, message);
@@ -387,6 +399,25 @@ static void many_actors_publish_at_the_pace_of_a_slow_actor(void)
         spawn(&publishers, i % 2, 1 + i / 2 % 2);
     }
     check_pace(&publishers, &healthy, &slow);
+}
+
+static void a_slow_follower_holds_up_no_other_history(void)
+{
+    role_t healthy = {.subscribes = "quiet", .has_history = true};
+    role_t slow = {.subscribes = "busy", .has_history = true, .work_ms = WORK_MS};
+    role_t quiet = {.publishes = "quiet", .has_history = true, .tick_ms = 100, .batch = 1};
+    role_t busy = {.publishes = "busy", .has_history = true, .tick_ms = 10, .batch = 30};
+    start();
+    spawn(&healthy, 1, 1);
+    spawn(&slow, 2, 1);
+    spawn(&quiet, 0, 1);
+    spawn(&busy, 0, 2);
+    troupe_sim_sleep(sim, 10000);
+    CHECK_LE_U64(healthy.gap_ms, GAP_MS);
+    CHECK_LE_U64(troupe_sim_now_ms(sim) - healthy.heard_ms, GAP_MS);
+    finish();
+    CHECK_EQ_U64(healthy.received, quiet.sent);
+    CHECK_EQ_U64(slow.received, busy.sent);
 }
 
 static void the_parent_of_short_lived_publishers_is_slowed(void)
@@ -633,6 +664,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_thread_publishes_at_the_pace_of_a_slow_inbox),
     CHECK_CASE(many_threads_with_short_lived_ports_do_so_too),
     CHECK_CASE(many_actors_publish_at_the_pace_of_a_slow_actor),
+    CHECK_CASE(a_slow_follower_holds_up_no_other_history),
     CHECK_CASE(the_parent_of_short_lived_publishers_is_slowed),
     CHECK_CASE(a_slow_subscriber_of_a_pattern_paces_all_its_topics),
     CHECK_CASE(a_group_runs_at_the_pace_of_all_its_members),

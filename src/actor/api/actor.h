@@ -42,7 +42,7 @@ enum {
     TRP_CELL_SLOW = 1 << 20,       /* Timed, and found to be slow. */
     TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may limit its senders. */
     TRP_CELL_PAUSED = 1 << 22,     /* Waits for credit of a congested receiver. */
-    TRP_CELL_UNPAUSABLE = 1 << 23, /* Serves threads, which wait for credit themselves. */
+    TRP_CELL_UNPAUSABLE = 1 << 23, /* See trp_cell_never_pause. */
     TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
     TRP_CELL_STATEFUL = 1 << 25,   /* An entity that can save its state. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
@@ -218,8 +218,8 @@ static inline void *trp_cell_attachment(const troupe_actor_t *cell)
     return attachment;
 }
 
-/* Declares that the actor sends for threads, which wait for credit themselves. */
-static inline void trp_cell_serve_threads(troupe_actor_t *cell)
+/* Lets the actor send without credit. It serves threads, which wait for credit themselves, or the whole node. */
+static inline void trp_cell_never_pause(troupe_actor_t *cell)
 {
     cell->flags |= TRP_CELL_UNPAUSABLE;
 }

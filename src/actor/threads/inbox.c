@@ -177,7 +177,7 @@ static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *ar
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_cell_serve_threads(self);
+    trp_cell_never_pause(self);
     extra->queue = &inbox->queue;
     extra->bounds.len_max = inbox->queue.is_dropping ? inbox->len_max : INBOX_BOUND_LEN;
     extra->bounds.size_max = inbox->queue.is_dropping ? inbox->size_max : INBOX_BOUND_SIZE;

@@ -150,6 +150,7 @@ static troupe_err_t history_owner_init(troupe_actor_t *self, void *state, const 
     trp_history_owner_t *history_owner = *(trp_history_owner_t *const *)args;
     *(trp_history_owner_t **)state = history_owner;
     history_owner->self = self;
+    trp_cell_never_pause(self); /* One slow follower must not stop all histories. */
     return trp_pubsub_shard_get(self, &history_owner->shard);
 }
 

@@ -19,6 +19,7 @@
 #define READER_TIMER_KEY 1u
 #define READER_RETRY_MS 1000u
 #define READER_RETRY_MS_MAX 8000u
+#define READER_QUEUE_LEN_MAX 65536u
 
 typedef struct reader_args {
     troupe_history_options_t options;
@@ -173,6 +174,8 @@ static troupe_err_t reader_subscribe(const reader_t *reader)
     troupe_topic_t topic;
     options.cluster = true;
     options.with_topic = true;
+    options.slow = TROUPE_SLOW_DROP_OLDEST; /* The newest entry makes it fetch the dropped ones. */
+    options.queue_len_max = READER_QUEUE_LEN_MAX;
     troupe_err_t err = troupe_topic_open(node, reader->topic, reader->topic_size, NULL, &topic);
     if (err == TROUPE_OK) {
         err = troupe_subscribe(reader->self, topic, &options);

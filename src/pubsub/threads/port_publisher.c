@@ -193,7 +193,7 @@ static troupe_err_t port_init(troupe_actor_t *self, void *state, const void *arg
     if (trp_pubsub_shard_of(self->dispatcher) == NULL) {
         return TROUPE_ENOTREADY;
     }
-    trp_cell_serve_threads(self);
+    trp_cell_never_pause(self);
     pthread_mutex_lock(&publisher->mutex);
     atomic_store_explicit(&publisher->actor, self->id, memory_order_relaxed);
     const bool is_closed = publisher->is_over;
