@@ -16,7 +16,8 @@
 #include "base/random.h"
 #include "simulator/program/program.h"
 
-static const char *const step_names[] = {"reader", "sender", "quit", NULL};
+static const char *const step_names[] = {"reader", "sender", "quit", "watcher",
+                                         "client", "feeder", NULL};
 
 static const struct {
     const char *name;
@@ -135,6 +136,9 @@ static void draw_step(trp_random_t *random, plan_t *plan, uint32_t kind, uint32_
             trp_plan_one_in(random, 3) ? 0 : trp_plan_between(random, 0, step_choices(kind, i) - 1);
     }
     digits[STEP_TOPIC] = topic;
+    if (kind == PLAN_SENDER && !trp_plan_one_in(random, 6)) {
+        digits[STEP_POLICY] = 0; /* Large bodies take long to simulate. */
+    }
     trp_fault_t step = {.kind = kind, .at_ms = trp_plan_between(random, 200, 3000)};
     step.duration_ms = trp_plan_between(random, 1, trp_plan_one_in(random, 4) ? 20 : 4000);
     step.from = 1u << trp_plan_between(random, 0, plan->nodes - 1);
@@ -146,6 +150,38 @@ static void draw_step(trp_random_t *random, plan_t *plan, uint32_t kind, uint32_
         step.value = step.value * 10 + (int32_t)digits[i];
     }
     plan->faults.items[plan->faults.len++] = step;
+}
+
+/* Hinders or ends one node while the last step runs. */
+static void draw_program_fault(trp_random_t *random, plan_t *plan, const trp_fault_t *step,
+                               bool is_fatal)
+{
+    static const trp_fault_kind_t mild[] = {TRP_FAULT_PARTITION, TRP_FAULT_CUT, TRP_FAULT_BREAK,
+                                            TRP_FAULT_PAUSE};
+    trp_fault_t fault = {.kind = mild[trp_plan_between(random, 0, TRP_ARRAY_LEN(mild) - 1)]};
+    fault.at_ms = step->at_ms + trp_plan_between(random, 0, step->duration_ms);
+    fault.duration_ms = trp_plan_between(random, 1, PROGRAM_MILD_MS);
+    if (is_fatal) {
+        fault.kind = trp_plan_one_in(random, 3) ? TRP_FAULT_PARTITION : TRP_FAULT_LOSS;
+        fault.duration_ms = 30000;
+    }
+    fault.from = 1u << trp_plan_between(random, 0, plan->nodes - 1);
+    fault.to = fault.kind < TRP_FAULT_PAUSE ? ((1u << plan->nodes) - 1) & ~fault.from : 0;
+    plan->faults.items[plan->faults.len++] = fault;
+}
+
+/* At most one node ends, so that the others keep their majority. */
+static void draw_program_end(trp_random_t *random, plan_t *plan)
+{
+    const trp_fault_t *sender = &plan->faults.items[plan->faults.len - 1];
+    const uint32_t choice = trp_plan_between(random, 0, 8);
+    if (choice < 3) {
+        draw_step(random, plan, PLAN_QUIT, 0);
+        plan->faults.items[plan->faults.len - 1].at_ms =
+            sender->at_ms + trp_plan_between(random, 0, sender->duration_ms);
+    } else if (choice < 5) {
+        draw_program_fault(random, plan, sender, choice == 4);
+    }
 }
 
 /* Most steps share a topic, so that they meet. */
@@ -166,11 +202,16 @@ plan_t plan_draw_program(uint64_t seed)
         draw_step(&random, &plan, plan.faults.len < readers ? PLAN_READER : PLAN_SENDER,
                   trp_plan_one_in(&random, 6) ? trp_plan_between(&random, 0, TOPICS - 1) : topic);
     }
+    draw_program_end(&random, &plan);
     if (trp_plan_one_in(&random, 3)) {
-        draw_step(&random, &plan, PLAN_QUIT, 0);
-        trp_fault_t *quit = &plan.faults.items[plan.faults.len - 1];
-        quit->at_ms =
-            quit[-1].at_ms + trp_plan_between(&random, 0, quit[-1].duration_ms); /* Under load. */
+        draw_step(&random, &plan, PLAN_WATCHER, 0);
+    }
+    const uint32_t server = trp_plan_between(&random, 0, plan.nodes - 1);
+    for (uint32_t len = trp_plan_one_in(&random, 10) ? 3 : 0; len > 0; len--) {
+        draw_step(&random, &plan, PLAN_CLIENT, server);
+    }
+    if (trp_plan_one_in(&random, 20)) {
+        draw_step(&random, &plan, PLAN_FEEDER, trp_plan_between(&random, 0, plan.nodes - 1));
     }
     return plan;
 }

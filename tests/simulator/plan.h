@@ -19,7 +19,14 @@
 #define PLAN_NAMES_SEEDS_DNS 2u /* One name has the addresses of all nodes. */
 
 /* The steps of a program. program/program.h explains their VALUE. */
-enum { PLAN_READER = TRP_FAULT_KINDS, PLAN_SENDER, PLAN_QUIT };
+enum {
+    PLAN_READER = TRP_FAULT_KINDS,
+    PLAN_SENDER,
+    PLAN_QUIT,
+    PLAN_WATCHER,
+    PLAN_CLIENT,
+    PLAN_FEEDER
+};
 
 typedef struct plan {
     uint64_t seed;

@@ -22,7 +22,8 @@ static const char *const invariants[TALLY_INVARIANTS] = {
     "convergence",   "determinism",     "crash",
     "error",         "publish-no-loss", "job-no-loss",
     "drops-counted", "latest",          "gap",
-    "free-member",   "goodput",         "progress"};
+    "free-member",   "goodput",         "progress",
+    "watch",         "fair-client",     "memory"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",

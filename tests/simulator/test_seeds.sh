@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# No invariant breaks with the first seeds, nor with the lists of faults that once broke one.
+# No invariant breaks with the first seeds of faults and of programs, nor with the lists of faults that once broke one.
 
 set -euo pipefail
 readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
@@ -19,4 +19,5 @@ elif [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
 fi
 
 "$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
+"$program" --programs --from "${TROUPE_SIM_SEED:-1}" --count "$((2 * seeds))"
 "$program" --plans "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt" --count "$schedules"

@@ -9,12 +9,8 @@
 #include <string.h>
 
 #define DELIVERIES_MAX (TRP_PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
-#define DELIVERIES_GAP_MS (1000u + PROGRAM_SLOW_MS)
 #define DELIVERIES_JOB_WAIT_MS 2000u
 #define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* Of a slow server, in a second. */
-
-#define EXPECT(invariant, holds, ...)                                                              \
-    (record_check(invariant, !(holds), EXCUSE_NONE) ? record_fail(invariant, __VA_ARGS__) : (void)0)
 
 typedef struct delivery {
     const step_t *sender;
@@ -54,9 +50,26 @@ static uint32_t readers_staying(void)
     return set;
 }
 
+/* A node that fails takes its mail and its histories with it. */
+static excuse_t excuse_of_doom(void)
+{
+    return excuse_if(program.doomed != 0, program.hindrance);
+}
+
+static excuse_t excuse_of_doomed_member(uint32_t topic)
+{
+    bool is_doomed = false;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        is_doomed = is_doomed || ((readers_with(STEP_TOPIC, topic) >> i & 1) != 0 &&
+                                  (program.doomed >> program.steps[i].host & 1) != 0);
+    }
+    return excuse_if(is_doomed, program.hindrance);
+}
+
 static bool is_ordered(const step_t *sender)
 {
-    return sender->choices[STEP_STYLE] != SENDER_BRIEF_PORTS;
+    return sender->choices[STEP_STYLE] != SENDER_BRIEF_PORTS &&
+           sender->choices[STEP_STYLE] != SENDER_BRIEF_ACTORS;
 }
 
 /* ---- while the program runs ------------------------------------------------------------------ */
@@ -78,7 +91,8 @@ uint32_t deliveries_begin(const step_t *sender)
 
 void deliveries_accept(uint32_t number)
 {
-    deliveries.items[number].is_accepted = true;
+    delivery_t *item = &deliveries.items[number];
+    item->is_accepted = (program.doomed >> item->sender->host & 1) == 0;
 }
 
 /* A sender offers messages without a break until it ends, so a gap between two is the library's. */
@@ -91,8 +105,10 @@ static void see_publish(const step_t *reader, const step_t *sender, uint32_t num
         const uint32_t stuck = readers_with(STEP_SPEED, SPEED_STUCK) &
                                readers_with(STEP_TOPIC, reader->choices[STEP_TOPIC]);
         const uint64_t gap_ms = record_now() - deliveries.heard_ms[reader->index];
-        EXPECT("gap", gap_ms <= DELIVERIES_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
-               "the quick reader %u hears nothing for %" PRIu64 " ms", reader->index, gap_ms);
+        EXPECT_UNLESS(program.hindrance, "gap",
+                      gap_ms <= PROGRAM_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
+                      "the quick reader %u hears nothing for %" PRIu64 " ms", reader->index,
+                      gap_ms);
     }
     if (reader->choices[STEP_POLICY] == TROUPE_SLOW_KEEP_LATEST &&
         reader->choices[STEP_SPEED] == SPEED_STUCK && reader->choices[STEP_STYLE] != READER_STASH &&
@@ -109,12 +125,12 @@ static void see_publish(const step_t *reader, const step_t *sender, uint32_t num
     deliveries.heard_ms[reader->index] = record_now();
 }
 
-uint32_t deliveries_see(const step_t *reader, const troupe_message_t *message)
+uint32_t deliveries_see(const step_t *reader, const void *body)
 {
     uint32_t number = 0;
-    memcpy(&number, message->body, sizeof(number));
+    memcpy(&number, body, sizeof(number));
     delivery_t *item = &deliveries.items[number];
-    const bool is_job = reader->choices[STEP_TOPIC] >= TOPIC_JOBS;
+    const bool is_job = step_has_group(reader);
     EXPECT("at-most-once", (item->seen & (is_job ? UINT32_MAX : 1u << reader->index)) == 0,
            "message %u is seen twice", number);
     item->seen |= 1u << reader->index;
@@ -123,9 +139,10 @@ uint32_t deliveries_see(const step_t *reader, const troupe_message_t *message)
         see_publish(reader, item->sender, number);
     } else if (reader->choices[STEP_SPEED] == SPEED_SLOW &&
                (item->owed & readers_staying() & readers_with(STEP_SPEED, SPEED_QUICK)) != 0) {
-        EXPECT("free-member", record_now() <= item->sent_ms + DELIVERIES_JOB_WAIT_MS,
-               "job %u waits for the slow reader %u, though another is free", number,
-               reader->index);
+        EXPECT_UNLESS(program.hindrance, "free-member",
+                      record_now() <= item->sent_ms + DELIVERIES_JOB_WAIT_MS,
+                      "job %u waits for the slow reader %u, though another is free", number,
+                      reader->index);
     }
     return number;
 }
@@ -158,7 +175,7 @@ static uint64_t count_drops(troupe_drop_t reason)
     return drops;
 }
 
-/* A reader that has ended is owed only what precedes a message that it saw. Returns the misses
+/* A reader that has ended is owed only what precedes a message that it saw, or what actors sent before its drain. Returns the misses
  * that its policy allows. */
 static uint32_t audit_subscriber(const step_t *reader)
 {
@@ -172,17 +189,23 @@ static uint32_t audit_subscriber(const step_t *reader)
         const uint32_t sender = item->sender->index;
         const bool is_passed =
             is_ordered(item->sender) && deliveries.last_seen[reader->index][sender] >= number;
-        if (!item->is_accepted || (item->owed & bit) == 0 || !(reader->stays || is_passed)) {
+        const bool is_drained = reader->has_drained &&
+                                item->sender->choices[STEP_STYLE] == SENDER_ACTOR &&
+                                !step_is_cut_short(item->sender);
+        if (!item->is_accepted || (item->owed & bit) == 0 ||
+            !(reader->stays || is_passed || is_drained)) {
             continue;
         }
         const bool is_seen = (item->seen & bit) != 0;
         if (policy == TROUPE_SLOW_MAILBOX) {
-            EXPECT("publish-no-loss", is_seen, "reader %u never sees message %u of sender %u",
-                   reader->index, number, sender);
+            EXPECT_UNLESS(
+                excuse_if(step_is_cut_short(reader) || reader->choices[STEP_TOPIC] == TOPIC_HISTORY,
+                          excuse_of_doom()),
+                "publish-no-loss", is_seen, "reader %u never sees message %u of sender %u",
+                reader->index, number, sender);
         }
-        misses +=
-            !is_seen &&
-            ((program.quitting >> item->sender->host | program.quitting >> reader->host) & 1) == 0;
+        misses += !is_seen && policy != TROUPE_SLOW_MAILBOX && !step_is_cut_short(item->sender) &&
+                  !step_is_cut_short(reader);
         senders_seen_last = (senders_seen_last & ~(1u << sender)) | (uint32_t)is_seen << sender;
         has_order = has_order && is_ordered(item->sender);
     }
@@ -193,28 +216,18 @@ static uint32_t audit_subscriber(const step_t *reader)
     return misses;
 }
 
-/* Only a member that ends without draining may lose jobs, and then they must be counted. */
+/* If one member stays, the others may end in any way. */
 static void audit_jobs(void)
 {
     const uint32_t staying = readers_staying();
-    const uint32_t abrupt =
-        readers_with(STEP_TOPIC, TOPIC_JOBS) & ~readers_with(STEP_ENDING, ENDING_DRAIN) & ~staying;
-    uint32_t lost = 0;
+    const excuse_t excuse = excuse_of_doomed_member(TOPIC_JOBS);
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
         if (item->is_accepted && item->sender->choices[STEP_TOPIC] == TOPIC_JOBS &&
             (item->owed & staying) != 0) {
-            lost += item->seen == 0;
-            if (abrupt == 0) {
-                EXPECT("job-no-loss", item->seen != 0, "no member sees job %u of sender %u", number,
-                       item->sender->index);
-            }
+            EXPECT_UNLESS(excuse, "job-no-loss", item->seen != 0,
+                          "no member sees job %u of sender %u", number, item->sender->index);
         }
-    }
-    if (lost > 0) {
-        const uint64_t drops = count_drops(TROUPE_DROP_STOPPED);
-        EXPECT("drops-counted", lost <= drops, "%u jobs are lost, and %" PRIu64 " counted", lost,
-               drops);
     }
 }
 
@@ -233,8 +246,8 @@ static void audit_requests(void)
         if (item->sent_ms >= since_ms + 1000) {
             if (asked >= 9 * DELIVERIES_CAPACITY && item->sent_ms < since_ms + 1100 &&
                 program.quitting == 0) {
-                EXPECT("goodput", answered >= DELIVERIES_CAPACITY / 2,
-                       "%u of a second's %u requests are answered in time", answered, asked);
+                EXPECT_UNLESS(program.hindrance, "goodput", answered >= DELIVERIES_CAPACITY / 2,
+                              "%u of a second's %u requests are answered in time", answered, asked);
             }
             since_ms = item->sent_ms;
             asked = answered = 0;
@@ -249,7 +262,7 @@ void deliveries_audit(void)
     uint32_t misses = 0;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
-        if (step->kind == PLAN_READER && step->choices[STEP_TOPIC] < TOPIC_JOBS) {
+        if (step->kind == PLAN_READER && !step_has_group(step)) {
             misses += audit_subscriber(step);
         }
     }

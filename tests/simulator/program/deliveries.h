@@ -16,7 +16,7 @@ uint32_t deliveries_begin(const step_t *sender);
 /* The send has returned OK. */
 void deliveries_accept(uint32_t number);
 /* Returns the message's number. */
-uint32_t deliveries_see(const step_t *reader, const troupe_message_t *message);
+uint32_t deliveries_see(const step_t *reader, const void *body);
 /* A request has its result. */
 void deliveries_answer(uint32_t number, troupe_err_t result);
 

@@ -10,6 +10,8 @@
 #include "simulator/program/deliveries.h"
 
 #define PROGRAM_POLL_MS 100u
+#define PROGRAM_MEMORY_MAX ((uint64_t)48 << 20) /* Of a node. One sender offers up to 80 MB. */
+#define PROGRAM_VERDICT_MS 30000u               /* By then a failed node has been removed. */
 
 program_t program;
 
@@ -19,8 +21,11 @@ uint32_t step_choices(uint32_t kind, uint32_t digit)
 {
     static const uint32_t choices[][STEP_DIGITS] = {
         {TOPICS, READER_STYLES, SPEEDS, TROUPE_SLOW_KEEP_LATEST + 1, ENDINGS, 2},
-        {TOPICS, SENDER_STYLES, 3, 1, 1, 2},
+        {TOPICS, SENDER_STYLES, 3, 2, 1, 2},
         {1, 2, 1, 1, 1, 1},
+        {1, 2, 1, 1, 1, 1},
+        {PROGRAM_NODES, 1, 2, 1, 1, 1},
+        {PROGRAM_NODES, 1, 1, 1, 1, 1},
     };
     return choices[kind - PLAN_READER][digit];
 }
@@ -33,7 +38,10 @@ static uint32_t step_digit(const trp_fault_t *step, uint32_t digit)
 
 bool step_is_valid(const trp_fault_t *step)
 {
-    bool is_valid = step->kind >= PLAN_READER && __builtin_popcount(step->from) == 1;
+    bool is_valid = __builtin_popcount(step->from) == 1;
+    if (step->kind < PLAN_READER) {
+        return is_valid && (step->kind <= TRP_FAULT_PAUSE || step->kind == TRP_FAULT_LOSS);
+    }
     for (uint32_t i = 0; i < STEP_DIGITS && is_valid; i++) {
         is_valid = step_digit(step, i) < step_choices(step->kind, i);
     }
@@ -42,14 +50,26 @@ bool step_is_valid(const trp_fault_t *step)
 
 const char *step_topic(const step_t *step)
 {
-    static const char *const names[TOPICS] = {"news.a", "priority.a", "jobs.a", "requests.a"};
+    static const char *const names[TOPICS] = {"news.a", "priority.a", "jobs.a", "requests.a",
+                                              "history.a"};
     return names[step->choices[STEP_TOPIC]];
+}
+
+bool step_has_group(const step_t *step)
+{
+    return step->choices[STEP_TOPIC] == TOPIC_JOBS || step->choices[STEP_TOPIC] == TOPIC_REQUESTS;
+}
+
+bool step_is_cut_short(const step_t *step)
+{
+    return ((program.quitting | program.doomed) >> step->host & 1) != 0;
 }
 
 bool step_try(const step_t *step, troupe_err_t err, const char *text)
 {
     if ((program.quitting >> step->host & 1) == 0) {
-        record_must(err, text);
+        EXPECT_UNLESS(excuse_if(err == TROUPE_ETIMEOUT, program.hindrance), "error",
+                      err == TROUPE_OK, "step %u: %s: %s", step->index, text, troupe_err_name(err));
     }
     return err == TROUPE_OK;
 }
@@ -77,6 +97,10 @@ static void step_run(troupe_node_t *node, void *user)
         program.quitting |= 1u << step->host;
         MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node)
                                        : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
+    } else if (step->kind >= PLAN_WATCHER) {
+        (step->kind == PLAN_WATCHER  ? watcher_run
+         : step->kind == PLAN_CLIENT ? client_run
+                                     : feeder_run)(step, node);
     } else if (STEP_TRY(step,
                         troupe_topic_open(node, name, strlen(name), &options, &step->topic))) {
         (step->kind == PLAN_READER ? reader_run : sender_run)(step, node);
@@ -99,16 +123,63 @@ static void step_start(const plan_t *plan, uint32_t index)
     for (uint32_t i = 0; i < STEP_DIGITS; i++) {
         step->choices[i] = step_digit(fault, i);
     }
-    if (step->choices[STEP_TOPIC] >= TOPIC_JOBS) {
+    if (step->kind == PLAN_READER && step->choices[STEP_TOPIC] >= TOPIC_JOBS) {
         step->choices[STEP_POLICY] = TROUPE_SLOW_MAILBOX;
     }
     for (uint32_t i = 0; i < plan->faults.len; i++) {
-        if (plan->faults.items[i].kind == PLAN_QUIT && plan->faults.items[i].from == fault->from) {
+        const trp_fault_t *other = &plan->faults.items[i];
+        if (other->kind == PLAN_QUIT && other->from == fault->from) {
             step->stays = false;
-            step->choices[STEP_ENDING] = ENDING_DRAIN; /* The node's drop counts end with it. */
+        }
+        /* A stuck reader lets its senders go, and its mailbox has a bound. */
+        if (step->kind == PLAN_SENDER &&
+            ((step->choices[STEP_TOPIC] != TOPIC_NEWS && step->choices[STEP_TOPIC] != TOPIC_JOBS) ||
+             (other->kind == PLAN_READER && step_digit(other, STEP_SPEED) == SPEED_STUCK))) {
+            step->choices[STEP_POLICY] = 0;
         }
     }
+    step->stays = step->stays && !step_is_cut_short(step);
     MUST(troupe_sim_thread(record.sim, step->host, step_run, step));
+}
+
+/* ---- faults and memory ----------------------------------------------------------------------- */
+
+static bool fault_is_fatal(const trp_fault_t *fault)
+{
+    return fault->kind == TRP_FAULT_LOSS ||
+           (fault->kind < PLAN_READER && fault->duration_ms > PROGRAM_MILD_MS);
+}
+
+static void fault_begin(const trp_fault_t *fault)
+{
+    program.quitting |= fault_is_fatal(fault) ? fault->from : 0;
+}
+
+static void program_play_faults(const plan_t *plan)
+{
+    trp_plan_player_t player = {.sim = record.sim,
+                                .plan = &plan->faults,
+                                .start_ms = record_now(),
+                                .on_begin = fault_begin};
+    for (uint64_t next = 0; next != UINT64_MAX && program.hindrance != EXCUSE_NONE;) {
+        troupe_sim_sleep(record.sim, next > record_now() ? next - record_now() : 0);
+        next = trp_plan_play(&player);
+        for (uint32_t i = 0; i < plan->nodes; i++) {
+            (void)!troupe_sim_pause(record.sim, i, trp_plan_has(&player, TRP_FAULT_PAUSE, i));
+        }
+    }
+    troupe_sim_sleep(record.sim, program.doomed != 0 ? PROGRAM_VERDICT_MS : 0);
+}
+
+static void program_watch_memory(troupe_node_t *node, void *host)
+{
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    while (!record.is_over && troupe_node_stats(node, PROGRAM_PATIENCE_MS, &stats) == TROUPE_OK) {
+        EXPECT_UNLESS(program.hindrance, "memory", stats.pool_bytes <= PROGRAM_MEMORY_MAX,
+                      "node %u has %u MiB of messages", (unsigned)(uintptr_t)host,
+                      (unsigned)(stats.pool_bytes >> 20));
+        troupe_sim_sleep(record.sim, 1000);
+    }
 }
 
 /* ---- the run --------------------------------------------------------------------------------- */
@@ -126,7 +197,7 @@ static void program_wait(void)
 {
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const step_t *step = &program.steps[i];
-        while (step->is_running && !step->stays) {
+        while (step->is_running && !step->stays && (program.doomed >> step->host & 1) == 0) {
             if (record_check("progress", record_now() > step->begin_ms + PROGRAM_PATIENCE_MS,
                              EXCUSE_NONE)) {
                 record_fail("progress", "step %u does not end", i);
@@ -151,9 +222,30 @@ void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     MUST(troupe_sim_start_all(record.sim));
     troupe_sim_sleep(record.sim, 1000); /* Until each node sees the others as up. */
     for (uint32_t i = 0; i < plan->faults.len; i++) {
-        step_start(plan, i);
+        const trp_fault_t *fault = &plan->faults.items[i];
+        program.doomed |= fault_is_fatal(fault) ? fault->from : 0;
+        if (fault->kind < PLAN_READER) {
+            program.hindrance = fault->kind == TRP_FAULT_LOSS    ? EXCUSE_CRASH
+                                : fault->kind == TRP_FAULT_PAUSE ? EXCUSE_PAUSE
+                                                                 : EXCUSE_PARTITION;
+        }
     }
+    for (uint32_t i = 0; i < plan->nodes; i++) {
+        server_start(i);
+        MUST(troupe_sim_thread(record.sim, i, program_watch_memory, (void *)(uintptr_t)i));
+    }
+    for (uint32_t i = 0; i < plan->faults.len; i++) {
+        if (plan->faults.items[i].kind >= PLAN_READER) {
+            step_start(plan, i);
+        }
+    }
+    program_play_faults(plan);
     program_wait();
     deliveries_audit();
+    for (uint32_t i = 0; i < plan->faults.len; i++) {
+        if (program.steps[i].kind == PLAN_WATCHER) {
+            watcher_audit(&program.steps[i]);
+        }
+    }
     record_finish(plan->nodes);
 }

@@ -1,8 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Senders: an actor, or a thread with a port. Each sends a burst on every tick. A sender that is
+/* Senders: an actor, a series of actors, or a thread with a port. Each sends a burst on every tick. A sender that is
  * held back still sends all its bursts. */
+
+#include <string.h>
 
 #include "simulator/program/deliveries.h"
 
@@ -13,6 +15,7 @@ typedef struct sender {
     step_t *step;
     uint32_t ticks_left;
     uint32_t requests_open;
+    bool has_child;
 } sender_t;
 
 static uint32_t sender_burst(const step_t *step)
@@ -35,6 +38,21 @@ static const troupe_publish_options_t *sender_options(const step_t *step)
     return step->choices[STEP_TOPIC] == TOPIC_JOBS ? &jobs : NULL;
 }
 
+static const troupe_history_retention_t retention = {.len_max = 4 * PROGRAM_SENDS_MAX};
+
+static size_t sender_size(const step_t *step)
+{
+    return step->choices[STEP_POLICY] ? sizeof(body_t) : sizeof(uint32_t);
+}
+
+/* A step sends one message at a time. */
+static const body_t *sender_body(const step_t *step, uint32_t number)
+{
+    static body_t bodies[TRP_PLAN_FAULTS_MAX];
+    bodies[step->index].number = number;
+    return &bodies[step->index];
+}
+
 /* ---- an actor -------------------------------------------------------------------------------- */
 
 static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
@@ -55,8 +73,14 @@ static void actor_send(troupe_actor_t *self, sender_t *sender)
             STEP_TRY(step, troupe_request(self, step_topic(step), NULL, TROUPE_TYPE_BYTES, &number,
                                           sizeof(number), SENDER_REQUEST_MS, actor_on_reply,
                                           (void *)(uintptr_t)number));
-    } else if (STEP_TRY(step, troupe_publish_with(self, step->topic, sender_options(step),
-                                                  TROUPE_TYPE_BYTES, &number, sizeof(number)))) {
+    } else if (step->choices[STEP_TOPIC] == TOPIC_HISTORY
+                   ? STEP_TRY(step,
+                              troupe_history_append(
+                                  self, (troupe_text_t){step_topic(step), strlen(step_topic(step))},
+                                  &retention, TROUPE_TYPE_BYTES, &number, sizeof(number)))
+                   : STEP_TRY(step, troupe_publish_with(
+                                        self, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
+                                        sender_body(step, number), sender_size(step)))) {
         deliveries_accept(number);
     }
 }
@@ -68,12 +92,43 @@ static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *ar
     return troupe_timer_every(self, 1, SENDER_TICK_MS, TROUPE_TYPE_TEXT, "", 0);
 }
 
+/* A brief actor sends one burst, and stops. */
+static troupe_err_t brief_init(troupe_actor_t *self, void *state, const void *args)
+{
+    sender_t sender = {.step = *(step_t *const *)args};
+    (void)state;
+    for (uint32_t i = 0; i < sender_burst(sender.step); i++) {
+        actor_send(self, &sender);
+    }
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t actor_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    (void)self;
+    (void)signal;
+    ((sender_t *)state)->has_child = false;
+    return TROUPE_OK;
+}
+
 static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     sender_t *sender = state;
     (void)message;
-    if (sender->ticks_left > 0) {
+    if (sender->has_child) {
+        return TROUPE_OK;
+    }
+    if (sender->ticks_left > 0 && sender->step->choices[STEP_STYLE] == SENDER_BRIEF_ACTORS &&
+        sender->step->choices[STEP_TOPIC] != TOPIC_REQUESTS) {
+        static const troupe_behavior_t brief = {
+            .size = sizeof(brief), .init = brief_init, .receive = actor_receive};
+        const troupe_spawn_options_t options = {
+            .size = sizeof(options), .args = &sender->step, .args_size = sizeof(step_t *)};
+        sender->ticks_left--;
+        sender->has_child = STEP_TRY(sender->step, troupe_spawn(self, &brief, &options, NULL));
+    } else if (sender->ticks_left > 0) {
         sender->ticks_left--;
         for (uint32_t i = 0; i < sender_burst(sender->step); i++) {
             actor_send(self, sender);
@@ -99,6 +154,7 @@ static const troupe_behavior_t actor_behavior = {.size = sizeof(troupe_behavior_
                                                  .state_size = sizeof(sender_t),
                                                  .init = actor_init,
                                                  .receive = actor_receive,
+                                                 .signal = actor_signal,
                                                  .stop = actor_stop};
 
 /* ---- a thread -------------------------------------------------------------------------------- */
@@ -110,12 +166,18 @@ static bool thread_send(const step_t *step, troupe_port_t *port)
                                               .timeout_ms = PROGRAM_PATIENCE_MS / 2,
                                               .to_groups = sender_options(step) != NULL};
     const uint32_t number = deliveries_begin(step);
-    troupe_err_t err =
-        step->choices[STEP_STYLE] == SENDER_CONFIRMED
-            ? troupe_port_publish_confirmed(port, step->topic, &confirm, TROUPE_TYPE_BYTES, &number,
-                                            sizeof(number), NULL)
-            : troupe_port_publish_with(port, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
-                                       &number, sizeof(number), PROGRAM_PATIENCE_MS);
+    const body_t *body = sender_body(step, number);
+    troupe_err_t err = TROUPE_OK;
+    if (step->choices[STEP_TOPIC] == TOPIC_HISTORY) {
+        err = troupe_port_history_append(port, step_topic(step), &retention, TROUPE_TYPE_BYTES,
+                                         body, sender_size(step), PROGRAM_PATIENCE_MS);
+    } else if (step->choices[STEP_STYLE] == SENDER_CONFIRMED) {
+        err = troupe_port_publish_confirmed(port, step->topic, &confirm, TROUPE_TYPE_BYTES, body,
+                                            sender_size(step), NULL);
+    } else {
+        err = troupe_port_publish_with(port, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
+                                       body, sender_size(step), PROGRAM_PATIENCE_MS);
+    }
     if (err == TROUPE_OK) {
         deliveries_accept(number);
     }
@@ -125,7 +187,9 @@ static bool thread_send(const step_t *step, troupe_port_t *port)
 
 void sender_run(step_t *step, troupe_node_t *node)
 {
-    if (step->choices[STEP_STYLE] == SENDER_ACTOR || step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
+    if (step->choices[STEP_STYLE] == SENDER_ACTOR ||
+        step->choices[STEP_STYLE] == SENDER_BRIEF_ACTORS ||
+        step->choices[STEP_TOPIC] == TOPIC_REQUESTS) {
         step_run_actor(step, node, &actor_behavior);
         return;
     }
