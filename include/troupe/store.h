@@ -12,7 +12,7 @@
  *     cells    (shard, key, name, seq, time, type, version, body)    unique (shard, key, name)
  *
  * Keys, names and bodies are arbitrary bytes, and may be empty. They sort as memcmp does. All numbers are below 2^63,
- * except for `node` and `version`. Since 0.2. */
+ * except for `node` and `version`. Shards from 2^62 on hold Troupe's own records. Since 0.2. */
 
 #ifndef TROUPE_STORE_H
 #define TROUPE_STORE_H
@@ -32,8 +32,9 @@ typedef enum troupe_store_op {
     TROUPE_STORE_PUT,    /* Creates or replaces a cell. */
     TROUPE_STORE_DELETE, /* Removes a cell, if it exists. */
     TROUPE_STORE_TRIM, /* Removes a key's log up to and including `seq`, also rows of this batch. */
-    /* Makes this writer the shard's owner with the epoch `seq` + 1, if the shard is free and its epoch is `seq`.
-     * Otherwise it does nothing, and the batch goes on. `key` is the kind. A shard without a row has the epoch 0.
+    /* Makes this writer the shard's owner, if the shard is free and its epoch is `seq`. Otherwise it does nothing, and
+     * the batch goes on. The new epoch is `seq` + 1 or, since 0.3, `time_ms` if that is higher. `key` is the kind. A
+     * shard without a row has the epoch 0.
      * While another writer is stalled in a batch with claims, a claim may also do nothing, until that writer ends. */
     TROUPE_STORE_CLAIM,
     TROUPE_STORE_FREE, /* Frees the shard, if this writer owns it. The epoch stays. */
@@ -69,6 +70,10 @@ typedef enum troupe_store_range {
     /* The cells of `shard` that have a due time, by time, key and name, from `time_ms`, `key` and `name` on. Their
      * type and body are left out. */
     TROUPE_STORE_DUE,
+    /* The keys that have a cell or a row in the log, by shard and key, from `shard` and `key` on, up to and including
+     * the shard `seq`. Keys that do not begin with `name` are left out. A row has only its shard and its key. Since
+     * 0.3, for an engine whose `range_max` includes it. */
+    TROUPE_STORE_KEYS,
 } troupe_store_range_t;
 
 /* One page. It begins with the first row that is not below `from`. It ends after `len_max` rows, or with the row at
@@ -90,6 +95,9 @@ typedef struct troupe_store_visitor {
     void (*shard)(void *context, uint64_t id, uint64_t writer, uint64_t epoch);
     void *context;
 } troupe_store_visitor_t;
+
+/* Tells a long call whether to give up. */
+typedef bool (*troupe_store_cancel_fn)(void *context);
 
 /* The first member of an engine's own struct. One thread at a time calls it. Each call blocks, but gives up with
  * EUNREACHABLE when a server has been silent for 3 s. After any error the engine stays usable, and connects again in
@@ -122,6 +130,16 @@ struct troupe_store {
     void (*destroy)(troupe_store_t *store);
     /* Why the last call failed, on one line, for the log. Never holds a password. */
     char problem[TROUPE_STORE_PROBLEM_SIZE];
+
+    /* Since 0.3. An engine may leave each of these zero. */
+    uint64_t range_max; /* The last troupe_store_range_t that `read` knows; 0: DUE. */
+    const char *schema; /* An SQL script that creates the tables, for an administrator. */
+    /* Makes the call that waits for a server, and all later ones, fail with EUNREACHABLE. Any thread may call it. */
+    void (*interrupt)(troupe_store_t *store);
+    /* Writes a snapshot of the database to a new file, while another engine may be writing. It is called on an engine
+     * that is not open. EEXIST: the file exists; ECANCELED. After an error, no new file is left. */
+    troupe_err_t (*backup)(troupe_store_t *store, const char *path,
+                           troupe_store_cancel_fn is_cancelled, void *context);
 };
 
 /* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */

@@ -30,7 +30,7 @@ RECORDS = [path.with_name("abi.xml") for path in sorted(Path(__file__).parent.gl
 FIXED = {f"troupe_{name}" for name in (
     "framing", "session_options", "listener_options", "hub_name",  # They lie inside other structs.
     "middleware", "servant",  # Programs pass arrays of them.
-    "behavior", "backplane", "store",  # The library keeps the program's pointer.
+    "behavior", "backplane",  # The library keeps the program's pointer.
     "handler", "session_info", "tls_info")}  # A callback gets the library's struct, and may pass a copy back.
 # The version, limits and counts may rise. One that sizes an array shows in the array's type.
 MAY_CHANGE = re.compile(r"^TROUPE_VERSION_|_(MAX|LEN|COUNT)$")

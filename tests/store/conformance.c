@@ -375,6 +375,29 @@ void due_cells_come_by_time(void)
     store->destroy(store);
 }
 
+void keys_come_once_by_shard_and_prefix(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    writer_t writer = writer_open(store, 1);
+    const troupe_text_t ab = TEXT("ab");
+    CHECK_OK(writer_commit(
+        &writer, ROWS(ROW(PUT, .shard = 1), ROW(PUT, .shard = 1, .key = TEXT("a")),
+                      ROW(PUT, .shard = 1, .key = ab), ROW(PUT, .shard = 1, .key = ab, .name = ab),
+                      ROW(APPEND, .shard = 1, .key = ab, .seq = 1),
+                      ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 1),
+                      ROW(APPEND, .shard = 1, .key = TEXT("b"), .seq = 2),
+                      ROW(APPEND, .shard = 3, .key = TEXT("abc"), .seq = 1),
+                      ROW(PUT, .shard = INT64_MAX, .key = TEXT("z")))));
+    CHECK_STR(show_page(store, QUERY(KEYS, .seq = INT64_MAX)),
+              "/#0= a/#0= ab/#0= b/#0= abc/#0= z/#0=");
+    CHECK_STR(show_page(store, QUERY(KEYS, .shard = 1, .key = ab, .seq = 2)), "ab/#0= b/#0=");
+    check_page(store, QUERY(KEYS, .name = ab, .seq = INT64_MAX),
+               ROWS(ROW(PUT, .shard = 1, .key = ab), ROW(PUT, .shard = 3, .key = TEXT("abc"))));
+    CHECK_STR(show_page(store, (troupe_store_query_t){TROUPE_STORE_KEYS, {.seq = 9}, 2, 1}),
+              "/#0= a/#0=");
+    store->destroy(store);
+}
+
 void many_queries_are_answered_in_order(void)
 {
     static uint32_t keys[KEYS_LEN];
@@ -416,6 +439,18 @@ void a_claim_needs_a_free_shard_and_its_epoch(void)
     CHECK_STR(show_look(store, 0, IDS_LEN), "w2@2 s5:1#1 s6:2#2");
     CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .seq = 1))));
     CHECK_STR(show_look(store, 0, IDS_LEN), "w2@3 s5:2#2 s6:2#2");
+    store->destroy(store);
+}
+
+void a_claim_raises_the_epoch_to_its_time(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    writer_t writer = writer_open(store, 1);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .time_ms = 70),
+                                         ROW(CLAIM, .shard = 6, .time_ms = 80))));
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(FREE, .shard = 5))));
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(CLAIM, .shard = 5, .seq = 70, .time_ms = 60))));
+    CHECK_STR(show_look(store, 0, IDS_LEN), "w1@4 s5:1#71 s6:1#80");
     store->destroy(store);
 }
 

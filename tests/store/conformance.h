@@ -62,6 +62,8 @@ const char *read_fixture(const char *name);
     X(pages_end_by_length_or_by_size)                                                              \
     X(due_cells_come_by_time)                                                                      \
     X(a_claim_needs_a_free_shard_and_its_epoch)                                                    \
+    X(a_claim_raises_the_epoch_to_its_time)                                                        \
+    X(keys_come_once_by_shard_and_prefix)                                                          \
     X(look_keeps_to_its_range)                                                                     \
     X(many_queries_are_answered_in_order)                                                          \
     X(retention_removes_the_rows_of_a_long_topic)                                                  \

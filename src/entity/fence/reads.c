@@ -4,6 +4,7 @@
 #include "entity/fence/reads.h"
 
 #include "entity/fence/rows.h"
+#include "store/load.h"
 
 #define READS_MAX 256u /* In one call of the store. */
 
@@ -110,6 +111,11 @@ static troupe_err_t reads_ask(reads_group_t *group)
     troupe_store_query_t queries[READS_MAX];
     for (uint32_t i = 0; i < group->len; i++) {
         queries[i] = group->reads[i]->query;
+        if (queries[i].range > TROUPE_STORE_DUE &&
+            queries[i].range > TRP_STORE_OPTIONAL(store, range_max)) {
+            group->reads[i]->error = TROUPE_EVERSION;
+            queries[i] = (troupe_store_query_t){TROUPE_STORE_DUE, {.shard = INT64_MAX}, 1, 1};
+        }
     }
     return store->read(store, queries, group->len, reads_on_row, group);
 }

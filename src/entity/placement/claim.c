@@ -3,6 +3,7 @@
 
 #include "entity/placement/claim.h"
 
+#include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/kind.h"
 #include "entity/placement/peers.h"
@@ -48,13 +49,17 @@ static troupe_err_t claim_append(troupe_kind_t *kind, troupe_store_op_t op,
     trp_buf_t rows;
     uint64_t position = 0;
     troupe_err_t err = TROUPE_OK;
+    /* An epoch begins at the wall clock, as it does without a store. So it also rises after a restore, and when a kind
+     * becomes durable. */
+    const uint64_t floor = trp_max(trp_clock_wall_ms(), kind->claim.epoch_seen + 1);
     trp_buf_init(&rows, CLAIM_ROWS_SIZE_MAX);
     TRP_SHARD_SET_FOREACH (shard, shards) {
         const troupe_store_row_t row = {
             .op = op,
             .shard = kind->id + shard,
             .key = troupe_text_from(op == TROUPE_STORE_CLAIM ? kind->name : ""),
-            .seq = op == TROUPE_STORE_CLAIM ? epochs[shard] : 0};
+            .seq = op == TROUPE_STORE_CLAIM ? epochs[shard] : 0,
+            .time_ms = op == TROUPE_STORE_CLAIM ? floor : 0};
         err = err == TROUPE_OK ? trp_rows_add(&rows, &row) : err;
     }
     if (err == TROUPE_OK && rows.size > 0) {

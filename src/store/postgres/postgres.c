@@ -72,13 +72,14 @@ static const postgres_statement_t postgres_changes[] = {
                            " FROM unnest($1::int8[], $2::bytea[], $3::int8[]) r (s, k, q),"
                            " LATERAL (SELECT ctid FROM troupe_log"
                            " WHERE shard = s AND key = k AND seq <= q OFFSET 0) l))"},
-    [TROUPE_STORE_CLAIM] = {"claim", "sqW",
-                            "UPDATE troupe_shards SET writer = $3, epoch = epoch + 1"
-                            " WHERE id = ANY (ARRAY (SELECT free.id"
-                            " FROM unnest($1::int8[], $2::int8[]) r (s, q),"
-                            " LATERAL (SELECT id FROM troupe_shards WHERE id = s AND epoch = q"
+    [TROUPE_STORE_CLAIM] = {"claim", "sqtW",
+                            "WITH won AS MATERIALIZED (SELECT s, greatest(q + 1, t) AS next"
+                            " FROM unnest($1::int8[], $2::int8[], $3::int8[]) r (s, q, t),"
+                            " LATERAL (SELECT FROM troupe_shards WHERE id = s AND epoch = q"
                             " AND NOT EXISTS (SELECT FROM troupe_writers w WHERE w.id = writer)"
-                            " FOR UPDATE SKIP LOCKED) free))"},
+                            " FOR UPDATE SKIP LOCKED) free)"
+                            " INSERT INTO troupe_shards SELECT s, '', $4, next FROM won"
+                            " ON CONFLICT (id) DO UPDATE SET writer = $4, epoch = excluded.epoch"},
     [TROUPE_STORE_FREE] = {"free", "sW",
                            "UPDATE troupe_shards SET writer = 0"
                            " WHERE id = ANY ($1::int8[]) AND writer = $2"},
@@ -104,6 +105,21 @@ static const postgres_statement_t postgres_reads[] = {
                           " WHERE shard = $1 AND time_ms <> 0 AND $6::int8 > 0"
                           " AND (time_ms, key, name) >= ($2, $3, $4)"
                           " ORDER BY time_ms, key, name LIMIT $5"},
+    /* Each step seeks the next key: after a match, or at the prefix in this shard or the next. */
+    [TROUPE_STORE_KEYS] =
+        {"keys", "skqn",
+         "WITH RECURSIVE walk (shard, key, s, k) AS (SELECT 0::int8, NULL::bytea, $1::int8, "
+         "$2::bytea"
+         " UNION ALL SELECT n.shard, CASE WHEN head = $4 THEN n.key END,"
+         " CASE WHEN head <= $4 THEN n.shard WHEN n.shard < $3 THEN n.shard + 1 END,"
+         " CASE WHEN head = $4 THEN n.key || decode('00', 'hex') ELSE $4 END FROM walk,"
+         " LATERAL (SELECT *, substr(key, 1, length($4::bytea)) AS head FROM ("
+         " (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (s, k)"
+         " ORDER BY shard, key LIMIT 1) UNION ALL"
+         " (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (s, k)"
+         " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1) f WHERE shard <= $3::int8) n)"
+         " SELECT NULL, NULL, NULL, key, NULL, NULL, NULL, shard FROM walk"
+         " WHERE key IS NOT NULL AND $6::int8 > 0 LIMIT $5"},
 };
 
 static const postgres_statement_t postgres_others[] = {
@@ -368,8 +384,11 @@ static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_ba
 static void postgres_take_page(void *context, const PGresult *result)
 {
     postgres_reader_t *reader = context;
+    const troupe_store_query_t *query = &reader->queries[reader->index];
     for (int i = 0; i < PQntuples(result); i++) {
-        const troupe_store_row_t row = {.shard = reader->queries[reader->index].from.shard,
+        const troupe_store_row_t row = {.shard = query->range == TROUPE_STORE_KEYS
+                                                     ? trp_pg_number(result, i, 7)
+                                                     : query->from.shard,
                                         .seq = trp_pg_number(result, i, 0),
                                         .time_ms = trp_pg_number(result, i, 1),
                                         .version = trp_pg_number(result, i, 2),
@@ -490,7 +509,8 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .read = postgres_read,
                                   .look = postgres_look,
                                   .end = postgres_end,
-                                  .destroy = postgres_destroy};
+                                  .destroy = postgres_destroy,
+                                  .range_max = TROUPE_STORE_KEYS};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

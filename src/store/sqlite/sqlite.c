@@ -35,6 +35,7 @@ typedef enum sqlite_statement {
     SQLITE_SQL_CELLS = TROUPE_STORE_FREE + 1,
     SQLITE_SQL_LOG,
     SQLITE_SQL_DUE,
+    SQLITE_SQL_NEXT_KEY,
     SQLITE_SQL_TURN,
     SQLITE_SQL_ADD_WRITER,
     SQLITE_SQL_END,
@@ -55,7 +56,7 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [TROUPE_STORE_DELETE] = "DELETE FROM troupe_cells WHERE shard = ?2 AND key = ?6 AND name = ?7",
     [TROUPE_STORE_TRIM] = "DELETE FROM troupe_log WHERE shard = ?2 AND key = ?6 AND seq <= ?3",
     [TROUPE_STORE_CLAIM] =
-        "REPLACE INTO troupe_shards SELECT ?2, ?6, ?1, ?3 + 1"
+        "REPLACE INTO troupe_shards SELECT ?2, ?6, ?1, max(?3 + 1, ?4)"
         " WHERE ?3 = coalesce((SELECT epoch FROM troupe_shards WHERE id = ?2), 0) AND NOT EXISTS"
         " (SELECT 1 FROM troupe_shards s JOIN troupe_writers w ON w.id = s.writer WHERE s.id = ?2)",
     [TROUPE_STORE_FREE] = "UPDATE troupe_shards SET writer = 0 WHERE id = ?2 AND writer = ?1",
@@ -66,6 +67,11 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_DUE] = "SELECT seq, time_ms, version, key, name, NULL, NULL FROM troupe_cells"
                        " WHERE shard = ?2 AND time_ms <> 0 AND (time_ms, key, name) >= (?4, ?6, ?7)"
                        " ORDER BY time_ms, key, name",
+    [SQLITE_SQL_NEXT_KEY] =
+        "SELECT * FROM (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6)"
+        " ORDER BY shard, key LIMIT 1) UNION ALL"
+        " SELECT * FROM (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6)"
+        " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1",
     [SQLITE_SQL_TURN] = "SELECT coalesce(max(turn), 0) FROM troupe_writers WHERE id = ?1",
     [SQLITE_SQL_ADD_WRITER] = "INSERT INTO troupe_writers VALUES (?1, ?5, 1)",
     [SQLITE_SQL_END] = "DELETE FROM troupe_writers WHERE id = ?1 AND turn = ?3",
@@ -396,30 +402,74 @@ static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batc
     return sqlite_finish(self, err);
 }
 
+/* Seeks each key, so that the cost does not depend on how many rows a key has. */
+static troupe_err_t sqlite_read_keys(sqlite_store_t *self, const troupe_store_query_t *query,
+                                     size_t index, troupe_store_row_fn fn, void *context)
+{
+    char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
+    const troupe_text_t prefix = query->from.name;
+    troupe_store_row_t row = {.shard = query->from.shard, .key = query->from.key};
+    troupe_err_t err = TROUPE_OK;
+    for (size_t rows = 0;
+         err == TROUPE_OK && rows < query->len_max && row.shard <= query->from.seq;) {
+        sqlite3_stmt *statement = sqlite_bind(self, SQLITE_SQL_NEXT_KEY, 0, &row);
+        if (sqlite3_step(statement) != SQLITE_ROW ||
+            sqlite_number(statement, 0) > query->from.seq) {
+            return sqlite_check(self, sqlite3_reset(statement));
+        }
+        const troupe_text_t key = sqlite_text(statement, 1);
+        row = (troupe_store_row_t){.shard = sqlite_number(statement, 0), .key = {after, key.size}};
+        if (key.size > 0 && key.size < sizeof(after)) {
+            memcpy(after, key.data, key.size);
+        }
+        err = sqlite_check(self, sqlite3_reset(statement));
+        if (key.size >= sizeof(after)) {
+            return trp_engine_fail(&self->base, TROUPE_EBODY, "a stored key is too long");
+        }
+        const size_t common = key.size < prefix.size ? key.size : prefix.size;
+        const int order = common > 0 ? memcmp(after, prefix.data, common) : 0;
+        if (order == 0 && common == prefix.size) {
+            fn(context, index, &row);
+            rows++;
+            after[row.key.size++] = '\0';
+        } else {
+            row.shard += order > 0;
+            row.key = prefix;
+        }
+    }
+    return err;
+}
+
+static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_query_t *query,
+                                     size_t index, troupe_store_row_fn fn, void *context)
+{
+    sqlite3_stmt *statement =
+        sqlite_bind(self, SQLITE_SQL_CELLS + (query->range - TROUPE_STORE_CELLS), 0, &query->from);
+    for (size_t rows = 0, size = 0;
+         rows < query->len_max && size < query->size_max && sqlite3_step(statement) == SQLITE_ROW;
+         rows++) {
+        const troupe_store_row_t row = {.shard = query->from.shard,
+                                        .seq = sqlite_number(statement, 0),
+                                        .time_ms = sqlite_number(statement, 1),
+                                        .version = sqlite_number(statement, 2),
+                                        .key = sqlite_text(statement, 3),
+                                        .name = sqlite_text(statement, 4),
+                                        .type = sqlite_text(statement, 5),
+                                        .body = sqlite_text(statement, 6)};
+        fn(context, index, &row);
+        size += row.body.size;
+    }
+    return sqlite_check(self, sqlite3_reset(statement));
+}
+
 static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_t *queries,
                                 size_t len, troupe_store_row_fn fn, void *context)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = sqlite_connect(self);
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
-        const troupe_store_query_t *query = &queries[i];
-        sqlite3_stmt *statement = sqlite_bind(
-            self, SQLITE_SQL_CELLS + (query->range - TROUPE_STORE_CELLS), 0, &query->from);
-        for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max &&
-                                        sqlite3_step(statement) == SQLITE_ROW;
-             rows++) {
-            const troupe_store_row_t row = {.shard = query->from.shard,
-                                            .seq = sqlite_number(statement, 0),
-                                            .time_ms = sqlite_number(statement, 1),
-                                            .version = sqlite_number(statement, 2),
-                                            .key = sqlite_text(statement, 3),
-                                            .name = sqlite_text(statement, 4),
-                                            .type = sqlite_text(statement, 5),
-                                            .body = sqlite_text(statement, 6)};
-            fn(context, i, &row);
-            size += row.body.size;
-        }
-        err = sqlite_check(self, sqlite3_reset(statement));
+        err = (queries[i].range == TROUPE_STORE_KEYS ? sqlite_read_keys : sqlite_read_page)(
+            self, &queries[i], i, fn, context);
     }
     return err;
 }
@@ -490,7 +540,8 @@ troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store)
                                   .read = sqlite_read,
                                   .look = sqlite_look,
                                   .end = sqlite_end,
-                                  .destroy = sqlite_destroy};
+                                  .destroy = sqlite_destroy,
+                                  .range_max = TROUPE_STORE_KEYS};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

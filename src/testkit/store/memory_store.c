@@ -323,7 +323,8 @@ static troupe_err_t memory_change_shard(memory_store_t *self, uint64_t writer,
                                : TROUPE_OK;
     }
     bool wins = epoch == row->seq && memory_find_id(self, MEMORY_WRITERS, owner) == NULL;
-    return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, epoch + 1, writer) : TROUPE_OK;
+    const uint64_t next = row->time_ms > epoch ? row->time_ms : epoch + 1;
+    return wins ? memory_put_id(self, MEMORY_SHARDS, row->shard, next, writer) : TROUPE_OK;
 }
 
 static troupe_err_t memory_change(memory_store_t *self, uint64_t writer,
@@ -379,6 +380,39 @@ static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batc
 
 /* ---- read ------------------------------------------------------------------------------------ */
 
+/* The first row of the log or the cells that has this key or, with `is_after`, a later one. NULL: there is none. */
+static const troupe_store_row_t *memory_next_key(const memory_store_t *self,
+                                                 troupe_store_row_t from, bool is_after)
+{
+    const memory_node_t *first = NULL;
+    for (memory_table_t table = MEMORY_LOG; table <= MEMORY_CELLS; table++) {
+        const memory_node_t *at = memory_seek(self->roots[table], &from, true);
+        while (is_after && at != NULL && at->row.shard == from.shard &&
+               troupe_text_equal(at->row.key, from.key)) {
+            at = memory_seek(self->roots[table], &at->row, false);
+        }
+        first = at != NULL && (first == NULL || memory_compare(first, &at->row) > 0) ? at : first;
+    }
+    return first != NULL ? &first->row : NULL;
+}
+
+static void memory_read_keys(const memory_store_t *self, const troupe_store_query_t *query,
+                             size_t index, troupe_store_row_fn fn, void *context)
+{
+    const troupe_text_t prefix = query->from.name;
+    troupe_store_row_t row = {.shard = query->from.shard, .key = query->from.key};
+    const troupe_store_row_t *at = memory_next_key(self, row, false);
+    for (size_t rows = 0; rows < query->len_max && at != NULL && at->shard <= query->from.seq;) {
+        row = (troupe_store_row_t){.shard = at->shard, .key = at->key};
+        if (row.key.size >= prefix.size &&
+            troupe_text_equal((troupe_text_t){row.key.data, prefix.size}, prefix)) {
+            fn(context, index, &row);
+            rows++;
+        }
+        at = memory_next_key(self, row, true);
+    }
+}
+
 static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_t *queries,
                                 size_t len, troupe_store_row_fn fn, void *context)
 {
@@ -387,6 +421,10 @@ static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_
                                             [TROUPE_STORE_DUE] = MEMORY_DUE};
     for (size_t i = 0; i < len; i++) {
         const troupe_store_query_t *query = &queries[i];
+        if (query->range == TROUPE_STORE_KEYS) {
+            memory_read_keys((memory_store_t *)store, query, i, fn, context);
+            continue;
+        }
         memory_node_t *root = ((memory_store_t *)store)->roots[tables[query->range]];
         const memory_node_t *at = memory_seek(root, &query->from, true);
         for (size_t rows = 0, size = 0; rows < query->len_max && size < query->size_max; rows++) {
@@ -431,7 +469,8 @@ troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
                                   .read = memory_read,
                                   .look = memory_look,
                                   .end = memory_end,
-                                  .destroy = memory_destroy};
+                                  .destroy = memory_destroy,
+                                  .range_max = TROUPE_STORE_KEYS};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

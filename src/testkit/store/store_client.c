@@ -278,7 +278,8 @@ troupe_err_t trp_store_client_create(const char *url TRP_UNUSED, troupe_store_t 
                                    .read = client_read,
                                    .look = client_look,
                                    .end = client_end,
-                                   .destroy = client_destroy};
+                                   .destroy = client_destroy,
+                                   .range_max = TROUPE_STORE_KEYS};
     return TROUPE_OK;
 }
 
