@@ -246,9 +246,8 @@ troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns)
 
 /* ---- declared work --------------------------------------------------------------------------- */
 
-/* The actors and inboxes go first, because what they handle may declare more work. */
-/* Waits for mail, offloads, asks, holds, stashes, inboxes and declared work. It gives up early on what makes no
- * progress, such as a long poll or actors that keep each other busy. */
+/* Waits for mail, offloads, asks, holds, stashes and inboxes, and then for the work that they may have declared. It gives
+ * up early on what makes no progress, such as a long poll or actors that keep each other busy. */
 static troupe_err_t drain_work(trp_node_t *node, uint64_t deadline_ns)
 {
     troupe_err_t err = drain_run(node, true, deadline_ns);

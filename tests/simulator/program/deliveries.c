@@ -80,12 +80,15 @@ void deliveries_set_subscribed(const step_t *reader, bool is_subscribed)
     *set = (*set & ~(1u << reader->index)) | (uint32_t)is_subscribed << reader->index;
 }
 
+/* A node that begins to stop or leave takes its readers out of their topics. */
 uint32_t deliveries_begin(const step_t *sender)
 {
+    uint32_t owed = deliveries.subscribed[sender->choices[STEP_TOPIC]];
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        owed &= ~((program.quitting >> program.steps[i].host & 1) << i);
+    }
     deliveries.items[++deliveries.len] =
-        (delivery_t){.sender = sender,
-                     .sent_ms = record_now(),
-                     .owed = deliveries.subscribed[sender->choices[STEP_TOPIC]]};
+        (delivery_t){.sender = sender, .sent_ms = record_now(), .owed = owed};
     return deliveries.len;
 }
 
@@ -192,11 +195,12 @@ static uint32_t audit_subscriber(const step_t *reader)
         const bool is_drained = reader->has_drained &&
                                 item->sender->choices[STEP_STYLE] == SENDER_ACTOR &&
                                 !step_is_cut_short(item->sender);
+        const bool is_seen = (item->seen & bit) != 0;
+        senders_seen_last |= (uint32_t)is_seen << sender; /* The newest need not be owed. */
         if (!item->is_accepted || (item->owed & bit) == 0 ||
             !(reader->stays || is_passed || is_drained)) {
             continue;
         }
-        const bool is_seen = (item->seen & bit) != 0;
         if (policy == TROUPE_SLOW_MAILBOX) {
             EXPECT_UNLESS(
                 excuse_if(step_is_cut_short(reader) || reader->choices[STEP_TOPIC] == TOPIC_HISTORY,
@@ -206,7 +210,7 @@ static uint32_t audit_subscriber(const step_t *reader)
         }
         misses += !is_seen && policy != TROUPE_SLOW_MAILBOX && !step_is_cut_short(item->sender) &&
                   !step_is_cut_short(reader);
-        senders_seen_last = (senders_seen_last & ~(1u << sender)) | (uint32_t)is_seen << sender;
+        senders_seen_last &= ~((uint32_t)!is_seen << sender);
         has_order = has_order && is_ordered(item->sender);
     }
     if (policy >= TROUPE_SLOW_DROP_OLDEST && misses > 0 && has_order && program.quitting == 0) {
