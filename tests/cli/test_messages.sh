@@ -147,6 +147,10 @@ run 0 "$TROUPE" request time later --json --timeout 20000 "${S[@]}"
 has OUT '"body":"later"'
 ended 0 "$SUB"
 printf '> zone: utc\ntime: now\ntime: later\n' | cmp - "$WORK/echoes" || fail "it got: $(cat "$WORK/echoes")"
+serve signed time noon --header clock=north --count 1
+run 0 "$TROUPE" request time now --headers --timeout 20000 "${S[@]}"
+is OUT $'> clock: north\nnoon'
+ended 0 "$SUB"
 serve first 'vote.*' yes --pattern --count 1
 FIRST=$SUB
 serve second vote.now yes --count 1

@@ -87,6 +87,7 @@ static const tool_flag_t tool_request_flags[] = {
     {TOOL_FLAG_TEXT, "file", "FILE", "read the body from this file"},
     {TOOL_FLAG_NUMBER, "count", "N", "wait for so many replies (1; 0: all until --timeout)"},
     {TOOL_FLAG_BOOL, "no-newline", "", "print bodies byte for byte, with nothing between them"},
+    {TOOL_FLAG_BOOL, "headers", "", "print a reply's headers before it"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -94,6 +95,7 @@ static const tool_flag_t tool_reply_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "share the requests with the members of this group"},
     {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
     {TOOL_FLAG_TEXT, "type", "NAME", "message type of BODY (text)"},
+    {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with each reply; may be given often"},
     {TOOL_FLAG_TEXT, "error", "NAME", "fail each request with this error, such as EBUSY"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},

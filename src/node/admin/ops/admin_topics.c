@@ -375,8 +375,10 @@ static void topics_answer(const trp_admin_request_t *request, const topics_answe
     const troupe_message_t *reply = request->is_echo ? asked : &answer->what.message;
     troupe_err_t err = answer->error;
     if (err == TROUPE_OK && trp_id_is_ask(asked->sender.id)) {
-        err = troupe_inbox_reply(inbox, asked->sender, reply->type, reply->body, reply->size,
-                                 request->timeout_ms);
+        const troupe_header_list_t headers = {answer->what.headers,
+                                              answer->what.options.headers_len};
+        err = troupe_inbox_reply_with_headers(inbox, asked->sender, headers, reply,
+                                              request->timeout_ms);
     }
     if (err != TROUPE_OK) {
         (void)!troupe_inbox_reply_error(inbox, asked->sender, err);
