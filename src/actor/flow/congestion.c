@@ -320,6 +320,9 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (delay_ns >= CONGESTION_BUSY_NS && topics->shed != NULL) {
         topics->shed(topics->context, d, congestion->cell);
         congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
+        if (congestion->sample.len < backlog.len) {
+            congestion_arm(d, congestion, CONGESTION_TICK_NS); /* The next half goes soon. */
+        }
     }
 }
 
