@@ -95,7 +95,7 @@ CI_SKIP="a_case: socat is not installed" ci 1 none run
 has OUT "needs all programs: a_case: socat"
 
 cp "$WORK/fakes/step" "$WORK/tree/scripts/sim"
-TROUPE_NIGHTLY_MINUTES=9 ci 0 none nightly
+TROUPE_NIGHTLY_MINUTES=8 ci 0 none nightly
 has OUT "memory           not run"
 has OUT "1 passed, 0 failed"
 
