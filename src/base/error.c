@@ -3,7 +3,9 @@
 
 /* Names and texts of errors, from the one table. */
 
-#include <troupe/error.h>
+#include "base/error.h"
+
+#include <string.h>
 
 const char *troupe_err_name(troupe_err_t err)
 {
@@ -27,4 +29,15 @@ const char *troupe_err_text(troupe_err_t err)
 #undef ERROR_TEXT
     }
     return "an error of no known number";
+}
+
+troupe_err_t trp_error_find(const char *name)
+{
+    for (int err = TROUPE_OK + 1; err <= TROUPE_EINTERNAL; err++) {
+        const char *known = troupe_err_name((troupe_err_t)err);
+        if (strcmp(name, known) == 0 || strcmp(name, known + strlen("TROUPE_")) == 0) {
+            return (troupe_err_t)err;
+        }
+    }
+    return TROUPE_OK;
 }

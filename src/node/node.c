@@ -318,6 +318,7 @@ static void node_stop_users(trp_node_t *node, uint64_t end_ns, bool waits, troup
     if (waits) {
         trp_node_finish_work(node, end_ns, err);
     }
+    trp_admin_close(&node->admin); /* Its subscribers have had their backlog. */
     trp_runtime_close(runtime, TRP_CLOSED_PORTS | TRP_CLOSED_THREADS);
     if (waits) {
         trp_node_note_step(
@@ -346,7 +347,6 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
 {
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = TROUPE_OK;
-    trp_admin_close(&node->admin);
     if (node->has_runtime_started) {
         trp_rpc_begin_drain(node->rpc);
         trp_entities_leave(node->entities);

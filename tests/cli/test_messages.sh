@@ -107,7 +107,7 @@ run 0 "$TROUPE" pub mail one --header a=1 --header 'b=x=y' "${S[@]}"
 run 0 "$TROUPE" pub mail two --header c= "${S[@]}"
 ended 0 "$SUB"
 printf '> a: 1\n> b: x=y\nmail: one\n> c: \nmail: two\n' | cmp - "$WORK/mail" || fail "it got: $(cat "$WORK/mail")"
-run 1 "$TROUPE" pub mail one --header nameless "${S[@]}"
+run 2 "$TROUPE" pub mail one --header nameless "${S[@]}"
 has ERR "NAME=VALUE"
 run 2 "$TROUPE" pub mail one --header a=1 --confirm "${S[@]}"
 
@@ -161,7 +161,7 @@ ended 0 "$SUB"
 serve busy shop --error EBUSY --count 1
 run 1 "$TROUPE" request shop order --json --timeout 20000 "${S[@]}"
 ended 0 "$SUB"
-run 1 "$TROUPE" reply shop --error EBORED "${S[@]}"
+run 2 "$TROUPE" reply shop --error EBORED "${S[@]}"
 has ERR "no error has that name"
 "$TROUPE" sub silent --count 2 --timeout 20000 "${P[@]}" >/dev/null 2>"$WORK/sub5" &
 SUB=$!
@@ -210,9 +210,34 @@ has OUT "subscriber too slow"
 kill -TERM "$SUB"
 wait "$SUB" || true
 
+# ---- a member that has had enough, or is killed, leaves its jobs to the others
+"$TROUPE" sub jobs --group g --raw --count 1 --timeout 20000 "${P[@]}" >"$WORK/brief" 2>"$WORK/sub5" &
+BRIEF=$!
+"$TROUPE" sub jobs --group g --raw "${P[@]}" >"$WORK/killed" 2>"$WORK/sub6" &
+KILLED=$!
+"$TROUPE" sub jobs --group g --raw --count 198 --timeout 20000 "${S[@]}" >"$WORK/steady" 2>"$WORK/sub7" &
+SUB=$!
+for log in sub5 sub6 sub7; do wait_line "$WORK/$log" subscribed; done
+halt "$KILLED"
+seq 200 >"$WORK/jobs"
+run 0 "$TROUPE" pub jobs --lines --groups --file "$WORK/jobs" "${S[@]}"
+ended 0 "$BRIEF"
+kill -KILL "$KILLED"
+ended 0 "$SUB"
+
 exec 4>&-
 ended 0 "$PUPPET"
+
+# ---- a node that stops gives a reader its backlog first
+"$TROUPE" sub backlog --raw "${S[@]}" >"$WORK/backlog" 2>"$WORK/sub8" &
+SUB=$!
+wait_line "$WORK/sub8" subscribed
+halt "$SUB"
+run 0 "$TROUPE" pub backlog --lines --file "$WORK/prices" "${S[@]}"
+kill -CONT "$SUB"
 kill -TERM "$ONE"
 ended 0 "$ONE"
+wait "$SUB" || true
+cmp "$WORK/prices" "$WORK/backlog" || fail "it got $(wc -l <"$WORK/backlog") lines"
 
 finish

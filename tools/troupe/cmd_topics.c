@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/error.h"
 #include "base/text.h"
 #include "client.h"
 #include "input.h"
@@ -40,6 +41,23 @@ static void topics_add_topic(cJSON *request, const tool_args_t *args)
     } else {
         tool_request_add(request, "topic", args->items[0], strlen(args->items[0]));
     }
+}
+
+/* False, with words, if a header or the name of an error is wrong. */
+static bool topics_check(const tool_args_t *args)
+{
+    for (size_t i = 0; i < args->options_len; i++) {
+        if (args->options[i][0] == '=' || strchr(args->options[i], '=') == NULL) {
+            tool_complain("%s: --header takes NAME=VALUE", args->command->name);
+            return false;
+        }
+    }
+    const char *error = topics_is(args, "reply") ? tool_flag(args, "error") : NULL;
+    if (error != NULL && trp_error_find(error) == TROUPE_OK) {
+        tool_complain("reply: no error has that name; one is EBUSY");
+        return false;
+    }
+    return true;
 }
 
 /* The type and the headers of what is sent. */
@@ -337,6 +355,9 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
     const char *path = tool_flag(args, "file");
     const char *body = args->len > 1 && strcmp(args->items[1], "-") != 0 ? args->items[1] : NULL;
     const bool is_durable = tool_flag(args, "durable") != NULL;
+    if (!topics_check(args)) {
+        return TOOL_USAGE;
+    }
     if (path != NULL && args->len > 1) {
         tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
@@ -385,8 +406,8 @@ static tool_exit_t sub_receive(const tool_args_t *args, tool_client_t *client, c
     return code == TOOL_OK ? tool_client_judge(*ret_reply) : code;
 }
 
-/* Prints messages until there were enough. An entry of a durable topic is acknowledged once it is printed. */
-static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *client)
+/* Prints messages until there were enough. A job, or an entry of a durable topic, is acknowledged once it is printed. */
+static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *client, bool is_acked)
 {
     uint32_t left = tool_flag_number(args, "count", 0);
     bool is_bounded = left > 0;
@@ -399,7 +420,7 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
             bool is_complete = sub_print(args, reply);
             left -= is_complete && is_bounded ? 1 : 0;
             code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
-            if (code == TOOL_OK && is_complete && is_durable) {
+            if (code == TOOL_OK && is_complete && (is_durable || is_acked)) {
                 code = tool_client_send(client, tool_request("ping"));
             }
         }
@@ -424,7 +445,6 @@ static bool sub_add_answer(cJSON *request, const tool_args_t *args)
     topics_add_kind(request, args);
     tool_request_add(request, "body", body, size);
     cJSON_AddBoolToObject(request, "echo", args->len == 1);
-    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
     if (tool_flag(args, "error") != NULL) {
         cJSON_AddStringToObject(request, "error", tool_flag(args, "error"));
     }
@@ -446,9 +466,12 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     }
     if (request != NULL && group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
+        cJSON_AddBoolToObject(request, "confirm", topics_is(args, "sub"));
     }
     if (request != NULL && tool_flag(args, "consumer") != NULL) {
         cJSON_AddStringToObject(request, "consumer", tool_flag(args, "consumer"));
+    }
+    if (request != NULL) {
         cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
     }
     if (request != NULL && with_parts) {
@@ -483,6 +506,9 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
 {
     tool_client_t client = {.args = args, .fd = -1};
     cJSON *answer = NULL;
+    if (!topics_check(args)) {
+        return TOOL_USAGE;
+    }
     if (tool_flag(args, "pattern") == NULL && sub_looks_like_pattern(args->items[0])) {
         tool_complain("the topic is taken literally; add --pattern to make * and > match");
     }
@@ -494,10 +520,11 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
         code = sub_begin(&client, args, false, &answer);
     }
     code = code == TOOL_OK ? tool_client_judge(answer) : code;
+    const bool is_acked = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "confirm"));
     cJSON_Delete(answer);
     if (code == TOOL_OK) {
         (void)fputs("subscribed\n", stderr); /* Scripts wait for this line. */
-        code = sub_receive_all(args, &client);
+        code = sub_receive_all(args, &client, is_acked);
     }
     tool_client_close(&client);
     return code;

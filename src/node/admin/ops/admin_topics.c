@@ -8,8 +8,11 @@
 
 #include <troupe/topics.h>
 
+#include "actor/api/stats.h"
 #include "actor/api/threads.h"
 #include "base/clock.h"
+#include "base/error.h"
+#include "node/admin/admin_frame.h"
 #include "node/admin/ops/admin_ops.h"
 
 #define TOPICS_LOOK_MS                                                                             \
@@ -356,18 +359,6 @@ typedef struct topics_answer {
     troupe_err_t error;
 } topics_answer_t;
 
-/* An error's name may lack its prefix. OK: there is none of that name. */
-static troupe_err_t topics_find_error(const char *name)
-{
-    for (int err = TROUPE_OK + 1; err <= TROUPE_EINTERNAL; err++) {
-        const char *known = troupe_err_name((troupe_err_t)err);
-        if (strcmp(name, known) == 0 || strcmp(name, known + strlen("TROUPE_")) == 0) {
-            return (troupe_err_t)err;
-        }
-    }
-    return TROUPE_OK;
-}
-
 /* A reply that cannot be sent fails the request. A publish that is no request gets neither. */
 static void topics_answer(const trp_admin_request_t *request, const topics_answer_t *answer,
                           troupe_inbox_t *inbox, const troupe_message_t *asked)
@@ -385,26 +376,53 @@ static void topics_answer(const trp_admin_request_t *request, const topics_answe
     }
 }
 
+static void topics_on_lost_job(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_drop_new(d, TRP_MADE, TROUPE_DROP_NO_SUBSCRIBER, troupe_ref_none(), troupe_ref_none(),
+                 TRP_PAYLOAD(uint16_t, payload, size));
+}
+
+/* The client's next frame acknowledges the job. A job that it leaves with is counted as dropped. */
+static troupe_err_t topics_await_ack(trp_admin_session_t *session, uint16_t type, troupe_err_t err)
+{
+    if (err == TROUPE_OK) {
+        err = trp_admin_frame_read(session->fd, session->stop_fd, TRP_CLOCK_NEVER, &session->in);
+    }
+    if (err != TROUPE_OK) {
+        (void)!trp_runtime_post(session->node->base.runtime, 0, topics_on_lost_job, &type,
+                                sizeof(type));
+    }
+    return err == TROUPE_OK ? TROUPE_OK : TROUPE_ECANCELED;
+}
+
 /* Passes messages on until the client goes or the node stops. A client that reads slowly fills the inbox, which then
- * pushes back on the publishers. With `answer`, it ends after `limit` messages. */
+ * pushes back on the publishers. It ends after `limit` messages. A message leaves the inbox only when the
+ * socket has room, so that a stop waits for it. */
 static troupe_err_t topics_stream(trp_admin_session_t *session, const trp_admin_request_t *request,
                                   troupe_inbox_t *inbox, const topics_answer_t *answer)
 {
-    const uint64_t len_max = answer != NULL && request->limit > 0 ? request->limit : UINT64_MAX;
+    const uint64_t len_max = request->limit > 0 ? request->limit : UINT64_MAX;
+    const bool is_acked = answer == NULL && request->confirm;
     uint64_t told = 0;
     trp_admin_reply_begin(session);
     trp_json_bool(&session->json, "subscribed", true);
+    if (is_acked) {
+        trp_json_bool(&session->json, "confirm", true);
+    }
     troupe_err_t err = trp_admin_reply_send(session, true);
     session->is_patient = true;
     for (uint64_t len = 0; err == TROUPE_OK && len < len_max; len++) {
         troupe_letter_t *letter = NULL;
-        err = topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter);
+        err = trp_admin_wait(session->fd, POLLOUT, session->stop_fd, TRP_CLOCK_NEVER);
+        err = err == TROUPE_OK ? topics_receive(session, inbox, TRP_CLOCK_NEVER, &letter) : err;
         if (err == TROUPE_OK && answer != NULL) {
             topics_answer(request, answer, inbox, troupe_letter_message(letter));
         }
         if (err == TROUPE_OK) {
             uint64_t dropped = troupe_inbox_dropped(inbox);
             err = topics_send(session, letter, request->has_parts, dropped - told);
+            err = is_acked ? topics_await_ack(session, troupe_letter_message(letter)->type.id, err)
+                           : err;
             told = dropped;
         }
         troupe_letter_free(&letter);
@@ -449,7 +467,7 @@ troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request
         return trp_admin_durable_sub(session, request);
     }
     const bool is_reply = request->op == TRP_ADMIN_REPLY;
-    topics_answer_t answer = {.error = request->error != NULL ? topics_find_error(request->error)
+    topics_answer_t answer = {.error = request->error != NULL ? trp_error_find(request->error)
                                                               : TROUPE_OK};
     if (request->error != NULL && answer.error == TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_EINVAL, "no error has that name; one is EBUSY");
