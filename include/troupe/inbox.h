@@ -109,7 +109,8 @@ TROUPE_API troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to
 TROUPE_API troupe_err_t troupe_inbox_reply(troupe_inbox_t *inbox, troupe_ref_t to,
                                            troupe_type_t type, const void *body, size_t size,
                                            uint32_t timeout_ms);
-/* Fails the ask or request of `to`. EINVAL: `error` is no error; ENOENT: `to` is not asking; ESTOPPED. Since 0.3. */
+/* Fails the ask or request of `to`. Call it once for a message: a request fails when it has as many errors as it had
+ * receivers. EINVAL: `error` is no error; ENOENT: `to` is not asking; ESTOPPED. Since 0.3. */
 TROUPE_API troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to,
                                                  troupe_err_t error);
 

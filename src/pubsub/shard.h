@@ -34,6 +34,7 @@ struct trp_pubsub {
     trp_mediator_t *mediator;           /* The system dispatcher's alone. */
     trp_history_owner_t *history_owner; /* Borrowed; set before the start. */
     _Atomic bool is_synced;
+    _Atomic bool is_withdrawn; /* The node stops or leaves: others know of no subscriber here. */
     pthread_mutex_t stats_lock;
     troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */
 };

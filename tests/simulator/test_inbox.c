@@ -528,6 +528,31 @@ static void a_client_that_reads_no_replies_waits_and_its_server_does_not(void)
     }
 }
 
+static void a_slow_server_paces_the_requests_of_a_port(void)
+{
+    static const uint32_t body[16 * 1024 / sizeof(uint32_t)];
+    troupe_port_t *client = NULL;
+    troupe_inbox_t *answers = NULL;
+    troupe_letter_t *letter = NULL;
+    uint32_t sent = 0;
+    start(0);
+    subscribe("work", TROUPE_SLOW_MAILBOX, 0);
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 1), &client));
+    REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 1), NULL, &answers));
+    for (uint32_t ms = 0; ms < 2000; ms++) {
+        for (uint32_t i = 0; i < 8; i++) {
+            sent += troupe_port_request(client, answers, "work", NULL, TROUPE_TYPE_BYTES, body,
+                                        sizeof(body), PATIENCE_MS) == TROUPE_OK;
+        }
+        troupe_sim_sleep(sim, 1);
+    }
+    CHECK_LT_U64(sent, 6000);
+    CHECK_ERR(troupe_inbox_receive(answers, 0, &letter), TROUPE_EAGAIN);
+    troupe_inbox_close(&answers);
+    troupe_port_close(&client);
+    finish();
+}
+
 static void wrong_requests_and_replies_are_refused(void)
 {
     const troupe_type_t type = TROUPE_TYPE_TEXT;
@@ -562,6 +587,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_request_of_a_port_gets_its_last_answer),
     CHECK_CASE(a_request_stays_behind_the_publishes_of_its_port),
     CHECK_CASE(a_client_that_reads_no_replies_waits_and_its_server_does_not),
+    CHECK_CASE(a_slow_server_paces_the_requests_of_a_port),
     CHECK_CASE(wrong_requests_and_replies_are_refused),
 };
 

@@ -667,6 +667,23 @@ static void slow_subscribers_lose_the_oldest_of_a_thread_that_never_waits(void)
     check_never_waits(&publisher, true);
 }
 
+static void a_stuck_dispatcher_loses_the_oldest_too(void)
+{
+    role_t stuck = {.subscribes = TOPIC, .work_ms = 5000};
+    role_t publisher = {
+        .publishes = TOPIC, .size = 4000, .tick_ms = 10, .batch = 100, .never_wait = true};
+    start();
+    spawn(&stuck, 0, 0);
+    spawn(&publisher, 0, 1);
+    troupe_sim_sleep(sim, 2000);
+    drain();
+    CHECK_EQ_U64(stuck.last, publisher.sent);
+    CHECK_LT_U64(stuck.received, publisher.sent);
+    CHECK_EQ_U64(stuck.received + stats_of(0).user.dropped[TROUPE_DROP_SLOW_SUBSCRIBER],
+                 publisher.sent);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_thread_publishes_at_the_pace_of_a_slow_inbox),
     CHECK_CASE(many_threads_with_short_lived_ports_do_so_too),
@@ -685,6 +702,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(members_of_a_room_that_all_publish_go_on),
     CHECK_CASE(slow_subscribers_lose_the_oldest_of_an_actor_that_never_waits),
     CHECK_CASE(slow_subscribers_lose_the_oldest_of_a_thread_that_never_waits),
+    CHECK_CASE(a_stuck_dispatcher_loses_the_oldest_too),
 };
 
 CHECK_MAIN("simulator.pacing", cases)

@@ -146,6 +146,11 @@ bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
 /* Whether another dispatcher is so far behind that a sender who does not wait must drop a message
  * of that size. */
 bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size);
+/* Takes back the oldest message that matches and still waits for that dispatcher; NULL if there is none near the
+ * front. The caller must send another in its place, since places in the channel are counted. */
+trp_message_t *trp_dispatcher_take_unsent(trp_dispatcher_t *d, uint32_t target_index,
+                                          bool (*matches)(trp_message_t *, const void *),
+                                          const void *context);
 
 /* ---- alarms and descriptors ------------------------------------------------------------------ */
 
@@ -178,11 +183,12 @@ struct trp_parking {
     troupe_actor_t *first; /* Linked through park_next. */
     troupe_actor_t *last;
     uint32_t len;
+    uint64_t node; /* Whose link they wait for, or 0. */
 };
 
 static inline void trp_parking_init(trp_parking_t *parking)
 {
-    *parking = (trp_parking_t){NULL, NULL, 0};
+    *parking = (trp_parking_t){0};
 }
 
 /* Parks the current actor when its callback returns. */

@@ -93,6 +93,8 @@ typedef struct trp_remote_port {
                             troupe_flow_t *system);
     /* Whether a message would wait now, because the node is slow or not connected. May be NULL. */
     bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Where an actor would be parked that sent to the node now, or NULL. */
+    trp_parking_t *(*parking)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Whether the node understands a report of how many copies were made of its ask. */
     bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Which notices of flow control the node understands. May be NULL. */

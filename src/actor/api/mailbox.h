@@ -53,6 +53,9 @@ typedef struct trp_backlog {
 /* Takes no lock. Also enters what an inbox's readers have taken into the dispatcher's balance. */
 trp_backlog_t trp_mailbox_backlog(const troupe_actor_t *cell);
 
+/* A job is about to be appended. If it may have to wait, the backlog is measured, however short it is. */
+void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell);
+
 /* Whether the backlog has reached 1/divisor of the limit of flow control, or is at its bound. */
 bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor);
 

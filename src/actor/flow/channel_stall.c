@@ -6,7 +6,10 @@
 #include "actor/flow/channel_stall.h"
 
 #include "actor/events.h"
+#include "base/number.h"
 #include "base/text.h"
+
+#define STALL_LOOKS_MAX 256u
 
 static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
 {
@@ -23,6 +26,25 @@ bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t
 {
     const trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
     return channel->outbox_len * (size + TRP_MESSAGE_WEIGHT / 16) >= TRP_BACKLOG_HIGH;
+}
+
+trp_message_t *trp_dispatcher_take_unsent(trp_dispatcher_t *d, uint32_t target_index,
+                                          bool (*matches)(trp_message_t *, const void *),
+                                          const void *context)
+{
+    trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
+    trp_message_t **link = &channel->outbox_head;
+    for (uint32_t i = 0; i < STALL_LOOKS_MAX && *link != channel->outbox_tail; i++) {
+        trp_message_t *message = *link;
+        if (matches(message, context)) {
+            *link = message->next;
+            channel->outbox_len--;
+            channel->stalled_size -= (uint32_t)trp_min(channel->stalled_size, message->size);
+            return message;
+        }
+        link = &message->next;
+    }
+    return NULL;
 }
 
 void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)

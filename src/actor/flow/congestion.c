@@ -65,6 +65,7 @@ typedef struct trp_congestion {
     uint64_t renew_at;
     trp_wait_root_t root; /* Depth 0: it waits for nobody. */
     uint64_t root_at;
+    uint64_t stuck_until; /* It has lost its jobs without taking any, and stays busy until then. */
     bool is_measured;
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
@@ -280,6 +281,20 @@ static void congestion_stop_measuring(trp_dispatcher_t *d, trp_congestion_t *con
     congestion->is_stalled = false;
 }
 
+static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    const uint32_t before = congestion->sample.len;
+    if (topics->shed != NULL) {
+        topics->shed(topics->context, d, congestion->cell);
+    }
+    congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
+    if (congestion->sample.len < before) {
+        congestion->stuck_until = d->now + CONGESTION_PACE_NS;
+        congestion_arm(d, congestion, CONGESTION_TICK_NS); /* The next half goes soon. */
+    }
+}
+
 static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, alarm);
@@ -301,7 +316,9 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     congestion->sample = backlog;
     congestion->sampled_at = d->now;
     congestion->arrived = 0;
-    if (backlog.len == 0 && !is_limiting) {
+    congestion->stuck_until = taken > 0 ? 0 : congestion->stuck_until;
+    const bool is_stuck = d->now < congestion->stuck_until;
+    if (backlog.len == 0 && !is_limiting && !is_stuck) {
         congestion_stop_measuring(d, congestion);
         return;
     }
@@ -310,19 +327,14 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
                                  is_limiting || congestion_has_reached(congestion, backlog, 1));
     }
     congestion_set_busy(d, congestion,
-                        is_limiting ||
+                        is_limiting || is_stuck ||
                             delay_ns >= CONGESTION_BUSY_NS / (congestion->is_busy ? 2 : 1));
     congestion_arm(d, congestion,
                    taken > 0
                        ? trp_min(ns / taken * backlog.len / CONGESTION_TICKS, CONGESTION_TICK_NS)
                        : 2 * congestion->tick_ns);
-    const trp_topic_hooks_t *topics = &d->runtime->topics;
-    if (delay_ns >= CONGESTION_BUSY_NS && topics->shed != NULL) {
-        topics->shed(topics->context, d, congestion->cell);
-        congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
-        if (congestion->sample.len < backlog.len) {
-            congestion_arm(d, congestion, CONGESTION_TICK_NS); /* The next half goes soon. */
-        }
+    if (delay_ns >= CONGESTION_BUSY_NS) {
+        congestion_shed(d, congestion);
     }
 }
 
@@ -377,8 +389,10 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
                   (message->flags & TRP_MESSAGE_FOREIGN) == 0;
     bool is_free =
         is_own || trp_id_is_ask(message->sender) || (message->flags & TRP_MESSAGE_TIMER) != 0;
+    /* A request to a topic may come from a port, which waits for credit. */
+    const bool may_limit = !is_free || (arrival != NULL && arrival->by.space == TRP_FLOW_TOPIC);
     bool is_limited = trp_sources_note(d, &congestion->sources, message,
-                                       arrival != NULL ? arrival : &tell, is_high && !is_free);
+                                       arrival != NULL ? arrival : &tell, is_high && may_limit);
     congestion->arrived += is_limited && !is_free ? 1 : 0;
     if (is_first && !trp_sources_is_empty(&congestion->sources)) {
         congestion->progress_at = trp_dispatcher_now(d);
@@ -481,6 +495,13 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
     return trp_mailbox_is_full(cell) ||
            (congestion != NULL && congestion->is_measured &&
             congestion_has_reached(congestion, trp_mailbox_backlog(cell), divisor));
+}
+
+void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if (cell->head != NULL || (cell->flags & TRP_CELL_BLOCKED) != 0 || congestion_is_inbox(cell)) {
+        (void)congestion_measure(d, cell);
+    }
 }
 
 bool trp_congestion_limits_senders(const troupe_actor_t *cell)

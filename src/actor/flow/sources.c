@@ -132,6 +132,7 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
     trp_arrival_t instead = *arrival;
     trp_notice_level_t level = trp_notice_level(d, node);
     if (level == TRP_NOTICES_PAUSES) {
+        may_add = may_add && !trp_id_is_ask(sender.id);
         instead = (trp_arrival_t){.by = {.space = TRP_FLOW_SENDER, .ref.id = sender.id}};
         node = sender.id != 0 ? sender.node : node;
         level = node != d->uid ? trp_notice_level(d, node) : level;

@@ -262,9 +262,44 @@ static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_a
 
 /* ---- the activation -------------------------------------------------------------------------- */
 
-/* What only some actors need at the end of an activation. False: the cell is gone. */
-static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell)
+/* An actor that sends once and stops cannot be parked at a link, so its parent is. */
+typedef struct activation_debt {
+    uint64_t parent;
+    uint64_t node;
+} activation_debt_t;
+
+static void activation_enter_parking(troupe_actor_t *self, void *parking)
 {
+    trp_parking_enter(self->dispatcher, parking);
+}
+
+static void activation_on_debt(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const activation_debt_t debt = TRP_PAYLOAD(activation_debt_t, payload, size);
+    const trp_remote_port_t *port = &d->runtime->remote;
+    troupe_actor_t *cell = trp_cell_find(d, debt.parent);
+    if (cell == NULL || cell->parent == 0 || d->index == trp_runtime_system_index(d->runtime) ||
+        (cell->flags & (TRP_CELL_UNPAUSABLE | TRP_CELL_STOPPING | TRP_CELL_PARKED)) != 0) {
+        return;
+    }
+    trp_parking_t *parking = port->parking(port->context, d, debt.node);
+    if (parking != NULL) {
+        trp_activation_call(d, cell, true, activation_enter_parking, parking);
+    }
+}
+
+/* What only some actors need at the end of an activation. False: the cell is gone. */
+static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                          const trp_parking_t *parking)
+{
+    if (parking != NULL && parking->node != 0 &&
+        (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) ==
+            TRP_CELL_STOPPING &&
+        cell->parent != 0 && trp_id_dispatcher(cell->parent) < d->runtime->len) {
+        const activation_debt_t debt = {cell->parent, parking->node};
+        (void)!trp_runtime_post(d->runtime, trp_id_dispatcher(cell->parent), activation_on_debt,
+                                &debt, sizeof(debt));
+    }
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
         trp_time_slice_end_timed(&trp_core(d)->slices, cell);
     }
@@ -289,7 +324,8 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_parking_t *parking = d->park_on;
     d->park_on = NULL;
     cell->flags &= ~(uint32_t)TRP_CELL_RUNNING;
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TRAILING) != 0) && !activation_trail(d, cell)) {
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TRAILING) != 0) &&
+        !activation_trail(d, cell, parking)) {
         return;
     }
     if (TRP_UNLIKELY(parking != NULL) && (cell->flags & TRP_CELL_PARKED) == 0) {

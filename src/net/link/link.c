@@ -191,6 +191,7 @@ static troupe_err_t link_join_runtime(trp_link_t *link)
             .flush = trp_outbox_flush,
             .account = link_account,
             .is_waiting = trp_outbox_is_waiting,
+            .parking = trp_outbox_parking,
             .counts_copies = trp_outbox_counts_copies,
             .notice_level = trp_outbox_notice_level,
             .send_notice = link_send_notice,

@@ -121,6 +121,7 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         const trp_job_words_t job = {~cell->id, trp_topic_word(topic),
                                      trp_name_word(subscription->group)};
         memcpy(trp_message_extension(message) + (what->sender_node != 0), &job, sizeof(job));
+        trp_mailbox_expect_job(d, cell);
     }
     if (is_marked) {
         trp_slow_subscriber_mark(shard, topic, is_lossy ? subscription : NULL, message);

@@ -420,6 +420,25 @@ static trp_route_cache_topic_t *group_of_job(trp_pubsub_shard_t *shard, uint64_t
     return trp_route_cache_resolve(&shard->cache, space, name, &topic) == TROUPE_OK ? topic : NULL;
 }
 
+/* A node that stops or leaves gives unread jobs to one that stays, even a busy one. NULL: there is none, or this
+ * node stays. */
+static const trp_target_member_t *
+group_heir(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic, uint32_t group_id)
+{
+    const trp_target_group_t *group = trp_snapshot_group(topic->targets, group_id);
+    if (!atomic_load(&shard->pubsub->is_withdrawn) || group == NULL ||
+        group->member_len == group->local_len) {
+        return NULL;
+    }
+    const uint32_t len = group->member_len - group->local_len;
+    const uint32_t start = (uint32_t)trp_random_below(&shard->d->random, len);
+    const trp_target_member_t *heir = NULL;
+    for (uint32_t i = 0; i < len && (heir == NULL || heir->is_busy); i++) {
+        heir = &topic->targets->members[group->member_first + group->local_len + (start + i) % len];
+    }
+    return heir;
+}
+
 bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message)
 {
     (void)context;
@@ -437,8 +456,9 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
     const group_pick_t pick = group_pick_next(shard, topic, &what, group);
     const trp_target_member_t *other =
         pick.rank != GROUP_FREE ? trp_group_choose_other(shard, topic, &words, 0) : NULL;
-    if (other != NULL && (!other->is_busy || pick.rank > GROUP_BUSY)) {
-        group_pass(shard, topic, other, &what, &words);
+    const trp_target_member_t *heir = group_heir(shard, topic, group);
+    if (heir != NULL || (other != NULL && (!other->is_busy || pick.rank > GROUP_BUSY))) {
+        group_pass(shard, topic, heir != NULL ? heir : other, &what, &words);
     } else if (pick.rank < GROUP_ECHO) {
         (void)trp_fanout_job(shard, topic, pick.member, &what, &words);
     } else if (!group_is_pending(shard, topic, group) ||
@@ -486,7 +506,8 @@ static bool group_has_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job
         return false;
     }
     const trp_target_member_t *other = trp_group_choose_other(shard, topic, &words, 0);
-    return group_pick_next(shard, topic, &nothing, words.group).rank == GROUP_FREE ||
+    return group_heir(shard, topic, words.group) != NULL ||
+           group_pick_next(shard, topic, &nothing, words.group).rank == GROUP_FREE ||
            (other != NULL && !other->is_busy &&
             (other->node == 0 || trp_link_takes_credit(shard->d, other->node)));
 }

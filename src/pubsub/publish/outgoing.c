@@ -62,17 +62,47 @@ void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     }
 }
 
+static bool outgoing_never_waits(trp_message_t *message, const void *target)
+{
+    trp_publication_t what;
+    trp_routing_words_t words;
+    if ((message->flags & TRP_MESSAGE_TOPIC) == 0 || message->target != *(const uint64_t *)target) {
+        return false;
+    }
+    trp_publication_of(message, &what, &words);
+    return words.never_wait;
+}
+
+/* Makes room on the way to a dispatcher that is far behind. */
+static bool outgoing_drop_oldest(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                 uint8_t cache)
+{
+    const uint64_t target = trp_id_make(cache, TRP_SLOT_DISPATCHER, trp_topic_word(topic));
+    trp_message_t *oldest =
+        trp_dispatcher_take_unsent(shard->d, cache, outgoing_never_waits, &target);
+    if (oldest != NULL) {
+        trp_publication_t what;
+        trp_routing_words_t words;
+        trp_publication_of(oldest, &what, &words);
+        trp_publish_drop(shard, topic->name, &what, TROUPE_DROP_SLOW_SUBSCRIBER);
+        trp_message_free(&shard->d->pool, oldest);
+    }
+    return oldest != NULL;
+}
+
 bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                         uint8_t cache, const trp_publication_t *what,
                         const trp_routing_words_t *words)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
-    if (words->never_wait && trp_dispatcher_is_jammed(shard->d, cache, what->size)) {
-        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_SLOW_SUBSCRIBER);
-        return false;
-    }
     trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
     if (message == NULL) {
+        return false;
+    }
+    if (words->never_wait && trp_dispatcher_is_jammed(shard->d, cache, what->size) &&
+        !outgoing_drop_oldest(shard, topic, cache)) {
+        trp_message_free(&shard->d->pool, message);
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_SLOW_SUBSCRIBER);
         return false;
     }
     uint32_t first = what->sender_node != 0 ? 1 : 0;
@@ -198,6 +228,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     trp_link_t *link = shard->pubsub->link;
     outgoing_name(topic->name, &publish.topic);
     if (words != NULL) {
+        publish.is_priority = publish.is_priority || words->is_priority;
         publish.route = words->route;
         publish.token = words->token;
         if ((words->route & TRP_ROUTE_CONFIRM) == 0) {

@@ -59,7 +59,7 @@ typedef struct trp_routing_words {
     uint8_t route;
     uint8_t hops; /* Times that it was passed on to another member. */
     bool never_wait;
-    uint8_t reserved;
+    bool is_priority; /* Between nodes: although its topic is not. */
     /* High half: the confirmed publish to answer; of others, between nodes, the hops. Low half: hash of a
      * key. */
     uint64_t token;

@@ -6,6 +6,9 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/subscribe/mediator.h"
 
+/* Priority publishes have their own lane, and it may be the slower one. */
+#define FLUSH_LANES INT64_C(2)
+
 /* Where markers go. */
 typedef struct flush_request {
     uint64_t node; /* 0: this node. */
@@ -41,10 +44,11 @@ static void flush_post(trp_dispatcher_t *d, uint32_t index, const flush_marker_t
 }
 
 /* The route CONFIRM takes a marker to every dispatcher of the other node. */
-static void flush_send(trp_pubsub_shard_t *shard, uint64_t node, const uint8_t *bytes)
+static void flush_send(trp_pubsub_shard_t *shard, uint64_t node, const uint8_t *bytes,
+                       bool is_priority)
 {
     static const uint8_t path = TRP_FLUSH_PATH;
-    static const trp_routing_words_t words = {.route = TRP_ROUTE_CONFIRM};
+    const trp_routing_words_t words = {.route = TRP_ROUTE_CONFIRM, .is_priority = is_priority};
     const trp_publication_t marker = {
         .data = bytes, .size = TRP_FLUSH_SIZE, .type = TROUPE_TYPE_BYTES.id};
     trp_route_cache_topic_t *topic = NULL;
@@ -68,8 +72,10 @@ static void flush_mark(trp_dispatcher_t *d, void *payload, size_t size)
     trp_store_le64(bytes + 1, request.token);
     bytes[9] = (uint8_t)request.index;
     if (request.node != 0) {
+        bytes[0] = 0;
+        flush_send(shard, request.node, bytes, true);
         bytes[0] = (uint8_t)(is_system ? d->runtime->len : 0);
-        flush_send(shard, request.node, bytes);
+        flush_send(shard, request.node, bytes, false);
         return;
     }
     if (is_system) {
@@ -107,7 +113,8 @@ void trp_flush_receive(trp_pubsub_shard_t *shard, const trp_publication_t *marke
     }
     flush_marker_t passed = {.token = trp_load_le64(bytes + 1)};
     if (bytes[0] != 0 && d->index == 0) {
-        passed.due = (trp_flush_t){.nodes = -1, .markers = (int64_t)bytes[0] * d->runtime->len};
+        passed.due =
+            (trp_flush_t){.nodes = -1, .markers = FLUSH_LANES * bytes[0] * d->runtime->len};
     }
     flush_post(d, bytes[9], &passed);
 }

@@ -31,7 +31,6 @@ struct trp_mediator {
     uint64_t flushed_at;
     uint64_t sweep_at;
     uint64_t stats_at;
-    bool is_withdrawn;          /* Other nodes are told of no subscriber any more. */
     uint64_t withdrawn_version; /* Of the registry; 0: there was nothing to withdraw. */
     trp_log_limit_t refused_limit;
 };
@@ -134,7 +133,7 @@ static troupe_err_t mediator_announce(trp_mediator_t *mediator, const trp_atom_t
                                       const trp_atom_t *group)
 {
     trp_placing_t here = {.name = name, .group = group};
-    if (!mediator->is_withdrawn || name->space == TRP_SPACE_PATH) {
+    if (!atomic_load(&mediator->pubsub->is_withdrawn) || name->space == TRP_SPACE_PATH) {
         trp_directory_sum(&mediator->pubsub->directory, &here);
     }
     if (group != NULL) {
@@ -386,8 +385,7 @@ bool trp_mediator_withdraw(trp_mediator_t *mediator)
     if (mediator->d == NULL) {
         return true;
     }
-    if (!mediator->is_withdrawn) {
-        mediator->is_withdrawn = true;
+    if (!atomic_exchange(&mediator->pubsub->is_withdrawn, true)) {
         uint64_t before = trp_registry_version(registry);
         trp_registry_withdraw(registry, mediator->d->now);
         mediator->withdrawn_version =

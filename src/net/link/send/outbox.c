@@ -40,7 +40,7 @@ static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
     out->peer = trp_peer_ref(peer);
     out->epoch = atomic_load(&peer->epoch);
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
-        trp_parking_init(&out->parking[wait]);
+        out->parking[wait] = (trp_parking_t){.node = out->uid};
     }
     (void)trp_map_put(&outbox->outs, out->uid, (uintptr_t)out); /* Space is reserved. */
     /* Release: pairs with the acquire in loop.c. */

@@ -65,6 +65,7 @@ void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns);
 trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out);
 bool trp_outbox_flush(void *context, trp_dispatcher_t *d);
 bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid);
+trp_parking_t *trp_outbox_parking(void *context, trp_dispatcher_t *d, uint64_t uid);
 bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid);
 trp_notice_level_t trp_outbox_notice_level(void *context, trp_dispatcher_t *d, uint64_t uid);
 

@@ -385,6 +385,21 @@ bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid)
            trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES);
 }
 
+trp_parking_t *trp_outbox_parking(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    for (trp_park_t wait = 0; out != NULL && wait < TRP_PARK_LEN; wait++) {
+        if (trp_peer_state(out->peer) != TRP_LINK_DEAD &&
+            trp_credit_is_short(outbox->link, out->peer, wait)) {
+            return send_park(outbox, out, wait);
+        }
+    }
+    return NULL;
+}
+
 bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
 {
     trp_outbox_t *outbox = trp_outbox_of(d);
