@@ -65,6 +65,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} cannot commit, so its durable entities wait."}
+      - alert: TroupeStoreFull
+        expr: troupe_store_full == 1
+        labels: {severity: critical}
+        annotations: {summary: "The store of {{ $labels.instance }} is full, and takes no new data."}
       - alert: TroupeStoreSlow
         expr: rate(troupe_store_commit_seconds_total[5m]) / rate(troupe_store_commits_total[5m]) > 0.25
         for: 10m

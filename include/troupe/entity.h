@@ -182,6 +182,10 @@ typedef struct troupe_store_info {
     uint64_t errors;
     uint64_t queued_bytes;                   /* Written by entities, and not yet committed. */
     char problem[TROUPE_STORE_PROBLEM_SIZE]; /* Why commits fail; "" if they do not. */
+    /* Since 0.3. */
+    bool is_full; /* The store takes no new data. Reading, retention and deletion go on. */
+    bool
+        has_failed; /* The database has lost commits, is corrupt, or is not this cluster's. /ready fails. */
 } troupe_store_info_t;
 
 /* ENOENT: the node has no store; EINVAL. */

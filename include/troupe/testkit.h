@@ -170,6 +170,14 @@ TROUPE_API troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_
 /* The database forgets its last change, as after a failover to a standby that lags. That change is
  * one batch, or the start or the end of one writer. A second call forgets nothing more. */
 TROUPE_API troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim);
+/* Batches that add entries, events or states fail with EFULL. Since 0.3, as are the next three. */
+TROUPE_API troupe_err_t troupe_sim_store_full(troupe_sim_t *sim, bool is_full);
+/* From now on, one node reaches a copy of the database as it is now, or else the original again. */
+TROUPE_API troupe_err_t troupe_sim_store_copy(troupe_sim_t *sim, uint32_t index, bool has_copy);
+/* Keeps a copy of the database, in place of an earlier one. */
+TROUPE_API troupe_err_t troupe_sim_store_backup(troupe_sim_t *sim);
+/* Puts the database back to that copy. EINVAL: there is none. */
+TROUPE_API troupe_err_t troupe_sim_store_restore(troupe_sim_t *sim);
 
 /* ---- random plans of faults ------------------------------------------------------------------ */
 

@@ -190,12 +190,12 @@ static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
     trp_placement_on_poke(d, payload, size);
 }
 
-troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url,
+troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url, const char *cluster,
                                      troupe_store_create_fn create,
                                      char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
     const trp_writer_options_t options = {
-        entities->runtime, url, create, &entities->store, trp_transaction_on_confirmed,
+        entities->runtime, url, cluster, create, &entities->store, trp_transaction_on_confirmed,
         entities_on_store};
     trp_writer_t *writer = NULL;
     troupe_err_t err = trp_writer_start(&options, &writer, problem);
@@ -313,7 +313,8 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     trp_writer_info(writer, &info);
     if (atomic_load(&entities->is_store_refused)) {
         info.is_available = false;
-        trp_text_copy(info.problem, sizeof(info.problem), "an older member has another store");
+        trp_text_copy(info.problem, sizeof(info.problem),
+                      "an older member has another store, or a copy");
     }
     return TRP_SIZED_WRITE(ret_info, &info);
 }

@@ -155,7 +155,8 @@ typedef struct trp_local {
     trp_mail_queue_t sent;     /* and sent by it. */
     trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
     size_t deferred_size;
-    uint64_t position; /* Of this dispatcher's last append. */
+    uint64_t position;  /* Of this dispatcher's last append. */
+    uint64_t confirmed; /* The writer's, as far as its rejections were handled here. */
 
     /* lease.c */
     trp_parking_t parking; /* Entities without a lease. */

@@ -119,11 +119,12 @@ typedef struct trp_entity_peer {
     uint64_t up_number;
     uint32_t state; /* troupe_member_state_t; 0: it is no member. */
     bool is_unreachable;
-    bool has_entities; /* It has greeted with the capability, */
-    bool is_old;       /* or without it. */
-    bool is_heard;     /* It has sent its status. */
-    bool needs_status; /* It lacks this node's. */
-    uint8_t flags;     /* Of its status, as is the next. */
+    bool has_entities;   /* It has greeted with the capability, */
+    bool is_old;         /* or without it. */
+    bool is_heard;       /* It has sent its status. */
+    bool needs_status;   /* It lacks this node's. */
+    bool is_challenging; /* The store is being asked for its writer. */
+    uint8_t flags;       /* Of its status, as is the next. */
     uint64_t store_id;
     uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
@@ -142,6 +143,17 @@ typedef enum trp_entities_phase {
     TRP_ENTITIES_LEAVING,   /* Gives shards to those who want them. */
     TRP_ENTITIES_WITHDRAWN, /* Gives up all shards. */
 } trp_entities_phase_t;
+
+/* Whether this node writes to the same database as the older members (placement/proof.h). */
+typedef struct trp_proof {
+    bool is_admitted; /* It may offer durable kinds. */
+    uint32_t denials; /* In a row. */
+    uint64_t witness; /* The member that was asked last. */
+    uint64_t ask_at;
+    uint64_t
+        denied_writer; /* If that writer reaches the next field's turn, the databases differ; 0: none. */
+    uint64_t denied_turn;
+} trp_proof_t;
 
 struct trp_entities {
     /* Fixed after the start. */
@@ -174,6 +186,7 @@ struct trp_entities {
     trp_entity_peer_t self;
     trp_table_t peers;
     trp_buf_t status; /* As it was last sent. */
+    trp_proof_t proof;
     trp_alarm_t alarm;
     uint64_t status_serial;
     uint64_t ping_at;

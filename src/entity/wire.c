@@ -40,6 +40,7 @@ static size_t wire_fields_size(uint8_t kind)
 {
     switch (kind) {
     case TRP_CONTROL_STATUS:
+    case TRP_CONTROL_CHALLENGE:
         return sizeof(uint64_t);
     case TRP_CONTROL_CLAIM:
         return WIRE_CLAIM_SIZE;
@@ -55,7 +56,8 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     uint8_t bytes[WIRE_HEAD_SIZE + WIRE_GRANT_SIZE] = {control->kind, control->flags};
     uint8_t *fields = bytes + WIRE_HEAD_SIZE;
     trp_store_le64(bytes + 2, control->id);
-    trp_store_le64(fields, control->kind == TRP_CONTROL_STATUS ? control->serial : control->epoch);
+    trp_store_le64(fields, wire_fields_size(control->kind) == sizeof(uint64_t) ? control->serial
+                                                                               : control->epoch);
     trp_store_le64(fields + 8,
                    control->kind == TRP_CONTROL_CLAIM ? control->digest : control->floor);
     wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
@@ -106,6 +108,8 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
                 return TROUPE_EPROTOCOL;
             }
         }
+    } else if (control.kind == TRP_CONTROL_CHALLENGE) {
+        control.serial = trp_load_le64(fields);
     } else if (control.kind == TRP_CONTROL_CLAIM) {
         control.epoch = trp_load_le64(fields);
         control.digest = trp_load_le64(fields + 8);

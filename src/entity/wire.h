@@ -8,7 +8,7 @@
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
  *
- * Nodes place kinds with control messages: status, heard, ping, pong, claim and grant.
+ * Nodes place kinds with control messages: status, heard, ping, pong, claim, grant, challenge and proof.
  *
  * Thread rule: pure functions. */
 
@@ -107,11 +107,14 @@ typedef enum trp_control_kind {
     TRP_CONTROL_CLAIM = 4,
     TRP_CONTROL_GRANT = 5,
     TRP_CONTROL_HEARD = 6,
+    TRP_CONTROL_CHALLENGE = 7,
+    TRP_CONTROL_PROOF = 8,
 } trp_control_kind_t;
 
 enum {
     TRP_STATUS_LEASED = 1 << 0, /* The node may run entities on a lease from its peers. */
     TRP_STATUS_WRITES = 1 << 1, /* Its writer must not be ended. */
+    TRP_STATUS_PROVES = 1 << 2, /* It answers a CHALLENGE. */
 };
 
 enum {
@@ -132,10 +135,11 @@ typedef struct trp_wire_offer {
 
 typedef struct trp_control {
     uint8_t kind;
-    uint8_t flags; /* STATUS. */
-    uint64_t
-        id; /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial. */
-    uint64_t serial;        /* STATUS. */
+    uint8_t flags; /* STATUS. PROOF: 1 if the sender's database has that turn. */
+    /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial.
+     * CHALLENGE, PROOF: a writer's. */
+    uint64_t id;
+    uint64_t serial;        /* STATUS. CHALLENGE: the writer's turn. */
     trp_view_t offers;      /* STATUS. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */

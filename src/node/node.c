@@ -198,8 +198,8 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
         err = trp_history_owner_start(node->history_owner);
     }
     if (err == TROUPE_OK && options->store_url != NULL) {
-        err = trp_entities_open_store(node->entities, options->store_url, options->store_create,
-                                      node->store_problem);
+        err = trp_entities_open_store(node->entities, options->store_url, options->cluster_name,
+                                      options->store_create, node->store_problem);
         node->has_store_failed = err != TROUPE_OK;
     }
     if (err == TROUPE_OK && node->link != NULL) {

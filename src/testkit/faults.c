@@ -7,6 +7,7 @@
 #include "testkit/connection.h"
 #include "testkit/simulation.h"
 #include "testkit/store/memory_store.h"
+#include "testkit/store/store_client.h"
 
 #define FAULTS_DRIFT_PPM_MAX 500000
 
@@ -104,6 +105,42 @@ troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim)
         return TROUPE_EINVAL;
     }
     trp_memory_store_roll_back(trp_world.store);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_full(troupe_sim_t *sim, bool is_full)
+{
+    if (troupe_sim_store(sim) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_world.store_is_full = is_full;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_copy(troupe_sim_t *sim, uint32_t index, bool has_copy)
+{
+    if (!trp_simulation_has(sim, index) || trp_world.store == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_store_clients_copy(&trp_world.hosts[index].store_copy, has_copy ? trp_world.store : NULL);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_backup(troupe_sim_t *sim)
+{
+    if (troupe_sim_store(sim) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_store_clients_copy(&trp_world.store_backup, trp_world.store);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_restore(troupe_sim_t *sim)
+{
+    if (troupe_sim_store(sim) == NULL || trp_world.store_backup == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_store_clients_copy(&trp_world.store, trp_world.store_backup);
     return TROUPE_OK;
 }
 

@@ -46,6 +46,8 @@ typedef struct trp_world_host {
     uint64_t store_delay_ns;
     uint32_t store_answers_to_lose;
     bool store_is_out;
+    troupe_store_t
+        *store_copy; /* What the host reaches in place of the world's database, or NULL. */
 } trp_world_host_t;
 
 typedef struct trp_process {
@@ -60,7 +62,9 @@ typedef struct trp_world {
     trp_random_t random;
     trp_world_host_t *hosts; /* NULL: there is no simulation. */
     uint32_t hosts_len;
-    troupe_store_t *store;   /* The database of all hosts, or NULL. */
+    troupe_store_t *store;        /* The database of all hosts, or NULL. */
+    troupe_store_t *store_backup; /* Or NULL. */
+    bool store_is_full;
     trp_list_t late_commits; /* Batches that are still on their way to it. */
     uint64_t switches;
     uint64_t bytes_sent;

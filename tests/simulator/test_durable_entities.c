@@ -68,6 +68,181 @@ static void a_database_that_loses_a_commit_stops_the_kinds(void)
     scene_end();
 }
 
+/* Adds an event behind the nodes' backs, so that the entity's own event of that number is a duplicate. */
+static void plant_event(const char *key, uint64_t seq)
+{
+    troupe_store_t *store = troupe_sim_store(scene.sim);
+    uint64_t unused = 0;
+    const troupe_store_row_t row = {.op = TROUPE_STORE_APPEND,
+                                    .shard = trp_shard_first_id(KIND, strlen(KIND)) +
+                                             trp_shard_of_key(troupe_text_from(key)),
+                                    .key = troupe_text_from(key),
+                                    .seq = seq};
+    REQUIRE_OK(store->open(store, 2, 2, &unused));
+    REQUIRE_OK(store->commit(store, &(troupe_store_batch_t){2, 1, &row, 1}, &unused));
+    REQUIRE_OK(store->end(store, 2, 2));
+}
+
+static void a_bad_row_fails_only_its_entity_and_the_writes_after_it(void)
+{
+    char key[16];
+    for (uint32_t loses_answer = 0; loses_answer < 2; loses_answer++) {
+        scene_prepare(0, true);
+        scene_begin();
+        (void)scene_do(0, "ann", "add?");
+        plant_event("ann", 2);
+        REQUIRE_OK(troupe_sim_store_lose_answers(scene.sim, 0, loses_answer));
+        CHECK_ERR(scene_ask(0, "ann", "add?", PATIENCE_MS, NULL), TROUPE_EBODY);
+        CHECK_NOT_NULL(strstr(scene.errors, "store.rejected key=ann"));
+        for (uint32_t i = 0; i < 100; i++) {
+            (void)snprintf(key, sizeof(key), "key%u", i);
+            (void)scene_do(0, key, "get?");
+        }
+        plant_event("key50", 2);
+        for (uint32_t i = 0; i < 400;
+             i++) { /* Event 3 of key50 would fit, but builds on event 2. */
+            (void)snprintf(key, sizeof(key), "key%u", i % 100);
+            scene_tell(0, key, i < 300 ? "add" : "compact");
+        }
+        troupe_sim_sleep(scene.sim, 1000);
+        restart(1, 0);
+        for (uint32_t i = 0; i < 100; i++) {
+            answer_t answer = {0};
+            (void)snprintf(key, sizeof(key), "key%u", i);
+            CHECK_ERR(scene_ask(0, key, "get?", PATIENCE_MS, &answer),
+                      i == 50 ? TROUPE_EBODY : TROUPE_OK);
+            CHECK_EQ_U64(answer.count, i == 50 ? 0 : 3);
+        }
+        scene_check_balance(0);
+        scene_end();
+    }
+}
+
+static void a_full_store_still_reads_compacts_and_deletes(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    (void)scene_do(0, "bob", "add?");
+    REQUIRE_OK(troupe_sim_store_full(scene.sim, true));
+    CHECK_ERR(scene_ask(0, "ann", "add?", PATIENCE_MS, NULL), TROUPE_EFULL);
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK(store_info(0).is_full && store_info(0).is_available);
+    restart(1, 0);
+    CHECK_EQ_U64(scene_do(0, "ann", "compact?").count, 1);
+    (void)scene_do(0, "bob", "delete?");
+    CHECK_ERR(scene_ask(0, "bob", "add?", PATIENCE_MS, NULL), TROUPE_EFULL);
+    REQUIRE_OK(troupe_sim_store_full(scene.sim, false));
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    CHECK_EQ_U64(scene_do(0, "bob", "add?").count, 1);
+    CHECK_FALSE(store_info(0).is_full);
+    scene_check_balance(0);
+    scene_end();
+}
+
+/* ---- whose database it is -------------------------------------------------------------------- */
+
+/* The backup is older or younger than the node. The node sees the restore at once, or only after a node that has
+ * started since has taken its shards. */
+static void every_restore_stops_the_running_node(void)
+{
+    for (uint32_t variant = 0; variant < 4; variant++) {
+        scene_prepare(2, true);
+        REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+        REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+        (void)scene_do(0, "ann", "add?");
+        REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+        if (variant % 2 == 1) {
+            scene_stop(0);
+            REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+        }
+        const answer_t lost = scene_do(0, "ann", "add?");
+        troupe_sim_sleep(scene.sim, 2500);
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, variant >= 2));
+        REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+        if (variant >= 2) {
+            REQUIRE_OK(troupe_sim_start_all(scene.sim));
+            troupe_sim_sleep(scene.sim, 25000);
+            CHECK_GT_U64(scene_do(1, "ann", "get?").epoch, lost.epoch);
+            REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, false));
+        } else {
+            CHECK(scene_ask(0, "ann", "add?", PATIENCE_MS, NULL) != TROUPE_OK);
+        }
+        troupe_sim_sleep(scene.sim, 5000);
+        CHECK_NOT_NULL(strstr(scene.errors, "store.commits_lost"));
+        CHECK(store_info(0).has_failed && !store_info(0).is_available);
+        CHECK_EQ_U64(scene_info(0).shards, 0);
+        scene_end();
+    }
+}
+
+static void a_node_that_joins_with_a_copy_never_owns_a_shard(void)
+{
+    scene_prepare(2, true);
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    (void)scene_do(0, "ann", "add?");
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 1, true));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_NOT_NULL(strstr(scene.errors, "store.refused"));
+    CHECK_EQ_U64(scene_info(0).moved, 0);
+    scene_stop(0);
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_EQ_U64(scene_info(1).shards, 0);
+    scene_end();
+}
+
+static void a_member_whose_database_becomes_a_copy_is_refused(void)
+{
+    scene_prepare(3, true);
+    scene_begin();
+    troupe_sim_sleep(scene.sim, 5000);
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 2, true));
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_NOT_NULL(strstr(scene.errors, "store.refused"));
+    CHECK_EQ_U64(scene_info(2).shards, 0);
+    CHECK_EQ_U64(scene_info(0).shards + scene_info(1).shards, TROUPE_KIND_SHARDS);
+    scene_end();
+}
+
+/* The second cluster starts before the first has stored anything, but cannot reach the database yet. */
+static void a_cluster_of_another_name_is_refused_while_the_first_is_stopped(void)
+{
+    scene_prepare(2, true);
+    scene.apart = 1;
+    scene.clusters[1] = "staging";
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, true));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    (void)scene_do(0, "ann", "add?");
+    scene_stop(0);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, false));
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_NOT_NULL(strstr(store_info(1).problem, "belongs to the cluster \"troupe\""));
+    CHECK_EQ_U64(scene_info(1).shards, 0);
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 2);
+    scene_end();
+}
+
+static void the_epoch_rises_when_a_kind_becomes_durable_and_back(void)
+{
+    uint64_t epoch = 0;
+    scene_prepare(2, true);
+    scene.kind.apply = NULL;
+    scene_begin();
+    for (uint32_t round = 0; round < 3; round++) {
+        const uint64_t next = scene_do(0, "ann", "get?").epoch;
+        CHECK_GT_U64(next, epoch);
+        epoch = next;
+        scene.kind.is_durable = !scene.kind.is_durable;
+        restart(2, 0);
+    }
+    scene_end();
+}
+
 /* ---- owners ---------------------------------------------------------------------------------- */
 
 /* The pause begins before, in, or after the commit of an addition. */
@@ -242,6 +417,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(replies_and_errors_wait_for_the_commit),
     CHECK_CASE(a_hundred_lost_answers_add_nothing_twice),
     CHECK_CASE(a_database_that_loses_a_commit_stops_the_kinds),
+    CHECK_CASE(a_bad_row_fails_only_its_entity_and_the_writes_after_it),
+    CHECK_CASE(a_full_store_still_reads_compacts_and_deletes),
+    CHECK_CASE(every_restore_stops_the_running_node),
+    CHECK_CASE(a_node_that_joins_with_a_copy_never_owns_a_shard),
+    CHECK_CASE(a_member_whose_database_becomes_a_copy_is_refused),
+    CHECK_CASE(a_cluster_of_another_name_is_refused_while_the_first_is_stopped),
+    CHECK_CASE(the_epoch_rises_when_a_kind_becomes_durable_and_back),
     CHECK_CASE(a_suspended_owner_stores_and_answers_nothing),
     CHECK_CASE(a_second_cluster_on_the_database_owns_nothing),
     CHECK_CASE(a_node_that_alone_loses_the_store_is_taken_over),

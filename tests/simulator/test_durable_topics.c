@@ -572,6 +572,85 @@ static void a_running_worker_does_not_undo_a_seek(void)
     troupe_sim_destroy(&sim);
 }
 
+/* While the worker holds entries 2 to 6, the store goes back, its nodes restart, and new entries get those numbers. */
+static troupe_err_t restore_meanwhile(const troupe_entry_t *entry, void *context TRP_UNUSED)
+{
+    if (entry->seq < 6) {
+        return TROUPE_OK;
+    }
+    CHECK_OK(troupe_sim_store_restore(sim));
+    for (uint32_t index = 0; index < CLIENT; index++) {
+        CHECK_OK(troupe_sim_stop(sim, index));
+        troupe_sim_sleep(sim, 15000);
+        CHECK_OK(troupe_sim_start(sim, index));
+        troupe_sim_sleep(sim, 15000);
+    }
+    publish(troupe_sim_node(sim, CLIENT), 2, 6);
+    return TROUPE_EEND;
+}
+
+static void a_verdict_from_before_a_restore_skips_no_new_entry(void)
+{
+    troupe_node_t *node = begin(17);
+    publish(node, 1, 1);
+    consume(node, 1, 1);
+    CHECK_OK(troupe_sim_store_backup(sim));
+    publish(node, 2, 6);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, restore_meanwhile, NULL));
+    consume(node, 2, 6);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_full_store_is_read_and_trimmed_while_a_producer_waits(void)
+{
+    troupe_node_t *node = begin(18);
+    troupe_producer_t *producer = NULL;
+    uint64_t seq = 0;
+    publish(node, 1, 1000);
+    CHECK_OK(troupe_sim_store_full(sim, true));
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    send_values(producer, 1001, 1010);
+    CHECK_ERR(troupe_producer_flush(producer, 10000, NULL), TROUPE_ETIMEOUT);
+    consume(node, 1, 1000);
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 0, 20 * sizeof(uint64_t), PATIENCE_MS));
+    troupe_sim_sleep(sim, 3000);
+    read_log(node, 0);
+    check_run(&stored, 981, 1000);
+    CHECK_OK(troupe_sim_store_full(sim, false));
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, 1010);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
+/* Many producers keep the writer's queue long, and a slow store drains it by about 1 MiB a commit. */
+static void retention_keeps_up_with_many_producers(void)
+{
+    static const char body[60000];
+    troupe_producer_t *producers[16] = {NULL};
+    uint64_t first = 0;
+    uint64_t end = 0;
+    (void)begin(19);
+    troupe_sim_sleep(sim, 3000);
+    CHECK_OK(
+        troupe_durable_retain(troupe_sim_node(sim, 0), TOPIC, 0, 100 * sizeof(body), PATIENCE_MS));
+    troupe_node_t *node = troupe_sim_node(sim, find_owner());
+    CHECK_OK(troupe_sim_store_delay(sim, TROUPE_SIM_ALL, 40));
+    for (uint32_t i = 0; i < 4000; i++) {
+        troupe_producer_t **producer = &producers[i % TRP_ARRAY_LEN(producers)];
+        REQUIRE(*producer != NULL || troupe_producer_open(node, TOPIC, 0, producer) == TROUPE_OK);
+        REQUIRE_OK(
+            troupe_producer_send(*producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
+    }
+    CHECK_OK(troupe_producer_flush(producers[0], PATIENCE_MS, &end));
+    CHECK_OK(troupe_durable_find(node, TOPIC, 0, PATIENCE_MS, &first));
+    CHECK_LE_U64(end - first, 1000);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(producers); i++) {
+        troupe_producer_close(&producers[i]);
+    }
+    troupe_sim_destroy(&sim);
+}
+
 static void expired_entries_are_reported_as_a_gap(void)
 {
     troupe_node_t *node = begin(6);
@@ -665,6 +744,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failure_that_is_sent_again_counts_once),
     CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
+    CHECK_CASE(a_verdict_from_before_a_restore_skips_no_new_entry),
+    CHECK_CASE(a_full_store_is_read_and_trimmed_while_a_producer_waits),
+    CHECK_CASE(retention_keeps_up_with_many_producers),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
     CHECK_CASE(a_producer_reports_a_corrupt_topic),
     CHECK_CASE(an_expired_row_that_is_still_stored_is_not_read),

@@ -293,7 +293,8 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, cursor_t *cur
     const uint64_t now = troupe_now(topic->self);
     uint64_t len = 0;
     bool is_full = waiter->len == 0;
-    troupe_err_t err = trp_durable_answer_begin(topic, cursor->generation);
+    troupe_err_t err = trp_durable_answer_begin(
+        topic, trp_max(cursor->generation, troupe_entity_epoch(topic->self)));
     for (uint64_t seq = cursor->finished + 1; seq <= cursor->loaded && !is_full; seq++) {
         cursor_slot_t *slot = cursor->slots[seq % CURSOR_SLOTS];
         const uint8_t failures = cursor->failures[seq % CURSOR_SLOTS];
@@ -392,19 +393,29 @@ troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
+/* After a restore, numbers are given out again, and a worker may still hold the lost entries. So the generation in an
+ * answer is at least the owner's epoch, and a verdict counts only for entries that the same owner can have delivered. */
+static uint64_t cursor_last_known(const trp_durable_topic_t *topic, uint64_t generation)
+{
+    return generation >= troupe_entity_epoch(topic->self) ? topic->last
+           : generation >= topic->loaded_epoch            ? topic->loaded_last
+                                                          : 0;
+}
+
 /* An acknowledgement also counts if the entry came from an earlier owner. What the worker holds without a verdict has
  * not reached it, or was left when it ended. A repeated FETCH says nothing about the entries that it took itself. */
 static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *cursor,
                                          const trp_durable_frame_t *frame)
 {
     trp_view_t verdicts =
-        frame->generation == cursor->generation ? frame->items : trp_view_make(NULL, 0);
+        frame->generation >= cursor->generation ? frame->items : trp_view_make(NULL, 0);
+    const uint64_t last = cursor_last_known(topic, frame->generation);
     uint64_t seq = 0;
     bool is_done = false;
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &seq, &is_done)) {
         cursor_slot_t *slot = cursor->slots[seq % CURSOR_SLOTS];
-        if (seq <= cursor->finished || seq > topic->last || seq - cursor->finished > CURSOR_SLOTS) {
+        if (seq <= cursor->finished || seq > last || seq - cursor->finished > CURSOR_SLOTS) {
             continue;
         }
         if (is_done) {
@@ -462,7 +473,8 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                         const trp_durable_frame_t *frame)
 {
     cursor_t *cursor = NULL;
-    uint64_t generation = trp_clock_wall_ms(); /* Differs from that of a deleted consumer. */
+    /* Above that of all answers so far, also those of a deleted consumer. */
+    uint64_t generation = trp_max(trp_clock_wall_ms(), troupe_entity_epoch(topic->self) + 1);
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
         cursor =

@@ -78,6 +78,7 @@ troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
     troupe_store_row_t row = {.op = len > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
                               .key = log_key(topic),
                               .name = trp_durable_text(name),
+                              .version = troupe_entity_epoch(topic->self),
                               .body = trp_durable_text(trp_buf_view(&topic->cell))};
     return err == TROUPE_OK ? trp_journal_write(topic->self, &row) : err;
 }
@@ -91,13 +92,16 @@ static troupe_err_t log_put_state(trp_durable_topic_t *topic)
                                trp_view_make(NULL, 0));
 }
 
-troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, trp_view_t body)
+troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
+    trp_view_t body = trp_durable_view(row->body);
     uint64_t *const numbers[] = {&topic->expired, &topic->last,      &topic->last_ms,
                                  &topic->size,    &topic->dead_last, &topic->age_max_ms,
                                  &topic->size_max};
     bool is_good = trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) &&
                    topic->expired <= topic->last && topic->last < INT64_MAX;
+    topic->loaded_last = topic->last;
+    topic->loaded_epoch = row->version;
     return is_good ? TROUPE_OK : TROUPE_EBODY;
 }
 
@@ -175,7 +179,10 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
 static troupe_err_t log_trim_read(trp_durable_topic_t *topic, uint32_t len)
 {
     const troupe_store_query_t query = {
-        TROUPE_STORE_LOG, {.key = log_key(topic), .seq = topic->expired + 1}, len, LOG_TRIM_SIZE};
+        TROUPE_STORE_LOG,
+        {.op = TROUPE_STORE_TRIM, .key = log_key(topic), .seq = topic->expired + 1},
+        len,
+        LOG_TRIM_SIZE};
     topic->trim_len = len;
     troupe_err_t err = log_trim_later(topic, LOG_TRIM_RETRY_MS);
     return err == TROUPE_OK ? trp_journal_read(topic->self, &query, log_trim_page, NULL) : err;

@@ -31,6 +31,9 @@ typedef struct trp_durable_topic {
     uint64_t age_max_ms;
     uint64_t size_max;
 
+    uint64_t loaded_last;  /* `last` as it was loaded, */
+    uint64_t loaded_epoch; /* and the epoch of the owner that wrote it. */
+
     uint32_t trim_len; /* Rows that retention is reading; 0: none. */
     bool is_trim_due;  /* The timer is set because the log is too big. */
     trp_list_t reads;  /* That wait for their page. */
@@ -58,7 +61,7 @@ troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uin
 /* Writes a cell of numbers and further bytes, or removes it if `len` is 0. */
 troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
                                  const uint64_t *numbers, size_t len, trp_view_t rest);
-troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, trp_view_t body);
+troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 /* Frees the reads that wait. */
 void trp_durable_log_fini(trp_durable_topic_t *topic);
 

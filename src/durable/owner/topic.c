@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "durable/owner/cursor.h"
 #include "entity/lane/host.h"
+#include "entity/state/journal.h"
 
 #define TOPIC_MARKS_MAX 65536u
 #define TOPIC_MARKS_SWEEP_LEN 16u /* Marks that are checked for each new producer. */
@@ -152,6 +153,14 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
                             : err;
 }
 
+/* A rejected write would fail the topic, and with it the retention that can make room. The producer tries again. */
+static troupe_err_t topic_refuse_publish(trp_durable_topic_t *topic)
+{
+    (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
+    const bool is_too_big = topic->size_max > 0 && topic->size > topic->size_max;
+    return is_too_big && topic->trim_len == 0 ? trp_durable_log_trim(topic) : TROUPE_OK;
+}
+
 static troupe_err_t topic_retain(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
 {
     topic->age_max_ms = frame->age_ms;
@@ -182,7 +191,7 @@ static troupe_err_t topic_on_cell(troupe_actor_t *self, void *state, const troup
     (void)self;
     switch (row->name.data[0]) {
     case TRP_DURABLE_CELL_STATE:
-        return trp_durable_log_restore(state, trp_durable_view(row->body));
+        return trp_durable_log_restore(state, row);
     case TRP_DURABLE_CELL_MARK:
         return topic_restore_mark(state, name, trp_durable_view(row->body));
     case TRP_DURABLE_CELL_CURSOR:
@@ -203,7 +212,8 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
     topic_note_mail(topic);
     switch (is_good ? frame.op : 0) {
     case TRP_DURABLE_PUBLISH:
-        return topic_publish(topic, &frame);
+        return trp_journal_is_full(self) ? topic_refuse_publish(topic)
+                                         : topic_publish(topic, &frame);
     case TRP_DURABLE_FORGET:
         return topic_forget(topic, topic_find_mark(topic, frame.id));
     case TRP_DURABLE_FETCH:

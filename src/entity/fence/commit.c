@@ -3,32 +3,16 @@
 
 #include "entity/fence/commit.h"
 
-#include "base/bytes.h"
 #include "base/random.h"
+#include "base/text.h"
+#include "entity/fence/records.h"
+#include "entity/fence/rejects.h"
 #include "entity/fence/rows.h"
 #include "entity/fence/trims.h"
 
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
-
-/* An id is never used twice: adding the row of a writer that was ended would lift its fence. */
-troupe_err_t trp_commit_open(trp_writer_t *writer)
-{
-    uint64_t id = 0;
-    uint64_t store_id = 0;
-    troupe_err_t err = trp_random_system(&id, sizeof(id));
-    id = id >> 1 | 1u;
-    if (err == TROUPE_OK) {
-        err = writer->store->open(writer->store, id, writer->options.runtime->uid, &store_id);
-    }
-    if (err == TROUPE_OK) {
-        writer->id = id;
-        writer->turn = 1;
-        writer->commit_at = 0;
-        atomic_store(&writer->options.status->store_id, store_id);
-    }
-    return err;
-}
+#define COMMIT_FAILURES_MAX 3u /* Of a batch that is in doubt. */
 
 bool trp_commit_has_work(trp_writer_t *writer)
 {
@@ -68,25 +52,31 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         commit_take_queue(writer);
     }
     trp_buf_clear(&batch->rows);
-    batch->first_sent_ns = 0;
-    batch->position = writer->landed;
-    batch->size = 0;
+    *batch = (trp_commit_batch_t){
+        .position = writer->landed, .rows = batch->rows, .slots = batch->slots};
+    const uint32_t appends_max = trp_rejects_limit(writer);
     troupe_err_t err = TROUPE_OK;
     size_t len = 0;
     while (err == TROUPE_OK && writer->backlog_at + batch->size < writer->backlog.size &&
-           len < COMMIT_ROWS_MAX && batch->size < COMMIT_SIZE_MAX) {
+           batch->appends < appends_max && len < COMMIT_ROWS_MAX && batch->size < COMMIT_SIZE_MAX) {
         const uint8_t *append = writer->backlog.data + writer->backlog_at + batch->size;
-        uint32_t size = trp_load_le32(append);
-        err = commit_add_rows(batch, trp_view_make(append + sizeof(size), size));
-        batch->size += sizeof(size) + size;
+        trp_append_head_t head;
+        memcpy(&head, append, sizeof(head));
+        batch->size += sizeof(head) + head.size;
         batch->position++;
+        err = commit_add_rows(batch, trp_view_make(append + sizeof(head), head.size));
+        err = err == TROUPE_OK ? trp_rejects_judge(writer, &head, len) : err;
         len = batch->rows.size / sizeof(troupe_store_row_t);
     }
     if (err == TROUPE_OK) {
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);
     }
     batch->rows.size = len * sizeof(troupe_store_row_t);
-    err = err == TROUPE_OK ? trp_trims_add_step(writer) : err;
+    if (err == TROUPE_OK && appends_max == UINT32_MAX && trp_clock_now() >= writer->extras_at) {
+        err = trp_records_add(writer);
+        err = err == TROUPE_OK ? trp_trims_add_step(writer) : err;
+    }
+    batch->len = batch->rows.size / sizeof(troupe_store_row_t);
     batch->is_open = err == TROUPE_OK;
     return err;
 }
@@ -115,10 +105,15 @@ static void commit_landed(trp_writer_t *writer)
     writer->turn++;
     writer->landed = batch->position;
     writer->backlog_at += batch->size;
+    writer->is_unmarked |= batch->appends > 0;
+    trp_trims_landed(writer);
+    trp_rejects_landed(writer);
     pthread_mutex_lock(&writer->mutex);
+    writer->shown_id = writer->id;
+    writer->shown_turn = writer->turn;
     writer->info.commits++;
     writer->info.commit_ns += trp_clock_boot() - batch->first_sent_ns;
-    writer->info.rows += batch->rows.size / sizeof(troupe_store_row_t);
+    writer->info.rows += batch->len;
     writer->info.queued_bytes -= batch->size;
     atomic_store(&writer->options.status->is_full,
                  writer->info.queued_bytes >= TRP_WRITER_QUEUE_FULL);
@@ -135,8 +130,9 @@ static void commit_confirm(trp_writer_t *writer)
     /* Release: pairs with trp_writer_confirmed. */
     atomic_store_explicit(&status->confirmed, writer->landed, memory_order_release);
     uint64_t renew_at = writer->batch.first_sent_ns + TRP_LEASE_RENEW_NS;
-    writer->commit_at =
-        trp_clock_now() + (renew_at > now && !writer->batch.has_step ? renew_at - now : 0);
+    bool has_trims = writer->trims_at < writer->trims.size && trp_clock_now() >= writer->extras_at;
+    writer->commit_at = trp_clock_now() + (renew_at > now && !has_trims ? renew_at - now : 0);
+    trp_records_confirm(writer);
     commit_tell_dispatchers(writer);
     if (is_new) {
         trp_writer_tell_change(writer);
@@ -154,6 +150,8 @@ static void commit_end_generation(trp_writer_t *writer)
     writer->trims_at = writer->trims.size;
     writer->landed = (trp_writer_generation(status) + 1) << TRP_GENERATION_SHIFT;
     pthread_mutex_lock(&writer->mutex);
+    writer->shown_id = 0;
+    trp_rejects_clear(writer);
     trp_buf_clear(&writer->queue);
     writer->position = writer->landed;
     writer->info.queued_bytes = 0;
@@ -164,30 +162,50 @@ static void commit_end_generation(trp_writer_t *writer)
     trp_writer_tell_change(writer);
 }
 
+static void commit_fail(trp_writer_t *writer, const char *event, const char *problem)
+{
+    pthread_mutex_lock(&writer->mutex);
+    trp_text_copy(writer->failure, sizeof(writer->failure), problem);
+    pthread_mutex_unlock(&writer->mutex);
+    atomic_store(&writer->options.status->has_failed, true);
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, event,
+            "problem=%s text=%s", problem, "durable kinds stay stopped until the node restarts");
+    commit_end_generation(writer);
+}
+
+static void commit_lost(trp_writer_t *writer)
+{
+    commit_fail(writer, "store.commits_lost", "the database has lost commits, as after a restore");
+}
+
 static void commit_refused(trp_writer_t *writer, uint64_t turn)
 {
-    trp_log_t *log = writer->options.runtime->log;
     if (turn == writer->turn + 1) {
         /* An earlier attempt has landed. A standby may lack it, so only the next batch confirms it. */
         commit_landed(writer);
         writer->commit_at = 0;
-        return;
-    }
-    if (turn == 0) {
-        TRP_LOG(log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.taken_over", "text=%s",
-                "another node has taken this node's shards, so their entities stop here");
+    } else if (turn == 0) { /* The check after the next open tells a takeover from a restore. */
+        writer->was_ended = true;
+        commit_end_generation(writer);
     } else {
-        atomic_store(&writer->options.status->has_failed, true);
-        TRP_LOG(
-            log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.commits_lost",
-            "turn=%llu expected=%llu text=%s", (unsigned long long)turn,
-            (unsigned long long)writer->turn,
-            "the database has lost commits; durable kinds stay stopped until the node restarts");
+        commit_lost(writer);
     }
-    commit_end_generation(writer);
 }
 
-troupe_err_t trp_commit_next(trp_writer_t *writer)
+/* Returns EAGAIN if the next attempt will differ. A batch in doubt cannot change: if its first attempt landed late, the
+ * fence could not tell which one has. So the writer gives up, as if another node had ended it. */
+static troupe_err_t commit_failed(trp_writer_t *writer, troupe_err_t err)
+{
+    if (!writer->batch.is_in_doubt) {
+        return trp_rejects_narrow(writer, err) ? TROUPE_EAGAIN : err;
+    }
+    if (++writer->batch.failures == COMMIT_FAILURES_MAX) {
+        commit_end_generation(writer);
+    }
+    return err;
+}
+
+static troupe_err_t commit_try(trp_writer_t *writer)
 {
     trp_commit_batch_t *batch = &writer->batch;
     troupe_err_t err = batch->is_open ? TROUPE_OK : commit_form(writer);
@@ -198,7 +216,7 @@ troupe_err_t trp_commit_next(trp_writer_t *writer)
         batch->first_sent_ns = trp_clock_boot();
     }
     const troupe_store_batch_t fenced = {writer->id, writer->turn, (void *)batch->rows.data,
-                                         batch->rows.size / sizeof(troupe_store_row_t)};
+                                         batch->len};
     uint64_t turn = 0;
     err = writer->store->commit(writer->store, &fenced, &turn);
     if (err == TROUPE_OK) {
@@ -208,7 +226,79 @@ troupe_err_t trp_commit_next(trp_writer_t *writer)
         commit_refused(writer, turn);
         err = TROUPE_OK;
     } else if (err == TROUPE_EUNREACHABLE) {
-        trp_trims_postpone(writer);
+        batch->is_in_doubt = true;
+        (void)trp_trims_postpone(writer);
+    } else if (err == TROUPE_EBODY || err == TROUPE_EFULL || err == TROUPE_ESYSTEM) {
+        err = commit_failed(writer, err);
     }
     return err;
+}
+
+troupe_err_t trp_commit_next(trp_writer_t *writer)
+{
+    troupe_err_t err = commit_try(writer);
+    while (err == TROUPE_EAGAIN) {
+        pthread_mutex_lock(&writer->mutex);
+        writer->info.errors++;
+        pthread_mutex_unlock(&writer->mutex);
+        err = commit_try(writer);
+    }
+    return err;
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+/* An id is never used twice: adding the row of a writer that was ended would lift its fence. */
+static troupe_err_t commit_add_writer(trp_writer_t *writer)
+{
+    uint64_t id = 0;
+    troupe_err_t err = trp_random_system(&id, sizeof(id));
+    id = id >> 1 | 1u;
+    if (err == TROUPE_OK) {
+        err =
+            writer->store->open(writer->store, id, writer->options.runtime->uid, &writer->store_id);
+    }
+    if (err == TROUPE_OK) {
+        writer->id = id;
+        writer->turn = 1;
+        writer->commit_at = 0;
+        writer->is_checked = false;
+        writer->is_unmarked = true;
+        writer->mark_at = 0;
+    }
+    return err;
+}
+
+/* Until the database has a cluster's name, another cluster may take it. So it is checked with each look. */
+troupe_err_t trp_commit_open(trp_writer_t *writer)
+{
+    trp_records_verdict_t verdict = TRP_RECORDS_GOOD;
+    troupe_err_t err = writer->id == 0 ? commit_add_writer(writer) : TROUPE_OK;
+    if (err != TROUPE_OK || (writer->is_checked && (writer->is_recorded || writer->batch.is_open ||
+                                                    trp_clock_now() < writer->look_at))) {
+        return err;
+    }
+    err = trp_records_check(writer, &verdict);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (verdict == TRP_RECORDS_GOOD) {
+        TRP_LOG(writer->was_ended ? writer->options.runtime->log : NULL, TROUPE_LOG_ENTITY,
+                TROUPE_LOG_WARN, "store.taken_over", "text=%s",
+                "another node has taken this node's shards, so their entities have stopped here");
+        writer->was_ended = false;
+        writer->is_checked = true;
+        atomic_store(&writer->options.status->store_id, writer->store_id);
+        return TROUPE_OK;
+    }
+    const uint64_t unused = writer->is_checked ? 0 : writer->id;
+    if (verdict == TRP_RECORDS_WENT_BACK) {
+        commit_lost(writer);
+    } else {
+        commit_fail(writer, "store.other_cluster", writer->store->problem);
+    }
+    if (unused != 0) {
+        (void)!writer->store->end(writer->store, unused, 1);
+    }
+    return verdict == TRP_RECORDS_WENT_BACK ? TROUPE_EBODY : TROUPE_ECLUSTER;
 }

@@ -10,7 +10,8 @@
 
 #include "entity/fence/state.h"
 
-/* Registers a new writer. The store's errors. */
+/* Registers a new writer if there is none, and checks the database if that is due. The store's errors; ECLUSTER, EBODY:
+ * the check has failed the writer for good. */
 troupe_err_t trp_commit_open(trp_writer_t *writer);
 
 /* Whether appends wait for their confirmation. */

@@ -20,7 +20,8 @@ typedef struct trp_read trp_read_t;
 struct trp_read {
     trp_node_link_t link;
     /* With the range 0, a look at the kind whose id is `from.shard`. Each shard becomes a row with its epoch as `seq`.
-     * `op` is CLAIM if this writer owns it, FREE if nobody does, and otherwise 0, with the owner's node as `version`. */
+     * `op` is CLAIM if this writer owns it, FREE if nobody does, and otherwise 0, with the owner's node as `version`.
+     * If `from.version` is set, the look is at the writer with that id instead: a row with its turn as `seq`, or none. */
     troupe_store_query_t query;
     /* Runs in a task of the dispatcher, and takes the read over. */
     void (*done)(trp_dispatcher_t *d, trp_read_t *read);
@@ -36,10 +37,18 @@ struct trp_read {
     /* The writer's. */
     uint32_t dispatcher;
     uint32_t len;
+    bool has_failed; /* Once, with an error that may be the whole store's. */
     size_t size;
     uint64_t after;
     char texts[];
 };
+
+/* Retention sets `from.op` to TRIM. Such a page of the log is read ahead of the appends that wait, or else a fast writer
+ * would outrun it. If the page does not fill, it is read again in its turn. */
+static inline bool trp_read_is_eager(const trp_read_t *read)
+{
+    return read->query.range == TROUPE_STORE_LOG && read->query.from.op == TROUPE_STORE_TRIM;
+}
 
 /* Copies the query with its key and name. NULL: no memory. */
 trp_read_t *trp_read_create(const troupe_store_query_t *query);

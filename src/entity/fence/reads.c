@@ -20,8 +20,8 @@ static trp_read_t *reads_first_ready(trp_writer_t *writer)
 {
     trp_node_link_t *link = trp_list_first(&writer->reads);
     trp_read_t *read = link != NULL ? TRP_CONTAINER_OF(link, trp_read_t, link) : NULL;
-    return read != NULL && read->after <= trp_writer_confirmed(writer->options.status) ? read
-                                                                                       : NULL;
+    const uint64_t confirmed = trp_writer_confirmed(writer->options.status);
+    return read != NULL && (read->after <= confirmed || trp_read_is_eager(read)) ? read : NULL;
 }
 
 bool trp_reads_are_ready(trp_writer_t *writer)
@@ -79,8 +79,9 @@ static void reads_on_row(void *context, size_t index, const troupe_store_row_t *
 static void reads_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
 {
     reads_group_t *group = context;
-    (void)turn;
-    if (id != 0 && trp_map_put(&group->nodes, id, node) != TROUPE_OK) {
+    if (id != 0 && id == group->reads[0]->query.from.version) {
+        reads_on_row(group, 0, &(troupe_store_row_t){.seq = turn});
+    } else if (id != 0 && trp_map_put(&group->nodes, id, node) != TROUPE_OK) {
         group->reads[0]->error = TROUPE_ENOMEM;
     }
 }
@@ -103,14 +104,16 @@ static troupe_err_t reads_ask(reads_group_t *group)
     troupe_store_t *store = group->writer->store;
     if (reads_is_look(group->reads[0])) {
         const troupe_store_visitor_t visitor = {reads_on_writer, reads_on_shard, group};
+        const troupe_store_row_t *from = &group->reads[0]->query.from;
         troupe_err_t err =
-            store->look(store, group->reads[0]->query.from.shard, TROUPE_KIND_SHARDS, &visitor);
+            store->look(store, from->shard, from->version != 0 ? 0 : TROUPE_KIND_SHARDS, &visitor);
         trp_map_fini(&group->nodes);
         return err;
     }
     troupe_store_query_t queries[READS_MAX];
     for (uint32_t i = 0; i < group->len; i++) {
         queries[i] = group->reads[i]->query;
+        queries[i].from.op = 0;
         if (queries[i].range > TROUPE_STORE_DUE &&
             queries[i].range > TRP_STORE_OPTIONAL(store, range_max)) {
             group->reads[i]->error = TROUPE_EVERSION;
@@ -146,7 +149,13 @@ static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
         read->error = error != TROUPE_OK ? error : read->error;
         read->is_full = read->len >= read->query.len_max || read->size >= read->query.size_max;
         read->generation = trp_writer_generation(writer->options.status);
-        if (trp_runtime_post_task(writer->options.runtime, read->dispatcher, &task) != TROUPE_OK) {
+        if (!read->is_full && read->after > trp_writer_confirmed(writer->options.status)) {
+            read->query.from.op = 0; /* It was eager. */
+            pthread_mutex_lock(&writer->mutex);
+            trp_list_push_back(&writer->reads, &read->link);
+            pthread_mutex_unlock(&writer->mutex);
+        } else if (trp_runtime_post_task(writer->options.runtime, read->dispatcher, &task) !=
+                   TROUPE_OK) {
             group->reads[left++] = read;
         }
     }
@@ -162,10 +171,17 @@ troupe_err_t trp_reads_run(trp_writer_t *writer)
     reads_group_t group = {.writer = writer};
     reads_take(&group);
     troupe_err_t err = group.len > 0 ? reads_ask(&group) : TROUPE_OK;
-    if (err == TROUPE_EBODY && group.len > 1) { /* One corrupt page must fail only its own read. */
+    const bool is_bad = err == TROUPE_EBODY || err == TROUPE_ESYSTEM;
+    if (is_bad && group.len > 1) { /* One bad page must fail only its own read. */
         writer->single_reads = group.len;
         err = TROUPE_OK;
-    } else if (err == TROUPE_OK || err == TROUPE_EBODY) {
+    } else if (is_bad && !group.reads[0]->has_failed) {
+        /* The next try follows a commit. If the whole store is out of order, that fails, and the read waits. */
+        group.reads[0]->has_failed = true;
+        writer->single_reads += writer->single_reads == 0;
+        writer->commit_at = 0;
+        err = TROUPE_OK;
+    } else if (err == TROUPE_OK || is_bad) {
         writer->single_reads -= writer->single_reads > 0;
         err = reads_answer(&group, err);
     }

@@ -18,12 +18,33 @@
 #define TRP_WRITER_QUEUE_FULL ((size_t)32 * 1024 * 1024)
 #define TRP_WRITER_QUEUE_MAX ((size_t)1024 * 1024 * 1024)
 
+/* Lies in the queue before an append's rows. */
+typedef struct trp_append_head {
+    uint32_t size;
+    uint32_t dispatcher;
+    uint64_t owner; /* The entity's actor; 0: the append is placement's, and is never rejected. */
+} trp_append_head_t;
+
+/* A writer's proof in the database that it has come so far (records.h). */
+typedef struct trp_writer_mark {
+    uint64_t writer; /* 0: there is none. */
+    uint64_t turn;
+    uint64_t time_ms;
+} trp_writer_mark_t;
+
 /* The batch that is being committed. It is sent again until the store answers. */
 typedef struct trp_commit_batch {
     bool is_open;
-    bool has_step;          /* Its last row is a step of a postponed trim. */
+    bool is_in_doubt;  /* An attempt had no answer, and may still land. */
+    bool has_step;     /* Its last row is a step of a postponed trim. */
+    bool has_cluster;  /* It records the cluster's name. */
+    uint32_t failures; /* Attempts that have failed since it is in doubt. */
+    uint32_t appends;  /* That it has the rows of, */
+    uint64_t last_at;  /* and the position of the last of these, or 0 if it is placement's. */
+    size_t len;        /* Of the rows that are sent. The rest are postponed trims. */
+    trp_writer_mark_t mark;
     uint64_t first_sent_ns; /* Of trp_clock_boot; 0: not yet. */
-    uint64_t position;      /* Of its last append. */
+    uint64_t position;      /* Of its last append, which may be a rejected one. */
     size_t size;            /* Of its appends in `backlog`. */
     trp_buf_t rows;         /* Of troupe_store_row_t, which point into `backlog`. */
     trp_buf_t slots;
@@ -34,10 +55,11 @@ struct trp_writer {
     troupe_store_t *store;
     pthread_t thread;
     bool has_thread;
-    trp_latch_t wake; /* Any thread. */
+    trp_latch_t wake; /* Any thread, as is the next. */
+    trp_latch_t ended;
 
     pthread_mutex_t mutex;                  /* Guards the fields of this group. */
-    trp_buf_t queue;                        /* Appends, each behind its size as a uint32_t. */
+    trp_buf_t queue;                        /* Appends, each behind its head. */
     uint64_t position;                      /* Of the last append. */
     uint64_t appended[TRP_DISPATCHERS_MAX]; /* The same for each dispatcher, until it is told. */
     trp_list_t reads;
@@ -46,9 +68,15 @@ struct trp_writer {
     bool is_stopping;
     uint64_t stop_by_ns;
     troupe_store_info_t info;
+    char failure[TROUPE_STORE_PROBLEM_SIZE]; /* Why the writer has failed for good. */
+    uint64_t shown_id;                       /* `id` and `turn`, for other threads. */
+    uint64_t shown_turn;
+    trp_map_t rejections[TRP_DISPATCHERS_MAX]; /* By owner, until its dispatcher takes them. */
+    uint64_t rejected_until; /* Owners whose rejection was taken have no later append. */
 
     uint64_t id; /* 0: the store must be opened. */
     uint64_t turn;
+    uint64_t store_id;
     trp_buf_t backlog; /* A queue that was taken over, */
     size_t backlog_at; /* of which so much is stored. */
     uint64_t
@@ -58,8 +86,30 @@ struct trp_writer {
     uint32_t single_reads; /* So many reads go alone, to find the one that fails. */
     trp_log_limit_t log_limit;
 
-    trp_buf_t trims; /* Rows that were postponed, */
-    size_t trims_at; /* of which so much is done. */
+    /* rejects.c */
+    trp_map_t rejected;     /* By owner: its rejection. */
+    uint32_t suspects;      /* One of the next so many appends fails. */
+    bool is_probing;        /* An empty batch must show that the store takes any at all. */
+    uint64_t suspect_at;    /* The position of the last suspect, */
+    uint64_t blamed;        /* and of the append that was found to fail. */
+    troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
+    char suspicion_text[TROUPE_STORE_PROBLEM_SIZE];
+    uint64_t extras_at; /* Until then, batches have no records and no steps of trims. */
+    trp_log_limit_t reject_limit;
+
+    /* records.c */
+    bool is_checked;  /* The database was checked since the last open. */
+    bool is_recorded; /* It has the cluster's name. */
+    bool is_unmarked; /* Something has landed since the last mark. */
+    bool was_ended;   /* The last writer has lost its row. */
+    uint64_t mark_at;
+    trp_writer_mark_t mark; /* The last one that was confirmed. */
+    uint8_t mark_bytes[10]; /* The name and the body of the open batch's mark. */
+
+    /* trims.c */
+    trp_buf_t trims;    /* Rows that were postponed, */
+    size_t trims_at;    /* of which so much is done. */
+    uint64_t trim_from; /* The first of the rest has no rows below this number. */
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
     uint64_t look_at;
@@ -71,6 +121,11 @@ static inline bool trp_writer_post(const trp_writer_t *writer, uint32_t dispatch
     const uint8_t nothing = 0;
     return trp_runtime_post(writer->options.runtime, dispatcher, fn, &nothing, sizeof(nothing)) ==
            TROUPE_OK;
+}
+
+static inline const char *trp_writer_problem(const trp_writer_t *writer, troupe_err_t err)
+{
+    return writer->store->problem[0] != '\0' ? writer->store->problem : troupe_err_text(err);
 }
 
 static inline void trp_writer_tell_change(const trp_writer_t *writer)

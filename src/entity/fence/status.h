@@ -20,18 +20,39 @@
 
 typedef struct trp_writer trp_writer_t;
 
+/* A rejection is the position of an owner's first append that is not stored, and the reason, in one number. */
+static inline uint64_t trp_rejection_make(uint64_t position, troupe_err_t error)
+{
+    return position << (64u - TRP_GENERATION_SHIFT) | (uint64_t)error;
+}
+
+static inline troupe_err_t trp_rejection_error(uint64_t rejection)
+{
+    return (troupe_err_t)(rejection & UINT16_MAX);
+}
+
+/* Whether the append at that position is the rejected one, or a later one. */
+static inline bool trp_rejection_covers(uint64_t rejection, uint64_t position)
+{
+    return rejection <= trp_rejection_make(position, trp_rejection_error(rejection));
+}
+
 /* What dispatchers read without a lock. */
 typedef struct trp_writer_status {
     _Atomic uint64_t confirmed;   /* The last position that is stored. */
     _Atomic uint64_t lease_until; /* Of trp_clock_boot. */
     _Atomic uint64_t store_id;    /* 0: the store has not been open yet. */
-    _Atomic bool is_full;         /* Entities must wait until the queue is shorter. */
-    _Atomic bool has_failed;      /* For good: the database has lost commits. */
+    _Atomic uint64_t
+        no_room_until; /* The database is full: appends that add data are rejected. Of trp_clock_now. */
+    _Atomic uint32_t rejecting; /* Dispatchers that have rejections to take. */
+    _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
+    _Atomic bool has_failed; /* For good: the database has lost commits, or is another cluster's. */
 } trp_writer_status_t;
 
 typedef struct trp_writer_options {
     trp_runtime_t *runtime;
     const char *url;
+    const char *cluster;
     troupe_store_create_fn create;
     trp_writer_status_t *status; /* Zeroed; outlives the writer. */
     trp_task_fn

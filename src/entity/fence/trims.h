@@ -12,10 +12,16 @@
 
 #include "entity/fence/state.h"
 
-/* Takes the trims out of the open batch. */
-void trp_trims_postpone(trp_writer_t *writer);
+/* Leaves the trims out of the open batch. They are postponed once it has landed. False: it has none. */
+bool trp_trims_postpone(trp_writer_t *writer);
 
 /* Adds the next step, if there is one, to the batch that is being formed. EUNREACHABLE. */
 troupe_err_t trp_trims_add_step(trp_writer_t *writer);
+
+/* The open batch has failed. If its step was the only change, that trim is given up. */
+void trp_trims_fail_step(trp_writer_t *writer);
+
+/* The open batch has landed. */
+void trp_trims_landed(trp_writer_t *writer);
 
 #endif

@@ -5,33 +5,37 @@
 
 #include "base/backoff.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
 #include "entity/fence/reads.h"
+#include "entity/fence/rejects.h"
 #include "entity/fence/takeover.h"
 #include "store/load.h"
 
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
+#define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS) /* To free the shards, even after the deadline. */
+#define WRITER_FULL_NS                                                                             \
+    (60 * TRP_NS_PER_S) /* A store counts as full for so long after a write has found it so. */
 #define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
 
 /* ---- the thread ------------------------------------------------------------------------------ */
-
-static const char *writer_problem(const trp_writer_t *writer, troupe_err_t err)
-{
-    return writer->store->problem[0] != '\0' ? writer->store->problem : troupe_err_text(err);
-}
 
 /* Logs the beginning of an outage, its end, and now and then that it lasts. */
 static void writer_report(trp_writer_t *writer, troupe_err_t err)
 {
     trp_log_t *log = writer->options.runtime->log;
-    const char *problem = err != TROUPE_OK ? writer_problem(writer, err) : "";
+    const char *problem = err != TROUPE_OK ? trp_writer_problem(writer, err) : "";
     uint64_t suppressed = 0;
+    if (atomic_load(&writer->options.status->has_failed)) {
+        return;
+    }
     pthread_mutex_lock(&writer->mutex);
     bool was_failing = writer->info.problem[0] != '\0';
     writer->info.errors += err != TROUPE_OK;
+    writer->info.has_failed = err == TROUPE_EBODY;
     trp_text_copy(writer->info.problem, sizeof(writer->info.problem), problem);
     pthread_mutex_unlock(&writer->mutex);
     if (err == TROUPE_OK) {
@@ -49,7 +53,7 @@ static void writer_report(trp_writer_t *writer, troupe_err_t err)
 static troupe_err_t writer_work(trp_writer_t *writer)
 {
     writer->store->problem[0] = '\0';
-    troupe_err_t err = writer->id == 0 ? trp_commit_open(writer) : TROUPE_OK;
+    troupe_err_t err = trp_commit_open(writer);
     if (err == TROUPE_OK && (trp_commit_has_work(writer) || trp_clock_now() >= writer->commit_at)) {
         err = trp_commit_next(writer);
     }
@@ -108,6 +112,7 @@ static void *writer_run(void *context)
         backoff.attempts == 0) { /* Otherwise the others end it after their wait. */
         (void)!writer->store->end(writer->store, writer->id, writer->turn);
     }
+    trp_latch_open(&writer->ended);
     return NULL;
 }
 
@@ -126,7 +131,8 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
         return err;
     }
     err = trp_commit_open(writer);
-    trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, writer_problem(writer, err));
+    trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
+                  err == TROUPE_ECLUSTER ? writer->failure : trp_writer_problem(writer, err));
     if (err == TROUPE_OK || err == TROUPE_EUNREACHABLE) {
         err = trp_thread_start("troupe-store", writer_run, writer, &writer->thread);
         writer->has_thread = err == TROUPE_OK;
@@ -145,6 +151,7 @@ troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t 
     writer->options = *options;
     (void)pthread_mutex_init(&writer->mutex, NULL);
     trp_latch_init(&writer->wake);
+    trp_latch_init(&writer->ended);
     trp_list_init(&writer->reads);
     trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,     &writer->spared,
                             &writer->batch.rows, &writer->batch.slots, &writer->others,
@@ -171,8 +178,15 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
     pthread_mutex_lock(&writer->mutex);
     writer->is_stopping = true;
     writer->stop_by_ns = deadline_ns;
+    const bool is_waiting_in_vain = writer->info.queued_bytes == 0 &&
+                                    (writer->shown_id == 0 || writer->info.problem[0] != '\0');
     pthread_mutex_unlock(&writer->mutex);
     writer_wake(writer);
+    if (TRP_STORE_OPTIONAL(writer->store, interrupt) != NULL) {
+        const uint64_t at = trp_max(deadline_ns, trp_clock_now() + WRITER_STOP_MIN_NS);
+        (void)trp_latch_wait(&writer->ended, is_waiting_in_vain ? 0 : at);
+        writer->store->interrupt(writer->store);
+    }
     (void)pthread_join(writer->thread, NULL);
     writer->has_thread = false;
     writer->store->destroy(writer->store); /* A file is free for the node's next incarnation. */
@@ -192,6 +206,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     TRP_LIST_FOREACH_SAFE (link, &writer->reads) {
         trp_read_destroy(TRP_CONTAINER_OF(link, trp_read_t, link));
     }
+    trp_rejects_clear(writer);
     trp_buf_fini(&writer->queue);
     trp_buf_fini(&writer->backlog);
     trp_buf_fini(&writer->spared);
@@ -206,14 +221,14 @@ void trp_writer_destroy(trp_writer_t **writer_p)
 /* ---- for other threads ----------------------------------------------------------------------- */
 
 /* Locked. */
-static troupe_err_t writer_enqueue(trp_writer_t *writer, trp_view_t rows)
+static troupe_err_t writer_enqueue(trp_writer_t *writer, trp_append_head_t head, trp_view_t rows)
 {
-    size_t size = sizeof(uint32_t) + rows.size;
+    size_t size = sizeof(head) + rows.size;
     troupe_err_t err = trp_buf_reserve(&writer->queue, size);
     if (err != TROUPE_OK) {
         return err;
     }
-    (void)!trp_buf_append_u32(&writer->queue, (uint32_t)rows.size);
+    (void)!trp_buf_append(&writer->queue, &head, sizeof(head));
     (void)!trp_buf_append(&writer->queue, rows.data, rows.size);
     writer->position++;
     writer->info.queued_bytes += size;
@@ -223,15 +238,16 @@ static troupe_err_t writer_enqueue(trp_writer_t *writer, trp_view_t rows)
     return TROUPE_OK;
 }
 
-troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t generation,
-                               trp_view_t rows, uint64_t *ret_position)
+troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t owner,
+                               uint64_t generation, trp_view_t rows, uint64_t *ret_position)
 {
     troupe_err_t err = TROUPE_OK;
     uint64_t position = (generation << TRP_GENERATION_SHIFT) + 1;
     pthread_mutex_lock(&writer->mutex);
     bool is_first = writer->queue.size == 0;
     if (generation == writer->position >> TRP_GENERATION_SHIFT) {
-        err = writer_enqueue(writer, rows);
+        err = writer_enqueue(writer, (trp_append_head_t){(uint32_t)rows.size, dispatcher, owner},
+                             rows);
         position = writer->position;
         writer->appended[dispatcher] = position;
     }
@@ -245,12 +261,33 @@ troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64
     return err;
 }
 
+trp_map_t trp_writer_take_rejections(trp_writer_t *writer, uint32_t dispatcher)
+{
+    pthread_mutex_lock(&writer->mutex);
+    const trp_map_t rejections = writer->rejections[dispatcher];
+    trp_map_init(&writer->rejections[dispatcher]);
+    writer->rejected_until = writer->position;
+    atomic_fetch_sub(&writer->options.status->rejecting, rejections.len > 0);
+    pthread_mutex_unlock(&writer->mutex);
+    return rejections;
+}
+
+uint64_t trp_writer_turn(trp_writer_t *writer, uint64_t *ret_id)
+{
+    pthread_mutex_lock(&writer->mutex);
+    const uint64_t turn = writer->shown_turn;
+    *ret_id = writer->shown_id;
+    pthread_mutex_unlock(&writer->mutex);
+    return turn;
+}
+
 void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read)
 {
     read->dispatcher = dispatcher;
     pthread_mutex_lock(&writer->mutex);
     read->after = writer->position;
-    trp_list_push_back(&writer->reads, &read->link);
+    (trp_read_is_eager(read) ? trp_list_push_front : trp_list_push_back)(&writer->reads,
+                                                                         &read->link);
     pthread_mutex_unlock(&writer->mutex);
     writer_wake(writer);
 }
@@ -277,12 +314,17 @@ troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_
 void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
 {
     const trp_writer_status_t *status = writer->options.status;
+    const uint64_t no_room_until = atomic_load(&status->no_room_until);
     pthread_mutex_lock(&writer->mutex);
     *ret_info = writer->info;
+    ret_info->is_full = no_room_until != 0 && trp_clock_now() < no_room_until + WRITER_FULL_NS;
+    if (writer->failure[0] != '\0') {
+        ret_info->has_failed = true;
+        trp_text_copy(ret_info->problem, sizeof(ret_info->problem), writer->failure);
+    } else if (ret_info->is_full && ret_info->problem[0] == '\0') {
+        trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
+                      "the database or its disk is full");
+    }
     pthread_mutex_unlock(&writer->mutex);
     ret_info->is_available = atomic_load(&status->lease_until) > trp_clock_boot();
-    if (atomic_load(&status->has_failed)) {
-        trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
-                      "the database has lost commits");
-    }
 }

@@ -17,6 +17,7 @@
 
 #include <troupe/entity.h>
 
+#include "base/map.h"
 #include "entity/fence/read.h"
 #include "entity/fence/status.h"
 
@@ -29,9 +30,15 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns);
 /* After the stop, and after the dispatchers have ended. */
 void trp_writer_destroy(trp_writer_t **writer_p);
 
-/* Queues rows (rows.h) that must be stored together, unless the generation has ended. ENOMEM, ETOOBIG. */
-troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t generation,
-                               trp_view_t rows, uint64_t *ret_position);
+/* Queues rows (rows.h) that must be stored together, unless the generation has ended. `owner` is the id of the
+ * entity's actor, or 0. ENOMEM, ETOOBIG. */
+troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t owner,
+                               uint64_t generation, trp_view_t rows, uint64_t *ret_position);
+/* Gives the dispatcher the rejections (status.h) of its entities, by owner. It must fail those entities at once, and
+ * before it acts on a position that was confirmed earlier. */
+trp_map_t trp_writer_take_rejections(trp_writer_t *writer, uint32_t dispatcher);
+/* The turn that the writer's row has reached. `ret_id` gets 0 if no batch of this generation has landed. */
+uint64_t trp_writer_turn(trp_writer_t *writer, uint64_t *ret_id);
 /* Takes the read over. */
 void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read);
 

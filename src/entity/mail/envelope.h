@@ -50,7 +50,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, ui
                                                           const trp_trailer_t *trailer)
 {
     size_t size = body.size + key.size + TRP_TRAILER_SIZE;
-    trp_message_t *message = TRP_LIKELY(size <= TRP_INLINE_SIZE_MAX)
+    trp_message_t *message = TRP_LIKELY(size + words * sizeof(uint64_t) <= TRP_INLINE_SIZE_MAX)
                                  ? trp_message_take(&local->d->pool, words, size, false)
                                  : trp_envelope_take_large(local, words, size);
     if (TRP_LIKELY(message != NULL)) {

@@ -64,7 +64,7 @@ static troupe_err_t claim_append(troupe_kind_t *kind, troupe_store_op_t op,
     }
     if (err == TROUPE_OK && rows.size > 0) {
         err = trp_writer_append(atomic_load(&entities->writer),
-                                trp_runtime_system_index(entities->runtime), kind->generation,
+                                trp_runtime_system_index(entities->runtime), 0, kind->generation,
                                 trp_buf_view(&rows), &position);
     }
     trp_buf_fini(&rows);

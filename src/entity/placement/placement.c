@@ -9,6 +9,7 @@
 #include "entity/placement/claim.h"
 #include "entity/placement/peer_lease.h"
 #include "entity/placement/peers.h"
+#include "entity/placement/proof.h"
 #include "entity/placement/status.h"
 #include "net/link/link.h"
 
@@ -166,9 +167,10 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     TRP_KINDS_FOREACH (kind, entities) {
         is_done = placement_release(entities, kind) && is_done;
     }
+    uint64_t next = trp_proof_step(entities, now);
     is_done = trp_status_step(entities, now) && is_done;
     trp_status_spare_writers(entities);
-    uint64_t next = trp_peer_lease_step(entities, now);
+    next = trp_min(next, trp_peer_lease_step(entities, now));
     TRP_KINDS_FOREACH (kind, entities) {
         next = trp_min(next, placement_step_kind(entities, kind, now));
     }
@@ -257,6 +259,12 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             break;
         case TRP_CONTROL_CLAIM:
             trp_claim_on_claim(entities, peer, &control);
+            break;
+        case TRP_CONTROL_CHALLENGE:
+            trp_proof_on_challenge(entities, peer, &control);
+            break;
+        case TRP_CONTROL_PROOF:
+            trp_proof_on_proof(entities, peer, &control);
             break;
         case TRP_CONTROL_GRANT:
             trp_claim_on_grant(entities, peer, &control);

@@ -10,24 +10,6 @@
 
 #define STATUS_RESEND_NS TRP_NS_PER_S
 
-/* Each store would give out every shard. So only that of the oldest member counts, and a node with another one stays
- * out for good: it would otherwise take over with an empty database when the oldest member restarts. */
-static void status_check_store(trp_entities_t *entities)
-{
-    uint64_t own = atomic_load(&entities->store.store_id);
-    TRP_PEERS_FOREACH (peer, entities) {
-        if (own != 0 && peer->store_id != 0 && peer->store_id != own && peer->up_number != 0 &&
-            entities->self.up_number != 0 && trp_peer_is_older(peer, &entities->self) &&
-            !atomic_exchange(&entities->is_store_refused, true)) {
-            TRP_LOG(
-                entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.refused",
-                "member=%s text=%s", peer->address,
-                "that member has another store, so this node runs no durable kind; all nodes of a "
-                "cluster need the same PostgreSQL database");
-        }
-    }
-}
-
 /* If members disagree on whether a kind is durable or a singleton, the oldest is right. */
 static void status_check_mode(trp_entities_t *entities, troupe_kind_t *kind)
 {
@@ -75,7 +57,7 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
     }
     bool is_offered = runs && !kind->is_conflicting && phase != TRP_ENTITIES_WITHDRAWN &&
                       entities->self.state == TROUPE_MEMBER_UP &&
-                      (!is_durable || status_writes(entities));
+                      (!is_durable || (status_writes(entities) && entities->proof.is_admitted));
     *flags |= !is_durable && (is_offered || holds) ? TRP_STATUS_LEASED : 0;
     return is_offered ? trp_control_write_offer(out, &offer) : TROUPE_OK;
 }
@@ -94,7 +76,8 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
     bool is_refused = atomic_load(&entities->is_store_refused);
     trp_control_t status = {.kind = TRP_CONTROL_STATUS,
                             .serial = entities->status_serial,
-                            .flags = status_writes(entities) ? TRP_STATUS_WRITES : 0,
+                            .flags =
+                                status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
                             .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
     troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {
@@ -136,7 +119,6 @@ static troupe_err_t status_update(trp_entities_t *entities)
 /* A link may renew a session without an event, and lose what was under way. So a status is sent until it is heard. */
 bool trp_status_step(trp_entities_t *entities, uint64_t now)
 {
-    status_check_store(entities);
     bool is_done = status_update(entities) == TROUPE_OK;
     TRP_PEERS_FOREACH (peer, entities) {
         if (peer->needs_status && is_done && now >= peer->status_at) {

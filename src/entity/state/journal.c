@@ -45,6 +45,12 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
     return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
 }
 
+bool trp_journal_is_full(const troupe_actor_t *self)
+{
+    const trp_dispatcher_t *d = self->dispatcher;
+    return d->now < atomic_load(&trp_local_of(d)->entities->store.no_room_until);
+}
+
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,
                                 size_t size)
 {

@@ -14,6 +14,9 @@
  * troupe_entity_save. */
 troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
 
+/* Whether the store would reject a write that adds data. */
+bool trp_journal_is_full(const troupe_actor_t *self);
+
 /* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,
                                             bool is_full, void *context);

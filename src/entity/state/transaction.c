@@ -7,6 +7,7 @@
 #include "base/memory.h"
 #include "entity/fence/rows.h"
 #include "entity/state/lease.h"
+#include "entity/state/stored.h"
 
 typedef enum transaction_outcome {
     TRANSACTION_OPEN,
@@ -20,7 +21,7 @@ static transaction_outcome_t transaction_outcome(const trp_local_t *local, uint6
     if (position != 0 && position >> TRP_GENERATION_SHIFT != confirmed >> TRP_GENERATION_SHIFT) {
         return TRANSACTION_LOST;
     }
-    return position <= confirmed ? TRANSACTION_CONFIRMED : TRANSACTION_OPEN;
+    return position <= local->confirmed ? TRANSACTION_CONFIRMED : TRANSACTION_OPEN;
 }
 
 bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity)
@@ -161,11 +162,60 @@ static void transaction_flush(trp_local_t *local,
     }
 }
 
+static void transaction_fail_inside(troupe_actor_t *self, void *rejection)
+{
+    trp_fail(self->dispatcher, self, trp_rejection_error(*(const uint64_t *)rejection));
+}
+
+/* The store has refused writes. Their askers get the reason, and those of the entity's later callbacks get EFAILED. */
+static void transaction_reject(trp_local_t *local)
+{
+    trp_map_t rejections =
+        trp_writer_take_rejections(atomic_load(&local->entities->writer), local->d->index);
+    trp_mail_queue_t deferred = local->deferred;
+    trp_message_t *message = NULL;
+    local->deferred.first = NULL;
+    while ((message = trp_mail_queue_pop(&deferred)) != NULL) {
+        const uint64_t *words = trp_message_extension(message);
+        const uint64_t *rejection = trp_map_find(&rejections, words[2]);
+        if (rejection == NULL || !trp_rejection_covers(*rejection, words[1])) {
+            trp_mail_queue_push(&local->deferred, message);
+            continue;
+        }
+        local->deferred_size -= message->size;
+        transaction_drop(local->d, message,
+                         trp_rejection_covers(*rejection, words[1] - 1)
+                             ? TROUPE_EFAILED
+                             : trp_rejection_error(*rejection));
+    }
+    TRP_MAP_FOREACH(entry, &rejections)
+    {
+        troupe_actor_t *cell = trp_cell_find(local->d, entry->key);
+        if (cell == NULL) {
+            continue;
+        }
+        trp_entity_t *entity = trp_entity_of(cell);
+        entity->position =
+            UINT64_MAX; /* Of no generation, so whatever it still sends is dropped. */
+        entity->has_failed = true;
+        trp_stored_report(entity, "commit", entity->seq, trp_rejection_error(entry->value));
+        if ((cell->flags & TRP_CELL_STOPPING) == 0) {
+            trp_activation_call(local->d, cell, false, transaction_fail_inside, &entry->value);
+        }
+    }
+    trp_map_fini(&rejections);
+}
+
 void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_local_t *local = trp_local_of(d);
     (void)payload;
     (void)size;
+    const uint64_t confirmed = trp_writer_confirmed(&local->entities->store);
+    if (atomic_load(&local->entities->store.rejecting) > 0) {
+        transaction_reject(local);
+    }
+    local->confirmed = confirmed;
     if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL) {
         trp_parking_release(d, &local->parking); /* First, so that a link can park them. */
     }
@@ -221,9 +271,11 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
 {
     trp_dispatcher_t *d = local->d;
     trp_message_extension(message)[0] = to.node;
+    trp_message_extension(message)[2] = message->sender;
     message->target = to.id;
     trp_balance_keep(d, message->type != 0);
     if (transaction_is_running(d, message->sender)) {
+        trp_message_extension(message)[2] = d->current->id;
         trp_mail_queue_push(&local->sent, message);
         trp_activation_request_settle(d);
         return;
@@ -245,7 +297,7 @@ static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *
 
 troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
-    bool is_shared = out->shared != NULL || out->size > TRP_INLINE_SIZE_MAX;
+    bool is_shared = out->shared != NULL || out->size > TRP_INLINE_SIZE_MAX - sizeof(uint64_t);
     trp_body_t *body = is_shared ? transaction_share(d, out) : NULL;
     size_t size = is_shared ? sizeof(trp_body_t *) : out->size;
     trp_message_t *message = is_shared && body == NULL
@@ -308,7 +360,7 @@ static troupe_err_t transaction_commit(trp_local_t *local, trp_entity_t *entity)
         return transaction_keep(entity, trp_buf_view(&local->rows));
     }
     troupe_err_t err =
-        trp_writer_append(atomic_load(&local->entities->writer), local->d->index,
+        trp_writer_append(atomic_load(&local->entities->writer), local->d->index, entity->cell->id,
                           entity->shard->generation, trp_buf_view(&local->rows), &entity->position);
     local->position = entity->position > local->position ? entity->position : local->position;
     return err;

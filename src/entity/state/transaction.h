@@ -14,8 +14,8 @@
 #include "entity/mail/envelope.h"
 
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
-#define TRP_DEFERRED_WORDS                                                                         \
-    2u /* Of a deferred message's extension: the receiver's node, and a position. */
+/* Of a deferred message's extension: the receiver's node, a position, and the entity's actor. */
+#define TRP_DEFERRED_WORDS 3u
 
 /* Gives the entity that may write now. ETHREAD, EINVAL; EPERM: `self` is not stateful, or is not durable although it
  * must be; EAGAIN: it is loading; ESTOPPED: it has failed. */

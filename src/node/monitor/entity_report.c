@@ -43,7 +43,10 @@ static void entity_report_kind(void *user, const troupe_kind_info_t *kind)
 static void entity_report_store(trp_json_t *json, const troupe_store_info_t *store)
 {
     trp_json_object_begin(json, "store");
-    trp_json_text(json, "state", store->is_available ? "available" : "unavailable");
+    trp_json_text(json, "state",
+                  !store->is_available ? "unavailable"
+                  : store->is_full     ? "full"
+                                       : "available");
     trp_json_u64(json, "commits", store->commits);
     trp_json_u64(json, "commit_mean_us",
                  store->commits > 0 ? store->commit_ns / store->commits / TRP_NS_PER_US : 0);

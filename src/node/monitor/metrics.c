@@ -406,6 +406,8 @@ static void metrics_store(trp_prometheus_t *writer, trp_node_t *node)
     }
     trp_prometheus_single(writer, "troupe_store_available",
                           "1 if the node may run durable entities.", store.is_available);
+    trp_prometheus_single(writer, "troupe_store_full", "1 if the store takes no new data.",
+                          store.is_full);
     trp_prometheus_single(writer, "troupe_store_commits_total", "Batches that were committed.",
                           store.commits);
     trp_prometheus_family(writer, seconds, "Time that the commits took.");

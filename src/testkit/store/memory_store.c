@@ -443,9 +443,8 @@ static troupe_err_t memory_read(troupe_store_t *store, const troupe_store_query_
 
 /* ---- life cycle ------------------------------------------------------------------------------ */
 
-static void memory_destroy(troupe_store_t *store)
+static void memory_clear(memory_store_t *self)
 {
-    memory_store_t *self = (memory_store_t *)store;
     memory_begin(self);
     for (size_t i = 0; i < MEMORY_TABLES_LEN; i++) {
         for (memory_node_t *node; (node = self->roots[i]) != NULL;) {
@@ -453,7 +452,30 @@ static void memory_destroy(troupe_store_t *store)
             trp_free(node);
         }
     }
-    trp_free(self);
+}
+
+static void memory_destroy(troupe_store_t *store)
+{
+    memory_clear((memory_store_t *)store);
+    trp_free(store);
+}
+
+troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *from)
+{
+    memory_store_t *self = (memory_store_t *)to;
+    const memory_store_t *original = (const memory_store_t *)from;
+    troupe_err_t err = TROUPE_OK;
+    memory_clear(self);
+    self->id = original->id;
+    for (memory_table_t table = 0; table < MEMORY_TABLES_LEN; table++) {
+        memory_node_t *root = original->roots[table];
+        for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){0}, true);
+             at != NULL && err == TROUPE_OK; at = memory_seek(root, &at->row, false)) {
+            err = memory_put(self, table, at->row);
+        }
+    }
+    memory_begin(self);
+    return err;
 }
 
 troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)

@@ -13,6 +13,9 @@
 /* Creates an empty database with that id. ENOMEM. */
 troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store);
 
+/* Replaces the rows of `to` with those of `from`. ENOMEM: some are missing. */
+troupe_err_t trp_memory_store_copy(troupe_store_t *to, const troupe_store_t *from);
+
 /* Undoes the last `open`, `commit` or `end` that changed something. A second call does nothing. */
 void trp_memory_store_roll_back(troupe_store_t *store);
 

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "store/rows.h"
 #include "testkit/alarm.h"
 #include "testkit/fiber.h"
 #include "testkit/store/memory_store.h"
@@ -45,10 +46,49 @@ typedef struct client_call {
 typedef struct client_late {
     trp_node_link_t link; /* In trp_world.late_commits. */
     trp_sim_alarm_t alarm;
+    const trp_world_host_t *host;
     trp_arena_t arena;
     troupe_store_batch_t batch;
     troupe_store_row_t rows[];
 } client_late_t;
+
+/* ---- the database ---------------------------------------------------------------------------- */
+
+static troupe_store_t *client_database_of(const trp_world_host_t *host)
+{
+    return host->store_copy != NULL ? host->store_copy : trp_world.store;
+}
+
+static troupe_store_t *client_database(void)
+{
+    return client_database_of(trp_fiber_host());
+}
+
+/* A full database checks the fence first, as a real one does. */
+static troupe_err_t client_apply(const trp_world_host_t *host, const troupe_store_batch_t *batch,
+                                 uint64_t *ret_turn)
+{
+    troupe_store_t *database = client_database_of(host);
+    troupe_err_t err = database->commit(database, batch, ret_turn);
+    if (err == TROUPE_OK && trp_world.store_is_full &&
+        trp_store_rows_grow(batch->rows, batch->len)) {
+        trp_memory_store_roll_back(database);
+        trp_text_copy(database->problem, sizeof(database->problem), "the simulated disk is full");
+        err = TROUPE_EFULL;
+    }
+    return err;
+}
+
+void trp_store_clients_copy(troupe_store_t **to, const troupe_store_t *from)
+{
+    if (from == NULL && *to != NULL) {
+        (*to)->destroy(*to);
+        *to = NULL;
+    } else if (from != NULL && ((*to == NULL && trp_memory_store_create(1, to) != TROUPE_OK) ||
+                                trp_memory_store_copy(*to, from) != TROUPE_OK)) {
+        trp_world_abort("out of memory");
+    }
+}
 
 /* ---- copies ---------------------------------------------------------------------------------- */
 
@@ -113,7 +153,7 @@ static void client_on_late(trp_sim_alarm_t *alarm)
 {
     client_late_t *late = TRP_CONTAINER_OF(alarm, client_late_t, alarm);
     uint64_t turn;
-    (void)!trp_world.store->commit(trp_world.store, &late->batch, &turn);
+    (void)!client_apply(late->host, &late->batch, &turn);
     client_drop_late(late);
 }
 
@@ -121,6 +161,7 @@ static void client_commit_later(const troupe_store_batch_t *batch, uint64_t dela
 {
     client_late_t *late = trp_world_alloc(sizeof(*late) + batch->len * sizeof(late->rows[0]));
     trp_arena_init(&late->arena);
+    late->host = trp_fiber_host();
     for (size_t i = 0; i < batch->len; i++) {
         late->rows[i] = client_copy(&late->arena, batch->rows[i]);
     }
@@ -171,7 +212,7 @@ static troupe_err_t client_receive(const client_call_t *call, troupe_err_t err)
 {
     char *problem = call->client->problem;
     if (err != TROUPE_OK) {
-        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, trp_world.store->problem);
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, client_database()->problem);
     }
     client_wait(call->applied_ns, call->answered_ns);
     if (err == TROUPE_EUNREACHABLE || call->answered_ns > CLIENT_TIMEOUT_NS ||
@@ -191,7 +232,7 @@ static troupe_err_t client_open(troupe_store_t *client, uint64_t writer, uint64_
     uint64_t id = 0;
     troupe_err_t err = client_send(&call, client, NULL);
     if (err == TROUPE_OK) {
-        err = trp_world.store->open(trp_world.store, writer, node, &id);
+        err = client_database()->open(client_database(), writer, node, &id);
     }
     err = client_receive(&call, err);
     if (err == TROUPE_OK) {
@@ -207,7 +248,7 @@ static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_bat
     uint64_t turn = 0;
     troupe_err_t err = client_send(&call, client, batch);
     if (err == TROUPE_OK) {
-        err = trp_world.store->commit(trp_world.store, batch, &turn);
+        err = client_apply(trp_fiber_host(), batch, &turn);
     }
     if (err == TROUPE_OK && trp_fiber_host()->store_answers_to_lose > 0) {
         trp_fiber_host()->store_answers_to_lose -= 1;
@@ -226,7 +267,7 @@ static troupe_err_t client_read(troupe_store_t *client, const troupe_store_query
     client_call_t call;
     troupe_err_t err = client_send(&call, client, NULL);
     if (err == TROUPE_OK) {
-        err = trp_world.store->read(trp_world.store, queries, len, client_keep_row, &call);
+        err = client_database()->read(client_database(), queries, len, client_keep_row, &call);
     }
     err = client_receive(&call, err);
     for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
@@ -244,7 +285,7 @@ static troupe_err_t client_look(troupe_store_t *client, uint64_t first, uint64_t
     if (err == TROUPE_OK) {
         const troupe_store_visitor_t keeper = {client_keep_writer, client_keep_shard, &call};
         call.visitor = visitor;
-        err = trp_world.store->look(trp_world.store, first, len, &keeper);
+        err = client_database()->look(client_database(), first, len, &keeper);
     }
     err = client_receive(&call, err);
     for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
@@ -259,7 +300,7 @@ static troupe_err_t client_end(troupe_store_t *client, uint64_t writer, uint64_t
     client_call_t call;
     troupe_err_t err = client_send(&call, client, NULL);
     if (err == TROUPE_OK) {
-        err = trp_world.store->end(trp_world.store, writer, turn);
+        err = client_database()->end(client_database(), writer, turn);
     }
     return client_receive(&call, err);
 }
@@ -296,8 +337,9 @@ void trp_store_clients_close(void)
     TRP_LIST_FOREACH_SAFE (at, &trp_world.late_commits) {
         client_drop_late(TRP_CONTAINER_OF(at, client_late_t, link));
     }
-    if (trp_world.store != NULL) {
-        trp_world.store->destroy(trp_world.store);
-        trp_world.store = NULL;
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_store_clients_copy(&trp_world.hosts[i].store_copy, NULL);
     }
+    trp_store_clients_copy(&trp_world.store_backup, NULL);
+    trp_store_clients_copy(&trp_world.store, NULL);
 }

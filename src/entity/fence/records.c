@@ -1,0 +1,111 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/records.h"
+
+#include "base/bytes.h"
+#include "base/text.h"
+#include "store/rows.h"
+
+/* Writers share so many cells, so that marks need no clearing. */
+#define RECORDS_MARKS_LEN 4096u
+#define RECORDS_SKEW_MS 60000u /* Between the wall clocks of two nodes. */
+#define RECORDS_NAME_SIZE 2u
+
+typedef struct records_found {
+    bool has_cluster;
+    bool is_ours;
+    char cluster[TROUPE_STORE_PROBLEM_SIZE / 4];
+    const char *own;
+    trp_writer_mark_t mark;
+} records_found_t;
+
+static troupe_store_row_t records_mark_row(const trp_writer_mark_t *mark, uint8_t *bytes)
+{
+    trp_store_be16(bytes, (uint16_t)(mark->writer / 2 % RECORDS_MARKS_LEN));
+    trp_store_be64(bytes + RECORDS_NAME_SIZE, mark->time_ms);
+    return (troupe_store_row_t){
+        .op = TROUPE_STORE_PUT,
+        .shard = TRP_STORE_OWN_SHARD,
+        .key = troupe_text_from("writer"),
+        .name = {(const char *)bytes, RECORDS_NAME_SIZE},
+        .seq = mark->turn,
+        .version = mark->writer,
+        .body = {(const char *)bytes + RECORDS_NAME_SIZE, sizeof(uint64_t)}};
+}
+
+static void records_on_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    records_found_t *found = context;
+    if (index == 0) {
+        found->has_cluster = true;
+        found->is_ours = troupe_text_equal(row->body, troupe_text_from(found->own));
+        (void)trp_text_escape(found->cluster, sizeof(found->cluster), row->body.data,
+                              row->body.size);
+    } else if (row->body.size == sizeof(uint64_t) && row->name.size == RECORDS_NAME_SIZE &&
+               trp_load_be16(row->name.data) == found->mark.writer / 2 % RECORDS_MARKS_LEN) {
+        found->mark = (trp_writer_mark_t){row->version, row->seq, trp_load_be64(row->body.data)};
+    }
+}
+
+/* A later writer may have taken the cell, and then it proves nothing. */
+static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
+{
+    return found->writer == own->writer ? found->turn < own->turn
+                                        : found->time_ms + RECORDS_SKEW_MS < own->time_ms;
+}
+
+troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict)
+{
+    uint8_t bytes[sizeof(writer->mark_bytes)];
+    const troupe_store_query_t queries[] = {
+        {TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1},
+        {TROUPE_STORE_CELLS, records_mark_row(&writer->mark, bytes), 1, 1}};
+    records_found_t found = {.own = writer->options.cluster, .mark.writer = writer->mark.writer};
+    troupe_err_t err =
+        writer->store->read(writer->store, queries, TRP_ARRAY_LEN(queries), records_on_row, &found);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    writer->is_recorded = found.has_cluster;
+    *ret_verdict = TRP_RECORDS_GOOD;
+    if (records_went_back(&writer->mark, &found.mark)) {
+        *ret_verdict = TRP_RECORDS_WENT_BACK;
+    } else if (found.has_cluster && !found.is_ours) {
+        *ret_verdict = TRP_RECORDS_OTHER_CLUSTER;
+        trp_text_format(writer->store->problem, sizeof(writer->store->problem),
+                        "the database belongs to the cluster \"%s\"; give each cluster its own "
+                        "database, or hand this one over with `troupe store adopt`",
+                        found.cluster);
+    }
+    return TROUPE_OK;
+}
+
+/* A mark in each batch would slow single writes down, so there is one each second while something is written. */
+troupe_err_t trp_records_add(trp_writer_t *writer)
+{
+    trp_commit_batch_t *batch = &writer->batch;
+    troupe_err_t err = TROUPE_OK;
+    if (!writer->is_recorded && batch->appends > 0) {
+        const troupe_store_row_t row = trp_store_cluster_row(writer->options.cluster);
+        batch->has_cluster = true;
+        err = trp_buf_append(&batch->rows, &row, sizeof(row));
+    }
+    if (err == TROUPE_OK && (writer->is_unmarked || batch->appends > 0) &&
+        trp_clock_now() >= writer->mark_at) {
+        batch->mark = (trp_writer_mark_t){writer->id, writer->turn, trp_clock_wall_ms()};
+        const troupe_store_row_t row = records_mark_row(&batch->mark, writer->mark_bytes);
+        err = trp_buf_append(&batch->rows, &row, sizeof(row));
+    }
+    return err;
+}
+
+void trp_records_confirm(trp_writer_t *writer)
+{
+    writer->is_recorded |= writer->batch.has_cluster;
+    if (writer->batch.mark.writer != 0) {
+        writer->mark = writer->batch.mark;
+        writer->is_unmarked = false;
+        writer->mark_at = trp_clock_now() + TRP_LEASE_RENEW_NS - TRP_LEASE_RENEW_NS / 10;
+    }
+}

@@ -1,0 +1,33 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the writer records in the database about the database itself.
+ *
+ * The *cluster's name* goes with the first data. A node of another cluster is refused.
+ *
+ * A writer's *mark* is a cell with its id and a recent turn. Unlike the writer's row, it outlives a takeover. So a
+ * writer that has lost its row can tell a takeover from a restore: after a restore, its last mark is missing.
+ *
+ * Thread rule: the writer's thread. */
+
+#ifndef TROUPE_ENTITY_FENCE_RECORDS_H
+#define TROUPE_ENTITY_FENCE_RECORDS_H
+
+#include "entity/fence/state.h"
+
+typedef enum trp_records_verdict {
+    TRP_RECORDS_GOOD,
+    TRP_RECORDS_OTHER_CLUSTER, /* The store's problem names it. */
+    TRP_RECORDS_WENT_BACK,
+} trp_records_verdict_t;
+
+/* Reads the records. The store's errors. */
+troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict);
+
+/* Adds those that are due to the batch that is being formed. ENOMEM. */
+troupe_err_t trp_records_add(trp_writer_t *writer);
+
+/* The open batch is confirmed. */
+void trp_records_confirm(trp_writer_t *writer);
+
+#endif

@@ -1,0 +1,125 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/rejects.h"
+
+#include "base/text.h"
+#include "entity/fence/trims.h"
+#include "store/rows.h"
+
+#define REJECTS_PAUSE_NS TRP_NS_PER_S /* Before the writer tries again what has just failed. */
+
+uint32_t trp_rejects_limit(const trp_writer_t *writer)
+{
+    return writer->is_probing ? 0 : writer->suspects > 0 ? (writer->suspects + 1) / 2 : UINT32_MAX;
+}
+
+static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *head,
+                                const troupe_store_row_t *row, troupe_err_t reason)
+{
+    const uint64_t rejection = trp_rejection_make(writer->batch.position, reason);
+    trp_map_t *rejections = &writer->rejections[head->dispatcher];
+    char key[TRP_LOG_TEXT_SIZE_MAX / 4];
+    troupe_err_t err = trp_map_reserve(&writer->rejected);
+    pthread_mutex_lock(&writer->mutex);
+    const bool is_first = rejections->len == 0;
+    err = err == TROUPE_OK ? trp_map_put(rejections, head->owner, rejection) : err;
+    atomic_fetch_add(&writer->options.status->rejecting, err == TROUPE_OK && is_first);
+    pthread_mutex_unlock(&writer->mutex);
+    TRP_LOG_LIMITED(
+        writer->options.runtime->log, &writer->reject_limit, trp_clock_now(), TROUPE_LOG_ENTITY,
+        TROUPE_LOG_ERROR, "store.rejected", "key=%s shard=%llu error=%s problem=%s",
+        trp_text_escape(key, sizeof(key), row->key.data, row->key.size),
+        (unsigned long long)row->shard, troupe_err_name(reason), writer->suspicion_text);
+    return err == TROUPE_OK ? trp_map_put(&writer->rejected, head->owner, rejection) : err;
+}
+
+troupe_err_t trp_rejects_judge(trp_writer_t *writer, const trp_append_head_t *head, size_t first)
+{
+    trp_commit_batch_t *batch = &writer->batch;
+    const troupe_store_row_t *rows = (troupe_store_row_t *)(void *)batch->rows.data + first;
+    const size_t len = batch->rows.size / sizeof(*rows) - first;
+    const uint64_t no_room_until = atomic_load(&writer->options.status->no_room_until);
+    const uint64_t *earlier =
+        head->owner != 0 ? trp_map_find(&writer->rejected, head->owner) : NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (earlier == NULL || !trp_rejection_covers(*earlier, batch->position)) {
+        const bool is_blamed = batch->position == writer->blamed;
+        if (head->owner == 0 ||
+            (!is_blamed && (no_room_until == 0 || trp_clock_now() >= no_room_until ||
+                            !trp_store_rows_grow(rows, len)))) {
+            batch->appends++;
+            batch->last_at = head->owner != 0 ? batch->position : 0;
+            return TROUPE_OK;
+        }
+        err = rejects_add(writer, head, rows, is_blamed ? writer->suspicion : TROUPE_EFULL);
+    }
+    batch->rows.size = first * sizeof(*rows);
+    return err;
+}
+
+bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
+{
+    trp_commit_batch_t *batch = &writer->batch;
+    const uint64_t now = trp_clock_now();
+    const bool lacks_room = err == TROUPE_EFULL &&
+                            trp_store_rows_grow((void *)batch->rows.data, batch->len) &&
+                            now >= atomic_load(&writer->options.status->no_room_until);
+    const bool has_extras = batch->has_step || batch->has_cluster || batch->mark.writer != 0;
+    if (has_extras && !lacks_room) {
+        writer->extras_at = now + REJECTS_PAUSE_NS;
+        trp_trims_fail_step(writer);
+    } else if (batch->appends == 1 && !lacks_room && trp_trims_postpone(writer)) {
+        return true;
+    }
+    batch->is_open = false;
+    writer->is_probing = false;
+    if (has_extras && !lacks_room) {
+        return true;
+    }
+    if (batch->appends == 0 || (batch->appends == 1 && batch->last_at == 0)) {
+        return false;
+    }
+    writer->suspicion = err;
+    trp_text_copy(writer->suspicion_text, sizeof(writer->suspicion_text),
+                  trp_writer_problem(writer, err));
+    writer->suspects = lacks_room ? 0 : batch->appends;
+    writer->is_probing = writer->suspects <= 1;
+    writer->suspect_at = batch->last_at;
+    return true;
+}
+
+void trp_rejects_landed(trp_writer_t *writer)
+{
+    const trp_commit_batch_t *batch = &writer->batch;
+    trp_writer_status_t *status = writer->options.status;
+    if (writer->is_probing && writer->suspects == 1) {
+        writer->blamed = writer->suspect_at;
+    } else if (writer->is_probing) {
+        atomic_store(&status->no_room_until, trp_clock_now() + REJECTS_PAUSE_NS);
+    } else if (atomic_load(&status->no_room_until) != 0 &&
+               trp_store_rows_grow((void *)batch->rows.data, batch->len)) {
+        atomic_store(&status->no_room_until, 0);
+    }
+    const bool goes_on = batch->appends > 0 && batch->appends < writer->suspects;
+    writer->suspects = goes_on ? writer->suspects - batch->appends : 0;
+    writer->is_probing = false;
+    if (writer->rejected.len > 0) {
+        pthread_mutex_lock(&writer->mutex);
+        if (atomic_load(&status->rejecting) == 0 && batch->position >= writer->rejected_until) {
+            trp_map_fini(&writer->rejected);
+        }
+        pthread_mutex_unlock(&writer->mutex);
+    }
+}
+
+void trp_rejects_clear(trp_writer_t *writer)
+{
+    for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
+        trp_map_fini(&writer->rejections[i]);
+    }
+    atomic_store(&writer->options.status->rejecting, 0);
+    trp_map_fini(&writer->rejected);
+    writer->suspects = 0;
+    writer->is_probing = false;
+}

@@ -1,0 +1,133 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/placement/proof.h"
+
+#include "entity/fence/rows.h"
+#include "entity/kind.h"
+#include "entity/placement/peers.h"
+
+#define PROOF_FIRST_NS                                                                             \
+    (250 * TRP_NS_PER_MS) /* Between two challenges, before the first proof and after it. */
+#define PROOF_AGAIN_NS (3 * TRP_NS_PER_S)
+
+static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer, const char *text)
+{
+    if (!atomic_exchange(&entities->is_store_refused, true)) {
+        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.refused",
+                "member=%s text=%s, so this node runs no durable kind; all nodes of a cluster need "
+                "the same PostgreSQL database",
+                peer != NULL ? peer->address : "", text);
+    }
+}
+
+/* The oldest member that is older than this node and can answer, or may turn out to. NULL: there is none. */
+static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uint64_t store_id)
+{
+    const uint8_t needed = TRP_STATUS_WRITES | TRP_STATUS_PROVES;
+    const trp_entity_peer_t *witness = &entities->self;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->up_number == 0 || !trp_peer_is_older(peer, &entities->self)) {
+            continue;
+        }
+        if (peer->store_id != 0 && peer->store_id != store_id) {
+            proof_refuse(entities, peer, "that member has another store");
+        } else if (!peer->is_unreachable && !peer->is_old && trp_peer_is_older(peer, witness) &&
+                   (!peer->is_heard || (peer->flags & needed) == needed)) {
+            witness = peer;
+        }
+    }
+    return witness != &entities->self ? witness : NULL;
+}
+
+uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
+{
+    trp_proof_t *proof = &entities->proof;
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    const uint64_t store_id = atomic_load(&entities->store.store_id);
+    if (writer == NULL || store_id == 0 || atomic_load(&entities->is_store_refused) ||
+        (entities->link != NULL && entities->self.up_number == 0)) {
+        return TRP_CLOCK_NEVER;
+    }
+    trp_control_t challenge = {.kind = TRP_CONTROL_CHALLENGE};
+    challenge.serial = trp_writer_turn(writer, &challenge.id);
+    const trp_entity_peer_t *witness = proof_find_witness(entities, store_id);
+    proof->denied_writer = proof->denied_writer == challenge.id ? challenge.id : 0;
+    if (proof->denied_writer != 0) {
+        if (challenge.serial >= proof->denied_turn) {
+            proof_refuse(entities, trp_peers_find(entities, proof->witness),
+                         "that member does not see this node's commits; one of the two has a copy "
+                         "of the database");
+        }
+        return now + PROOF_FIRST_NS;
+    }
+    proof->is_admitted |= witness == NULL;
+    if (witness == NULL || !witness->is_heard || challenge.id == 0) {
+        return TRP_CLOCK_NEVER;
+    }
+    if (now >= proof->ask_at) {
+        proof->witness = witness->uid;
+        proof->ask_at = now + (proof->is_admitted ? PROOF_AGAIN_NS : PROOF_FIRST_NS);
+        trp_peers_send(entities, witness->uid, &challenge);
+    }
+    return proof->ask_at;
+}
+
+static void proof_on_look(trp_dispatcher_t *d, trp_read_t *read)
+{
+    trp_entities_t *entities = read->context;
+    trp_entity_peer_t *peer = trp_peers_find(entities, read->owner);
+    trp_view_t rows = trp_buf_view(&read->rows);
+    troupe_store_row_t row;
+    (void)d;
+    const bool is_found = trp_rows_take(&rows, &row) && row.seq >= read->query.from.seq;
+    if (peer != NULL) {
+        peer->is_challenging = false;
+    }
+    if (peer != NULL && read->error == TROUPE_OK) {
+        trp_peers_send(entities, peer->uid,
+                       &(trp_control_t){.kind = TRP_CONTROL_PROOF,
+                                        .flags = is_found,
+                                        .id = read->query.from.version});
+    }
+    trp_read_destroy(read);
+}
+
+void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer,
+                            const trp_control_t *challenge)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    const troupe_store_query_t query = {
+        .from = {.seq = challenge->serial, .version = challenge->id}};
+    trp_read_t *read = writer != NULL && !peer->is_challenging && challenge->id != 0
+                           ? trp_read_create(&query)
+                           : NULL;
+    if (read != NULL) {
+        read->done = proof_on_look;
+        read->owner = peer->uid;
+        read->context = entities;
+        peer->is_challenging = true;
+        trp_writer_read(writer, trp_runtime_system_index(entities->runtime), read);
+    }
+}
+
+/* The witness also misses a writer that was ended. A batch that is sent after its answer, and lands, rules that out.
+ * During a failover, it may read the old primary once, so a node that runs needs a second denial. */
+void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
+                        const trp_control_t *answer)
+{
+    trp_proof_t *proof = &entities->proof;
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    uint64_t id = 0;
+    const uint64_t turn = writer != NULL ? trp_writer_turn(writer, &id) : 0;
+    if (peer->uid != proof->witness || answer->id != id || proof->denied_writer != 0) {
+        return;
+    }
+    proof->denials = answer->flags != 0 ? 0 : proof->denials + 1;
+    proof->is_admitted |= answer->flags != 0;
+    if (proof->denials > proof->is_admitted) {
+        proof->denied_writer = id;
+        proof->denied_turn = turn + 2;
+    }
+    trp_entities_poke(entities);
+}

@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Whether the members write to one live database. Each database would give out every shard, so only that of the oldest
+ * member counts. A node with another one stays out for good: it would otherwise take over with stale data when the
+ * oldest member restarts.
+ *
+ * A copy has the id of its original. So a node sends its writer's turn to the oldest member that writes, and that member
+ * looks for the turn in its own database. A node offers no durable kind before the first proof, and asks again every
+ * few seconds, because a failover can leave two primaries.
+ *
+ * Thread rule: the system dispatcher. */
+
+#ifndef TROUPE_ENTITY_PLACEMENT_PROOF_H
+#define TROUPE_ENTITY_PLACEMENT_PROOF_H
+
+#include "entity/state.h"
+
+/* Returns when to look again. */
+uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now);
+
+void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer,
+                            const trp_control_t *challenge);
+void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
+                        const trp_control_t *answer);
+
+#endif

@@ -1,0 +1,42 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the writer, the engines and the tools agree on about rows.
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_STORE_ROWS_H
+#define TROUPE_STORE_ROWS_H
+
+#include <troupe/store.h>
+
+/* Troupe's own records. Ids of kinds are below it. */
+#define TRP_STORE_OWN_SHARD (UINT64_C(1) << 62)
+
+/* The cell whose body is the name of the cluster that the database belongs to. */
+static inline troupe_store_row_t trp_store_cluster_row(const char *name)
+{
+    return (troupe_store_row_t){.op = TROUPE_STORE_PUT,
+                                .shard = TRP_STORE_OWN_SHARD,
+                                .key = troupe_text_from("cluster"),
+                                .body = troupe_text_from(name)};
+}
+
+/* Whether rows add to the program's data: an entry, an event, or a state that replaces no events. A full database
+ * refuses these, and keeps its last room for leases, positions, retention and deletion. */
+static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t len)
+{
+    bool has_state = false;
+    bool has_trim = false;
+    for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
+        if (row->op == TROUPE_STORE_APPEND) {
+            return true;
+        }
+        has_trim |= row->op == TROUPE_STORE_TRIM;
+        has_state |= row->op == TROUPE_STORE_PUT && row->name.size == 0 && row->body.size > 0 &&
+                     row->shard < TRP_STORE_OWN_SHARD;
+    }
+    return has_state && !has_trim;
+}
+
+#endif
