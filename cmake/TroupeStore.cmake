@@ -5,7 +5,7 @@
 # (src/store/load.c). They do not link libtroupe, but have hidden copies of what they use of src/base.
 
 set(troupe_engines "")
-set(engine_base assert clock memory random text)
+set(engine_base assert clock memory random text thread)
 list(TRANSFORM engine_base REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/base/\\0.c")
 
 function(troupe_add_engine name module)
@@ -41,7 +41,7 @@ function(troupe_add_engine name module)
 endfunction()
 
 if(TROUPE_SQLITE)
-    troupe_add_engine(sqlite sqlite3>=3.24)
+    troupe_add_engine(sqlite sqlite3>=3.27) # For VACUUM INTO.
 endif()
 if(TROUPE_POSTGRES)
     troupe_add_engine(postgres libpq>=14) # For pipeline mode.

@@ -192,6 +192,54 @@ static void a_file_is_busy_until_its_process_ends(void)
     store->destroy(store);
 }
 
+/* ---- other programs -------------------------------------------------------------------------- */
+
+static uint64_t size_of(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
+}
+
+/* Closing a descriptor drops the process's POSIX locks. The reader would then delete the WAL when it ends. */
+static void a_look_at_the_files_loses_no_commit(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
+    CHECK(close(open(PATH, O_RDONLY)) == 0 && close(open(PATH "-shm", O_RDONLY)) == 0);
+    CHECK_EQ_I64(system("sqlite3 " PATH " '.backup copy.db'"),
+                 0); /* NOLINT(concurrency-mt-unsafe) */
+    CHECK_GT_U64(size_of(PATH "-wal"), 0);
+    CHECK_ERR(open_once(PATH), TROUPE_EBUSY);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))));
+    troupe_store_t *copy = writer_open(create("copy.db"), 2).store;
+    CHECK_STR(show_page(copy, QUERY(LOG, 0)), "/#1=");
+    copy->destroy(copy);
+    CHECK_EQ_I64(system("cp copy.db " PATH), 0); /* NOLINT(concurrency-mt-unsafe) */
+    CHECK(utimensat(AT_FDCWD, PATH, (struct timespec[]){{1, 0}, {1, 0}}, 0) ==
+          0); /* The clock is coarse. */
+    CHECK_ERR(writer_commit(&writer, NULL, 0), TROUPE_EBODY);
+    writer.store->destroy(writer.store);
+    CHECK_EQ_I64(unlink("copy.db"), 0);
+}
+
+static void the_wal_stays_small_and_freed_space_is_returned(void)
+{
+    static const char body[64 * 1024];
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    for (uint64_t seq = 1; seq <= 128; seq++) {
+        CHECK_OK(
+            writer_commit(&writer, ROWS(ROW(APPEND, .seq = seq, .body = {body, sizeof(body)}))));
+    }
+    CHECK_LE_U64(size_of(PATH "-wal"), 80 * sizeof(body));
+    CHECK(utimensat(AT_FDCWD, PATH, (struct timespec[]){{1, 0}, {1, 0}}, 0) ==
+          0); /* A touch is no restore. */
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(TRIM, .seq = 128))));
+    CHECK_OK(writer_commit(&writer, NULL, 0));
+    CHECK_OK(writer_commit(&writer, NULL, 0));
+    CHECK_LE_U64(size_of(PATH) + size_of(PATH "-wal"), 52 * sizeof(body));
+    writer.store->destroy(writer.store);
+}
+
 /* ---- the disk -------------------------------------------------------------------------------- */
 
 static void a_full_disk_loses_nothing(void)
@@ -200,7 +248,10 @@ static void a_full_disk_loses_nothing(void)
     writer_t writer = writer_open(engine_create_empty(), 1);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
     disk_faults.is_full = true;
-    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))), TROUPE_EFULL);
+    static const char body[256 * 1024]; /* A small row would fit into the emptied WAL. */
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2, .body = {body, sizeof(body)}))),
+              TROUPE_EFULL);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(TRIM, .seq = 0), ROW(PUT, .name = TEXT("s")))));
     CHECK_STR(show_page(writer.store, QUERY(LOG, 0)), "/#1=");
     disk_faults.is_full = false;
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))));
@@ -269,6 +320,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_corrupt_file_is_refused_untouched),
     CHECK_CASE(a_deleted_file_confirms_nothing),
     CHECK_CASE(a_file_is_busy_until_its_process_ends),
+    CHECK_CASE(a_look_at_the_files_loses_no_commit),
+    CHECK_CASE(the_wal_stays_small_and_freed_space_is_returned),
     CHECK_CASE(a_full_disk_loses_nothing),
     CHECK_CASE(confirmed_writes_survive_a_power_failure),
 };

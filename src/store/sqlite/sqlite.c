@@ -1,16 +1,29 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The SQLite engine (docs/internals/store.md). Its one connection holds the file's lock until it is destroyed. */
+/* The SQLite engine (docs/internals/store.md). It keeps other nodes out of its file, and lets other programs read. */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <sqlite3.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
+#include "store/rows.h"
+#include "store/sqlite/file.h"
+
+#define SQLITE_WAIT_MS 1000 /* For another program's lock. */
+/* In pages. The WAL is checkpointed at half the database's size, within these bounds. */
+#define SQLITE_WAL_MIN 256u
+#define SQLITE_WAL_MAX 8192u
+#define SQLITE_FREE_IDLE_MAX 256u /* So many free pages stay in the file. */
+#define SQLITE_FREE_BUSY_MAX 16384u
+#define SQLITE_VACUUM_STEPS_MAX 32u
+#define SQLITE_CANCEL_OPS 10000
 
 /* Entry n takes the schema from version n to n + 1. Append only. */
 static const char *const sqlite_migrations[] = {
@@ -42,7 +55,10 @@ typedef enum sqlite_statement {
     SQLITE_SQL_WRITERS,
     SQLITE_SQL_SHARDS,
     SQLITE_SQL_BEGIN,
+    SQLITE_SQL_BEGIN_READ,
     SQLITE_SQL_COMMIT,
+    SQLITE_SQL_PAGES,
+    SQLITE_SQL_FREE_PAGES,
     SQLITE_SQL_LEN,
 } sqlite_statement_t;
 
@@ -78,13 +94,26 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_WRITERS] = "SELECT id, node, turn FROM troupe_writers",
     [SQLITE_SQL_SHARDS] = "SELECT id, writer, epoch FROM troupe_shards WHERE id BETWEEN ?2 AND ?3",
     [SQLITE_SQL_BEGIN] = "BEGIN IMMEDIATE",
+    [SQLITE_SQL_BEGIN_READ] = "BEGIN",
     [SQLITE_SQL_COMMIT] = "COMMIT",
+    [SQLITE_SQL_PAGES] = "PRAGMA page_count",
+    [SQLITE_SQL_FREE_PAGES] = "PRAGMA freelist_count",
 };
 
 typedef struct sqlite_store {
     troupe_store_t base;
     sqlite3 *db; /* NULL until the schema has been accepted. */
+    trp_sqlite_file_t file;
     uint64_t id;
+    uint64_t page_size;
+    uint64_t pages;     /* Of the database, at the last commit. */
+    uint64_t wal_pages; /* Of the WAL, unless it is checkpointed. */
+    uint64_t wal_limit;
+    uint64_t writer; /* Of the last `open`, with its turn, */
+    uint64_t turn;
+    uint64_t file_turn; /* and the turn that the file has without its WAL, or 0. */
+    bool has_news;      /* Rows were committed since the last checkpoint. */
+    bool is_overwritten;
     sqlite3_stmt *statements[SQLITE_SQL_LEN];
     char path[];
 } sqlite_store_t;
@@ -190,6 +219,25 @@ static troupe_text_t sqlite_text(sqlite3_stmt *statement, int column)
     return (troupe_text_t){data, (size_t)sqlite3_column_bytes(statement, column)};
 }
 
+static troupe_err_t sqlite_check_errno(sqlite_store_t *self, int error)
+{
+    if (error == 0 || error == EAGAIN) {
+        return sqlite_check(self, error == 0 ? SQLITE_OK : SQLITE_BUSY);
+    }
+    return trp_engine_fail(&self->base,
+                           error == EEXIST ? TROUPE_EEXIST : sqlite_error_of(SQLITE_IOERR, error),
+                           trp_text_of_errno(error));
+}
+
+/* The number that a statement gives, or 0. */
+static uint64_t sqlite_count(sqlite_store_t *self, unsigned which)
+{
+    sqlite3_stmt *statement = self->statements[which];
+    const uint64_t count = sqlite3_step(statement) == SQLITE_ROW ? sqlite_number(statement, 0) : 0;
+    (void)sqlite3_reset(statement);
+    return count;
+}
+
 /* Commits the transaction, or rolls it back after an error. */
 static troupe_err_t sqlite_finish(sqlite_store_t *self, troupe_err_t err)
 {
@@ -200,6 +248,72 @@ static troupe_err_t sqlite_finish(sqlite_store_t *self, troupe_err_t err)
         (void)sqlite3_exec(self->db, "ROLLBACK", NULL, NULL, NULL);
     }
     return err;
+}
+
+/* ---- space ----------------------------------------------------------------------------------- */
+
+static int sqlite_on_wal(void *context, sqlite3 *db TRP_UNUSED, const char *name TRP_UNUSED,
+                         int pages)
+{
+    ((sqlite_store_t *)context)->wal_pages = (uint64_t)pages;
+    return SQLITE_OK;
+}
+
+/* Never waits for a reader. The next commit begins the WAL anew, and cuts it to `limit` pages and a batch. */
+static void sqlite_checkpoint(sqlite_store_t *self, uint64_t limit)
+{
+    int len = 0;
+    int done = 0;
+    if (sqlite3_wal_checkpoint_v2(self->db, "main", SQLITE_CHECKPOINT_PASSIVE, &len, &done) ==
+            SQLITE_OK &&
+        done == len) {
+        self->wal_pages = 0;
+        self->has_news = false;
+        self->file_turn = self->turn;
+    }
+    (void)trp_sqlite_file_has_changed(&self->file);
+    self->file.allocated = 0;
+    if (limit != self->wal_limit) {
+        char sql[64];
+        trp_text_format(sql, sizeof(sql), "PRAGMA journal_size_limit = %llu",
+                        (unsigned long long)(2 * limit) * self->page_size);
+        (void)sqlite3_exec(self->db, sql, NULL, NULL, NULL);
+        self->wal_limit = limit;
+    }
+}
+
+/* Returns free pages to the file system, and keeps the WAL short. An idle file is complete without its WAL. */
+static void sqlite_tidy(sqlite_store_t *self, bool is_idle)
+{
+    const bool is_short = self->file.reserve_fd < 0;
+    const uint64_t free_max = is_idle || is_short ? SQLITE_FREE_IDLE_MAX : SQLITE_FREE_BUSY_MAX;
+    uint64_t free = self->pages > free_max ? sqlite_count(self, SQLITE_SQL_FREE_PAGES) : 0;
+    for (unsigned steps = is_idle || is_short ? SQLITE_VACUUM_STEPS_MAX : 1;
+         steps > 0 && free > free_max; steps--) {
+        const uint64_t before = free;
+        (void)sqlite3_exec(self->db, "PRAGMA incremental_vacuum(128)", NULL, NULL, NULL);
+        free = sqlite_count(self, SQLITE_SQL_FREE_PAGES);
+        if (free >= before) { /* A file of release 0.2 can only use its pages again. */
+            break;
+        }
+        self->has_news = true;
+        if (is_short) {
+            sqlite_checkpoint(self, SQLITE_WAL_MIN);
+        }
+    }
+    const uint64_t half = self->pages / 2 < SQLITE_WAL_MAX ? self->pages / 2 : SQLITE_WAL_MAX;
+    const uint64_t limit = is_idle || is_short || half < SQLITE_WAL_MIN ? SQLITE_WAL_MIN : half;
+    if (self->wal_pages >= limit || (is_idle && self->has_news)) {
+        sqlite_checkpoint(self, limit);
+    }
+}
+
+/* Before a commit. A WAL whose checkpoint finds no room could never be emptied. */
+static troupe_err_t sqlite_allocate(sqlite_store_t *self)
+{
+    self->pages = sqlite_count(self, SQLITE_SQL_PAGES);
+    return sqlite_check_errno(self,
+                              trp_sqlite_file_allocate(&self->file, self->pages * self->page_size));
 }
 
 /* ---- the connection -------------------------------------------------------------------------- */
@@ -280,7 +394,8 @@ static troupe_err_t sqlite_inspect(sqlite_store_t *self, trp_engine_meta_t *meta
         return trp_engine_fail(&self->base, TROUPE_EPERM, "the file is read-only");
     }
     (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
-    err = sqlite_exec(self, "PRAGMA locking_mode = EXCLUSIVE");
+    (void)sqlite3_busy_timeout(self->db, SQLITE_WAIT_MS);
+    err = sqlite_check_errno(self, trp_sqlite_file_open(&self->file, self->path));
     return err == TROUPE_OK ? sqlite_read_meta(self, meta) : err;
 }
 
@@ -290,7 +405,9 @@ static void sqlite_disconnect(sqlite_store_t *self)
         (void)sqlite3_finalize(self->statements[i]);
         self->statements[i] = NULL;
     }
+    trp_sqlite_file_unshare(&self->file);
     (void)sqlite3_close(self->db);
+    trp_sqlite_file_close(&self->file);
     self->db = NULL;
 }
 
@@ -304,10 +421,17 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
     if (err == TROUPE_OK) {
         (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
         /* With a WAL, EXTRA equals FULL. It also syncs the removal of the journal that the switch to WAL uses.
-         * A batch can touch 1,000 pages, which by default would overflow the cache and cause a checkpoint. */
-        err = sqlite_exec(self, "PRAGMA synchronous = EXTRA; PRAGMA journal_mode = WAL;"
-                                "PRAGMA cache_size = -32768; PRAGMA wal_autocheckpoint = 8192;"
-                                "PRAGMA journal_size_limit = 67108864");
+         * A batch can touch 1,000 pages, which by default would overflow the cache. Zeroing freed pages would make a
+         * deletion need as much room as it frees. */
+        err = sqlite_exec(self, "PRAGMA synchronous = EXTRA; PRAGMA cache_size = -32768;"
+                                "PRAGMA secure_delete = FAST");
+        (void)sqlite3_wal_hook(self->db, sqlite_on_wal, self);
+    }
+    if (err == TROUPE_OK && meta.version == 0) {
+        err = sqlite_exec(self, "PRAGMA auto_vacuum = INCREMENTAL");
+    }
+    if (err == TROUPE_OK) {
+        err = sqlite_exec(self, "PRAGMA journal_mode = WAL");
     }
     if (err == TROUPE_OK && meta.version < TRP_ARRAY_LEN(sqlite_migrations)) {
         err = sqlite_migrate(self, &meta);
@@ -316,11 +440,38 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
         err = sqlite_check(
             self, sqlite3_prepare_v2(self->db, sqlite_sql[i], -1, &self->statements[i], NULL));
     }
+    if (err == TROUPE_OK) {
+        err = sqlite_select_pair(self, "SELECT * FROM pragma_page_size, pragma_page_count",
+                                 &self->page_size, &self->pages);
+    }
+    if (err == TROUPE_OK) {
+        err = sqlite_check_errno(
+            self, trp_sqlite_file_share(&self->file, sqlite3_db_filename(self->db, "main")));
+    }
     self->id = meta.id;
     if (err != TROUPE_OK) {
         sqlite_disconnect(self);
     }
     return err;
+}
+
+/* After another program has written to the file. The WAL and the cache would hide a backup that was copied over it,
+ * so this reads the writer's turn from the file alone. */
+static bool sqlite_was_overwritten(const sqlite_store_t *self)
+{
+    char text[128];
+    sqlite3 *db = NULL;
+    sqlite3_stmt *statement = NULL;
+    trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", self->file.fd);
+    int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL);
+    trp_text_format(text, sizeof(text),
+                    "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
+                    (unsigned long long)self->writer, (unsigned long long)self->file_turn);
+    code = code == SQLITE_OK ? sqlite3_prepare_v2(db, text, -1, &statement, NULL) : code;
+    code = code == SQLITE_OK ? sqlite3_step(statement) : code;
+    (void)sqlite3_finalize(statement);
+    (void)sqlite3_close(db);
+    return code == SQLITE_DONE || sqlite_error_of(code, 0) == TROUPE_EBODY;
 }
 
 static troupe_err_t sqlite_begin(sqlite_store_t *self)
@@ -332,9 +483,17 @@ static troupe_err_t sqlite_begin(sqlite_store_t *self)
     /* Commits to a deleted file would succeed, and be gone at the next start. */
     int has_moved = 0;
     (void)sqlite3_file_control(self->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
-    return has_moved != 0
-               ? trp_engine_fail(&self->base, TROUPE_EBODY, "the file was deleted or replaced")
-               : sqlite_run(self, SQLITE_SQL_BEGIN, 0, &sqlite_no_row);
+    if (has_moved == 0 && trp_sqlite_file_has_changed(&self->file) && self->file_turn != 0) {
+        self->is_overwritten |= sqlite_was_overwritten(self);
+    }
+    if (has_moved != 0 || self->is_overwritten) {
+        (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+        return trp_engine_fail(
+            &self->base, TROUPE_EBODY,
+            "the file was deleted or replaced; stop the node, and remove the old "
+            "files that end in -wal and -shm");
+    }
+    return sqlite_run(self, SQLITE_SQL_BEGIN, 0, &sqlite_no_row);
 }
 
 /* ---- calls ----------------------------------------------------------------------------------- */
@@ -354,6 +513,11 @@ static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t
     err = sqlite_finish(self, err);
     if (err == TROUPE_OK) {
         *ret_id = self->id;
+        self->writer = writer;
+        self->turn = 1;
+        self->file_turn = 0;
+        sqlite_checkpoint(self, SQLITE_WAL_MIN);
+        (void)trp_sqlite_file_reserve(&self->file, self->path);
     }
     return err;
 }
@@ -380,10 +544,19 @@ static troupe_err_t sqlite_apply(sqlite_store_t *self, const troupe_store_batch_
     return err;
 }
 
-static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
-                                  uint64_t *ret_turn)
+/* New data must leave the reserve alone, unless the file has room enough inside. */
+static bool sqlite_has_room(sqlite_store_t *self, const troupe_store_batch_t *batch)
 {
-    sqlite_store_t *self = (sqlite_store_t *)store;
+    return !trp_store_rows_grow(batch->rows, batch->len) ||
+           trp_sqlite_file_reserve(&self->file, self->path) ||
+           sqlite_count(self, SQLITE_SQL_FREE_PAGES) * self->page_size >=
+               2 * TRP_SQLITE_RESERVE_SIZE;
+}
+
+static troupe_err_t sqlite_try(sqlite_store_t *self, const troupe_store_batch_t *batch,
+                               uint64_t *ret_turn)
+{
+    troupe_store_t *store = &self->base;
     troupe_err_t err = sqlite_begin(self);
     if (err == TROUPE_OK) {
         err = sqlite_run(self, SQLITE_SQL_FENCE, batch->writer,
@@ -393,13 +566,38 @@ static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batc
         err = sqlite_read_turn(self, batch->writer, ret_turn);
         err = err == TROUPE_OK ? trp_engine_refuse(store) : err;
     }
+    if (err == TROUPE_OK && !sqlite_has_room(self, batch)) {
+        err = trp_engine_fail(store, TROUPE_EFULL, "the disk is full");
+    }
     if (err == TROUPE_OK) {
         err = sqlite_apply(self, batch, false);
     }
     if (err == TROUPE_OK) {
         err = sqlite_apply(self, batch, true);
     }
-    return sqlite_finish(self, err);
+    return sqlite_finish(self, err == TROUPE_OK ? sqlite_allocate(self) : err);
+}
+
+/* On a full disk, an emptied WAL may make room. After that, the reserve goes to batches that add no data. */
+static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
+                                  uint64_t *ret_turn)
+{
+    sqlite_store_t *self = (sqlite_store_t *)store;
+    troupe_err_t err = sqlite_try(self, batch, ret_turn);
+    if (err == TROUPE_EFULL && self->db != NULL) {
+        sqlite_checkpoint(self, self->wal_limit);
+        err = sqlite_try(self, batch, ret_turn);
+    }
+    if (err == TROUPE_EFULL && trp_sqlite_file_release(&self->file) &&
+        !trp_store_rows_grow(batch->rows, batch->len)) {
+        err = sqlite_try(self, batch, ret_turn);
+    }
+    if (err == TROUPE_OK) {
+        self->turn += batch->writer == self->writer;
+        self->has_news |= batch->len > 0;
+        sqlite_tidy(self, batch->len == 0);
+    }
+    return err;
 }
 
 /* Seeks each key, so that the cost does not depend on how many rows a key has. */
@@ -467,11 +665,14 @@ static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = sqlite_connect(self);
+    if (err == TROUPE_OK) { /* It takes the locks once. */
+        err = sqlite_run(self, SQLITE_SQL_BEGIN_READ, 0, &sqlite_no_row);
+    }
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         err = (queries[i].range == TROUPE_STORE_KEYS ? sqlite_read_keys : sqlite_read_page)(
             self, &queries[i], i, fn, context);
     }
-    return err;
+    return sqlite_finish(self, err);
 }
 
 static troupe_err_t sqlite_visit(sqlite_store_t *self, sqlite3_stmt *statement,
@@ -484,7 +685,7 @@ static troupe_err_t sqlite_visit(sqlite_store_t *self, sqlite3_stmt *statement,
     return sqlite_check(self, sqlite3_reset(statement));
 }
 
-/* Nobody else can write, so two queries see one snapshot. */
+/* No other node can write, so two queries see one snapshot. */
 static troupe_err_t sqlite_look(troupe_store_t *store, uint64_t first, uint64_t len,
                                 const troupe_store_visitor_t *visitor)
 {
@@ -513,8 +714,66 @@ static troupe_err_t sqlite_end(troupe_store_t *store, uint64_t writer, uint64_t 
     if (err == TROUPE_OK) {
         err = sqlite_read_turn(self, writer, &turn_left);
     }
+    self->file_turn = writer == self->writer ? 0 : self->file_turn;
+    self->turn = writer == self->writer ? 0 : self->turn;
     return sqlite_finish(self, turn_left != 0 ? trp_engine_refuse(store) : err);
 }
+
+/* ---- backups --------------------------------------------------------------------------------- */
+
+typedef struct sqlite_cancel {
+    troupe_store_cancel_fn fn;
+    void *context;
+} sqlite_cancel_t;
+
+static int sqlite_on_progress(void *context)
+{
+    const sqlite_cancel_t *cancel = context;
+    return cancel->fn != NULL && cancel->fn(cancel->context);
+}
+
+/* One read transaction, which no commit waits for. The copy can return its free pages, even if the original cannot. */
+static troupe_err_t sqlite_copy(sqlite_store_t *self, const char *path, sqlite_cancel_t *cancel)
+{
+    char *sql = sqlite3_mprintf("VACUUM INTO %Q", path);
+    int code = sql != NULL ? sqlite3_open_v2(self->path, &self->db, SQLITE_OPEN_READONLY, NULL)
+                           : SQLITE_NOMEM;
+    if (code == SQLITE_OK) {
+        (void)sqlite3_busy_timeout(self->db, SQLITE_WAIT_MS);
+        (void)sqlite3_exec(self->db, "PRAGMA auto_vacuum = INCREMENTAL", NULL, NULL, NULL);
+        sqlite3_progress_handler(self->db, SQLITE_CANCEL_OPS, sqlite_on_progress, cancel);
+        code = sqlite3_exec(self->db, sql, NULL, NULL, NULL);
+    }
+    const troupe_err_t err = sqlite_check(self, code);
+    sqlite3_free(sql);
+    sqlite_disconnect(self);
+    return code == SQLITE_INTERRUPT ? TROUPE_ECANCELED : err;
+}
+
+static troupe_err_t sqlite_backup(troupe_store_t *store, const char *path,
+                                  troupe_store_cancel_fn is_cancelled, void *context)
+{
+    sqlite_store_t *self = (sqlite_store_t *)store;
+    char partial[PATH_MAX];
+    trp_text_format(partial, sizeof(partial), "%s%s.partial-XXXXXX", path[0] == '/' ? "" : "./",
+                    path);
+    if (access(path, F_OK) == 0) {
+        return sqlite_check_errno(self, EEXIST);
+    }
+    const int fd = mkostemp(partial, O_CLOEXEC);
+    if (fd < 0) {
+        return sqlite_check_errno(self, errno);
+    }
+    (void)close(fd);
+    troupe_err_t err = sqlite_copy(self, partial, &(sqlite_cancel_t){is_cancelled, context});
+    if (err == TROUPE_OK) {
+        err = sqlite_check_errno(self, trp_sqlite_file_publish(partial, path));
+    }
+    (void)unlink(partial);
+    return err;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
 
 static void sqlite_destroy(troupe_store_t *store)
 {
@@ -542,6 +801,8 @@ troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store)
                                   .end = sqlite_end,
                                   .destroy = sqlite_destroy,
                                   .range_max = TROUPE_STORE_KEYS};
+    self->base.backup = sqlite_backup;
+    self->file = TRP_SQLITE_FILE_INIT;
     *ret_store = &self->base;
     return TROUPE_OK;
 }

@@ -135,10 +135,40 @@ static int disk_sector_size(sqlite3_file *handle TRP_UNUSED)
     return DISK_SECTOR_SIZE;
 }
 
+/* The WAL's index is never synced, and one region is enough for these files. */
+static char disk_shm[32768];
+
+static int disk_shm_map(sqlite3_file *handle TRP_UNUSED, int region, int size,
+                        int extends TRP_UNUSED, void volatile **ret_memory)
+{
+    *ret_memory = disk_shm;
+    return region == 0 && size == sizeof(disk_shm) ? SQLITE_OK : SQLITE_IOERR_SHMMAP;
+}
+
+static int disk_shm_lock(sqlite3_file *handle TRP_UNUSED, int at TRP_UNUSED, int len TRP_UNUSED,
+                         int flags TRP_UNUSED)
+{
+    return SQLITE_OK;
+}
+
+static void disk_shm_barrier(sqlite3_file *handle TRP_UNUSED)
+{
+}
+
+static int disk_shm_unmap(sqlite3_file *handle TRP_UNUSED, int deletes TRP_UNUSED)
+{
+    memset(disk_shm, 0, sizeof(disk_shm));
+    return SQLITE_OK;
+}
+
 static int disk_open(sqlite3_vfs *vfs TRP_UNUSED, const char *name, sqlite3_file *handle, int flags,
                      int *ret_flags)
 {
-    static const sqlite3_io_methods methods = {.iVersion = 1,
+    static const sqlite3_io_methods methods = {.iVersion = 2,
+                                               .xShmMap = disk_shm_map,
+                                               .xShmLock = disk_shm_lock,
+                                               .xShmBarrier = disk_shm_barrier,
+                                               .xShmUnmap = disk_shm_unmap,
                                                .xClose = disk_zero,
                                                .xRead = disk_read,
                                                .xWrite = disk_write,

@@ -1,0 +1,159 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "store/sqlite/file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/text.h"
+
+/* The bytes that SQLite locks are part of its file format. The node's byte follows them. */
+#define FILE_SHARED_AT 0x40000002
+#define FILE_SHARED_SIZE 510
+#define FILE_NODE_AT (FILE_SHARED_AT + FILE_SHARED_SIZE)
+#define FILE_SHM_IN_USE_AT 128
+#define FILE_GROWTH_SIZE (UINT64_C(128) * 1024)
+
+static int file_lock(int fd, short type, off_t at, off_t size)
+{
+    struct flock lock = {.l_type = type, .l_whence = SEEK_SET, .l_start = at, .l_len = size};
+    return fcntl(fd, F_OFD_SETLK, &lock) == 0 ? 0 : errno;
+}
+
+/* A forked child shares the description, so closing alone would leave its locks. */
+static void file_close(int *fd)
+{
+    if (*fd >= 0) {
+        (void)file_lock(*fd, F_UNLCK, 0, 0);
+        (void)close(*fd);
+        *fd = -1;
+    }
+}
+
+int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path)
+{
+    file->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    return file->fd < 0 ? errno : file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
+}
+
+int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
+{
+    char shm[PATH_MAX];
+    trp_text_format(shm, sizeof(shm), "%s-shm", path);
+    file->shm_fd = open(shm, O_RDONLY | O_CLOEXEC);
+    if (file->shm_fd < 0 && errno != ENOENT) { /* A program's own VFS may have no such file. */
+        return errno;
+    }
+    const int error =
+        file->shm_fd >= 0 ? file_lock(file->shm_fd, F_RDLCK, FILE_SHM_IN_USE_AT, 1) : 0;
+    return error != 0 ? error : file_lock(file->fd, F_RDLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
+}
+
+void trp_sqlite_file_unshare(trp_sqlite_file_t *file)
+{
+    (void)trp_sqlite_file_release(file);
+    if (file->fd >= 0) {
+        (void)file_lock(file->fd, F_UNLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
+    }
+}
+
+void trp_sqlite_file_close(trp_sqlite_file_t *file)
+{
+    file_close(&file->shm_fd);
+    file_close(&file->fd);
+    *file = TRP_SQLITE_FILE_INIT;
+}
+
+/* A file system that cannot allocate ahead is left to fail in the write. */
+static int file_allocate(int fd, uint64_t from, uint64_t to)
+{
+    const bool is_done = fallocate(fd, FALLOC_FL_KEEP_SIZE, (off_t)from, (off_t)(to - from)) == 0;
+    return !is_done && (errno == ENOSPC || errno == EDQUOT) ? errno : 0;
+}
+
+int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size)
+{
+    struct stat status;
+    if (size > file->allocated && fstat(file->fd, &status) == 0 &&
+        (uint64_t)status.st_size > file->allocated) {
+        file->allocated = (uint64_t)status.st_size;
+    }
+    if (size <= file->allocated) {
+        return 0;
+    }
+    const int error = file_allocate(file->fd, file->allocated, size + FILE_GROWTH_SIZE);
+    (void)trp_sqlite_file_has_changed(file);
+    file->allocated = error == 0 ? size + FILE_GROWTH_SIZE : 0;
+    return error;
+}
+
+bool trp_sqlite_file_reserve(trp_sqlite_file_t *file, const char *path)
+{
+    char name[PATH_MAX];
+    if (file->reserve_fd >= 0) {
+        return true;
+    }
+    trp_text_format(name, sizeof(name), "%s-XXXXXX", path);
+    file->reserve_fd = mkostemp(name, O_CLOEXEC);
+    if (file->reserve_fd < 0) {
+        return errno != ENOSPC && errno != EDQUOT;
+    }
+    (void)unlink(name);
+    if (file_allocate(file->reserve_fd, 0, TRP_SQLITE_RESERVE_SIZE) != 0) {
+        (void)trp_sqlite_file_release(file);
+    }
+    return file->reserve_fd >= 0;
+}
+
+bool trp_sqlite_file_release(trp_sqlite_file_t *file)
+{
+    const bool is_held = file->reserve_fd >= 0;
+    if (is_held) {
+        (void)!ftruncate(file->reserve_fd, 0);
+        file_close(&file->reserve_fd);
+    }
+    return is_held;
+}
+
+bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
+{
+    struct stat status;
+    if (fstat(file->fd, &status) != 0 || (status.st_mtim.tv_sec == file->modified.tv_sec &&
+                                          status.st_mtim.tv_nsec == file->modified.tv_nsec)) {
+        return false;
+    }
+    file->modified = status.st_mtim;
+    file->allocated = 0; /* A checkpoint cuts off what was allocated ahead. */
+    return true;
+}
+
+static int file_sync(const char *path)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    const int error = fd >= 0 && fsync(fd) == 0 ? 0 : errno;
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    return error;
+}
+
+int trp_sqlite_file_publish(const char *from, const char *to)
+{
+    char folder[PATH_MAX];
+    trp_text_copy(folder, sizeof(folder), to);
+    int error = file_sync(from);
+    if (error == 0 && renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) != 0) {
+        error = errno == EINVAL && link(from, to) == 0 ? 0 : errno; /* NFS has no such rename. */
+    }
+    if (error == 0) {
+        (void)file_sync(dirname(folder)); /* NOLINT(concurrency-mt-unsafe): glibc's is. */
+    }
+    return error;
+}

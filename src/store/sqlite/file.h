@@ -1,0 +1,51 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the engine does to the database's files beside SQLite: locks that last, and space.
+ *
+ * SQLite's POSIX locks end when the process closes any descriptor of the file. Another program would then take itself
+ * for the last user, and delete the WAL. So the engine repeats those locks on open file descriptions of its own.
+ *
+ * Thread rule: the engine's thread. Functions that can fail return an errno, or 0. */
+
+#ifndef TROUPE_STORE_SQLITE_FILE_H
+#define TROUPE_STORE_SQLITE_FILE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
+#define TRP_SQLITE_RESERVE_SIZE (UINT64_C(2) * 1024 * 1024)
+
+typedef struct trp_sqlite_file {
+    int fd; /* These three are -1 if they are not open. */
+    int shm_fd;
+    int reserve_fd;     /* A file without a name, which holds space for when the disk is full. */
+    uint64_t allocated; /* The database can grow to this size. */
+    struct timespec modified;
+} trp_sqlite_file_t;
+
+#define TRP_SQLITE_FILE_INIT ((trp_sqlite_file_t){.fd = -1, .shm_fd = -1, .reserve_fd = -1})
+
+/* Keeps other nodes out. EAGAIN: one has the file. */
+int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path);
+/* Repeats SQLite's shared locks, once the WAL is open. */
+int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path);
+/* Call it before SQLite closes the database, so that SQLite can remove the WAL. */
+void trp_sqlite_file_unshare(trp_sqlite_file_t *file);
+void trp_sqlite_file_close(trp_sqlite_file_t *file);
+
+/* Makes sure that a checkpoint can write a database of that size. */
+int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size);
+/* Takes the reserve, unless it is held. False: the disk has no room for it. */
+bool trp_sqlite_file_reserve(trp_sqlite_file_t *file, const char *path);
+/* False: it was not held. */
+bool trp_sqlite_file_release(trp_sqlite_file_t *file);
+
+/* Whether the database was written to since the last call. */
+bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file);
+
+/* Syncs the file `from`, and gives it the name `to` for good. EEXIST. */
+int trp_sqlite_file_publish(const char *from, const char *to);
+
+#endif
