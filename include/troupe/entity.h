@@ -191,6 +191,11 @@ typedef struct troupe_store_info {
 /* ENOENT: the node has no store; EINVAL. */
 TROUPE_API troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info);
 
+/* Writes a snapshot of the node's SQLite store to a new file, while entities go on. It has all that was confirmed before
+ * the call. Blocks, so an actor must offload it. ENOENT: the node has no store, or the folder is missing; EEXIST: the
+ * file exists; EPERM: the engine makes no backups, or the folder is forbidden; EFULL; EINVAL. Since 0.3. */
+TROUPE_API troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path);
+
 TROUPE_END_DECLS
 
 #endif

@@ -20,7 +20,7 @@ BELOW: dict[str, list[str]] = {
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
 BELOW["node"] = list(BELOW)
-BELOW["testkit"] = ["base", "actor", "rpc"]
+BELOW["testkit"] = ["base", "store", "actor", "rpc"]
 
 
 def layer_of(path: object) -> str | None:

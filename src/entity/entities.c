@@ -299,6 +299,16 @@ void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
     }
 }
 
+troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    if (!trp_node_is_usable(node) || path == NULL || path[0] == '\0') {
+        return TROUPE_EINVAL;
+    }
+    return trp_writer_backup(atomic_load(&trp_entities_of(node)->writer), path, NULL, NULL,
+                             problem);
+}
+
 troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info)
 {
     if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {

@@ -7,6 +7,7 @@
 
 #include <dlfcn.h>
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
@@ -177,6 +178,21 @@ static void load_blame_parameter(troupe_store_create_fn create, const char *url,
     }
 }
 
+/* Whether a host of a URL has a number that is no port. */
+static bool load_has_bad_port(const char *url)
+{
+    const char *at = strstr(url, "://");
+    at = strrchr(url, '@') != NULL ? strrchr(url, '@') : at != NULL ? at + 3 : "";
+    for (; *at != '\0' && strchr("/?", *at) == NULL; at += *at == '[' ? strcspn(at, "]") : 1) {
+        char *end = NULL;
+        const unsigned long port = *at == ':' ? strtoul(at + 1, &end, 10) : 1;
+        if ((port == 0 || port > UINT16_MAX) && end > at + 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
 troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
                             troupe_store_t **ret_store, char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
@@ -191,6 +207,8 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
                 ? "the URL is malformed; use libpq's keywords and values, and put a value with "
                   "blanks in "
                   "single quotes"
+            : load_has_bad_port(url)
+                ? "the URL has a port that is not between 1 and 65535"
                 : "the URL is malformed; special characters in it need percent-encoding";
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                       err == TROUPE_EINVAL ? reason : troupe_err_text(err));

@@ -9,6 +9,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include <troupe/entity.h>
+#include <troupe/node.h>
+
 #include "base/hash.h"
 #include "store/conformance.h"
 #include "store/sqlite/disk.h"
@@ -206,8 +209,8 @@ static void a_look_at_the_files_loses_no_commit(void)
     writer_t writer = writer_open(engine_create_empty(), 1);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
     CHECK(close(open(PATH, O_RDONLY)) == 0 && close(open(PATH "-shm", O_RDONLY)) == 0);
-    CHECK_EQ_I64(system("sqlite3 " PATH " '.backup copy.db'"),
-                 0); /* NOLINT(concurrency-mt-unsafe) */
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe) */
+    CHECK_EQ_I64(system("sqlite3 " PATH " '.backup copy.db'"), 0);
     CHECK_GT_U64(size_of(PATH "-wal"), 0);
     CHECK_ERR(open_once(PATH), TROUPE_EBUSY);
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))));
@@ -219,6 +222,26 @@ static void a_look_at_the_files_loses_no_commit(void)
           0); /* The clock is coarse. */
     CHECK_ERR(writer_commit(&writer, NULL, 0), TROUPE_EBODY);
     writer.store->destroy(writer.store);
+    CHECK_EQ_I64(unlink("copy.db"), 0);
+}
+
+static void a_node_backs_its_store_up_to_a_new_file(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    load_version_1();
+    options.store_url = PATH;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    CHECK_ERR(troupe_store_backup(node, "copy.db"), TROUPE_ENOENT);
+    REQUIRE_OK(troupe_node_start(node));
+    CHECK_OK(troupe_store_backup(node, "copy.db"));
+    CHECK_ERR(troupe_store_backup(node, PATH), TROUPE_EEXIST);
+    CHECK_ERR(troupe_store_backup(node, "missing/copy.db"), TROUPE_ENOENT);
+    CHECK_ERR(troupe_store_backup(node, NULL), TROUPE_EINVAL);
+    troupe_node_destroy(&node);
+    troupe_store_t *copy = writer_open(create("copy.db"), 2).store;
+    CHECK_NOT_NULL(strstr(show_page(copy, QUERY(CELLS, .shard = 5, .key = TEXT("k\0"))), "=state"));
+    copy->destroy(copy);
     CHECK_EQ_I64(unlink("copy.db"), 0);
 }
 
@@ -321,6 +344,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_deleted_file_confirms_nothing),
     CHECK_CASE(a_file_is_busy_until_its_process_ends),
     CHECK_CASE(a_look_at_the_files_loses_no_commit),
+    CHECK_CASE(a_node_backs_its_store_up_to_a_new_file),
     CHECK_CASE(the_wal_stays_small_and_freed_space_is_returned),
     CHECK_CASE(a_full_disk_loses_nothing),
     CHECK_CASE(confirmed_writes_survive_a_power_failure),

@@ -14,6 +14,12 @@ static const tool_flag_t tool_node_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+static const tool_flag_t tool_store_flags[] = {
+    {TOOL_FLAG_TEXT, "config", "FILE", "read this YAML file"},
+    {TOOL_FLAG_BOOL, "yes", "", "confirm that adopt locks the present cluster out"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
 static const tool_flag_t tool_config_flags[] = {
     {TOOL_FLAG_TEXT, "config", "FILE", "read this YAML file"},
     {TOOL_FLAG_BOOL, "markdown", "", "describe every option as a page of documentation"},
@@ -220,6 +226,15 @@ const tool_command_t tool_commands[] = {
     {"entities", "[KIND [KEY]]", "the node's kinds of entities and its store; the place of a key",
      "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0,
      2, tool_no_flags, false, false, tool_run_entities},
+    {"backup", "FILE", "write a snapshot of the node's SQLite store to a new file",
+     "The node writes FILE, as its own user, and goes on working meanwhile. For PostgreSQL, use\n"
+     "pg_dump.\n",
+     1, 1, tool_no_flags, false, false, tool_run_backup},
+    {"store", "ACTION [FILE]", "prepare the database of store.url: schema, import FILE, adopt",
+     "schema prints the SQL that creates PostgreSQL's tables. import copies the SQLite store FILE\n"
+     "into an empty database. adopt hands the database to the cluster of cluster.name. Stop the\n"
+     "nodes that use FILE or the database first.\n",
+     1, 2, tool_store_flags, true, true, tool_run_store},
     {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
      false, false, tool_run_leave},
     {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,

@@ -55,6 +55,7 @@ struct trp_writer {
     troupe_store_t *store;
     pthread_t thread;
     bool has_thread;
+    bool has_backups; /* Of the engine; never changes. */
     trp_latch_t wake; /* Any thread, as is the next. */
     trp_latch_t ended;
 

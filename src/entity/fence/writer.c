@@ -130,6 +130,7 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
     if (err != TROUPE_OK) {
         return err;
     }
+    writer->has_backups = TRP_STORE_OPTIONAL(writer->store, backup) != NULL;
     err = trp_commit_open(writer);
     trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                   err == TROUPE_ECLUSTER ? writer->failure : trp_writer_problem(writer, err));
@@ -184,8 +185,9 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
     writer_wake(writer);
     if (TRP_STORE_OPTIONAL(writer->store, interrupt) != NULL) {
         const uint64_t at = trp_max(deadline_ns, trp_clock_now() + WRITER_STOP_MIN_NS);
-        (void)trp_latch_wait(&writer->ended, is_waiting_in_vain ? 0 : at);
-        writer->store->interrupt(writer->store);
+        if (!trp_latch_wait(&writer->ended, is_waiting_in_vain ? 0 : at)) {
+            writer->store->interrupt(writer->store);
+        }
     }
     (void)pthread_join(writer->thread, NULL);
     writer->has_thread = false;
@@ -308,6 +310,29 @@ troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_
     if (is_new) {
         writer_wake(writer);
     }
+    return err;
+}
+
+troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path,
+                               troupe_store_cancel_fn is_cancelled, void *context,
+                               char problem[TROUPE_STORE_PROBLEM_SIZE])
+{
+    troupe_store_t *store = NULL;
+    if (writer == NULL || !writer->has_backups) {
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
+                      writer == NULL ? "the node has no store"
+                                     : "this engine makes no backups; for PostgreSQL, use pg_dump");
+        return writer == NULL ? TROUPE_ENOENT : TROUPE_EPERM;
+    }
+    troupe_err_t err = trp_store_load(writer->options.url, writer->options.create, &store, problem);
+    if (err == TROUPE_OK) {
+        err = store->backup(store, path, is_cancelled, context);
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, store->problem);
+        store->destroy(store);
+    }
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY,
+            err == TROUPE_OK ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "store.backup",
+            "result=%s problem=%s", troupe_err_name(err), problem);
     return err;
 }
 

@@ -45,6 +45,12 @@ void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read
 /* Names the nodes whose writers must not be ended. No writer is ended before the first call. ENOMEM. */
 troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len);
 
+/* Blocks the caller, which gets an engine of its own. The errors of troupe_store_backup, whose reason is in `problem`;
+ * ECANCELED. `writer` may be NULL. */
+troupe_err_t trp_writer_backup(const trp_writer_t *writer, const char *path,
+                               troupe_store_cancel_fn is_cancelled, void *context,
+                               char problem[TROUPE_STORE_PROBLEM_SIZE]);
+
 void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info);
 
 #endif

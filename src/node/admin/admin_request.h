@@ -44,6 +44,7 @@
     X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
     X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
     X(ENTITIES, "entities", 0)                                                                     \
+    X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                      \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \
     X(TOP, "top", 0)                                                                               \

@@ -5,19 +5,40 @@
 
 #include "store/postgres/connection.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <limits.h>
 #include <poll.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/clock.h"
+#include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
 
 #define PG_SILENCE_NS (3 * TRP_NS_PER_S)
 #define PG_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
+
+#define PG_SLICES_MAX 10u
+
+/* The planner's settings keep every statement on its index, also if it was prepared while the table was small.
+ * Only a warning tells of a cancelled wait for the standby. $2 keeps the settings within the transaction. */
+static const char pg_settings[] =
+    "SELECT set_config(name, value, $2::int8 > 0) FROM (VALUES ('application_name', $1::text),"
+    " ('synchronous_commit',"
+    "  CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply'"
+    "  ELSE 'on' END),"
+    " ('default_transaction_isolation', 'read committed'), ('lock_timeout', '2s'),"
+    " ('client_min_messages', 'warning'),"
+    " ('tcp_keepalives_idle', '60'), ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'),"
+    " ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'),"
+    " ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'), ('enable_material', 'off'),"
+    " ('max_parallel_workers_per_gather', '0')) settings (name, value)";
 
 /* SQLSTATEs, or their classes. Others are ESYSTEM. */
 static const struct {
@@ -45,6 +66,7 @@ static const struct {
 /* These options hold one element for each host. */
 static const char *const pg_host_keywords[] = {"host", "hostaddr", "port"};
 
+static const trp_pg_params_t pg_no_params;
 static const int pg_binary[TRP_PG_PARAMS_LEN_MAX] = {1, 1, 1, 1, 1, 1, 1, 1, 1};
 
 /* ---- errors ---------------------------------------------------------------------------------- */
@@ -81,23 +103,33 @@ static void pg_on_notice(void *context, const PGresult *notice)
     }
 }
 
+/* False: the descriptor is not ready by the deadline, or the engine was interrupted, which is an error. */
+static bool pg_poll(trp_pg_t *pg, int fd, short events, uint64_t deadline_ns)
+{
+    struct pollfd fds[] = {{.fd = fd, .events = events}, {.fd = pg->stop_fd, .events = POLLIN}};
+    int ready = 0;
+    do {
+        ready = poll(fds, TRP_ARRAY_LEN(fds), (int)trp_clock_left_ms(deadline_ns));
+    } while (ready < 0 && errno == EINTR);
+    if (fds[1].revents != 0) {
+        pg_fail(pg, NULL, "the node is stopping");
+    }
+    return ready > 0 && fds[1].revents == 0;
+}
+
 /* Returns false if the server stays silent. The next host is then the first to try. */
 static bool pg_wait(trp_pg_t *pg, short events)
 {
-    const uint64_t deadline_ns = trp_clock_now() + PG_SILENCE_NS;
-    struct pollfd socket = {.fd = PQsocket(pg->conn), .events = events};
-    int ready = 0;
-    do {
-        ready = poll(&socket, 1, (int)trp_clock_left_ms(deadline_ns));
-    } while (ready < 0 && errno == EINTR);
-    if (ready <= 0) {
+    const bool is_ready = pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + PG_SILENCE_NS);
+    if (!is_ready) {
         char text[TROUPE_STORE_PROBLEM_SIZE];
-        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for 3 s",
-                        PQhost(pg->conn), PQport(pg->conn));
+        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for 3 s%s",
+                        PQhost(pg->conn), PQport(pg->conn),
+                        pg->lacks_standby ? "; it waits for its synchronous standby" : "");
         pg_fail(pg, NULL, text);
         pg->host = (pg->host + 1) % pg->hosts_len;
     }
-    return ready > 0;
+    return is_ready;
 }
 
 /* ---- the URL --------------------------------------------------------------------------------- */
@@ -115,11 +147,37 @@ static bool pg_url_is_clear(const char *url)
     return at == NULL || at == authority + strcspn(authority, "@/?");
 }
 
+/* Whether each element of a list of ports or of addresses is one, or is empty. */
+static bool pg_list_is_valid(const char *list, bool has_ports)
+{
+    for (size_t size = 0;; list += size + 1) {
+        char item[INET6_ADDRSTRLEN];
+        struct in6_addr address;
+        size = strcspn(list, ",");
+        trp_text_format(item, sizeof(item), "%.*s", (int)strcspn(list, ",%"), list);
+        const unsigned long port = strtoul(item, NULL, 10);
+        if (size > 0 && (has_ports ? port == 0 || port > UINT16_MAX
+                                   : inet_aton(item, &(struct in_addr){0}) == 0 &&
+                                         inet_pton(AF_INET6, item, &address) != 1)) {
+            return false;
+        }
+        if (list[size] == '\0') {
+            return true;
+        }
+    }
+}
+
 static bool pg_option_is_clear(const PQconninfoOption *option)
 {
+    const bool is_port = strcmp(option->keyword, "port") == 0;
+    if ((is_port || strcmp(option->keyword, "hostaddr") == 0) &&
+        !pg_list_is_valid(option->val, is_port)) {
+        return false;
+    }
     /* libpq checks these only when it connects, and then fails as if the server were unreachable. */
     static const char *const patterns[][2] = {
         {"port", "*([0-9,])"},
+        {"@(keepalives*|tcp_user_timeout)", "?(*( )?([-+])+([0-9])*( ))"},
         {"sslmode", "?(disable|allow|prefer|require|verify-ca|verify-full)"},
         {"@(gssencmode|channel_binding)", "?(disable|prefer|require)"},
         {"ssl_m??_protocol_version", "?([Tt][Ll][Ss][Vv]1?(.[1-3]))"},
@@ -140,7 +198,8 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
         return TROUPE_EINVAL;
     }
     char *message = NULL; /* It quotes the URL. */
-    *pg = (trp_pg_t){.store = store, .options = PQconninfoParse(url, &message), .hosts_len = 1};
+    *pg = (trp_pg_t){
+        .store = store, .options = PQconninfoParse(url, &message), .hosts_len = 1, .stop_fd = -1};
     troupe_err_t err = pg->options != NULL ? TROUPE_OK
                        : message != NULL   ? TROUPE_EINVAL
                                            : TROUPE_ENOMEM;
@@ -158,6 +217,11 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
         }
         err = pg_option_is_clear(at) ? TROUPE_OK : TROUPE_EINVAL;
     }
+    if (err == TROUPE_OK) {
+        pg->starts = (trp_pg_start_t **)trp_calloc(pg->hosts_len, sizeof(trp_pg_start_t *));
+        pg->stop_fd = eventfd(0, EFD_CLOEXEC);
+        err = pg->starts != NULL && pg->stop_fd >= 0 ? TROUPE_OK : TROUPE_ENOMEM;
+    }
     if (err != TROUPE_OK) {
         trp_pg_fini(pg);
     }
@@ -167,8 +231,19 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
 void trp_pg_fini(trp_pg_t *pg)
 {
     trp_pg_disconnect(pg);
+    for (size_t i = 0; pg->starts != NULL && i < pg->hosts_len; i++) {
+        trp_pg_start_destroy(&pg->starts[i]);
+    }
+    trp_free((void *)pg->starts);
+    if (pg->stop_fd >= 0) {
+        (void)close(pg->stop_fd);
+    }
     PQconninfoFree(pg->options);
-    pg->options = NULL;
+}
+
+void trp_pg_interrupt(const trp_pg_t *pg)
+{
+    (void)eventfd_write(pg->stop_fd, 1);
 }
 
 /* ---- connecting ------------------------------------------------------------------------------ */
@@ -184,7 +259,7 @@ static const char *pg_pick(char out[PATH_MAX], const char *list, size_t index)
 }
 
 /* libpq gets one host at a time, because PQconnectPoll cannot be told to leave a silent one. */
-static PGconn *pg_start(const trp_pg_t *pg, const char *application_name)
+static trp_pg_start_t *pg_start(const trp_pg_t *pg)
 {
     char elements[TRP_ARRAY_LEN(pg_host_keywords)][PATH_MAX];
     const char *keywords[PG_OPTIONS_LEN_MAX + 3] = {0};
@@ -201,28 +276,54 @@ static PGconn *pg_start(const trp_pg_t *pg, const char *application_name)
     }
     /* The last value of a keyword counts. */
     keywords[len] = "application_name";
-    values[len] = application_name;
+    values[len] = "troupe";
     keywords[len + 1] = "target_session_attrs";
     values[len + 1] = "read-write";
-    return PQconnectStartParams(keywords, values, 0);
+    return trp_pg_start_create(keywords, values);
 }
 
-/* A failed connection has no result. Its SQLSTATE is only in the verbose message: "FATAL:  28P01: ...". */
+/* A failed connection has no result. Its message has a line for each address that was tried, and the first answer of a
+ * server says the most. The SQLSTATE is only in the verbose form: "FATAL:  28P01: ...". A pooler has one state for all. */
 static void pg_fail_to_connect(trp_pg_t *pg)
 {
     const char *message = PQerrorMessage(pg->conn);
     const char *state = strstr(message, ":  ");
-    if (state != NULL && strspn(state + 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 5) {
-        pg_fail(pg, state + 3, message);
-    } else {
-        pg_fail(pg, PQconnectionNeedsPassword(pg->conn) ? "28P01" : NULL, message);
+    const bool has_state =
+        state != NULL && strspn(state + 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 5;
+    const char *line = message;
+    for (const char *at = message;
+         (at = strchr(at, '\n')) != NULL && (state == NULL || at < state);) {
+        at++;
+        line = *at != '\t' && *at != '\0' ? at : line;
     }
+    const bool is_denied = has_state ? strstr(line, "authentication failed") != NULL
+                                     : PQconnectionNeedsPassword(pg->conn);
+    pg_fail(pg, is_denied ? "28P01" : has_state ? state + 3 : NULL, line);
+}
+
+/* A lookup that takes longer than one call goes on, and serves a later call. */
+static bool pg_look_up(trp_pg_t *pg)
+{
+    trp_pg_start_t **start = &pg->starts[pg->host];
+    *start = *start != NULL ? *start : pg_start(pg);
+    if (*start == NULL) {
+        trp_pg_abort(pg, TROUPE_ENOMEM, "no thread can be started to connect");
+    } else if (pg_poll(pg, trp_pg_start_fd(*start), POLLIN, trp_clock_now() + PG_SILENCE_NS)) {
+        pg->conn = trp_pg_start_take(*start);
+        trp_pg_start_destroy(start);
+        return true;
+    }
+    pg_fail(pg, NULL, "the lookup of the server's name had no answer for 3 s");
+    pg->host = (pg->host + 1) % pg->hosts_len;
+    return false;
 }
 
 /* Tries the current host. Returns false if it was silent. */
-static bool pg_try_host(trp_pg_t *pg, const char *application_name)
+static bool pg_try_host(trp_pg_t *pg)
 {
-    pg->conn = pg_start(pg, application_name);
+    if (!pg_look_up(pg)) {
+        return false;
+    }
     (void)PQsetNoticeReceiver(pg->conn, pg_on_notice, pg);
     (void)PQsetErrorVerbosity(pg->conn, PQERRORS_VERBOSE);
     PostgresPollingStatusType status =
@@ -241,25 +342,46 @@ static bool pg_try_host(trp_pg_t *pg, const char *application_name)
     return true;
 }
 
-troupe_err_t trp_pg_connect(trp_pg_t *pg, const char *application_name)
+/* A pooler makes up the process id that it tells its client. */
+static void pg_take_pid(void *context, const PGresult *result)
+{
+    trp_pg_t *pg = context;
+    pg->is_pooled = trp_pg_number(result, 0, 0) != (uint64_t)PQbackendPID(pg->conn);
+}
+
+troupe_err_t trp_pg_connect(trp_pg_t *pg)
 {
     TRP_ASSERT(pg->conn == NULL);
+    char *problem = pg->store->problem;
+    char earlier[TROUPE_STORE_PROBLEM_SIZE] = "";
     troupe_err_t err = TROUPE_EUNREACHABLE;
     bool has_answered = true;
     for (size_t i = 0; i < pg->hosts_len && err == TROUPE_EUNREACHABLE && has_answered; i++) {
-        has_answered = pg_try_host(pg, application_name);
+        has_answered = pg_try_host(pg);
         err = pg_take_error(pg);
         if (err != TROUPE_OK) {
             trp_pg_disconnect(pg);
         }
+        /* That a standby is read-only must not hide why the primary has failed. */
+        if (err == TROUPE_EUNREACHABLE && i > 0 && strstr(problem, "read-only") != NULL) {
+            trp_text_copy(problem, sizeof(earlier), earlier);
+        }
+        trp_text_copy(earlier, sizeof(earlier), problem);
     }
-    return err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_pg_query(pg, "SELECT pg_backend_pid()::int8", NULL);
+    err = trp_pg_sync(pg, pg_take_pid, pg);
+    return err == TROUPE_OK ? trp_pg_configure(pg) : err;
 }
 
 void trp_pg_disconnect(trp_pg_t *pg)
 {
     PQfinish(pg->conn);
     pg->conn = NULL;
+    pg->is_pooled = false;
+    pg->has_begun = false;
 }
 
 /* ---- statements ------------------------------------------------------------------------------ */
@@ -285,23 +407,55 @@ static void pg_check_queued(trp_pg_t *pg, int is_queued)
     }
 }
 
-void trp_pg_prepare(trp_pg_t *pg, const char *name, const char *sql)
+static void pg_send(trp_pg_t *pg, const char *sql, const trp_pg_params_t *params)
 {
-    pg_check_queued(pg, PQsendPrepare(pg->conn, name, sql, 0, NULL));
+    pg_check_queued(pg, PQsendQueryParams(pg->conn, sql, params->len, NULL, params->values,
+                                          params->sizes, pg_binary, 1));
 }
 
-void trp_pg_execute(trp_pg_t *pg, const char *name, const trp_pg_params_t *params)
+static void pg_send_settings(trp_pg_t *pg)
 {
-    const trp_pg_params_t none = {0};
-    params = params != NULL ? params : &none;
-    pg_check_queued(pg, PQsendQueryPrepared(pg->conn, name, params->len, params->values,
-                                            params->sizes, pg_binary, 1));
+    trp_pg_params_t params = {0};
+    trp_pg_add_bytes(&params, troupe_text_from(pg->name));
+    trp_pg_add_number(&params, pg->is_pooled);
+    pg_send(pg, pg_settings, &params);
+}
+
+troupe_err_t trp_pg_configure(trp_pg_t *pg)
+{
+    if (pg->is_pooled) {
+        return TROUPE_OK;
+    }
+    pg_send_settings(pg);
+    return trp_pg_sync(pg, NULL, NULL);
+}
+
+void trp_pg_prepare(trp_pg_t *pg, const char *name, const char *sql)
+{
+    if (!pg->is_pooled) {
+        pg_check_queued(pg, PQsendPrepare(pg->conn, name, sql, 0, NULL));
+    }
+}
+
+void trp_pg_execute(trp_pg_t *pg, const char *name, const char *sql, const trp_pg_params_t *params)
+{
+    params = params != NULL ? params : &pg_no_params;
+    if (pg->is_pooled && !pg->has_begun) {
+        pg->has_begun = true;
+        pg_send(pg, "BEGIN ISOLATION LEVEL READ COMMITTED", &pg_no_params);
+        pg_send_settings(pg);
+    }
+    if (pg->is_pooled || name[0] == '\0') {
+        pg_send(pg, sql, params);
+    } else {
+        pg_check_queued(pg, PQsendQueryPrepared(pg->conn, name, params->len, params->values,
+                                                params->sizes, pg_binary, 1));
+    }
 }
 
 void trp_pg_query(trp_pg_t *pg, const char *sql, const trp_pg_params_t *params)
 {
-    trp_pg_prepare(pg, "", sql);
-    trp_pg_execute(pg, "", params);
+    trp_pg_execute(pg, "", sql, params);
 }
 
 void trp_pg_abort(trp_pg_t *pg, troupe_err_t err, const char *text)
@@ -309,37 +463,50 @@ void trp_pg_abort(trp_pg_t *pg, troupe_err_t err, const char *text)
     pg->err = trp_engine_fail(pg->store, err, text);
 }
 
-/* Sends and receives until the next result is there. Returns false if the connection has failed. */
-static bool pg_await(trp_pg_t *pg)
+/* Sends and receives until the next result is there. Returns false if the connection has failed.
+ *
+ * PQconsumeInput can leave the end of a TLS record inside the library, where poll does not see it. So after a read, it
+ * is called again twice at once, and then after short waits that double. */
+static bool pg_await(trp_pg_t *pg, unsigned *slices_left)
 {
     while (PQstatus(pg->conn) == CONNECTION_OK) {
         const int has_unsent = PQflush(pg->conn);
+        const short events = has_unsent ? POLLIN | POLLOUT : POLLIN;
         if (has_unsent < 0) {
             break;
         }
         if (!PQisBusy(pg->conn)) {
             return true;
         }
-        if (!pg_wait(pg, has_unsent ? POLLIN | POLLOUT : POLLIN) || !PQconsumeInput(pg->conn)) {
+        const uint64_t slice_ms = (1u << (PG_SLICES_MAX - *slices_left)) / 4;
+        const bool is_ready = *slices_left == 0
+                                  ? pg_wait(pg, events)
+                                  : pg_poll(pg, PQsocket(pg->conn), events,
+                                            trp_clock_now() + trp_clock_from_ms(slice_ms));
+        if ((!is_ready && *slices_left == 0) || !PQconsumeInput(pg->conn)) {
             break;
         }
+        const bool is_encrypted = PQsslInUse(pg->conn) || PQgssEncInUse(pg->conn);
+        *slices_left = !is_ready ? *slices_left - 1 : is_encrypted ? PG_SLICES_MAX : 0;
     }
     pg_fail(pg, NULL, PQerrorMessage(pg->conn));
     return false;
 }
 
-troupe_err_t trp_pg_sync(trp_pg_t *pg, trp_pg_rows_fn fn, void *context)
+/* Leaves out the first `skipped` results that have rows. */
+static void pg_take_results(trp_pg_t *pg, unsigned skipped, trp_pg_rows_fn fn, void *context)
 {
-    if (pg->err == TROUPE_OK) {
-        pg_check_queued(pg, PQpipelineSync(pg->conn));
-    }
-    const bool is_sent = pg->err == TROUPE_OK;
     ExecStatusType status = PGRES_COMMAND_OK;
-    while (is_sent && status != PGRES_PIPELINE_SYNC && pg_await(pg)) {
+    unsigned slices_left = 0;
+    const bool is_sent = PQpipelineSync(pg->conn);
+    pg_check_queued(pg, is_sent);
+    while (is_sent && status != PGRES_PIPELINE_SYNC && pg_await(pg, &slices_left)) {
         PGresult *result = PQgetResult(pg->conn); /* NULL ends the results of one statement. */
         status = result != NULL ? PQresultStatus(result) : PGRES_COMMAND_OK;
         if (status == PGRES_FATAL_ERROR) {
             pg_fail(pg, PQresultErrorField(result, PG_DIAG_SQLSTATE), PQresultErrorMessage(result));
+        } else if (status == PGRES_TUPLES_OK && skipped > 0) {
+            skipped--;
         } else if (status == PGRES_TUPLES_OK && fn != NULL) {
             fn(context, result);
         }
@@ -347,6 +514,24 @@ troupe_err_t trp_pg_sync(trp_pg_t *pg, trp_pg_rows_fn fn, void *context)
     }
     if (status != PGRES_PIPELINE_SYNC) {
         trp_pg_disconnect(pg);
+    }
+}
+
+troupe_err_t trp_pg_sync(trp_pg_t *pg, trp_pg_rows_fn fn, void *context)
+{
+    const bool has_begun = pg->has_begun;
+    pg->has_begun = false;
+    if (has_begun && pg->err == TROUPE_OK) {
+        pg_send(pg, "COMMIT", &pg_no_params);
+    }
+    if (pg->err == TROUPE_OK) {
+        pg_take_results(pg, has_begun, fn, context);
+    } else {
+        trp_pg_disconnect(pg);
+    }
+    if (has_begun && pg->conn != NULL && PQtransactionStatus(pg->conn) == PQTRANS_INERROR) {
+        pg_send(pg, "ROLLBACK", &pg_no_params);
+        pg_take_results(pg, 0, NULL, NULL);
     }
     return pg_take_error(pg);
 }

@@ -4,6 +4,8 @@
 /* One connection to PostgreSQL, non-blocking and in pipeline mode. The caller queues statements, and then syncs. The
  * statements of one sync are one transaction and one round trip.
  *
+ * Behind a pooler, each transaction may get another session. It then brings its own settings and statements.
+ *
  * Thread rule: the engine's thread. */
 
 #ifndef TROUPE_STORE_POSTGRES_CONNECTION_H
@@ -13,7 +15,10 @@
 
 #include <troupe/store.h>
 
+#include "store/postgres/start.h"
+
 #define TRP_PG_PARAMS_LEN_MAX 9
+#define TRP_PG_NAME_SIZE 32
 #define TRP_PG_STATE_SIZE 6
 
 typedef struct trp_pg {
@@ -22,6 +27,12 @@ typedef struct trp_pg {
     PGconn *conn; /* NULL: not connected. */
     size_t host;  /* Of the URL's hosts: the current one, or the next to try. */
     size_t hosts_len;
+    trp_pg_start_t **starts; /* By host: one that has outlasted its call, or NULL. */
+    int stop_fd;             /* Readable after an interrupt. */
+    bool is_pooled;
+    bool has_begun;     /* A pooled transaction is queued. */
+    bool lacks_standby; /* An earlier session was found waiting for the synchronous standby. */
+    char name[TRP_PG_NAME_SIZE];   /* The application_name of its transactions. */
     troupe_err_t err;              /* The first one since the last sync. */
     char state[TRP_PG_STATE_SIZE]; /* The SQLSTATE of the last error, or empty. */
 } trp_pg_t;
@@ -42,7 +53,11 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url);
 void trp_pg_fini(trp_pg_t *pg);
 
 /* Connects to a host that accepts writes. Gives up at a silent host; the next call begins with the host after it. */
-troupe_err_t trp_pg_connect(trp_pg_t *pg, const char *application_name);
+troupe_err_t trp_pg_connect(trp_pg_t *pg);
+/* Gives the session the engine's settings and `name`, unless it is a pooler's. */
+troupe_err_t trp_pg_configure(trp_pg_t *pg);
+/* Ends the present wait, and all later ones. Any thread. */
+void trp_pg_interrupt(const trp_pg_t *pg);
 /* Does nothing without a connection. */
 void trp_pg_disconnect(trp_pg_t *pg);
 
@@ -50,9 +65,10 @@ void trp_pg_add_number(trp_pg_params_t *params, uint64_t number);
 /* The bytes are borrowed until the statement is queued. */
 void trp_pg_add_bytes(trp_pg_params_t *params, troupe_text_t bytes);
 
-/* These queue a statement, and leave errors to the sync. `params` may be NULL. */
+/* These queue a statement, and leave errors to the sync. `params` may be NULL. A statement to execute was
+ * prepared, unless its name is empty. */
 void trp_pg_prepare(trp_pg_t *pg, const char *name, const char *sql);
-void trp_pg_execute(trp_pg_t *pg, const char *name, const trp_pg_params_t *params);
+void trp_pg_execute(trp_pg_t *pg, const char *name, const char *sql, const trp_pg_params_t *params);
 void trp_pg_query(trp_pg_t *pg, const char *sql, const trp_pg_params_t *params);
 /* Makes the sync fail, so that the queued statements are not committed. */
 void trp_pg_abort(trp_pg_t *pg, troupe_err_t err, const char *text);

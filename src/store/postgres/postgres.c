@@ -5,33 +5,24 @@
  * one Sync. A statement gets its rows as one array for each column. */
 
 #include "base/bytes.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
 #include "store/postgres/connection.h"
 #include "store/postgres/schema.h"
 
-#define POSTGRES_NAME_SIZE 32
+#define POSTGRES_NAME_SIZE TRP_PG_NAME_SIZE
+#define POSTGRES_PLACES_LEN 8192u
+#define POSTGRES_FLOORS_LEN 2048u
+#define POSTGRES_LEFTOVERS_MAX 1u
 #define POSTGRES_OID_BYTEA 17
 #define POSTGRES_OID_INT8 20
 #define POSTGRES_ARRAY_HEAD_LEN 5
 
-/* The planner's settings keep every statement on its index, also if it was prepared while the table was small.
- * Only a warning tells of a cancelled wait for the standby. */
-static const char postgres_settings[] =
-    "SELECT set_config(name, value, false) FROM (VALUES"
-    " ('synchronous_commit',"
-    "  CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply'"
-    "  ELSE 'on' END),"
-    " ('default_transaction_isolation', 'read committed'), ('lock_timeout', '2s'),"
-    " ('client_min_messages', 'warning'),"
-    " ('tcp_keepalives_idle', '60'), ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'),"
-    " ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'),"
-    " ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'), ('enable_material', 'off'),"
-    " ('max_parallel_workers_per_gather', '0')) settings (name, value)";
-
 #define POSTGRES_TERMINATE                                                                         \
-    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1::text"     \
+    "SELECT pg_terminate_backend(pid) AS ended, wait_event FROM pg_stat_activity"                  \
+    " WHERE application_name = $1::text"                                                           \
     " AND datname = current_database() AND pid <> pg_backend_pid()"
 
 /* A page of `rows`, which are ordered by `order`. $5 is its size_max. */
@@ -40,8 +31,8 @@ static const char postgres_settings[] =
     " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size" \
     " FROM (" rows " ORDER BY " order " LIMIT $4) page) sized WHERE size < $5::int8"
 
-/* `columns` has a letter for each parameter: shard, key, name, seQ, time_ms, tYpe, version or body. A capital W is the
- * batch's writer. */
+/* `columns` has a letter for each parameter: shard, key, name, seQ, time_ms, tYpe, version or body; a cell's Place,
+ * or a log's Floor. A capital W is the batch's writer. */
 typedef struct postgres_statement {
     const char *name;
     const char *columns;
@@ -55,23 +46,32 @@ static const postgres_statement_t postgres_changes[] = {
                              "INSERT INTO troupe_log SELECT unnest($1::int8[]),"
                              " unnest($2::bytea[]), unnest($3::int8[]), unnest($4::int8[]),"
                              " unnest($5::bytea[]), unnest($6::int8[]), unnest($7::bytea[])"},
-    [TROUPE_STORE_PUT] = {"put", "sknqtyvb",
-                          "INSERT INTO troupe_cells SELECT unnest($1::int8[]), unnest($2::bytea[]),"
-                          " unnest($3::bytea[]), unnest($4::int8[]), unnest($5::int8[]),"
-                          " unnest($6::bytea[]), unnest($7::int8[]), unnest($8::bytea[])"
-                          " ON CONFLICT (shard, key, name) DO UPDATE SET seq = excluded.seq,"
-                          " time_ms = excluded.time_ms, type = excluded.type,"
-                          " version = excluded.version, body = excluded.body"},
+    /* A cell that is where it was last seen is updated there. The comparison cannot use the index. */
+    [TROUPE_STORE_PUT] =
+        {"put", "sknqtyvbp",
+         "WITH r AS MATERIALIZED (SELECT *, format('(%s,%s)', p >> 16, p & 65535)::tid AS place"
+         " FROM unnest($1::int8[], $2::bytea[], $3::bytea[], $4::int8[], $5::int8[], $6::bytea[],"
+         " $7::int8[], $8::bytea[], $9::int8[]) WITH ORDINALITY r (s, k, n, q, t, y, v, b, p, i)),"
+         " hit AS (UPDATE troupe_cells c SET seq = q, time_ms = t, type = y, version = v, body = b"
+         " FROM r WHERE p <> 0 AND c.ctid = place"
+         " AND (shard, key, name) IS NOT DISTINCT FROM (s, k, n)"
+         " RETURNING c.ctid, shard, key, name, i),"
+         " miss AS (INSERT INTO troupe_cells SELECT s, k, n, q, t, y, v, b FROM r"
+         " WHERE i NOT IN (SELECT i FROM hit) ON CONFLICT (shard, key, name) DO UPDATE"
+         " SET seq = excluded.seq, time_ms = excluded.time_ms, type = excluded.type,"
+         " version = excluded.version, body = excluded.body RETURNING ctid, shard, key, name)"
+         " SELECT ctid, shard, key, name FROM hit UNION ALL SELECT * FROM miss"},
     [TROUPE_STORE_DELETE] = {"delete", "skn",
                              "DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
                              " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
                              " LATERAL (SELECT ctid FROM troupe_cells"
                              " WHERE shard = s AND key = k AND name = n OFFSET 0) c))"},
-    [TROUPE_STORE_TRIM] = {"trim", "skq",
-                           "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
-                           " FROM unnest($1::int8[], $2::bytea[], $3::int8[]) r (s, k, q),"
-                           " LATERAL (SELECT ctid FROM troupe_log"
-                           " WHERE shard = s AND key = k AND seq <= q OFFSET 0) l))"},
+    [TROUPE_STORE_TRIM] =
+        {"trim", "skqf",
+         "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
+         " FROM unnest($1::int8[], $2::bytea[], $3::int8[], $4::int8[]) r (s, k, q, f),"
+         " LATERAL (SELECT ctid FROM troupe_log"
+         " WHERE shard = s AND key = k AND seq BETWEEN f AND q OFFSET 0) l))"},
     [TROUPE_STORE_CLAIM] = {"claim", "sqtW",
                             "WITH won AS MATERIALIZED (SELECT s, greatest(q + 1, t) AS next"
                             " FROM unnest($1::int8[], $2::int8[], $3::int8[]) r (s, q, t),"
@@ -122,22 +122,41 @@ static const postgres_statement_t postgres_reads[] = {
          " WHERE key IS NOT NULL AND $6::int8 > 0 LIMIT $5"},
 };
 
+enum { POSTGRES_FENCE, POSTGRES_TURN, POSTGRES_LOOK };
+
 static const postgres_statement_t postgres_others[] = {
     /* Only an error keeps the rest of a pipeline from running. */
-    {"fence", NULL,
-     "WITH fence AS (UPDATE troupe_writers SET turn = turn + 1 WHERE id = $1 AND turn = $2"
-     " RETURNING 1) SELECT 1 / count(*) FROM fence"},
-    {"turn", NULL, "SELECT turn FROM troupe_writers WHERE id = $1"},
-    {"look", NULL,
-     "SELECT 0::int8, id, node, turn FROM troupe_writers UNION ALL"
-     " SELECT 1, id, writer, epoch FROM troupe_shards WHERE id BETWEEN $1 AND $2 AND epoch > 0"},
+    [POSTGRES_FENCE] =
+        {"fence", NULL,
+         "WITH hit AS (UPDATE troupe_writers SET turn = turn + 1"
+         " WHERE ctid = format('(%s,%s)', $3::int8 >> 16, $3::int8 & 65535)::tid"
+         " AND id + 0 = $1::int8 AND turn = $2::int8 RETURNING ctid),"
+         " miss AS (UPDATE troupe_writers SET turn = turn + 1"
+         " WHERE NOT EXISTS (SELECT FROM hit) AND id = $1 AND turn = $2 RETURNING ctid)"
+         " SELECT (array_agg(ctid))[1], 1 / count(*) FROM (TABLE hit UNION ALL TABLE miss) fence"},
+    [POSTGRES_TURN] = {"turn", NULL, "SELECT turn FROM troupe_writers WHERE id = $1"},
+    [POSTGRES_LOOK] = {"look", NULL,
+                       "SELECT 0::int8, id, node, turn FROM troupe_writers UNION ALL"
+                       " SELECT 1, id, writer, epoch FROM troupe_shards WHERE id BETWEEN $1 AND $2 "
+                       "AND epoch > 0"},
 };
 
+/* How far a log is trimmed. */
+typedef struct postgres_floor {
+    uint64_t hash; /* Of its shard and key. */
+    uint64_t seq;  /* It has no row below this one. */
+} postgres_floor_t;
+
+/* While another session holds a snapshot, the server keeps every old version of a row, and an index leads through all
+ * of them. So the engine remembers where its rows are, and how far its logs are trimmed. */
 typedef struct postgres_store {
     troupe_store_t base;
     trp_pg_t pg;
-    uint64_t id;     /* Of the database; 0 before the first connection. */
-    uint64_t writer; /* Of the last `open`. It names the connection. */
+    uint64_t id;           /* Of the database; 0 before the first connection. */
+    uint64_t tried;        /* The writer of an `open` that had no answer, or 0. */
+    uint64_t writer_place; /* A ctid as a number, or 0. A wrong one only costs time. */
+    uint64_t cell_places[POSTGRES_PLACES_LEN]; /* The same, by hash. */
+    postgres_floor_t floors[POSTGRES_FLOORS_LEN];
 } postgres_store_t;
 
 typedef struct postgres_reader {
@@ -164,28 +183,45 @@ static void postgres_prepare(trp_pg_t *pg, const postgres_statement_t *statement
     }
 }
 
+static void postgres_execute(trp_pg_t *pg, const postgres_statement_t *statement,
+                             const trp_pg_params_t *params)
+{
+    trp_pg_execute(pg, statement->name, statement->sql, params);
+}
+
+static void postgres_take_leftovers(void *context, const PGresult *result)
+{
+    trp_pg_t *pg = context;
+    pg->lacks_standby = trp_pg_number(result, 0, 1) > 0;
+    if (trp_pg_number(result, 0, 0) > POSTGRES_LEFTOVERS_MAX) {
+        trp_pg_abort(pg, TROUPE_EUNREACHABLE,
+                     "the server does not end this node's earlier sessions");
+    }
+}
+
+/* The engine's last backend may still hold a row, or wait for the standby without noticing that its client has gone.
+ * It is ended first. If such backends do not end, the engine adds no more of them. */
 static troupe_err_t postgres_connect(postgres_store_t *self)
 {
     trp_pg_t *pg = &self->pg;
     if (pg->conn != NULL) {
         return TROUPE_OK;
     }
-    char name[POSTGRES_NAME_SIZE];
-    trp_pg_params_t params = {0};
-    trp_pg_add_bytes(&params, postgres_name(name, self->writer));
-    troupe_err_t err = trp_pg_connect(pg, name);
-    if (err == TROUPE_OK) {
-        trp_pg_query(pg, postgres_settings, NULL);
-        err = trp_pg_sync(pg, NULL, NULL);
+    troupe_err_t err = trp_pg_connect(pg);
+    if (err == TROUPE_OK && pg->name[0] != '\0') {
+        trp_pg_params_t params = {0};
+        trp_pg_add_bytes(&params, troupe_text_from(pg->name));
+        trp_pg_query(pg,
+                     "SELECT count(ended), count(*) FILTER (WHERE wait_event = 'SyncRep')"
+                     " FROM (" POSTGRES_TERMINATE ") leftovers",
+                     &params);
+        err = trp_pg_sync(pg, postgres_take_leftovers, pg);
     }
     if (err == TROUPE_OK) {
         err = trp_pg_schema_open(pg, &self->id);
     }
     if (err != TROUPE_OK) {
         return err;
-    }
-    if (self->writer != 0) { /* The writer's last backend may still hold its row. */
-        trp_pg_query(pg, POSTGRES_TERMINATE, &params);
     }
     postgres_prepare(pg, postgres_changes, TRP_ARRAY_LEN(postgres_changes));
     postgres_prepare(pg, postgres_reads, TRP_ARRAY_LEN(postgres_reads));
@@ -196,6 +232,9 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
 /* Ends a call. After a failure, the next call chooses a host and checks the database again. */
 static troupe_err_t postgres_finish(postgres_store_t *self, troupe_err_t err)
 {
+    if (err != TROUPE_OK) { /* The database may have gone back. */
+        memset(self->floors, 0, sizeof(self->floors));
+    }
     if (err != TROUPE_OK && err != TROUPE_EREFUSED) {
         trp_pg_disconnect(&self->pg);
     }
@@ -204,17 +243,78 @@ static troupe_err_t postgres_finish(postgres_store_t *self, troupe_err_t err)
 
 /* ---- parameters ------------------------------------------------------------------------------ */
 
-static bool postgres_is_number(char column)
+static uint64_t postgres_hash(const troupe_store_row_t *row)
 {
-    return strchr("sqtv", column) != NULL;
+    return trp_hash_bytes(row->name.data, row->name.size,
+                          trp_hash_bytes(row->key.data, row->key.size, row->shard));
 }
 
-static uint64_t postgres_number(const troupe_store_row_t *row, char column)
+static bool postgres_is_number(char column)
 {
+    return strchr("sqtvpf", column) != NULL;
+}
+
+static uint64_t postgres_number(const postgres_store_t *self, const troupe_store_row_t *row,
+                                char column)
+{
+    if (column == 'p') {
+        return self->cell_places[postgres_hash(row) % POSTGRES_PLACES_LEN];
+    }
+    if (column == 'f') {
+        const uint64_t hash = postgres_hash(row);
+        const postgres_floor_t *floor = &self->floors[hash % POSTGRES_FLOORS_LEN];
+        return floor->hash == hash ? floor->seq : 0;
+    }
     return column == 's'   ? row->shard
            : column == 'q' ? row->seq
            : column == 't' ? row->time_ms
                            : row->version;
+}
+
+/* Before the batch: an append may go below a floor, and another writer may have had a shard that is claimed. */
+static void postgres_lower_floors(postgres_store_t *self, const troupe_store_batch_t *batch)
+{
+    bool has_claim = false;
+    for (size_t i = 0; i < batch->len; i++) {
+        const troupe_store_row_t *row = &batch->rows[i];
+        has_claim |= row->op == TROUPE_STORE_CLAIM;
+        if (row->op == TROUPE_STORE_APPEND && row->seq < postgres_number(self, row, 'f')) {
+            self->floors[postgres_hash(row) % POSTGRES_FLOORS_LEN].seq = row->seq;
+        }
+    }
+    if (has_claim) {
+        memset(self->floors, 0, sizeof(self->floors));
+    }
+}
+
+static void postgres_raise_floors(postgres_store_t *self, const troupe_store_batch_t *batch)
+{
+    for (size_t i = 0; i < batch->len; i++) {
+        const troupe_store_row_t *row = &batch->rows[i];
+        if (row->op == TROUPE_STORE_TRIM && row->seq > postgres_number(self, row, 'f')) {
+            const uint64_t hash = postgres_hash(row);
+            self->floors[hash % POSTGRES_FLOORS_LEN] = (postgres_floor_t){hash, row->seq};
+        }
+    }
+}
+
+/* The fence gives two columns, and the cells four. A ctid is a block of 4 bytes and an index of 2. */
+static void postgres_take_places(void *context, const PGresult *result)
+{
+    postgres_store_t *self = context;
+    for (int i = 0; i < PQntuples(result); i++) {
+        const troupe_text_t ctid = trp_pg_bytes(result, i, 0);
+        uint64_t *place = &self->writer_place;
+        if (PQnfields(result) > 2) {
+            const troupe_store_row_t row = {.shard = trp_pg_number(result, i, 1),
+                                            .key = trp_pg_bytes(result, i, 2),
+                                            .name = trp_pg_bytes(result, i, 3)};
+            place = &self->cell_places[postgres_hash(&row) % POSTGRES_PLACES_LEN];
+        }
+        *place = ctid.size == 6
+                     ? (uint64_t)trp_load_be32(ctid.data) << 16 | trp_load_be16(ctid.data + 4)
+                     : 0;
+    }
 }
 
 static troupe_text_t postgres_bytes(const troupe_store_row_t *row, char column)
@@ -226,7 +326,8 @@ static troupe_text_t postgres_bytes(const troupe_store_row_t *row, char column)
 }
 
 /* Writes a column of the batch's `len` rows with that op as a binary array, and returns its end. */
-static char *postgres_put_array(char *at, const troupe_store_batch_t *batch, troupe_store_op_t op,
+static char *postgres_put_array(const postgres_store_t *self, char *at,
+                                const troupe_store_batch_t *batch, troupe_store_op_t op,
                                 char column, size_t len)
 {
     const bool is_number = postgres_is_number(column);
@@ -246,7 +347,7 @@ static char *postgres_put_array(char *at, const troupe_store_batch_t *batch, tro
         trp_store_be32(at, (uint32_t)size);
         at += sizeof(uint32_t);
         if (is_number) {
-            trp_store_be64(at, postgres_number(row, column));
+            trp_store_be64(at, postgres_number(self, row, column));
         } else if (size > 0) {
             memcpy(at, bytes.data, size);
         }
@@ -256,9 +357,11 @@ static char *postgres_put_array(char *at, const troupe_store_batch_t *batch, tro
 }
 
 /* Queues a prepared statement for the batch's rows with that op, if there are any. */
-static void postgres_queue_rows(trp_pg_t *pg, const char *name, const char *columns,
+static void postgres_queue_rows(postgres_store_t *self, const postgres_statement_t *statement,
                                 const troupe_store_batch_t *batch, troupe_store_op_t op)
 {
+    trp_pg_t *pg = &self->pg;
+    const char *columns = statement->columns;
     size_t len = 0;
     size_t size = strlen(columns) * POSTGRES_ARRAY_HEAD_LEN * sizeof(uint32_t);
     for (size_t i = 0; i < batch->len; i++) {
@@ -284,10 +387,10 @@ static void postgres_queue_rows(trp_pg_t *pg, const char *name, const char *colu
             continue;
         }
         const char *start = at;
-        at = postgres_put_array(at, batch, op, *columns, len);
+        at = postgres_put_array(self, at, batch, op, *columns, len);
         trp_pg_add_bytes(&params, (troupe_text_t){start, (size_t)(at - start)});
     }
-    trp_pg_execute(pg, name, &params);
+    postgres_execute(pg, statement, &params);
     trp_free(arrays);
 }
 
@@ -297,17 +400,32 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
                                   uint64_t *ret_id)
 {
     postgres_store_t *self = (postgres_store_t *)store;
-    trp_pg_disconnect(&self->pg);
-    self->writer = writer;
+    trp_pg_t *pg = &self->pg;
+    trp_pg_disconnect(pg);
+    if (pg->name[0] ==
+        '\0') { /* Sessions keep their name until a writer exists, so that the next try finds them. */
+        (void)postgres_name(pg->name, writer);
+    }
     troupe_err_t err = postgres_connect(self);
     if (err == TROUPE_OK) {
         trp_pg_params_t params = {0};
         trp_pg_add_number(&params, writer);
         trp_pg_add_number(&params, node);
-        trp_pg_query(&self->pg, "INSERT INTO troupe_writers VALUES ($1, $2, 1)", &params);
-        err = trp_pg_sync(&self->pg, NULL, NULL);
+        trp_pg_add_number(&params, self->tried);
+        trp_pg_query(
+            pg,
+            "WITH unused AS (DELETE FROM troupe_writers WHERE id = $3 AND id <> $1 AND turn = 1)"
+            " INSERT INTO troupe_writers VALUES ($1, $2, 1)",
+            &params);
+        self->tried = writer;
+        err = trp_pg_sync(pg, NULL, NULL);
     }
     if (err == TROUPE_OK) {
+        (void)postgres_name(pg->name, writer);
+        err = trp_pg_configure(pg);
+    }
+    if (err == TROUPE_OK) {
+        self->tried = 0;
         *ret_id = self->id;
     }
     return postgres_finish(self, err);
@@ -323,14 +441,15 @@ static troupe_err_t postgres_sync_turn(trp_pg_t *pg, uint64_t writer, uint64_t *
 {
     trp_pg_params_t params = {0};
     trp_pg_add_number(&params, writer);
-    trp_pg_execute(pg, "turn", &params);
+    postgres_execute(pg, &postgres_others[POSTGRES_TURN], &params);
     return trp_pg_sync(pg, postgres_take_turn, ret_turn);
 }
 
 /* Gives new shards a row with the epoch 0, in a transaction of its own. An insert cannot skip another writer's insert,
  * so in the batch it could wait for a stalled writer, or deadlock. If it waits here, those claims are lost. */
-static troupe_err_t postgres_add_shards(trp_pg_t *pg, const troupe_store_batch_t *batch)
+static troupe_err_t postgres_add_shards(postgres_store_t *self, const troupe_store_batch_t *batch)
 {
+    trp_pg_t *pg = &self->pg;
     bool has_new = false;
     for (size_t i = 0; i < batch->len; i++) {
         has_new |= batch->rows[i].op == TROUPE_STORE_CLAIM && batch->rows[i].seq == 0;
@@ -343,12 +462,13 @@ static troupe_err_t postgres_add_shards(trp_pg_t *pg, const troupe_store_batch_t
                  "SELECT set_config('lock_timeout', '100ms', true),"
                  " set_config('synchronous_commit', 'off', true)",
                  NULL);
-    trp_pg_prepare(pg, "",
-                   "INSERT INTO troupe_shards SELECT s, k, 0, 0"
-                   " FROM unnest($1::int8[], $2::bytea[]) r (s, k)"
-                   " WHERE NOT EXISTS (SELECT FROM troupe_shards WHERE id = s OFFSET 0)"
-                   " ORDER BY s ON CONFLICT DO NOTHING");
-    postgres_queue_rows(pg, "", "sk", batch, TROUPE_STORE_CLAIM);
+    static const postgres_statement_t insert = {
+        "", "sk",
+        "INSERT INTO troupe_shards SELECT s, k, 0, 0"
+        " FROM unnest($1::int8[], $2::bytea[]) r (s, k)"
+        " WHERE NOT EXISTS (SELECT FROM troupe_shards WHERE id = s OFFSET 0)"
+        " ORDER BY s ON CONFLICT DO NOTHING"};
+    postgres_queue_rows(self, &insert, batch, TROUPE_STORE_CLAIM);
     const troupe_err_t err = trp_pg_sync(pg, NULL, NULL);
     return err == TROUPE_EBUSY && pg->conn != NULL ? TROUPE_OK : err;
 }
@@ -360,7 +480,7 @@ static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_ba
     trp_pg_t *pg = &self->pg;
     troupe_err_t err = postgres_connect(self);
     if (err == TROUPE_OK) {
-        err = postgres_add_shards(pg, batch);
+        err = postgres_add_shards(self, batch);
     }
     if (err != TROUPE_OK) {
         return postgres_finish(self, err);
@@ -368,13 +488,16 @@ static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_ba
     trp_pg_params_t params = {0};
     trp_pg_add_number(&params, batch->writer);
     trp_pg_add_number(&params, batch->turn);
-    trp_pg_execute(pg, "fence", &params);
+    trp_pg_add_number(&params, self->writer_place);
+    postgres_execute(pg, &postgres_others[POSTGRES_FENCE], &params);
+    postgres_lower_floors(self, batch);
     for (size_t i = 0; i < TRP_ARRAY_LEN(postgres_order); i++) {
-        const postgres_statement_t *change = &postgres_changes[postgres_order[i]];
-        postgres_queue_rows(pg, change->name, change->columns, batch, postgres_order[i]);
+        postgres_queue_rows(self, &postgres_changes[postgres_order[i]], batch, postgres_order[i]);
     }
-    err = trp_pg_sync(pg, NULL, NULL);
-    if (err == TROUPE_EREFUSED) {
+    err = trp_pg_sync(pg, postgres_take_places, self);
+    if (err == TROUPE_OK) {
+        postgres_raise_floors(self, batch);
+    } else if (err == TROUPE_EREFUSED) {
         err = postgres_sync_turn(pg, batch->writer, ret_turn);
         err = err == TROUPE_OK ? trp_engine_refuse(store) : err;
     }
@@ -411,14 +534,14 @@ static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_quer
         trp_pg_params_t params = {0};
         for (const char *column = statement->columns; *column != '\0'; column++) {
             if (postgres_is_number(*column)) {
-                trp_pg_add_number(&params, postgres_number(&queries[i].from, *column));
+                trp_pg_add_number(&params, postgres_number(self, &queries[i].from, *column));
             } else {
                 trp_pg_add_bytes(&params, postgres_bytes(&queries[i].from, *column));
             }
         }
         trp_pg_add_number(&params, queries[i].len_max);
         trp_pg_add_number(&params, queries[i].size_max);
-        trp_pg_execute(&self->pg, statement->name, &params);
+        postgres_execute(&self->pg, statement, &params);
     }
     if (err == TROUPE_OK) {
         err = trp_pg_sync(&self->pg, postgres_take_page,
@@ -452,7 +575,7 @@ static troupe_err_t postgres_look(troupe_store_t *store, uint64_t first, uint64_
         trp_pg_params_t params = {0};
         trp_pg_add_number(&params, first);
         trp_pg_add_number(&params, trp_engine_last_id(first, len));
-        trp_pg_execute(&self->pg, "look", &params);
+        postgres_execute(&self->pg, &postgres_others[POSTGRES_LOOK], &params);
         err = trp_pg_sync(&self->pg, postgres_take_look, &context);
     }
     return postgres_finish(self, err);
@@ -486,6 +609,11 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
                            err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
 }
 
+static void postgres_interrupt(troupe_store_t *store)
+{
+    trp_pg_interrupt(&((postgres_store_t *)store)->pg);
+}
+
 static void postgres_destroy(troupe_store_t *store)
 {
     trp_pg_fini(&((postgres_store_t *)store)->pg);
@@ -510,7 +638,9 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .look = postgres_look,
                                   .end = postgres_end,
                                   .destroy = postgres_destroy,
-                                  .range_max = TROUPE_STORE_KEYS};
+                                  .range_max = TROUPE_STORE_KEYS,
+                                  .schema = trp_pg_schema_script,
+                                  .interrupt = postgres_interrupt};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

@@ -10,22 +10,30 @@
 
 #define SCHEMA_TRIES_MAX 3
 
-/* Entry n takes the schema from version n to n + 1. Append only. */
-static const char *const schema_migrations[] = {
-    "DO $$ BEGIN"
-    " CREATE TABLE troupe_writers (id int8 PRIMARY KEY, node int8 NOT NULL, turn int8 NOT NULL);"
-    " CREATE TABLE troupe_shards (id int8 PRIMARY KEY, kind bytea NOT NULL, writer int8 NOT NULL,"
-    "  epoch int8 NOT NULL);"
-    " CREATE TABLE troupe_log (shard int8, key bytea, seq int8, time_ms int8 NOT NULL,"
-    "  type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,"
-    "  PRIMARY KEY (shard, key, seq));"
-    /* With room in its page, an update of a cell needs no new index entry. */
-    " CREATE TABLE troupe_cells (shard int8, key bytea, name bytea, seq int8 NOT NULL,"
-    "  time_ms int8 NOT NULL, type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,"
-    "  PRIMARY KEY (shard, key, name)) WITH (fillfactor = 50);"
-    " CREATE INDEX troupe_due ON troupe_cells (shard, time_ms, key, name) WHERE time_ms <> 0;"
-    " END $$",
-};
+#define SCHEMA_META "CREATE TABLE troupe_meta (id int8 PRIMARY KEY, version int8 NOT NULL)"
+
+/* With room in its page, an update of a cell needs no new index entry. */
+#define SCHEMA_VERSION_1                                                                           \
+    "CREATE TABLE troupe_writers (id int8 PRIMARY KEY, node int8 NOT NULL, turn int8 NOT NULL);\n" \
+    "CREATE TABLE troupe_shards (id int8 PRIMARY KEY, kind bytea NOT NULL, writer int8 NOT "       \
+    "NULL,\n"                                                                                      \
+    "  epoch int8 NOT NULL);\n"                                                                    \
+    "CREATE TABLE troupe_log (shard int8, key bytea, seq int8, time_ms int8 NOT NULL,\n"           \
+    "  type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"                         \
+    "  PRIMARY KEY (shard, key, seq));\n"                                                          \
+    "CREATE TABLE troupe_cells (shard int8, key bytea, name bytea, seq int8 NOT NULL,\n"           \
+    "  time_ms int8 NOT NULL, type bytea NOT NULL, version int8 NOT NULL, body bytea NOT NULL,\n"  \
+    "  PRIMARY KEY (shard, key, name)) WITH (fillfactor = 50);\n"                                  \
+    "CREATE INDEX troupe_due ON troupe_cells (shard, time_ms, key, name) WHERE time_ms <> 0;\n"
+
+/* Entry n takes the schema from version n to n + 1. Append only, and keep the script in step. */
+static const char *const schema_migrations[] = {"DO $$ BEGIN " SCHEMA_VERSION_1 " END $$"};
+
+const char trp_pg_schema_script[] =
+    "-- The nodes' role needs SELECT, INSERT, UPDATE and DELETE on these tables.\n"
+    "BEGIN;\n" SCHEMA_META ";\n"
+    "INSERT INTO troupe_meta VALUES (1 + (random() * 2 ^ 62)::int8, 1);\n" SCHEMA_VERSION_1
+    "COMMIT;\n";
 
 static void schema_take_meta(void *context, const PGresult *result)
 {
@@ -51,8 +59,7 @@ static troupe_err_t schema_migrate(trp_pg_t *pg, const trp_engine_meta_t *meta)
     trp_pg_params_t params = {0};
     if (meta->version == 0) {
         trp_pg_add_number(&params, meta->id);
-        trp_pg_query(pg, "CREATE TABLE troupe_meta (id int8 PRIMARY KEY, version int8 NOT NULL)",
-                     NULL);
+        trp_pg_query(pg, SCHEMA_META, NULL);
         trp_pg_query(pg, "INSERT INTO troupe_meta VALUES ($1, 0)", &params);
     }
     params.len = 0;

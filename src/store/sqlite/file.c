@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
+#include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -132,6 +133,24 @@ bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
     file->modified = status.st_mtim;
     file->allocated = 0; /* A checkpoint cuts off what was allocated ahead. */
     return true;
+}
+
+bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn)
+{
+    char text[128];
+    sqlite3 *db = NULL;
+    sqlite3_stmt *statement = NULL;
+    trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", file->fd);
+    int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL);
+    trp_text_format(text, sizeof(text),
+                    "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
+                    (unsigned long long)writer, (unsigned long long)turn);
+    code = code == SQLITE_OK ? sqlite3_prepare_v2(db, text, -1, &statement, NULL) : code;
+    code = code == SQLITE_OK ? sqlite3_step(statement) : code;
+    (void)sqlite3_finalize(statement);
+    (void)sqlite3_close(db);
+    return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT ||
+           code == SQLITE_NOTADB;
 }
 
 static int file_sync(const char *path)

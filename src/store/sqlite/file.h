@@ -45,6 +45,9 @@ bool trp_sqlite_file_release(trp_sqlite_file_t *file);
 /* Whether the database was written to since the last call. */
 bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file);
 
+/* Reads the writer's row from the file alone. The WAL and the cache would hide a backup that was copied over it. */
+bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn);
+
 /* Syncs the file `from`, and gives it the name `to` for good. EEXIST. */
 int trp_sqlite_file_publish(const char *from, const char *to);
 

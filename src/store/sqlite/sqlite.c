@@ -455,25 +455,6 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
     return err;
 }
 
-/* After another program has written to the file. The WAL and the cache would hide a backup that was copied over it,
- * so this reads the writer's turn from the file alone. */
-static bool sqlite_was_overwritten(const sqlite_store_t *self)
-{
-    char text[128];
-    sqlite3 *db = NULL;
-    sqlite3_stmt *statement = NULL;
-    trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", self->file.fd);
-    int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL);
-    trp_text_format(text, sizeof(text),
-                    "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
-                    (unsigned long long)self->writer, (unsigned long long)self->file_turn);
-    code = code == SQLITE_OK ? sqlite3_prepare_v2(db, text, -1, &statement, NULL) : code;
-    code = code == SQLITE_OK ? sqlite3_step(statement) : code;
-    (void)sqlite3_finalize(statement);
-    (void)sqlite3_close(db);
-    return code == SQLITE_DONE || sqlite_error_of(code, 0) == TROUPE_EBODY;
-}
-
 static troupe_err_t sqlite_begin(sqlite_store_t *self)
 {
     troupe_err_t err = sqlite_connect(self);
@@ -484,7 +465,8 @@ static troupe_err_t sqlite_begin(sqlite_store_t *self)
     int has_moved = 0;
     (void)sqlite3_file_control(self->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
     if (has_moved == 0 && trp_sqlite_file_has_changed(&self->file) && self->file_turn != 0) {
-        self->is_overwritten |= sqlite_was_overwritten(self);
+        self->is_overwritten |=
+            trp_sqlite_file_lacks_turn(&self->file, self->writer, self->file_turn);
     }
     if (has_moved != 0 || self->is_overwritten) {
         (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);

@@ -4,8 +4,10 @@
 /* The PostgreSQL engine on a real server: the conformance suite, bad URLs, stalled writers and a failover.
  * test_postgres.sh starts the server, and passes its folder and URL in the environment. */
 
+#include <fcntl.h>
 #include <libpq-fe.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #include "base/text.h"
 #include "store/conformance.h"
@@ -182,6 +184,9 @@ static void each_refusal_has_its_error(void)
     load_version_1();
     check_refusal(create_with("password=secret"), TROUPE_EAUTH, "password authentication");
     check_refusal(create_with("password=&passfile=/nonexistent"), TROUPE_EAUTH, "no password");
+    /* Where that name has two addresses, libpq's first line says that the connection was refused. */
+    check_refusal(create_with("host=localhost&password=secret"), TROUPE_EAUTH,
+                  "password authentication");
     check_refusal(create_with("dbname=missing"), TROUPE_ENOENT, "missing");
     sql("CREATE ROLE guest LOGIN PASSWORD 'secret'; GRANT USAGE ON SCHEMA public TO guest");
     check_refusal(create_with("user=guest&password=secret"), TROUPE_EPERM, "permission denied");
@@ -230,6 +235,44 @@ static void weaker_settings_are_overridden_and_notices_stay_unseen(void)
     writer.store->destroy(writer.store);
 }
 
+/* ---- beside other sessions ------------------------------------------------------------------- */
+
+/* The pages and index entries that the server reads for 50 batches, after `len` others. */
+static uint64_t cost_after(writer_t *writer, uint64_t len)
+{
+    static const char total[] =
+        "SELECT (SELECT sum(heap_blks_hit + heap_blks_read) FROM pg_statio_user_tables)"
+        " + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)";
+    uint64_t before = 0;
+    for (uint64_t i = 1; i <= len + 50; i++) {
+        const uint64_t seq = writer->turn;
+        /* The trigger of the last row has its session report what it has counted. */
+        const troupe_text_t type = i == len || i == len + 50 ? TEXT("report") : TEXT("");
+        REQUIRE_OK(writer_commit(writer, ROWS(ROW(APPEND, .seq = seq, .type = type),
+                                              ROW(PUT, .seq = seq), ROW(TRIM, .seq = seq - 1))));
+        before = i == len ? strtoull(sql(total), NULL, 10) : before;
+    }
+    return strtoull(sql(total), NULL, 10) - before;
+}
+
+static void batches_scan_no_table_and_cost_no_more_beside_a_long_snapshot(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    sql("CREATE FUNCTION hook() RETURNS trigger LANGUAGE plpgsql AS"
+        " $$ BEGIN PERFORM pg_stat_force_next_flush(); RETURN NEW; END $$;"
+        "CREATE TRIGGER hook BEFORE INSERT ON troupe_log FOR EACH ROW"
+        " WHEN (NEW.type = 'report') EXECUTE FUNCTION hook()");
+    PGconn *dump = PQconnectdb(server_url);
+    PQclear(PQexec(dump, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1"));
+    const uint64_t early = cost_after(&writer, 10);
+    CHECK_LE_U64(cost_after(&writer, 1000), 2 * early);
+    CHECK_STR(
+        sql("SELECT sum(seq_tup_read) FROM pg_stat_user_tables WHERE relname <> 'troupe_meta'"),
+        "0");
+    PQfinish(dump);
+    writer.store->destroy(writer.store);
+}
+
 /* ---- faults of the network ------------------------------------------------------------------- */
 
 static void a_silent_host_is_passed_over(void)
@@ -243,6 +286,30 @@ static void a_silent_host_is_passed_over(void)
     CHECK_OK(try_open(store));
     store->destroy(store);
     (void)close(silent);
+}
+
+static void an_interrupt_ends_the_wait_for_a_silent_host(void)
+{
+    uint16_t silent_port = 0;
+    const int silent = proxy_bind(true, &silent_port);
+    troupe_store_t *store = create_at(silent_port, 0);
+    store->interrupt(store);
+    check_refusal(store, TROUPE_EUNREACHABLE, "stopping");
+    (void)close(silent);
+}
+
+/* libpq reads the service file in the same call in which it looks the name up. */
+static void nobody_waits_for_a_start_that_libpq_blocks_in(void)
+{
+    char path[256];
+    trp_text_format(path, sizeof(path), "%s/services",
+                    getenv("POSTGRES_DIR")); /* NOLINT(concurrency-mt-unsafe) */
+    REQUIRE(mkfifo(path, 0600) == 0 &&
+            setenv("PGSERVICEFILE", path, 1) == 0); /* NOLINT(concurrency-mt-unsafe) */
+    troupe_store_t *store = create_with("service=shop");
+    store->interrupt(store);
+    check_refusal(store, TROUPE_EUNREACHABLE, "stopping");
+    (void)close(open(path, O_WRONLY | O_CLOEXEC));
 }
 
 static writer_t open_behind(proxy_t *proxy)
@@ -366,6 +433,22 @@ static void a_commit_that_no_standby_has_is_not_confirmed(void)
     writer.store->destroy(writer.store);
 }
 
+static void opens_that_wait_for_the_standby_hold_one_session(void)
+{
+    uint64_t id = 0;
+    troupe_store_t *store = engine_restart(writer_open(engine_create_empty(), 1).store);
+    sql("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+    sql("SELECT pg_reload_conf()");
+    uint64_t writer = 2;
+    CHECK_EVENTUALLY(store->open(store, writer++, 0, &id) == TROUPE_EUNREACHABLE, WAIT_MS);
+    CHECK_ERR(store->open(store, writer, 0, &id), TROUPE_EUNREACHABLE);
+    CHECK_NOT_NULL(strstr(store->problem, "synchronous standby"));
+    CHECK_STR(sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"), "1");
+    sql("ALTER SYSTEM RESET synchronous_standby_names");
+    sql("SELECT pg_reload_conf()");
+    store->destroy(store);
+}
+
 /* This case ends the first server, so it comes last. */
 static void writes_go_on_after_a_crash_and_a_failover(void)
 {
@@ -397,13 +480,17 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_refusal_has_its_error),
     CHECK_CASE(a_full_disk_loses_nothing),
     CHECK_CASE(weaker_settings_are_overridden_and_notices_stay_unseen),
+    CHECK_CASE(batches_scan_no_table_and_cost_no_more_beside_a_long_snapshot),
     CHECK_CASE(a_silent_host_is_passed_over),
+    CHECK_CASE(an_interrupt_ends_the_wait_for_a_silent_host),
+    CHECK_CASE(nobody_waits_for_a_start_that_libpq_blocks_in),
     CHECK_CASE(a_server_that_stops_reading_blocks_nobody),
     CHECK_CASE(a_batch_whose_answer_was_lost_is_stored_once),
     CHECK_CASE(a_writer_ends_its_own_stalled_backend),
     CHECK_CASE(a_stalled_writer_keeps_its_shards_until_it_is_ended),
     CHECK_CASE(a_stalled_first_claim_fails_no_other_batch),
     CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
+    CHECK_CASE(opens_that_wait_for_the_standby_hold_one_session),
     CHECK_CASE(writes_go_on_after_a_crash_and_a_failover),
 };
 

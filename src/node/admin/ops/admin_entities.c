@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The operation `entities`: all kinds and the store, or the place of one key. */
+/* The operation `entities`: all kinds and the store, or the place of one key. And `backup`. */
 
 #include <string.h>
 
@@ -48,6 +48,24 @@ static troupe_err_t entities_locate(trp_admin_session_t *session, const char *na
     trp_admin_reply_begin(session);
     trp_json_u64(&session->json, "shard", shard);
     entities_write_node(&session->json, session->node, uid);
+    return trp_admin_reply_send(session, false);
+}
+
+static bool entities_is_deserted(void *session)
+{
+    return trp_admin_is_deserted(session);
+}
+
+troupe_err_t trp_admin_backup(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    const troupe_err_t err =
+        trp_writer_backup(atomic_load(&session->node->entities->writer), request->target,
+                          entities_is_deserted, session, problem);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, problem);
+    }
+    trp_admin_reply_begin(session);
     return trp_admin_reply_send(session, false);
 }
 

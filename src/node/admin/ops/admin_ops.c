@@ -30,6 +30,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_DUMP] = trp_admin_dump,         [TRP_ADMIN_FOUND] = trp_admin_found,
         [TRP_ADMIN_TOP] = trp_admin_top,           [TRP_ADMIN_ENTITIES] = trp_admin_entities,
         [TRP_ADMIN_REQUEST] = trp_admin_pub,       [TRP_ADMIN_REPLY] = trp_admin_sub,
+        [TRP_ADMIN_BACKUP] = trp_admin_backup,
     };
     TRP_ASSERT((size_t)request->op < TRP_ARRAY_LEN(ops));
     TRP_ASSERT(ops[request->op] != NULL);

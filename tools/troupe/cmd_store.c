@@ -1,0 +1,306 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `troupe backup`, which a node carries out, and `troupe store`, which works on a database that no node uses. */
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/random.h"
+#include "base/text.h"
+#include "client.h"
+#include "entity/fence/rows.h"
+#include "print.h"
+#include "settings.h"
+#include "store/load.h"
+#include "store/rows.h"
+
+#define STORE_PAGE_LEN 1000u
+#define STORE_PAGE_SIZE (1024u * 1024u)
+#define STORE_BUFFER_SIZE_MAX ((size_t)64 * 1024 * 1024)
+#define STORE_BACKUP_MS INT32_MAX
+#define STORE_UNFINISHED                                                                           \
+    "(an unfinished import)" /* In place of a cluster's name, so that no node starts on it. */
+
+typedef struct store {
+    const char *label; /* For complaints, which must not show the URL. */
+    troupe_store_t *engine;
+    uint64_t writer; /* 0: it is not open. */
+    uint64_t turn;
+    trp_buf_t rows; /* That wait for a commit. */
+    uint64_t rows_len;
+} store_t;
+
+typedef struct store_page {
+    trp_buf_t *rows;
+    troupe_store_op_t op; /* That the rows get. */
+    troupe_err_t err;
+    uint32_t len;
+    size_t size;
+    size_t last_at;
+} store_page_t;
+
+static tool_exit_t store_finish(const tool_args_t *args, const char *key, uint64_t value)
+{
+    cJSON *result = cJSON_CreateObject();
+    cJSON_AddNumberToObject(result, key, (double)value);
+    (args->is_json ? print_json : print_fields)(result);
+    cJSON_Delete(result);
+    return TOOL_OK;
+}
+
+tool_exit_t tool_run_backup(const tool_args_t *args)
+{
+    char folder[PATH_MAX] = "";
+    char path[2 * PATH_MAX];
+    const bool is_relative = args->items[0][0] != '/';
+    if (args->items[0][0] == '\0' || (is_relative && getcwd(folder, sizeof(folder)) == NULL)) {
+        tool_complain("backup: give the file's whole path");
+        return TOOL_USAGE;
+    }
+    trp_text_format(path, sizeof(path), "%s%s%s", folder, is_relative ? "/" : "", args->items[0]);
+    cJSON *request = tool_request("backup");
+    cJSON *reply = NULL;
+    tool_client_t client;
+    if (request != NULL) {
+        tool_request_add(request, "target", path, strlen(path));
+    }
+    tool_exit_t code = tool_client_begin(&client, args, request);
+    if (code == TOOL_OK) {
+        code = tool_client_receive(&client, args->is_timed ? args->timeout_ms : STORE_BACKUP_MS,
+                                   &reply);
+        tool_client_close(&client);
+    }
+    if (code == TOOL_OK && args->is_json) {
+        print_json(reply);
+    }
+    cJSON_Delete(reply);
+    return code;
+}
+
+/* ---- a database without a node --------------------------------------------------------------- */
+
+static bool store_check(const store_t *store, troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        tool_complain("%s: %s", store->label,
+                      store->engine->problem[0] != '\0' ? store->engine->problem
+                                                        : troupe_err_text(err));
+    }
+    return err == TROUPE_OK;
+}
+
+static bool store_load(store_t *store, const char *url)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    trp_buf_init(&store->rows, STORE_BUFFER_SIZE_MAX);
+    if (trp_store_load(url, NULL, &store->engine, problem) != TROUPE_OK) {
+        tool_complain("%s: %s", store->label, problem);
+    }
+    return store->engine != NULL;
+}
+
+static bool store_open(store_t *store, const char *url)
+{
+    uint64_t writer = 0;
+    uint64_t id = 0;
+    if (!store_load(store, url) ||
+        !store_check(store, trp_random_system(&writer, sizeof(writer))) ||
+        !store_check(store, store->engine->open(store->engine, writer >> 1 | 1u, 0, &id))) {
+        return false;
+    }
+    store->writer = writer >> 1 | 1u;
+    store->turn = 1;
+    return true;
+}
+
+static void store_close(store_t *store)
+{
+    if (store->writer != 0) {
+        (void)!store->engine->end(store->engine, store->writer, store->turn);
+    }
+    if (store->engine != NULL) {
+        store->engine->destroy(store->engine);
+    }
+    trp_buf_fini(&store->rows);
+}
+
+static bool store_commit(store_t *store)
+{
+    troupe_store_row_t rows[STORE_PAGE_LEN / 4];
+    troupe_err_t err = TROUPE_OK;
+    for (trp_view_t rest = trp_buf_view(&store->rows); rest.size > 0 && err == TROUPE_OK;) {
+        troupe_store_batch_t batch = {store->writer, store->turn, rows, 0};
+        uint64_t turn = 0;
+        while (batch.len < TRP_ARRAY_LEN(rows) && trp_rows_take(&rest, &rows[batch.len])) {
+            batch.len++;
+        }
+        err = store->engine->commit(store->engine, &batch, &turn);
+        store->turn += err == TROUPE_OK;
+    }
+    trp_buf_clear(&store->rows);
+    return store_check(store, err);
+}
+
+static bool store_name_cluster(store_t *store, const char *name)
+{
+    const troupe_store_row_t row = trp_store_cluster_row(name);
+    return store_check(store, trp_rows_add(&store->rows, &row)) && store_commit(store);
+}
+
+static void store_on_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    store_page_t *page = context;
+    troupe_store_row_t change = *row;
+    (void)index;
+    change.op = page->op;
+    page->last_at = page->rows->size;
+    page->err = page->err == TROUPE_OK ? trp_rows_add(page->rows, &change) : page->err;
+    page->len++;
+    page->size += row->body.size;
+}
+
+/* Adds a page to `page->rows`, and moves the query past it. `after` has room for a key and one more byte. */
+static bool store_read(const store_t *store, troupe_store_query_t *query, store_page_t *page,
+                       char *after)
+{
+    if (TRP_STORE_OPTIONAL(store->engine, range_max) < TROUPE_STORE_KEYS) {
+        return store_check(store, TROUPE_EVERSION);
+    }
+    troupe_err_t err = store->engine->read(store->engine, query, 1, store_on_row, page);
+    err = err == TROUPE_OK ? page->err : err;
+    if (err != TROUPE_OK || page->len == 0) {
+        return store_check(store, err);
+    }
+    troupe_store_row_t last;
+    trp_view_t rest =
+        trp_view_make(page->rows->data + page->last_at, page->rows->size - page->last_at);
+    (void)trp_rows_take(&rest, &last);
+    const bool has_keys = query->range == TROUPE_STORE_KEYS;
+    const troupe_text_t text = has_keys ? last.key : last.name;
+    if (text.size > TROUPE_STORE_KEY_SIZE_MAX) {
+        return store_check(store, TROUPE_EBODY);
+    }
+    memcpy(after, text.data, text.size);
+    after[text.size] = '\0';
+    *(has_keys ? &query->from.key : &query->from.name) = (troupe_text_t){after, text.size + 1};
+    query->from.shard = last.shard;
+    query->from.seq = has_keys ? query->from.seq : last.seq + 1;
+    return true;
+}
+
+static bool store_copy_range(const store_t *from, store_t *to, troupe_store_range_t range,
+                             const troupe_store_row_t *key)
+{
+    char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
+    troupe_store_query_t query = {
+        range, {.shard = key->shard, .key = key->key}, STORE_PAGE_LEN, STORE_PAGE_SIZE};
+    for (;;) {
+        store_page_t page = {.rows = &to->rows,
+                             .op = range == TROUPE_STORE_LOG ? TROUPE_STORE_APPEND
+                                                             : TROUPE_STORE_PUT};
+        if (!store_read(from, &query, &page, after) ||
+            (to->rows.size >= STORE_PAGE_SIZE && !store_commit(to))) {
+            return false;
+        }
+        to->rows_len += page.len;
+        if (page.len < query.len_max && page.size < query.size_max) {
+            return true;
+        }
+    }
+}
+
+/* The records of the cluster and of its writers are left out. So are the shards: they have no owner, and their next
+ * epochs begin at the wall clock. */
+static bool store_copy(const store_t *from, store_t *to, trp_buf_t *keys)
+{
+    char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
+    troupe_store_query_t query = {TROUPE_STORE_KEYS, {.seq = INT64_MAX}, STORE_PAGE_LEN, 1};
+    troupe_store_query_t any = {TROUPE_STORE_KEYS, {.seq = TRP_STORE_OWN_SHARD - 1}, 1, 1};
+    bool is_good = store_read(to, &any, &(store_page_t){.rows = keys}, after);
+    if (is_good && keys->size > 0) {
+        tool_complain("store.url: the database has data; import needs an empty one");
+        return false;
+    }
+    is_good = is_good && store_name_cluster(to, STORE_UNFINISHED);
+    do {
+        troupe_store_row_t key;
+        trp_buf_clear(keys);
+        is_good = is_good && store_read(from, &query, &(store_page_t){.rows = keys}, after);
+        for (trp_view_t rest = trp_buf_view(keys); is_good && trp_rows_take(&rest, &key);) {
+            is_good = key.shard == TRP_STORE_OWN_SHARD ||
+                      (store_copy_range(from, to, TROUPE_STORE_CELLS, &key) &&
+                       store_copy_range(from, to, TROUPE_STORE_LOG, &key));
+        }
+    } while (is_good && keys->size > 0);
+    return is_good;
+}
+
+static bool store_import(store_t *to, const char *url, const char *path)
+{
+    store_t from = {.label = "the file"};
+    trp_buf_t keys;
+    trp_buf_init(&keys, STORE_BUFFER_SIZE_MAX);
+    const bool exists = access(path, F_OK) == 0;
+    if (!exists) {
+        tool_complain("store: the file to import does not exist");
+    }
+    const bool is_good =
+        exists && store_open(&from, path) && store_open(to, url) && store_copy(&from, to, &keys);
+    trp_buf_fini(&keys);
+    store_close(&from);
+    return is_good;
+}
+
+static tool_exit_t store_print_schema(void)
+{
+    store_t store = {.label = "store"};
+    const char *schema =
+        store_load(&store, "postgresql://") ? TRP_STORE_OPTIONAL(store.engine, schema) : NULL;
+    const bool is_good =
+        store.engine != NULL && store_check(&store, schema != NULL ? TROUPE_OK : TROUPE_EVERSION);
+    printf("%s", schema != NULL ? schema : "");
+    store_close(&store);
+    return is_good ? TOOL_OK : TOOL_FAILED;
+}
+
+static tool_exit_t store_change(const tool_args_t *args, const troupe_node_options_t *options)
+{
+    store_t store = {.label = "store.url"};
+    const bool is_import = args->len == 2;
+    if (options->store_url == NULL || (!is_import && tool_flag(args, "yes") == NULL)) {
+        tool_complain("store: %s",
+                      options->store_url == NULL
+                          ? "store.url is not set"
+                          : "adopt locks the present cluster out of its data; confirm with --yes");
+        return TOOL_USAGE;
+    }
+    const bool is_good = (is_import ? store_import(&store, options->store_url, args->items[1])
+                                    : store_open(&store, options->store_url)) &&
+                         store_name_cluster(&store, options->cluster_name);
+    store_close(&store);
+    return !is_good    ? TOOL_FAILED
+           : is_import ? store_finish(args, "rows", store.rows_len)
+                       : TOOL_OK;
+}
+
+tool_exit_t tool_run_store(const tool_args_t *args)
+{
+    const char *action = args->items[0];
+    if (strcmp(action, "schema") == 0 && args->len == 1) {
+        return store_print_schema();
+    }
+    if (strcmp(action, args->len == 1 ? "adopt" : "import") != 0) {
+        tool_complain("store: give schema, import FILE or adopt");
+        return TOOL_USAGE;
+    }
+    troupe_config_t *config = NULL;
+    tool_exit_t code = tool_load_config(args, &config);
+    if (code == TOOL_OK) {
+        code = store_change(args, troupe_config_node_options(config));
+    }
+    troupe_config_destroy(&config);
+    return code;
+}
