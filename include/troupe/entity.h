@@ -196,6 +196,30 @@ TROUPE_API troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info
  * file exists; EPERM: the engine makes no backups, or the folder is forbidden; EFULL; EINVAL. Since 0.3. */
 TROUPE_API troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path);
 
+/* ---- stored entities: any thread but a dispatcher; since 0.3 --------------------------------- */
+
+/* Takes a row, which is valid for the call. An error ends the walk, which returns it. */
+typedef troupe_err_t (*troupe_stored_fn)(void *user, const troupe_store_row_t *row);
+
+/* The next two read this node's store, and start no entity. They read page by page, so the result is no snapshot.
+ * `timeout_ms` is for each page. ENOENT: the node has no store; EUNREACHABLE: its store has failed or was refused;
+ * EBODY: a page is corrupt; ETIMEOUT, ESTOPPED, ETHREAD, ETOOBIG, EINVAL, ENOMEM. */
+
+/* Gives each stored key of the kind that begins with the key of `prefix`, by shard. A row has only its shard and its key.
+ * A deleted entity that has had events is listed too, because their number is kept. EVERSION: the engine cannot list. */
+TROUPE_API troupe_err_t troupe_entity_list(troupe_entity_t prefix, uint32_t timeout_ms,
+                                           troupe_stored_fn fn, void *user);
+/* Gives an entity's cells, whose `op` is PUT, and then its events, whose `op` is APPEND. The state is the cell without a
+ * name. It stands for the events up to its `seq`. */
+TROUPE_API troupe_err_t troupe_entity_show(troupe_entity_t entity, uint32_t timeout_ms,
+                                           troupe_stored_fn fn, void *user);
+
+/* Does what troupe_entity_delete does, also to an entity that cannot load: `restore` and `apply` are not called. Returns
+ * after the commit. EPERM: the kind is not durable, or holds durable topics; EBUSY: the entity is just ending, so try
+ * again; ETYPE: its owner has release 0.2; the errors of troupe_inbox_entity_ask. */
+TROUPE_API troupe_err_t troupe_inbox_entity_delete(troupe_inbox_t *inbox, troupe_entity_t entity,
+                                                   uint32_t timeout_ms);
+
 TROUPE_END_DECLS
 
 #endif

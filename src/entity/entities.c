@@ -21,6 +21,7 @@
 #include "net/link/link.h"
 
 #define ENTITIES_WIRE_TYPE "troupe.entity"
+#define ENTITIES_DELETE_TYPE "troupe.entity.delete"
 #define ENTITIES_LOCAL_TYPE "troupe.entity.local"
 #define ENTITIES_PEERS_MAX 8192u /* Members, and the link's other peers. */
 #define ENTITIES_LOOK_NS (2 * TRP_NS_PER_MS)
@@ -101,6 +102,9 @@ static troupe_err_t entities_register(trp_entities_t *entities)
     type.name = ENTITIES_WIRE_TYPE;
     type.size_max = TROUPE_BULK_SIZE_MAX;
     troupe_err_t err = trp_types_register(&runtime->types, &type, &entities->wire_type);
+    type.name = ENTITIES_DELETE_TYPE;
+    err =
+        err == TROUPE_OK ? trp_types_register(&runtime->types, &type, &entities->delete_type) : err;
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&runtime->types, ENTITIES_LOCAL_TYPE, TROUPE_BULK_SIZE_MAX,
                                        &entities->local_type);

@@ -104,7 +104,7 @@ typedef struct trp_entity {
     uint8_t key_size;
     bool has_started;
     bool has_failed;
-    bool is_deleted;
+    bool is_deleted; /* Or, while it is loading, about to be (state/erase.h). */
     trp_shard_t *shard;
     uint64_t position; /* The writer's, that its messages must wait for. */
     uint64_t seq;

@@ -163,9 +163,10 @@ struct trp_entities {
     trp_quorum_strategy_t strategy;
     troupe_type_t local_type; /* Of envelopes. */
     troupe_type_t wire_type;
-    trp_task_fn step_fn;   /* Placement's. */
-    trp_task_fn lanes_fn;  /* Takes a kind's index: its sets have changed. */
-    trp_task_fn routes_fn; /* Takes a trp_routes_change_t. */
+    troupe_type_t delete_type; /* Of the mail that state/erase.h takes. */
+    trp_task_fn step_fn;       /* Placement's. */
+    trp_task_fn lanes_fn;      /* Takes a kind's index: its sets have changed. */
+    trp_task_fn routes_fn;     /* Takes a trp_routes_change_t. */
 
     /* Any thread. */
     trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */

@@ -52,6 +52,24 @@ run 1 "$TROUPE" entities shop.odrers 7 "${AT[@]}"
 has ERR "no such kind"
 run 1 "$TROUPE" entities shop.orders "$(printf '%0256d' 0)" "${AT[@]}"
 has ERR "at most 255 bytes"
+
+# ---- stored entities
+run 0 "$TROUPE" call shop.orders.place '{"cents": 5}' --key 71 --timeout 20000 "${AT[@]}"
+run 0 "$TROUPE" entities shop.orders 71 --keys --json "${AT[@]}"
+has OUT '{"rows":[{"key":"71"}]}'
+run 0 "$TROUPE" entities shop.orders --keys --limit 1 "${AT[@]}"
+has OUT 7
+has ERR "raise --limit"
+run 0 "$TROUPE" entities shop.orders 7 --show "${AT[@]}"
+has OUT "shop."
+run 2 "$TROUPE" entities --keys "${AT[@]}"
+run 2 "$TROUPE" entities shop.orders 7 --delete "${AT[@]}"
+has ERR "confirm with --yes"
+run 0 "$TROUPE" entities shop.orders 7 --delete --yes --timeout 20000 "${AT[@]}"
+run 0 "$TROUPE" entities shop.orders 7 --show "${AT[@]}"
+lacks OUT "shop."
+run 1 "$TROUPE" entities troupe.topics news --delete --yes --timeout 20000 "${AT[@]}"
+has ERR "durable topics"
 kill -TERM "$SHOP"
 ended 0 "$SHOP"
 

@@ -390,6 +390,113 @@ static void an_unreadable_state_fails_its_entity_alone(void)
     scene_end();
 }
 
+/* ---- from outside ---------------------------------------------------------------------------- */
+
+/* Counts rows by their op. */
+static troupe_err_t count_row(void *user, const troupe_store_row_t *row)
+{
+    ((uint64_t *)user)[row->op]++;
+    return TROUPE_OK;
+}
+
+static troupe_err_t refuse_row(void *user, const troupe_store_row_t *row)
+{
+    (void)count_row(user, row);
+    return TROUPE_EEND;
+}
+
+static void check_rows(const char *key, uint64_t cells, uint64_t events)
+{
+    uint64_t lens[TROUPE_STORE_PUT + 1] = {0};
+    CHECK_OK(troupe_entity_show(troupe_entity(scene.kinds[0], key), PATIENCE_MS, count_row, lens));
+    CHECK_EQ_U64(lens[TROUPE_STORE_PUT], cells);
+    CHECK_EQ_U64(lens[TROUPE_STORE_APPEND], events);
+}
+
+static troupe_err_t delete_from(uint32_t node, const char *key)
+{
+    return troupe_inbox_entity_delete(scene.inboxes[node], troupe_entity(scene.kinds[node], key),
+                                      PATIENCE_MS);
+}
+
+static void stored_keys_are_listed_page_by_page(void)
+{
+    char key[16];
+    uint64_t lens[4] = {0};
+    scene_prepare(2, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 600; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        (void)scene_do(0, key, i % 2 == 0 ? "add?" : "compact?");
+    }
+    const troupe_entity_t all = troupe_entity(scene.kinds[1], NULL);
+    CHECK_OK(troupe_entity_list(all, PATIENCE_MS, count_row, &lens[0]));
+    CHECK_OK(troupe_entity_list(troupe_entity(all.kind, "5"), PATIENCE_MS, count_row, &lens[1]));
+    CHECK_ERR(troupe_entity_list(all, PATIENCE_MS, refuse_row, &lens[2]), TROUPE_EEND);
+    CHECK_ERR(troupe_entity_list(all, PATIENCE_MS, NULL, NULL), TROUPE_EINVAL);
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 1, 1000));
+    for (uint32_t i = 0; i < 10; i++) { /* Some are given up in the queue, and some in the store. */
+        CHECK_ERR(troupe_entity_list(all, 700, count_row, &lens[3]), TROUPE_ETIMEOUT);
+    }
+    CHECK(lens[0] == 600 && lens[1] == 111 && lens[2] == 1 && lens[3] == 0);
+    scene_end();
+}
+
+static void an_entity_that_cannot_load_is_shown_and_deleted(void)
+{
+    scene_prepare(2, true);
+    scene_begin();
+    const char *key = scene_key_on(1);
+    (void)scene_do(0, key, "corrupt?");
+    for (uint32_t i = 0; i < 2500; i++) {
+        scene_tell(0, key, "add");
+    }
+    (void)scene_do(0, key, "timers?");
+    (void)scene_do(0, key, "stop?");
+    CHECK_ERR(scene_ask(0, key, "get?", PATIENCE_MS, NULL), TROUPE_EBODY);
+    check_rows(key, 3, 2500);
+    const uint64_t starts = scene.starts;
+    CHECK_OK(delete_from(0, key));
+    CHECK_EQ_U64(scene.starts, starts);
+    check_rows(key, 1, 0);
+    const answer_t answer = scene_do(0, key, "add?");
+    CHECK(answer.count == 1 && answer.seq == 2501);
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_EQ_U64(scene.ticks[1], 0);
+    CHECK_EQ_U64(scene_info(1).loading, 0);
+    scene_check_balance(0);
+    scene_check_balance(1);
+    scene_end();
+}
+
+static void a_deletion_from_outside_loses_no_mail(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    (void)scene_do(0, "runs", "add?");
+    (void)scene_do(0, "runs", "timers?");
+    REQUIRE_OK(troupe_sim_store_full(scene.sim, true));
+    CHECK_OK(delete_from(0, "runs"));
+    CHECK_OK(delete_from(0, "unknown"));
+    check_rows("runs", 1, 0);
+    check_rows("unknown", 0, 0);
+    REQUIRE_OK(troupe_sim_store_full(scene.sim, false));
+    (void)scene_do(0, "loads", "corrupt?");
+    (void)scene_do(0, "loads", "stop?");
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 100));
+    scene_tell(0, "loads", "add");
+    CHECK_OK(delete_from(0, "loads"));
+    CHECK_EQ_U64(scene_do(0, "loads", "get?").count, 1);
+    scene_check_balance(0);
+    scene_end();
+    scene_prepare(0, false);
+    scene_begin();
+    CHECK_ERR(delete_from(0, "ann"), TROUPE_EPERM);
+    CHECK_ERR(troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), 0, count_row, NULL),
+              TROUPE_ENOENT);
+    scene_end();
+}
+
 /* ---- timers ---------------------------------------------------------------------------------- */
 
 static void timers_that_were_missed_fire_once(void)
@@ -431,6 +538,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time),
     CHECK_CASE(numbers_go_on_after_all_events_were_removed),
     CHECK_CASE(an_unreadable_state_fails_its_entity_alone),
+    CHECK_CASE(stored_keys_are_listed_page_by_page),
+    CHECK_CASE(an_entity_that_cannot_load_is_shown_and_deleted),
+    CHECK_CASE(a_deletion_from_outside_loses_no_mail),
     CHECK_CASE(timers_that_were_missed_fire_once),
 };
 

@@ -1,14 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* `troupe entities`: a node's kinds and its store, or the place of one key. */
+/* `troupe entities`: a node's kinds and its store, the place of one key, and stored entities. */
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/attr.h"
 #include "client.h"
 #include "print.h"
+
+#define ENTITIES_LIMIT 10000u
 
 static void entities_print(const cJSON *reply)
 {
@@ -27,21 +30,75 @@ static void entities_print(const cJSON *reply)
     }
 }
 
+static void entities_print_rows(const tool_args_t *args, const cJSON *reply)
+{
+    static const print_column_t columns[] = {
+        {"ROW", "row", false},   {"SEQ", "seq", true},         {"TIME_MS", "time_ms", true},
+        {"TYPE", "type", false}, {"VERSION", "version", true}, {"SIZE", "size", true},
+        {"BODY", "body", false},
+    };
+    const cJSON *rows = cJSON_GetObjectItemCaseSensitive(reply, "rows");
+    if (tool_flag(args, "show") != NULL) {
+        print_table(rows, columns, TRP_ARRAY_LEN(columns));
+    }
+    for (const cJSON *row = rows != NULL ? rows->child : NULL;
+         row != NULL && tool_flag(args, "keys") != NULL; row = row->next) {
+        char *key = print_cell(row, "key");
+        printf("%s\n", key != NULL ? key : "");
+        free(key);
+    }
+    if (cJSON_HasObjectItem(reply, "cut")) {
+        tool_complain("there is more; raise --limit");
+    }
+}
+
+/* NULL: the flags are wrong, which it has said. */
+static const char *entities_choose(const tool_args_t *args)
+{
+    const bool has_keys = tool_flag(args, "keys") != NULL;
+    const bool has_rows = tool_flag(args, "show") != NULL;
+    const bool is_delete = tool_flag(args, "delete") != NULL;
+    if (has_keys + has_rows + is_delete > (args->len > 0)) {
+        tool_complain("entities: give a KIND, and only one of --keys, --show and --delete");
+        return NULL;
+    }
+    if (is_delete && tool_flag(args, "yes") == NULL) {
+        tool_complain(
+            "entities: --delete removes the state, events and timers for good; confirm with --yes");
+        return NULL;
+    }
+    return has_keys    ? "entity_keys"
+           : has_rows  ? "entity_rows"
+           : is_delete ? "entity_delete"
+                       : "entities";
+}
+
 tool_exit_t tool_run_entities(const tool_args_t *args)
 {
     static const char *const fields[] = {"target", "key"};
-    cJSON *request = tool_request("entities");
+    const char *op = entities_choose(args);
+    if (op == NULL) {
+        return TOOL_USAGE;
+    }
+    const bool is_stored = strcmp(op, "entities") != 0;
+    cJSON *request = tool_request(op);
     cJSON *reply = NULL;
+    if (is_stored) {
+        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", ENTITIES_LIMIT));
+    }
     for (size_t i = 0; request != NULL && i < args->len && i < TRP_ARRAY_LEN(fields); i++) {
         tool_request_add(request, fields[i], args->items[i], strlen(args->items[i]));
     }
-    tool_exit_t code = tool_call(args, request, &reply);
+    tool_exit_t code = tool_call_rows(args, request, "rows", &reply);
     if (code != TOOL_OK) {
         return code;
     }
     cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
     if (args->is_json) {
         print_json(reply);
+    } else if (is_stored) {
+        entities_print_rows(args, reply);
     } else if (args->len > 0) {
         print_fields(reply);
     } else {

@@ -14,6 +14,15 @@ static const tool_flag_t tool_node_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+static const tool_flag_t tool_entities_flags[] = {
+    {TOOL_FLAG_BOOL, "keys", "", "list the stored keys of KIND that begin with KEY"},
+    {TOOL_FLAG_BOOL, "show", "", "show the stored state, timers and events of KEY"},
+    {TOOL_FLAG_BOOL, "delete", "", "delete the entity of KEY, also if it cannot load"},
+    {TOOL_FLAG_BOOL, "yes", "", "confirm --delete"},
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many keys or rows; 10000, and 0 for all"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
 static const tool_flag_t tool_store_flags[] = {
     {TOOL_FLAG_TEXT, "config", "FILE", "read this YAML file"},
     {TOOL_FLAG_BOOL, "yes", "", "confirm that adopt locks the present cluster out"},
@@ -225,7 +234,7 @@ const tool_command_t tool_commands[] = {
      tool_dump_flags, false, false, tool_run_dump},
     {"entities", "[KIND [KEY]]", "the node's kinds of entities and its store; the place of a key",
      "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0,
-     2, tool_no_flags, false, false, tool_run_entities},
+     2, tool_entities_flags, false, false, tool_run_entities},
     {"backup", "FILE", "write a snapshot of the node's SQLite store to a new file",
      "The node writes FILE, as its own user, and goes on working meanwhile. For PostgreSQL, use\n"
      "pg_dump.\n",

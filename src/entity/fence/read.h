@@ -8,9 +8,11 @@
 #ifndef TROUPE_ENTITY_FENCE_READ_H
 #define TROUPE_ENTITY_FENCE_READ_H
 
+#include <troupe/ref.h>
 #include <troupe/store.h>
 
 #include "base/buf.h"
+#include "base/latch.h"
 #include "base/list.h"
 
 typedef struct trp_dispatcher trp_dispatcher_t;
@@ -23,9 +25,11 @@ struct trp_read {
      * `op` is CLAIM if this writer owns it, FREE if nobody does, and otherwise 0, with the owner's node as `version`.
      * If `from.version` is set, the look is at the writer with that id instead: a row with its turn as `seq`, or none. */
     troupe_store_query_t query;
-    /* Runs in a task of the dispatcher, and takes the read over. */
+    /* Runs in a task of the dispatcher, and takes the read over. NULL: a thread waits at `answered` instead. */
     void (*done)(trp_dispatcher_t *d, trp_read_t *read);
-    uint64_t owner; /* These three are the caller's. */
+    trp_latch_t answered;
+    uint64_t owner; /* These four are the caller's. */
+    troupe_ref_t asker;
     void (*fn)(void);
     void *context;
     /* The result. */
@@ -37,7 +41,8 @@ struct trp_read {
     /* The writer's. */
     uint32_t dispatcher;
     uint32_t len;
-    bool has_failed; /* Once, with an error that may be the whole store's. */
+    bool has_failed;   /* Once, with an error that may be the whole store's. */
+    bool is_abandoned; /* Under its mutex. */
     size_t size;
     uint64_t after;
     char texts[];

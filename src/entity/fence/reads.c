@@ -138,6 +138,20 @@ static void reads_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     trp_read_destroy(read);
 }
 
+static void reads_wake(trp_writer_t *writer, trp_read_t *read)
+{
+    const trp_latch_t *answered = &read->answered;
+    pthread_mutex_lock(&writer->mutex);
+    const bool is_abandoned = read->is_abandoned;
+    const bool is_asleep = trp_latch_set(&read->answered);
+    pthread_mutex_unlock(&writer->mutex);
+    if (is_abandoned) {
+        trp_read_destroy(read);
+    } else if (is_asleep) {
+        trp_latch_wake(answered);
+    }
+}
+
 /* Leaves those in the group that could not be posted. */
 static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
 {
@@ -154,6 +168,8 @@ static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
             pthread_mutex_lock(&writer->mutex);
             trp_list_push_back(&writer->reads, &read->link);
             pthread_mutex_unlock(&writer->mutex);
+        } else if (read->done == NULL) {
+            reads_wake(writer, read);
         } else if (trp_runtime_post_task(writer->options.runtime, read->dispatcher, &task) !=
                    TROUPE_OK) {
             group->reads[left++] = read;

@@ -294,6 +294,18 @@ void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read
     writer_wake(writer);
 }
 
+void trp_writer_abandon(trp_writer_t *writer, trp_read_t *read)
+{
+    pthread_mutex_lock(&writer->mutex);
+    const bool is_in_use = !trp_list_is_linked(&read->link) && !trp_latch_is_set(&read->answered);
+    read->is_abandoned = true;
+    trp_list_unlink(&read->link);
+    pthread_mutex_unlock(&writer->mutex);
+    if (!is_in_use) {
+        trp_read_destroy(read);
+    }
+}
+
 troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len)
 {
     const trp_view_t spared = trp_view_make(nodes, len * sizeof(*nodes));

@@ -7,6 +7,7 @@
 #include "entity/kind.h"
 #include "entity/lane/instance.h"
 #include "entity/lane/wake.h"
+#include "entity/state/erase.h"
 #include "entity/state/lease.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
@@ -263,6 +264,10 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
         TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
     trp_message_t *message = TRP_LIKELY(entity != NULL) ? trp_envelope_open(local, envelope) : NULL;
     if (TRP_UNLIKELY(message == NULL)) {
+        return;
+    }
+    if (TRP_UNLIKELY(message->type == local->entities->delete_type.id)) {
+        trp_erase_take(local, entity, message);
         return;
     }
     troupe_actor_t *cell = entity->cell;

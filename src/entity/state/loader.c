@@ -180,7 +180,8 @@ static bool loader_try_page(trp_local_t *local, trp_read_t *read)
 {
     troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
     loader_page_t page = {.read = read, .what = "store"};
-    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 &&
+        !trp_entity_of(cell)->is_deleted) {
         if (!trp_lease_holds(local, trp_entity_of(cell)->shard)) {
             return false;
         }

@@ -44,6 +44,9 @@
     X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
     X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
     X(ENTITIES, "entities", 0)                                                                     \
+    X(ENTITY_KEYS, "entity_keys", TRP_ADMIN_HAS_TARGET)                                            \
+    X(ENTITY_ROWS, "entity_rows", TRP_ADMIN_HAS_TARGET)                                            \
+    X(ENTITY_DELETE, "entity_delete", TRP_ADMIN_HAS_TARGET)                                        \
     X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                      \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \

@@ -1,11 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The operation `entities`: all kinds and the store, or the place of one key. And `backup`. */
+/* The operation `entities`: all kinds and the store, or the place of one key. Also `backup`, and the
+ * operations on stored entities. */
 
 #include <string.h>
 
 #include "entity/kind.h"
+#include "entity/state/timers.h"
 #include "node/admin/ops/admin_ops.h"
 #include "node/monitor/entity_report.h"
 
@@ -49,6 +51,100 @@ static troupe_err_t entities_locate(trp_admin_session_t *session, const char *na
     trp_json_u64(&session->json, "shard", shard);
     entities_write_node(&session->json, session->node, uid);
     return trp_admin_reply_send(session, false);
+}
+
+/* ---- stored entities ------------------------------------------------------------------------- */
+
+typedef struct entities_walk {
+    trp_admin_session_t *session;
+    uint32_t left;      /* Rows, until the limit. */
+    troupe_err_t error; /* Of the connection. */
+} entities_walk_t;
+
+static const char *entities_name_row(const troupe_store_row_t *row)
+{
+    if (row->op == TROUPE_STORE_APPEND) {
+        return "event";
+    }
+    if (row->name.size == 0) {
+        return row->type.size > 0 ? "state" : "deleted";
+    }
+    return trp_cell_is_timer(row) ? "timer" : "cell";
+}
+
+static troupe_err_t entities_on_row(void *user, const troupe_store_row_t *row)
+{
+    entities_walk_t *walk = user;
+    trp_json_t *json = &walk->session->json;
+    if (walk->left-- == 0) {
+        return TROUPE_EEND;
+    }
+    trp_json_object_begin(json, NULL);
+    if (row->op == 0) {
+        trp_json_bytes(json, "key", row->key.data, row->key.size);
+    } else {
+        trp_json_text(json, "row", entities_name_row(row));
+        trp_json_bytes(json, "name", row->name.data, row->name.size);
+        trp_json_u64(json, "seq", row->seq);
+        trp_json_u64(json, "time_ms", row->time_ms);
+        trp_json_bytes(json, "type", row->type.data, row->type.size);
+        trp_json_u64(json, "version", row->version);
+        trp_json_u64(json, "size", row->body.size);
+        trp_json_bytes(json, "body", row->body.data,
+                       trp_min(row->body.size, TROUPE_ENTITY_BODY_SIZE_MAX));
+    }
+    trp_json_object_end(json);
+    walk->error = trp_admin_rows_next(walk->session, "rows");
+    return walk->error;
+}
+
+static const char *entities_explain(troupe_err_t err)
+{
+    switch (err) {
+    case TROUPE_ENOENT:
+        return "this node has no store; ask one that has store.url";
+    case TROUPE_ETOOBIG:
+        return "a key has at most 255 bytes";
+    case TROUPE_EPERM:
+        return "the kind is not durable, or it holds durable topics";
+    case TROUPE_ETYPE:
+        return "the key's owner has release 0.2, which cannot delete an entity on request";
+    case TROUPE_EBUSY:
+        return "the entity is just ending or moving; try again";
+    case TROUPE_EUNREACHABLE:
+    case TROUPE_ETIMEOUT:
+        return "the store or the key's owner does not answer; see `troupe entities`";
+    default:
+        return NULL;
+    }
+}
+
+troupe_err_t trp_admin_stored(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    const troupe_entity_t entity = {entities_find(session->node, request->target),
+                                    {(const char *)request->key.data, request->key.size}};
+    entities_walk_t walk = {session, request->limit != 0 ? request->limit : UINT32_MAX, TROUPE_OK};
+    troupe_inbox_t *inbox = NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (entity.kind == NULL) {
+        return trp_admin_refuse(session, TROUPE_ENOENT, "no such kind; see `troupe entities`");
+    }
+    if (request->op == TRP_ADMIN_ENTITY_DELETE) {
+        err = troupe_inbox_open(&session->node->base, NULL, &inbox);
+        err =
+            err == TROUPE_OK ? troupe_inbox_entity_delete(inbox, entity, request->timeout_ms) : err;
+        troupe_inbox_close(&inbox);
+        trp_admin_reply_begin(session);
+        return err == TROUPE_OK ? trp_admin_reply_send(session, false)
+                                : trp_admin_refuse(session, err, entities_explain(err));
+    }
+    trp_admin_rows_begin(session, "rows");
+    err = (request->op == TRP_ADMIN_ENTITY_KEYS ? troupe_entity_list : troupe_entity_show)(
+        entity, request->timeout_ms, entities_on_row, &walk);
+    if (err == TROUPE_OK || err == TROUPE_EEND) {
+        return trp_admin_rows_end(session, err == TROUPE_EEND);
+    }
+    return walk.error != TROUPE_OK ? err : trp_admin_refuse(session, err, entities_explain(err));
 }
 
 static bool entities_is_deserted(void *session)

@@ -47,6 +47,7 @@ troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session,
                                    const trp_admin_request_t *request);
 
 /* admin_entities.c */
+troupe_err_t trp_admin_stored(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_backup(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_entities(trp_admin_session_t *session, const trp_admin_request_t *request);
 

@@ -1,0 +1,125 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/state/erase.h"
+
+#include "actor/api/mailbox.h"
+#include "actor/api/send.h"
+#include "base/number.h"
+#include "entity/fence/rows.h"
+#include "entity/state/lease.h"
+#include "entity/state/stored.h"
+#include "entity/state/transaction.h"
+
+#define ERASE_PAGE_LEN 2000u
+#define ERASE_PAGE_SIZE (1024u * 1024u)
+
+static void erase_on_page(trp_dispatcher_t *d, trp_read_t *read);
+
+static troupe_err_t erase_read(trp_entity_t *entity, troupe_ref_t asker, troupe_store_query_t query)
+{
+    troupe_kind_t *kind = trp_entity_config(entity)->kind;
+    query.from.shard = kind->id + entity->shard->number;
+    query.from.key = trp_entity_key(entity);
+    query.len_max = entity->has_started ? 1 : ERASE_PAGE_LEN;
+    query.size_max = ERASE_PAGE_SIZE;
+    trp_read_t *read = trp_read_create(&query);
+    if (read == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    read->done = erase_on_page;
+    read->owner = entity->cell->id;
+    read->asker = asker;
+    trp_writer_read(atomic_load(&kind->entities->writer), entity->cell->dispatcher->index, read);
+    return TROUPE_OK;
+}
+
+static troupe_err_t erase_finish(troupe_actor_t *self, troupe_ref_t asker)
+{
+    const troupe_err_t err = troupe_entity_delete(self);
+    return err == TROUPE_OK ? troupe_tell(self, asker, TROUPE_TYPE_BYTES, NULL, 0) : err;
+}
+
+/* The log comes first, for its last number. The state is deleted last, so the entity never loads with a part of its data. */
+static troupe_err_t erase_take_rows(trp_entity_t *entity, const trp_read_t *read)
+{
+    const bool has_cells = read->query.range == TROUPE_STORE_CELLS;
+    troupe_store_row_t row = {0};
+    troupe_err_t err = read->error;
+    for (trp_view_t rows = trp_buf_view(&read->rows);
+         err == TROUPE_OK && trp_rows_take(&rows, &row);) {
+        if (row.name.size == 0) {
+            entity->seq = trp_max(entity->seq, row.seq);
+        } else {
+            err = trp_transaction_write(
+                entity,
+                &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row.key, .name = row.name});
+        }
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (read->is_full || !has_cells) { /* The next page of cells lacks those that were deleted. */
+        const troupe_store_query_t log = {TROUPE_STORE_LOG, .from.seq = row.seq + 1};
+        const troupe_store_query_t cells = {TROUPE_STORE_CELLS, .from.name = {"", has_cells}};
+        trp_transaction_settle(entity->cell->dispatcher, entity->cell);
+        return erase_read(entity, read->asker, read->is_full && !has_cells ? log : cells);
+    }
+    trp_cell_set_loading(entity->cell, false);
+    atomic_fetch_sub(&trp_entity_config(entity)->kind->loading, 1);
+    entity->is_deleted = false;
+    entity->has_started = true;
+    return erase_finish(entity->cell, read->asker);
+}
+
+static void erase_take_page(troupe_actor_t *self, void *context)
+{
+    const trp_read_t *read = context;
+    trp_entity_t *entity = trp_entity_of(self);
+    const troupe_err_t err =
+        entity->has_started ? erase_finish(self, read->asker) : erase_take_rows(entity, read);
+    if (err != TROUPE_OK) {
+        trp_stored_report(entity, "delete", entity->seq, err);
+        trp_ask_reply_fail(self->dispatcher, read->asker, err);
+        trp_fail(self->dispatcher, self, err);
+    }
+}
+
+static bool erase_is_ending(const troupe_actor_t *cell)
+{
+    return cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0 ||
+           trp_entity_of(cell)->has_failed;
+}
+
+static void erase_on_page(trp_dispatcher_t *d, trp_read_t *read)
+{
+    troupe_actor_t *cell = trp_cell_find(d, read->owner);
+    if (erase_is_ending(cell) || trp_shard_is_lost(trp_local_of(d), trp_entity_of(cell)->shard)) {
+        trp_ask_reply_fail(d, read->asker, TROUPE_EBUSY);
+    } else {
+        trp_activation_call(d, cell, false, erase_take_page, read);
+    }
+    trp_read_destroy(read);
+}
+
+/* This may run inside another actor's callback, so even an entity that runs is deleted only after a read. */
+void trp_erase_take(trp_local_t *local, trp_entity_t *entity, trp_message_t *request)
+{
+    trp_dispatcher_t *d = local->d;
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    const troupe_ref_t asker = trp_message_sender(d, request);
+    troupe_err_t err = TROUPE_OK;
+    trp_balance_take(d, TRP_USER);
+    trp_message_free(&d->pool, request);
+    if (!config->options.is_durable || config->extension.on_cell != NULL) {
+        err = TROUPE_EPERM;
+    } else if (erase_is_ending(entity->cell) || entity->is_deleted) {
+        err = TROUPE_EBUSY;
+    } else {
+        err = erase_read(entity, asker, (troupe_store_query_t){.range = TROUPE_STORE_LOG});
+        entity->is_deleted = err == TROUPE_OK && !entity->has_started;
+    }
+    if (err != TROUPE_OK) {
+        trp_ask_reply_fail(d, asker, err);
+    }
+}
