@@ -17,9 +17,10 @@
 #define PLAN_STOP_MS 120000u /* For a node that still stops when its plan is over. */
 
 static const char *const plan_names[TRP_FAULT_KINDS] = {
-    "partition", "cut",      "delay",       "bandwidth",    "break",     "silence",
-    "pause",     "crash",    "stop",        "loss",         "late",      "drift",
-    "dns-slow",  "dns-fail", "store-delay", "store-outage", "store-loss"};
+    "partition",    "cut",        "delay",      "bandwidth",  "break",
+    "silence",      "pause",      "crash",      "stop",       "loss",
+    "late",         "drift",      "dns-slow",   "dns-fail",   "store-delay",
+    "store-outage", "store-loss", "store-full", "store-copy", "store-restore"};
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -308,6 +309,30 @@ static void plan_set_host(const trp_plan_player_t *player, uint32_t i)
     (void)!troupe_sim_store_outage(sim, i, trp_plan_has(player, TRP_FAULT_STORE_OUTAGE, i));
 }
 
+/* A fault begins or ends. */
+static void plan_set_store(trp_plan_player_t *player, const trp_fault_t *fault, bool is_begin)
+{
+    troupe_sim_t *sim = player->sim;
+    bool is_full = false;
+    for (uint32_t i = 0; i < player->plan->len; i++) {
+        is_full |= player->is_active[i] && player->plan->items[i].kind == TRP_FAULT_STORE_FULL;
+    }
+    if (fault->kind == TRP_FAULT_STORE_FULL) {
+        (void)!troupe_sim_store_full(sim, is_full);
+    } else if (fault->kind == TRP_FAULT_STORE_RESTORE && is_begin) {
+        (void)!troupe_sim_store_backup(sim);
+    } else if (fault->kind == TRP_FAULT_STORE_RESTORE &&
+               troupe_sim_store_restore(sim) == TROUPE_OK) {
+        player->restored_ms = troupe_sim_now_ms(sim);
+    }
+    for (uint32_t i = 0; fault->kind == TRP_FAULT_STORE_COPY && i < trp_world.hosts_len; i++) {
+        if (plan_hits(fault->from, i) &&
+            (is_begin || !trp_plan_has(player, TRP_FAULT_STORE_COPY, i))) {
+            (void)!troupe_sim_store_copy(sim, i, is_begin);
+        }
+    }
+}
+
 uint64_t trp_plan_play(trp_plan_player_t *player)
 {
     const uint64_t now = troupe_sim_now_ms(player->sim);
@@ -328,8 +353,11 @@ uint64_t trp_plan_play(trp_plan_player_t *player)
             }
         }
         const bool is_active = now >= begin && now < end;
-        has_changed = has_changed || is_active != player->is_active[i];
-        player->is_active[i] = is_active;
+        if (is_active != player->is_active[i]) {
+            has_changed = true;
+            player->is_active[i] = is_active;
+            plan_set_store(player, fault, is_active);
+        }
         const uint64_t change = now < begin ? begin : end;
         next = change > now && change < next ? change : next;
     }

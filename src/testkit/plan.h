@@ -37,7 +37,10 @@ typedef enum trp_fault_kind {
     TRP_FAULT_DNS_FAIL,
     TRP_FAULT_STORE_DELAY, /* VALUE: milliseconds for each call. */
     TRP_FAULT_STORE_OUTAGE,
-    TRP_FAULT_STORE_LOSS, /* VALUE: answers to commits that are lost. */
+    TRP_FAULT_STORE_LOSS,    /* VALUE: answers to commits that are lost. */
+    TRP_FAULT_STORE_FULL,    /* For all nodes, as is the restore. */
+    TRP_FAULT_STORE_COPY,    /* The nodes reach a copy from the fault's beginning. */
+    TRP_FAULT_STORE_RESTORE, /* A backup at the beginning, which is restored at the end. */
     TRP_FAULT_KINDS,
 } trp_fault_kind_t;
 
@@ -89,6 +92,7 @@ typedef struct trp_plan_player {
     /* A fault begins; a fault has ended a process. Either may be NULL. */
     void (*on_begin)(const trp_fault_t *fault);
     void (*on_ended)(const trp_fault_t *fault, uint32_t index);
+    uint64_t restored_ms; /* When the store was last restored; 0: never. */
     bool has_begun[TRP_PLAN_FAULTS_MAX];
     bool is_active[TRP_PLAN_FAULTS_MAX];
     uint32_t lost; /* One bit for each node. */

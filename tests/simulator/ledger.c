@@ -9,6 +9,7 @@
 
 #include "base/random.h"
 #include "entity/shards.h"
+#include "simulator/database.h"
 #include "simulator/membership.h"
 
 #define LEDGER_KEYS 3u
@@ -18,6 +19,7 @@
 #define LEDGER_TIMEOUT_MS 8000u
 #define LEDGER_VALUES_MAX 65536u
 #define LEDGER_COMPACT_LEN 16u
+#define LEDGER_LEASE_MS 6000u  /* With a margin. */
 #define LEDGER_DRIFT_PPM 45000 /* Leases allow clocks to differ by 5 %. */
 
 typedef enum ledger_kind { LEDGER_BOOK, LEDGER_ROOM, LEDGER_CLOCK, LEDGER_KINDS } ledger_kind_t;
@@ -31,8 +33,10 @@ typedef struct item {
     uint32_t is_ask;
     uint64_t value; /* Unique. */
     uint64_t stamp; /* Counts the sender's messages to this entity. */
-    uint64_t epoch; /* These two are set by the entity. */
+    uint64_t epoch; /* The rest is set by the entity. */
     uint64_t count;
+    uint32_t handler; /* Its life. */
+    uint32_t handled_ms;
 } item_t;
 
 /* What is known of one key. */
@@ -67,7 +71,8 @@ typedef struct client {
 
 static account_t accounts[2 * LEDGER_KEYS + 1];
 static uint64_t values_len;
-static uint64_t confirmed[LEDGER_VALUES_MAX]; /* The seq of each confirmed value of a book. */
+static item_t confirmed[LEDGER_VALUES_MAX]; /* Of books, by value. The others have the count 0. */
+static bool has_lost_commits[RECORD_LIVES_MAX];
 static uint8_t stored[LEDGER_VALUES_MAX];
 static uint64_t stored_epoch;
 
@@ -106,6 +111,10 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
     if (plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host)) {
         return EXCUSE_PAUSE;
     }
+    if (account_is_durable(account) && database_may_lose() != EXCUSE_NONE &&
+        (record.is_copy_harmful || record_now() < record.restored_ms + LEDGER_LEASE_MS)) {
+        return database_may_lose(); /* The database does not know of the other owner. */
+    }
     const bool is_apart = !account_is_durable(account) && account->owner != NULL &&
                           !membership_are_one_cluster(life, account->owner);
     return is_apart ? EXCUSE_SECOND_CLUSTER : excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
@@ -127,6 +136,9 @@ static excuse_t may_lose(void)
         excuse, excuse_if(plan_has(TRP_FAULT_LATE, TRP_FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
     excuse = excuse_either(
         excuse, excuse_if(plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX),
+                          EXCUSE_STORE));
+    excuse = excuse_either(
+        excuse, excuse_if(plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX),
                           EXCUSE_STORE));
     return excuse_either(excuse,
                          excuse_if(stops == (1u << record.plan->nodes) - 1, EXCUSE_ALL_STOP));
@@ -217,6 +229,8 @@ static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
     entity_check_item(entity, &item);
     item.epoch = troupe_entity_epoch(self);
     item.count = entity->count + 1;
+    item.handler = entity->life->index;
+    item.handled_ms = (uint32_t)record_now();
     if (entity->account->kind == LEDGER_BOOK) {
         MUST(troupe_entity_append(self, TROUPE_TYPE_BYTES, &item, sizeof(item)));
     } else {
@@ -257,10 +271,11 @@ static void store_check_item(void *context, size_t index, const troupe_store_row
 {
     item_t item;
     store_copy_item(&item, index, row);
-    if (record_check("durable",
-                     ++stored[item.value] > 1 || item.count != row->seq ||
-                         (confirmed[item.value] != 0 && confirmed[item.value] != row->seq),
-                     EXCUSE_NONE)) {
+    if (record_check(
+            "durable",
+            ++stored[item.value] > 1 || item.count != row->seq ||
+                (confirmed[item.value].count != 0 && confirmed[item.value].count != row->seq),
+            EXCUSE_NONE)) {
         record_fail("durable", "event %" PRIu64 " of book/%s is a duplicate, or is misplaced",
                     row->seq, (const char *)context);
     }
@@ -269,6 +284,62 @@ static void store_check_item(void *context, size_t index, const troupe_store_row
                     row->seq, (const char *)context, item.epoch, stored_epoch);
     }
     stored_epoch = item.epoch;
+}
+
+static void store_note_item(void *context, size_t index, const troupe_store_row_t *row)
+{
+    item_t item;
+    store_copy_item(&item, index, row);
+    ((bool *)context)[item.value] = true;
+}
+
+/* A writer that was ended knows only its last mark, which can be a few slow commits old. */
+static void store_note_loss(const item_t *item)
+{
+    const bool may_be_ended = record.may_down != EXCUSE_NONE ||
+                              plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS, UINT32_MAX);
+    has_lost_commits[item->handler] |=
+        !may_be_ended ||
+        item->handled_ms > database_fault(TRP_FAULT_STORE_RESTORE)->at_ms + LEDGER_LEASE_MS;
+}
+
+void ledger_on_restore(void)
+{
+    static bool is_kept[LEDGER_VALUES_MAX];
+    memset(is_kept, 0, sizeof(is_kept));
+    for (uint32_t i = 0; i < LEDGER_KEYS && accounts[i].key != NULL; i++) {
+        store_read(&accounts[i], 1, UINT32_MAX, store_note_item, is_kept);
+    }
+    for (uint64_t value = 0; value < values_len; value++) {
+        if (confirmed[value].count != 0 && !is_kept[value]) {
+            store_note_loss(&confirmed[value]);
+            confirmed[value].count = 0;
+        }
+    }
+}
+
+static void store_check_reply(const account_t *account, const item_t *item)
+{
+    item_t found = {0};
+    const life_t *handler = record.lives[item->handler];
+    const bool is_before_restore = item->handled_ms <= record.restored_ms;
+    store_read(account, item->count, 1, store_copy_item, &found);
+    const bool is_stored = memcmp(item, &found, sizeof(found)) == 0;
+    if (record_check("durable", !is_stored,
+                     excuse_either(database_may_use_copy(handler),
+                                   excuse_if(is_before_restore, EXCUSE_RESTORE)))) {
+        record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
+                    item->count, account->key);
+    }
+    if (record_check("durable", !is_before_restore && has_lost_commits[item->handler],
+                     EXCUSE_NONE)) {
+        record_fail("durable",
+                    "node %u confirms a write after a restore has removed an earlier one",
+                    handler->host);
+    }
+    if (is_stored) {
+        confirmed[item->value] = *item;
+    }
 }
 
 void ledger_audit(void)
@@ -285,7 +356,8 @@ void ledger_audit(void)
                    (void *)(uintptr_t)accounts[i].key);
     }
     for (uint64_t value = 0; value < values_len; value++) {
-        if (record_check("durable", confirmed[value] != 0 && stored[value] == 0, EXCUSE_NONE)) {
+        if (record_check("durable", confirmed[value].count != 0 && stored[value] == 0,
+                         EXCUSE_NONE)) {
             record_fail("durable", "value %" PRIu64 " was confirmed, but is not in the store",
                         value);
         }
@@ -300,7 +372,6 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
     const life_t *life = ((client_t *)state)->life;
     account_t *account = context;
     item_t item;
-    item_t found = {0};
     (void)self;
     account->has_answered[life->index] |=
         account->is_asked[life->index] && reply->error == TROUPE_OK;
@@ -309,12 +380,7 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
         return TROUPE_OK;
     }
     memcpy(&item, reply->message.body, sizeof(item));
-    store_read(account, item.count, 1, store_copy_item, &found);
-    if (record_check("durable", memcmp(&item, &found, sizeof(item)) != 0, EXCUSE_NONE)) {
-        record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
-                    item.count, account->key);
-    }
-    confirmed[item.value] = item.count;
+    store_check_reply(account, &item);
     return TROUPE_OK;
 }
 
@@ -324,7 +390,7 @@ static void client_send(troupe_actor_t *self, const client_t *client, account_t 
     const uint32_t index = client->life->index;
     const troupe_entity_t to = troupe_entity(client->kinds[account->kind], account->key);
     MUST(values_len < LEDGER_VALUES_MAX ? TROUPE_OK : TROUPE_EFULL);
-    const item_t item = {index, is_ask, values_len++, ++account->sent[index], 0, 0};
+    const item_t item = {index, is_ask, values_len++, ++account->sent[index], 0, 0, 0, 0};
     MUST(is_ask ? troupe_entity_ask(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item),
                                     LEDGER_TIMEOUT_MS, client_on_reply, account)
                 : troupe_entity_tell(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item)));
@@ -423,6 +489,10 @@ const char *ledger_divergence(void)
     for (uint32_t i = 0; record.plan->store && i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
         bool is_alive = record.hosts[life->host].life == life && !record.hosts[life->host].is_lost;
+        if (is_alive && has_lost_commits[i]) {
+            (void)snprintf(text, sizeof(text), "node %u has not noticed the restore", life->host);
+            return text;
+        }
         for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts);
              account++) {
             if ((is_alive && !account->has_answered[i]) ||

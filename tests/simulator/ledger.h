@@ -15,6 +15,9 @@ void ledger_start(life_t *life, troupe_node_t *node);
  * should arrive is missing. Otherwise what is missing. */
 const char *ledger_divergence(void);
 
+/* Forgets the confirmed writes that the restore has removed. Their nodes must confirm no more. */
+void ledger_on_restore(void);
+
 /* Compares the store with what was confirmed. */
 void ledger_audit(void);
 

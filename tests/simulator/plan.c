@@ -14,6 +14,7 @@
 
 #include "base/attr.h"
 #include "base/random.h"
+#include "simulator/database.h"
 #include "simulator/program/program.h"
 
 static const char *const step_names[] = {"reader", "sender", "quit", "watcher",
@@ -85,6 +86,7 @@ static void draw_store_faults(trp_random_t *random, plan_t *plan)
     if (trp_plan_one_in(random, plan->strategy == TROUPE_SPLIT_KEEP_ALL ? 2 : 16)) {
         draw_isolation(random, plan);
     }
+    database_draw(random, plan);
 }
 
 plan_t plan_draw(uint64_t seed)

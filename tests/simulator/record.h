@@ -93,7 +93,9 @@ typedef struct record {
     /* The last time at which a fault could keep two running nodes from talking. */
     uint64_t hindered_ms;
     excuse_t hindrance;
-    excuse_t may_down; /* A fault has happened that can make a strategy stop a running node. */
+    excuse_t may_down;    /* A fault has happened that can make a strategy stop a running node. */
+    uint64_t restored_ms; /* When the store went back to a backup; 0: it has not. */
+    bool is_copy_harmful; /* A node may run durable kinds on a copy of the store. */
     host_t hosts[PLAN_NODES_MAX];
     life_t *lives[RECORD_LIVES_MAX];
     uint32_t lives_len;

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "simulator/database.h"
 #include "simulator/flood.h"
 #include "simulator/ledger.h"
 #include "simulator/membership.h"
@@ -203,6 +204,7 @@ static void run_on_begin(const trp_fault_t *fault)
         plan_print_fault(fault, stdout);
         printf("\n");
     }
+    database_on_begin(fault);
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
         record.hosts[from].is_lost |= has(fault->from, from) && fault->kind == TRP_FAULT_LOSS;
         for (uint32_t to = 0; to < record.plan->nodes && has(fault->from, from); to++) {
@@ -233,8 +235,16 @@ static uint64_t run_apply(void)
 {
     run_judge_faults();
     const uint64_t next = trp_plan_play(&run.player);
+    if (run.player.restored_ms != record.restored_ms) {
+        record.restored_ms = run.player.restored_ms;
+        ledger_on_restore();
+    }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         run_keep_process(i);
+        if (database_must_restart(&run.player, i) && troupe_sim_crash(record.sim, i) == TROUPE_OK) {
+            run_on_ended(&(trp_fault_t){.kind = TRP_FAULT_CRASH}, i);
+            run_keep_process(i);
+        }
     }
     run_judge_faults();
     return next;

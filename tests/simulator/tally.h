@@ -25,6 +25,8 @@ typedef enum excuse {
     EXCUSE_DNS,
     EXCUSE_LATE,
     EXCUSE_STORE,
+    EXCUSE_COPY,
+    EXCUSE_RESTORE,
     EXCUSE_ALL_STOP,
     EXCUSE_DRIFT,
     EXCUSE_KEEP_ALL,

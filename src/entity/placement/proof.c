@@ -57,7 +57,7 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
         if (challenge.serial >= proof->denied_turn) {
             proof_refuse(entities, trp_peers_find(entities, proof->witness),
                          "that member does not see this node's commits; one of the two has a copy "
-                         "of the database");
+                         "of the database, or it was restored");
         }
         return now + PROOF_FIRST_NS;
     }
