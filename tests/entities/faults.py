@@ -201,8 +201,23 @@ def fail_over(cluster, _):
     cluster.postgres("standby")
 
 
+@contextlib.contextmanager
+def dump(cluster, _):
+    """Nobody reads the output meanwhile, so pg_dump keeps its snapshot."""
+    cluster.read_clients()
+    before = {row.value for row in cluster.acknowledged}
+    with subprocess.Popen(["pg_dump", f"{cluster.url}?target_session_attrs=read-write"],
+                          stdout=subprocess.PIPE, text=True) as process:
+        yield
+        script = process.communicate(timeout=120)[0]
+    assert process.returncode == 0, "pg_dump has failed"
+    rows = script.split("COPY public.troupe_log ")[1].split("\n\\.\n")[0].splitlines()[1:]
+    missing = before - {bytes.fromhex(row.rsplit("x", 1)[1]).decode("latin-1").split(" ")[0] for row in rows}
+    assert not missing, f"the dump lacks {len(missing)} acknowledged values: {sorted(missing)[:5]}"
+
+
 NODE_FAULTS = (kill, pause, cut_from_nodes, cut_from_database, cut_from_all)
-DATABASE_FAULTS = (crash_database, fail_over)
+DATABASE_FAULTS = (crash_database, fail_over, dump)
 
 
 def rounds(choices):

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Nodes of a release and today's share one PostgreSQL database, in a rolling upgrade and in its rollback.
+
+`.ci/nightly compat` runs this, with the variables of mixed_cluster.py."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUILD_DIR"])
+SOURCE = Path(__file__).resolve().parents[2]
+os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET="")
+sys.path.insert(0, str(SOURCE / "tests" / "support"))
+from fleet import Fleet, Node, are_whole, run, wait  # noqa: E402
+
+TOPICS = [f"topic{index}" for index in range(12)]  # Each node owns some.
+
+
+class Versioned(Node):
+    build = OLD
+
+    def launch(self, flags, log):
+        self.process = subprocess.Popen([self.build / "troupe", "node", *flags], stdout=log, stderr=log)
+
+    def call(self, *words):
+        return subprocess.run([self.build / "troupe", *words, "--socket", self.admin, "--timeout", "30000"],
+                              check=True, capture_output=True, text=True, timeout=60).stdout
+
+
+@contextlib.contextmanager
+def database():
+    script = SOURCE / "examples/orders/postgres.sh"
+    with tempfile.TemporaryDirectory(prefix="troupe-postgres-") as folder:
+        try:
+            yield subprocess.check_output([script, "start", folder], text=True, timeout=120).strip()
+        finally:
+            subprocess.run([script, "stop", folder], check=False, timeout=120)
+
+
+def check_topics(nodes, step):
+    """Each topic gets its next number, and its consumer exactly that entry."""
+    wait(60, "one cluster", lambda: are_whole(nodes))
+    for index, topic in enumerate(TOPICS):
+        said = nodes[index % 3].call("pub", "--durable", topic, f"entry{step}")
+        assert said.split()[-1] == str(step), (topic, step, said)
+        heard = nodes[index // 4].call("sub", topic, "--consumer", "audit", "--count", "1", "--raw")
+        assert heard.split() == [f"entry{step}"], (topic, step, heard)
+    for node in nodes:
+        assert "store.refused" not in node.log() and "commits_lost" not in node.log(), node.log()
+
+
+def an_upgrade_and_its_rollback_keep_every_entry_and_position():
+    with database() as url, Fleet(3, Versioned, **{"store.url": url}) as fleet:
+        fleet.start()
+        check_topics(fleet.nodes, 1)
+        for step, (build, node) in enumerate(((build, node) for build in (NEW, OLD) for node in fleet.nodes), 2):
+            node.signal(signal.SIGTERM)
+            assert node.process.wait(60) == 0
+            node.build = build
+            node.start()
+            check_topics(fleet.nodes, step)
+
+
+if __name__ == "__main__":
+    sys.exit(run([an_upgrade_and_its_rollback_keep_every_entry_and_position]))
