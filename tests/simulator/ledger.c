@@ -115,6 +115,10 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
         (record.is_copy_harmful || record_now() < record.restored_ms + LEDGER_LEASE_MS)) {
         return database_may_lose(); /* The database does not know of the other owner. */
     }
+    if (account_is_durable(account) && life->began_ms < record.restored_ms &&
+        plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, 1u << life->host)) {
+        return EXCUSE_RESTORE; /* It can undo the takeover of a node that was cut off since the backup. */
+    }
     const bool is_apart = !account_is_durable(account) && account->owner != NULL &&
                           !membership_are_one_cluster(life, account->owner);
     return is_apart ? EXCUSE_SECOND_CLUSTER : excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
