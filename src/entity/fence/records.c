@@ -9,7 +9,7 @@
 
 /* Writers share so many cells, so that marks need no clearing. */
 #define RECORDS_MARKS_LEN 4096u
-#define RECORDS_SKEW_MS 60000u /* Between the wall clocks of two nodes. */
+#define RECORDS_SKEW_MS 1000u /* Between the wall clocks of two nodes. */
 #define RECORDS_NAME_SIZE 2u
 
 typedef struct records_found {
@@ -48,7 +48,7 @@ static void records_on_row(void *context, size_t index, const troupe_store_row_t
     }
 }
 
-/* A later writer may have taken the cell, and then it proves nothing. */
+/* A later writer may have taken the cell, and then it proves nothing. If in doubt, a needless stop is the lesser harm. */
 static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
 {
     return found->writer == own->writer ? found->turn < own->turn
