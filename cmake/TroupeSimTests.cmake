@@ -37,6 +37,9 @@ troupe_add_sim_program(troupe-sim ${sources})
 target_include_directories(troupe-sim SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
 troupe_contract(troupe-sim "${folder}/load.troupe")
 
+# The program of `scripts/bench instructions`.
+troupe_add_sim_program(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/instructions/paths.c")
+
 file(GLOB scripts CONFIGURE_DEPENDS "${folder}/test_*.sh")
 foreach(script IN LISTS scripts)
     if(NOT CMAKE_CROSSCOMPILING OR script MATCHES "symbols")

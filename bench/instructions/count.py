@@ -1,0 +1,135 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+"""Counts the library's instructions for one message on each hot path, and compares them with recorded.tsv.
+
+Exits with 1 if a path has risen by more than 3 %, or allocates. The recorded counts are of one compiler and
+architecture. With another, only the allocations are judged.
+"""
+
+import argparse
+import collections
+import concurrent.futures
+import dataclasses
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+RECORDED = pathlib.Path(__file__).with_name("recorded.tsv")
+RISE_MAX = 1.03
+# A cluster's own traffic goes on beside the messages, and allocates now and then.
+ALLOCATIONS_MAX = 0.001
+# The library allocates through these alone. So does the simulator, whose calls do not count.
+ALLOCATORS = {"trp_alloc", "trp_calloc", "trp_realloc", "trp_alloc_aligned", "trp_calloc_aligned", "trp_alloc_large",
+              "trp_memdup"}
+# The simulator digests each packet with this function of the library.
+DIGEST = "trp_hash_bytes"
+
+
+@dataclasses.dataclass
+class Count:
+    """Figures for one message."""
+
+    by_function: dict[str, float]
+    allocations: float
+
+    def total(self) -> float:
+        return sum(self.by_function.values())
+
+
+def output_of(*command: object) -> str:
+    return subprocess.run([str(word) for word in command], check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def library_functions(build: pathlib.Path) -> set[str]:
+    rows = (line.split() for line in output_of("nm", "--defined-only", build / "libtroupe.a").splitlines())
+    return {row[2] for row in rows if len(row) == 3 and row[1] in "tT"}
+
+
+def toolchain(program: pathlib.Path) -> str:
+    compilers = {line.split("]", 1)[1].strip() for line in output_of("readelf", "-p", ".comment", program).splitlines()
+                 if "]" in line}
+    return " ".join([os.uname().machine, *sorted(compiler.split(")")[-1].strip() for compiler in compilers)])
+
+
+def read_profile(text: str, functions: set[str], messages: int) -> Count:
+    """In callgrind's format, the cost after a line `calls=` is the callee's, and is listed there again."""
+    instructions: collections.Counter[str] = collections.Counter()
+    allocations = 0
+    function = callee = ""
+    is_call = False
+    for line in text.splitlines():
+        key, _, value = line.partition("=")
+        if key == "fn":
+            function = value.split("'")[0]
+        elif key == "cfn":
+            callee = value.split("'")[0]
+        elif key == "calls":
+            is_call = True
+            if function in functions and function not in ALLOCATORS and callee in ALLOCATORS:
+                allocations += int(value.split()[0])
+        elif line[:1].isdigit():
+            if not is_call and function in functions:
+                instructions[function] += int(line.split()[1])
+            elif is_call and callee == DIGEST and function not in functions:
+                instructions[callee] -= int(line.split()[1])
+            is_call = False
+    return Count({name: count / messages for name, count in instructions.items()}, allocations / messages)
+
+
+def count_path(program: pathlib.Path, functions: set[str], path: str) -> Count:
+    with tempfile.TemporaryDirectory() as folder:
+        messages = output_of("valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
+                             "--compress-strings=no", "--compress-pos=no", "--zero-before=paths_begin",
+                             "--dump-before=paths_end", program, path)
+        return read_profile(pathlib.Path(folder, "out.1").read_text(), functions, int(messages))
+
+
+def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bool) -> bool:
+    holds = True
+    print(f"{'path':28}{'instructions':>14}{'recorded':>10}{'mallocs':>9}")
+    for path, count in counts.items():
+        verdict = ""
+        if count.allocations > ALLOCATIONS_MAX:
+            verdict = "  FAILED: it allocates"
+        elif is_comparable and count.total() > float(recorded.get(path, 0)) * RISE_MAX:
+            verdict = "  FAILED: more than 3 % above the record"
+        print(f"{path:28}{count.total():14.1f}{recorded.get(path, '-'):>10}{count.allocations:9.3f}{verdict}")
+        holds = holds and not verdict
+    return holds
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/bench instructions", description=__doc__)
+    parser.add_argument("--build", type=pathlib.Path, required=True, help=argparse.SUPPRESS)
+    parser.add_argument("--record", action="store_true", help="write the counts to recorded.tsv")
+    parser.add_argument("--functions", action="store_true", help="also list each path's functions")
+    parser.add_argument("paths", nargs="*", metavar="PATH", help="count only these")
+    options = parser.parse_args()
+    program = options.build / "tests" / "troupe-bench-paths"
+    known = output_of(program).split()
+    if not set(options.paths) <= set(known):
+        parser.error("the paths are " + ", ".join(known))
+    paths = options.paths or known
+    functions = library_functions(options.build)
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        counts = dict(zip(paths, pool.map(lambda path: count_path(program, functions, path), paths)))
+    for path, count in counts.items() if options.functions else ():
+        print(path)
+        for cost, name in sorted(((cost, name) for name, cost in count.by_function.items()), reverse=True):
+            if cost >= 1:
+                print(f"{cost:10.1f}  {name}")
+    recorded = dict(line.split("\t") for line in RECORDED.read_text().splitlines())
+    if options.record:
+        recorded |= {"toolchain": toolchain(program)} | {path: f"{count.total():.1f}" for path, count in counts.items()}
+        RECORDED.write_text("".join(f"{key}\t{value}\n" for key, value in recorded.items()))
+    is_comparable = recorded["toolchain"] == toolchain(program)
+    if not is_comparable:
+        print(f"The record is of {recorded['toolchain']}, not {toolchain(program)}: instructions are not judged.")
+    return 0 if report(counts, recorded, is_comparable) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
