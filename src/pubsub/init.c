@@ -107,6 +107,7 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
         pubsub->runtime->topics = (trp_topic_hooks_t){
             .context = pubsub,
             .expand = trp_incoming_topic_fn,
+            .expand_row = trp_incoming_row_fn,
             .ended = trp_pubsub_shard_ended_fn,
             .busy = trp_pubsub_shard_busy_fn,
             .shed = trp_group_shed_fn,

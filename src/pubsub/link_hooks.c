@@ -291,6 +291,16 @@ static uint64_t pubsub_hooks_direct(void *context, trp_dispatcher_t *d, uint32_t
     return target;
 }
 
+static void pubsub_hooks_delivered(void *context, trp_dispatcher_t *d, uint32_t id, uint32_t len)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, id);
+    if (topic != NULL) {
+        trp_fanout_count_many(shard, topic, len);
+    }
+}
+
 /* ---- control --------------------------------------------------------------------------------- */
 
 static void pubsub_hooks_on_answer(trp_pubsub_t *pubsub, trp_dispatcher_t *d, uint64_t uid,
@@ -346,6 +356,7 @@ troupe_err_t trp_pubsub_hooks_register(trp_pubsub_t *pubsub)
         .deliver = pubsub_hooks_deliver,
         .unwanted = pubsub_hooks_unwanted,
         .direct = pubsub_hooks_direct,
+        .delivered = pubsub_hooks_delivered,
         .keep = pubsub_hooks_keep,
     };
     if (pubsub->link == NULL) {

@@ -10,6 +10,7 @@
 
 #include "net/link/receive/frame_scan.h"
 #include "net/link/wire/ids_in.h"
+#include "net/link/wire/run.h"
 #include "net/link/wire/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -56,8 +57,16 @@ static void fuzz_read(const trp_frame_scan_t *walk, trp_view_t envelopes)
     while (envelopes.size > 0) {
         trp_envelope_t envelope;
         trp_view_t body;
+        const uint8_t *at = envelopes.data;
         if (trp_wire_take_envelope(&envelopes, &envelope, &body) != TROUPE_OK) {
             abort();
+        }
+        if ((envelope.kind & TRP_ENVELOPE_RUN) != 0) {
+            if (!trp_wire_run_is_sound(at)) {
+                abort();
+            }
+            envelope = trp_wire_run_envelope(at);
+            numbered += trp_wire_run_len(at) - 1;
         }
         bool is_definition =
             envelope.kind == TRP_ENVELOPE_TYPE || envelope.kind == TRP_ENVELOPE_NAME;

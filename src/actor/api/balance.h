@@ -30,6 +30,13 @@ static inline void trp_balance_enter(trp_dispatcher_t *d, bool is_system, trp_or
     ++*(origin == TRP_RECEIVED ? &counters->received : &counters->made);
 }
 
+/* So many publishes have come from a link, and each was replaced by a message for its subscriber. */
+static inline void trp_balance_pass_many(trp_dispatcher_t *d, uint32_t len)
+{
+    d->counters[TRP_USER].received += len;
+    d->counters[TRP_USER].taken += len;
+}
+
 /* Its receiver gets it. */
 static inline void trp_balance_take(trp_dispatcher_t *d, bool is_system)
 {

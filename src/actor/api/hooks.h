@@ -115,6 +115,10 @@ typedef struct trp_topic_hooks {
     /* Takes over a TRP_MESSAGE_TOPIC message, and delivers it to this dispatcher's subscribers. The
      * topic is the low half of its target. */
     void (*expand)(void *context, trp_dispatcher_t *d, trp_message_t *message);
+    /* The only subscriber of such a target, if it takes plain publishes as they are; else NULL. The caller has put `len`
+     * of them into its mailbox since it asked last. */
+    troupe_actor_t *(*expand_row)(void *context, trp_dispatcher_t *d, uint64_t target,
+                                  uint32_t len);
     /* An actor has ended. May be NULL. */
     void (*ended)(void *context, trp_dispatcher_t *d, uint64_t id);
     /* True if other nodes must not pause this node's publishers of the topic. May be NULL. */

@@ -15,6 +15,7 @@
 #include <troupe/type.h>
 
 #include "base/attr.h"
+#include "base/view.h"
 
 /* ---- the depot ------------------------------------------------------------------------------- */
 
@@ -166,6 +167,9 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
 /* A new body with one reference and room for `size` bytes, all else zero. NULL at the ceiling or
  * without memory. Any thread. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
+/* The same for more than TRP_POOL_BLOCK_MAX bytes that lie elsewhere, and count towards the ceiling all the same. `data`
+ * has `own_size` bytes for whoever sets `release`. */
+trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);
 /* The same with a copy of a user message's bytes. */
 trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size);
 /* Attaches an object to an empty body, and charges its weight. The caller owns the object until it

@@ -114,6 +114,22 @@ troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spe
 uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon);
 /* Declares the actor's newest ask a long poll, for which a stop does not wait. */
 void trp_ask_set_poll(troupe_actor_t *cell);
+/* Messages from another node that differ in their bodies alone. None is a question. */
+typedef struct trp_message_run {
+    troupe_ref_t sender;
+    const uint8_t *body; /* The first. */
+    uint32_t size;
+    uint32_t stride;
+    uint32_t len;
+    uint16_t type;
+    trp_origin_t origin;
+} trp_message_run_t;
+
+/* Delivers and counts as many as one turn allows, and returns their number. With `may_run`, an idle actor takes them at
+ * once, and may be gone afterwards. 0: the mailbox needs a closer look, or memory is short. Outside callbacks. */
+uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                 const trp_message_run_t *run, bool may_run);
+
 /* Makes an open ask a request to `copies` subscribers, which fails once all have refused it. */
 void trp_ask_set_request(trp_dispatcher_t *d, uint64_t id, uint32_t copies, bool takes_many);
 /* Fails the ask `asker`, which may be on any node. */

@@ -110,6 +110,15 @@ static inline void trp_channel_append(trp_channel_t *channel, trp_message_t *mes
     trp_prefetch_write(&channel->ring[(channel->tail + TRP_CHANNEL_AHEAD) & (TRP_CHANNEL_LEN - 1)]);
 }
 
+/* Most messages of a flow only lengthen a chain that is begun. */
+static inline bool trp_channel_may_chain(const trp_channel_t *channel, const trp_message_t *message)
+{
+    return channel->is_dirty && channel->outbox_len == 0 &&
+           channel->tail - channel->head_seen < TRP_CHANNEL_HIGH &&
+           channel->tail - channel->published < TRP_CHANNEL_CHAIN - 1 &&
+           message->size < TRP_CHANNEL_PLACE_SIZE;
+}
+
 /* Puts a message; never fails. True when the channel is past its high mark. */
 static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *message)
 {

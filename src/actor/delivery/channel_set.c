@@ -107,15 +107,11 @@ static TRP_NOINLINE bool channel_set_put_any(trp_channel_set_t *channel_set, uin
     return is_high;
 }
 
-/* Most messages of a flow only lengthen a chain that is begun. */
 bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
                          trp_message_t *message)
 {
     trp_channel_t *channel = channel_set->out[target_index];
-    if (TRP_LIKELY(channel->is_dirty && channel->outbox_len == 0 &&
-                   channel->tail - channel->head_seen < TRP_CHANNEL_HIGH &&
-                   channel->tail - channel->published < TRP_CHANNEL_CHAIN - 1 &&
-                   message->size < TRP_CHANNEL_PLACE_SIZE)) {
+    if (TRP_LIKELY(trp_channel_may_chain(channel, message))) {
         trp_channel_append(channel, message);
         return false;
     }

@@ -237,7 +237,7 @@ static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
     return true;
 }
 
-void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
+static TRP_NOINLINE void route_far_any(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
 {
     if (TRP_UNLIKELY(index >= d->runtime->len)) {
         if (caller_is_answer(message)) {
@@ -255,6 +255,17 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
     }
     if (TRP_UNLIKELY(trp_channel_set_put(&trp_core(d)->channel_set, index, message))) {
         way_is_full(d, index);
+    }
+}
+
+void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
+{
+    trp_channel_t *channel = index < d->runtime->len ? trp_core(d)->channel_set.out[index] : NULL;
+    if (TRP_LIKELY(channel != NULL && !channel->is_stalled &&
+                   trp_channel_may_chain(channel, message))) {
+        trp_channel_append(channel, message);
+    } else {
+        route_far_any(d, index, message);
     }
 }
 

@@ -37,6 +37,26 @@ trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
     return body;
 }
 
+trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size)
+{
+    const size_t charge = sizeof(trp_body_t) + own_size + bytes.size;
+    TRP_ASSERT(charge > TRP_POOL_BLOCK_MAX);
+    if (!trp_depot_charge(depot, charge, false)) {
+        return NULL;
+    }
+    trp_body_t *body = trp_calloc(1, sizeof(*body) + own_size);
+    if (body == NULL) {
+        trp_depot_discharge(depot, charge);
+        return NULL;
+    }
+    atomic_init(&body->refs, 1);
+    body->depot = depot;
+    body->size = bytes.size;
+    body->charge = charge;
+    body->external = bytes.data;
+    return body;
+}
+
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
 {
     TRP_ASSERT(body->size == 0 && !body->is_object);

@@ -534,6 +534,100 @@ void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     activation_leave(d, cell);
 }
 
+/* ---- runs from other nodes ------------------------------------------------------------------- */
+
+#define RUN_QUEUE_LEN 128u
+
+/* Without its body. NULL at the memory limit. */
+static TRP_ALWAYS_INLINE trp_message_t *run_message(trp_dispatcher_t *d, const troupe_actor_t *cell,
+                                                    const trp_message_run_t *run)
+{
+    trp_message_t *message = trp_message_take(&d->pool, 1, run->size, false);
+    if (TRP_LIKELY(message != NULL)) {
+        message->flags = TRP_MESSAGE_FOREIGN;
+        message->type = run->type;
+        message->target = cell->id;
+        message->sender = run->sender.id;
+        trp_message_extension(message)[0] = run->sender.node;
+    }
+    return message;
+}
+
+/* One message serves all bodies, until the actor keeps it. So bodies are aligned, and can be stashed and forwarded.
+ * Moves `run` past what was taken. False: the rest has to wait. */
+static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t *run,
+                          uint32_t len)
+{
+    trp_message_t *message = run_message(d, cell, run);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return false;
+    }
+    void *payload = trp_message_extension(message) + 1;
+    const troupe_message_t view = {run->sender, payload, run->size, {run->type}, false};
+    const uint8_t *body = run->body;
+    troupe_err_t err = TROUPE_OK;
+    uint32_t taken = 0;
+    d->message = message;
+    do {
+        trp_copy(payload, body, view.size);
+        body += run->stride;
+        trp_balance_enter(d, TRP_USER, run->origin);
+        trp_balance_take(d, TRP_USER);
+        err = cell->receive(cell, cell->state, &view);
+    } while (++taken < len && cell->head == NULL &&
+             ((unsigned)err | (unsigned)d->fate | (unsigned)d->attention) == 0);
+    d->message = NULL;
+    run->body = body;
+    run->len -= taken;
+    activation_settle(d, cell, message, err);
+    if (d->attention) {
+        activation_attend(d, cell);
+    }
+    return (cell->flags & TRP_CELL_BLOCKED) == 0 && cell->head == NULL && cell->urgent == NULL &&
+           d->park_on == NULL;
+}
+
+static uint32_t run_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t run)
+{
+    trp_time_slices_t *slices = &trp_core(d)->slices;
+    const uint32_t len = run.len = run.len < d->throughput ? run.len : d->throughput;
+    uint32_t step = LOOK_LEN;
+    activation_enter(d, cell);
+    trp_time_slice_start(slices);
+    while (run_take_some(d, cell, &run, run.len < step ? run.len : step) && run.len > 0 &&
+           !trp_time_slice_is_over(slices, cell)) {
+        step = slices->looked - slices->began < BRISK_NS ? LOOK_LEN_BRISK : LOOK_LEN;
+    }
+    trp_spot_end(d, cell);
+    return len - run.len;
+}
+
+uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                 const trp_message_run_t *run, bool may_run)
+{
+    /* An inbox, which is never paused, moves its mail in batches. */
+    const uint32_t by_mailbox = TRP_CELL_TIMED | TRP_CELL_ENTITY | TRP_CELL_UNPAUSABLE;
+    if (may_run && run->len >= LOOK_LEN && trp_mailbox_is_plain(cell) && trp_spot_is_free(cell) &&
+        (cell->flags & by_mailbox) == 0) {
+        return run_take(d, cell, *run);
+    }
+    const trp_message_run_t all = *run;
+    const uint32_t len = all.len < RUN_QUEUE_LEN ? all.len : RUN_QUEUE_LEN;
+    uint32_t queued = 0;
+    for (trp_message_t *message = NULL; queued < len && trp_mailbox_is_plain(cell) &&
+                                        (message = run_message(d, cell, &all)) != NULL;
+         queued++) {
+        trp_copy(trp_message_extension(message) + 1, all.body + (size_t)queued * all.stride,
+                 all.size);
+        trp_balance_enter(d, TRP_USER, all.origin);
+        trp_mailbox_push(d, cell, message);
+    }
+    if (queued > 0) {
+        trp_schedule(d, cell);
+    }
+    return queued;
+}
+
 /* ---- prefetching ----------------------------------------------------------------------------- */
 
 #define PREFETCH_WIDTH 12u /* Mailboxes: about the misses that a core can have under way. */

@@ -133,15 +133,34 @@ static void producer_wake(trp_runtime_t *runtime, uint32_t from)
     pthread_mutex_unlock(&core->channel_sets_mutex);
 }
 
-/* Publishes are as common here as tells, and need no look for an actor. */
-static TRP_ALWAYS_INLINE void channel_deliver(trp_dispatcher_t *d, trp_message_t *message)
+/* Publishes in a row, from place `first` on, need one look at their topic. Returns how many it has delivered. */
+static TRP_NOINLINE uint32_t channel_deliver_row(trp_dispatcher_t *d, trp_channel_t *channel,
+                                                 uint32_t first, uint32_t end)
 {
-    const trp_runtime_t *runtime = d->runtime;
-    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
-        runtime->topics.expand(runtime->topics.context, d, message);
-    } else {
-        trp_deliver(d, message);
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    const uint64_t target = trp_channel_peek(channel, first)->target;
+    troupe_actor_t *cell =
+        topics->expand_row != NULL ? topics->expand_row(topics->context, d, target, 0) : NULL;
+    uint32_t at = first;
+    for (; cell != NULL && at < end && trp_mailbox_is_plain(cell); at++) {
+        trp_message_t *message = trp_channel_peek(channel, at);
+        if (message == NULL || message->target != target || message->flags != TRP_MESSAGE_TOPIC ||
+            message->shape != 0) {
+            break;
+        }
+        if (at + DRAIN_AHEAD < end) {
+            trp_prefetch_write(trp_channel_peek(channel, at + DRAIN_AHEAD));
+        }
+        message->flags = 0;
+        message->target = cell->id;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
+        trp_mailbox_push(d, cell, message);
     }
+    if (at > first) {
+        trp_schedule(d, cell);
+        (void)topics->expand_row(topics->context, d, target, at - first);
+    }
+    return at - first;
 }
 
 static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
@@ -158,6 +177,8 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
         trp_prefetch_write(trp_channel_peek(channel, i)); /* A mailbox links it. */
     }
+    uint64_t last = 0; /* The target of the last publish. */
+    uint64_t refused = 0;
     for (uint32_t i = 0; i < len; i++) {
         trp_message_t *message = trp_channel_peek(channel, i);
         if (i + DRAIN_AHEAD < len) {
@@ -166,7 +187,18 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         if (TRP_UNLIKELY(message == NULL)) {
             continue;
         }
-        channel_deliver(d, message);
+        if ((message->flags & TRP_MESSAGE_TOPIC) == 0) {
+            trp_deliver(d, message);
+        } else {
+            const bool is_row = message->target == last && last != refused;
+            last = message->target;
+            const uint32_t row = is_row ? channel_deliver_row(d, channel, i, len) : 0;
+            if (row == 0) {
+                refused = is_row ? last : refused;
+                d->runtime->topics.expand(d->runtime->topics.context, d, message);
+            }
+            i += row > 0 ? row - 1 : 0;
+        }
         if (TRP_UNLIKELY(trp_dispatcher_backlog(d) >= backlog_max)) {
             len = i + 1;
         }

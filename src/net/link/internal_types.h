@@ -17,6 +17,7 @@
 
 #include "net/link/link.h"
 #include "net/link/peer/peer.h"
+#include "net/link/receive/frame_index.h"
 #include "net/link/receive/frame_scan.h"
 #include "net/link/socket/key.h"
 #include "net/link/wire/object_codec.h"
@@ -142,6 +143,7 @@ typedef struct trp_received {
      * to nobody: no single dispatcher can know that. */
     trp_seen_t seen;
     trp_object_row_t objects; /* Those that have been decoded, by the number of their publish. */
+    trp_frame_index_t index;  /* Of a frame for several dispatchers. */
 } trp_received_t;
 
 /* ---- events ---------------------------------------------------------------------------------- */

@@ -29,7 +29,9 @@
 /* One chunk of a bulk body: large enough to cost little, small enough not to delay other lanes. */
 #define TRP_LINK_CHUNK_SIZE (64u * 1024u)
 /* The same on a fast lane without encryption, where each chunk's system calls and wake-ups are half of the work. */
-#define TRP_LINK_LARGE_CHUNK_SIZE (512u * 1024u)
+#define TRP_LINK_LARGE_CHUNK_SIZE (1024u * 1024u)
+/* The same for a peer of release 0.2. */
+#define TRP_LINK_OLD_LARGE_CHUNK_SIZE (512u * 1024u)
 /* The largest message of a control service. */
 #define TRP_LINK_SERVICE_SIZE_MAX (1024u * 1024u)
 /* What a peer may send as one ZeroMQ message (service message, frame or chunk, with headers). */
@@ -94,7 +96,7 @@
 #define TRP_LINK_BULK_WINDOW (1024u * 1024u)
 /* The same with large chunks. They are used while the peer releases TRP_LINK_BULK_WINDOW within that time: on a slower
  * lane, credit for them would come so rarely that the peer could seem stalled. */
-#define TRP_LINK_LARGE_BULK_WINDOW (4u * TRP_LINK_LARGE_CHUNK_SIZE)
+#define TRP_LINK_LARGE_BULK_WINDOW(chunk_size) (4u * (chunk_size))
 #define TRP_LINK_BULK_FAST_MS 50u
 /* A peer with a shorter round trip is near: half a window in flight keeps it busy. */
 #define TRP_LINK_NEAR_US 1000u
@@ -105,6 +107,8 @@
 #define TRP_LINK_NEWS_QUEUE_MAX (512u * 1024u * 1024u)
 /* Bulk bodies queued for one peer at which its senders are parked, and at which more is dropped. */
 #define TRP_LINK_BULK_QUEUE_MARK (64u * 1024u * 1024u)
+/* The mark for a near peer: a short queue keeps its link busy, and the bodies in the cache. */
+#define TRP_LINK_NEAR_BULK_QUEUE_MARK (4u * 1024u * 1024u)
 #define TRP_LINK_BULK_QUEUE_MAX (512u * 1024u * 1024u)
 /* Whole bodies of one peer that may wait for their dispatchers, of the memory for bodies being put together;
  * with more its chunks get no credit. 192 MiB: with 64, a stream of bodies of 64 MiB stopped after each. */

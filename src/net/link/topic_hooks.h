@@ -123,6 +123,8 @@ typedef struct trp_link_topic_hooks {
      * mailbox: then the link puts them there, and counts them. 0: `deliver` sees to it. On d's thread. May
      * be NULL. */
     uint64_t (*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
+    /* That subscriber has got `len` more than the one publish that `direct` expects. May be NULL. */
+    void (*delivered)(void *context, trp_dispatcher_t *d, uint32_t topic, uint32_t len);
     /* A publish to the topic waits for a large body, so its id must stay valid beyond `undefine`. On a
      * dispatcher's thread. May be NULL. */
     void (*keep)(void *context, uint32_t topic);

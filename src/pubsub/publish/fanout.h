@@ -44,6 +44,16 @@ static TRP_ALWAYS_INLINE void trp_fanout_count(trp_pubsub_shard_t *shard,
     }
 }
 
+static inline void trp_fanout_count_many(trp_pubsub_shard_t *shard,
+                                         const trp_route_cache_topic_t *topic, int64_t len)
+{
+    while (len > shard->until_sample) {
+        len -= shard->until_sample + 1;
+        trp_fanout_sample(shard, topic);
+    }
+    shard->until_sample -= len;
+}
+
 /* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
 static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
                                              const trp_route_cache_topic_t *topic,

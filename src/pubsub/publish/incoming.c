@@ -95,6 +95,22 @@ void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *me
     }
 }
 
+troupe_actor_t *trp_incoming_row_fn(void *context, trp_dispatcher_t *d, uint64_t target,
+                                    uint32_t len)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const uint32_t word = (uint32_t)target;
+    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, trp_name_word_id(word));
+    const uint64_t id =
+        topic != NULL && trp_topic_word(topic) == word ? trp_route_cache_direct(topic) : 0;
+    if (id == 0) {
+        return NULL;
+    }
+    trp_fanout_count_many(shard, topic, len);
+    return trp_cell_find(d, id);
+}
+
 bool trp_incoming_is_lossy_fn(void *context, trp_dispatcher_t *d, trp_view_t name)
 {
     (void)context;

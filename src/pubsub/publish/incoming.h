@@ -20,6 +20,8 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
 void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);
 
 /* The hook `is_lossy`: the topic was opened with TROUPE_SLOW_NODE_DROP. */
+troupe_actor_t *trp_incoming_row_fn(void *context, trp_dispatcher_t *d, uint64_t target,
+                                    uint32_t len);
 bool trp_incoming_is_lossy_fn(void *context, trp_dispatcher_t *d, trp_view_t name);
 
 /* The node's pub/sub, known by that hook; NULL when it runs none. Any thread. */

@@ -210,11 +210,6 @@ static trp_body_t *outgoing_with_trailer(trp_dispatcher_t *d, const trp_publicat
     return body;
 }
 
-static bool outgoing_is_priority(const trp_route_cache_topic_t *topic)
-{
-    return atomic_load_explicit(&topic->targets->is_priority, memory_order_relaxed);
-}
-
 /* The long way: any body, sender and route. */
 static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
                                       const trp_route_cache_topic_t *topic, uint64_t node,
@@ -223,7 +218,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
 {
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
     const trp_atom_t *group = NULL;
-    trp_link_publish_t publish = {.is_priority = outgoing_is_priority(topic)};
+    trp_link_publish_t publish = {.is_priority = trp_topic_is_priority(topic)};
     trp_body_t *extended = NULL;
     trp_link_t *link = shard->pubsub->link;
     outgoing_name(topic->name, &publish.topic);
@@ -272,13 +267,9 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         const trp_routing_words_t *words)
 {
     if (TRP_LIKELY(words == NULL && what->shared == NULL &&
-                   (what->sender_node | what->deadline) == 0 && !outgoing_is_priority(topic))) {
-        const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
-                                        what->data, what->size,        what->type};
-        if (TRP_LIKELY(trp_link_publish_brief(shard->d, node, &brief))) {
-            trp_balance_enter(shard->d, TRP_USER, TRP_MADE);
-            return true;
-        }
+                   (what->sender_node | what->deadline) == 0 &&
+                   trp_publish_brief(shard->d, topic, node, what))) {
+        return true;
     }
     return outgoing_any(shard, topic, node, what, words, trp_view_make(NULL, 0));
 }

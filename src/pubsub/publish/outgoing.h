@@ -202,6 +202,32 @@ static inline void trp_publish_put(trp_pubsub_shard_t *shard, const trp_route_ca
     trp_route_far(shard->d, cache, message);
 }
 
+static inline bool trp_topic_is_priority(const trp_route_cache_topic_t *topic)
+{
+    return atomic_load_explicit(&topic->targets->is_priority, memory_order_relaxed);
+}
+
+/* The short way to another node, for inline bytes from this node without a deadline. False: nothing was done. */
+static TRP_ALWAYS_INLINE bool trp_publish_brief(trp_dispatcher_t *d,
+                                                const trp_route_cache_topic_t *topic, uint64_t node,
+                                                const trp_publication_t *what)
+{
+    const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
+                                    what->data, what->size,        what->type};
+    if (TRP_UNLIKELY(trp_topic_is_priority(topic) || !trp_link_publish_brief(d, node, &brief))) {
+        return false;
+    }
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    return true;
+}
+
+/* Whether all plain subscribers are on one other node. */
+static inline bool trp_topic_has_one_node(const trp_route_cache_topic_t *topic)
+{
+    return topic->flags == TRP_ROUTE_CACHE_NODES && topic->near_len == 0 &&
+           topic->targets->node_len == 1;
+}
+
 /* Sends a routed cell to a dispatcher of this node. False when there was no room for it. */
 bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                         uint8_t cache, const trp_publication_t *what,

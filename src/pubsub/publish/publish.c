@@ -7,6 +7,7 @@
 
 #include "actor/api/stats.h"
 #include "base/assert.h"
+#include "net/link/send/plain.h"
 #include "pubsub/publish/fanout.h"
 
 /* ---- to everybody ---------------------------------------------------------------------------- */
@@ -132,21 +133,27 @@ static TRP_NOINLINE troupe_err_t publish_any(troupe_actor_t *self, troupe_topic_
     return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
 }
 
-/* A short message for one other dispatcher, or one subscriber here, is hardly more than a tell. */
-troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
-                            const void *body, size_t size)
+static TRP_NOINLINE TRP_FLATTEN troupe_err_t publish_far(troupe_actor_t *self,
+                                                         trp_route_cache_topic_t *topic,
+                                                         troupe_type_t type, const void *body,
+                                                         size_t size)
 {
-    if (!trp_is_here(self)) {
-        return trp_here_error(self);
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_publication_t what = {self->id, 0, body, NULL, (uint32_t)size, type.id, 0};
+    if (TRP_LIKELY(body != NULL && size <= TRP_PUBLISH_INLINE_MAX &&
+                   trp_types_fits(d->types, type, size) && !trp_send_is_closed(d) &&
+                   trp_publish_brief(d, topic, topic->targets->nodes[0], &what))) {
+        return TROUPE_OK;
     }
+    return publish_bytes(trp_pubsub_shard_of(d), self, topic, type, trp_view_make(body, size));
+}
+
+/* A short message for one other dispatcher, or one subscriber here, is hardly more than a tell. */
+static TRP_NOINLINE troupe_err_t publish_near(troupe_actor_t *self, trp_route_cache_topic_t *topic,
+                                              troupe_type_t type, const void *body, size_t size)
+{
     trp_dispatcher_t *d = self->dispatcher;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    trp_route_cache_topic_t *topic =
-        TRP_LIKELY(shard != NULL) ? trp_route_cache_at(&shard->cache, handle.id, handle.generation)
-                                  : NULL;
-    if (TRP_UNLIKELY(topic == NULL) || trp_is_throttled(d->runtime)) {
-        return publish_any(self, handle, type, body, size);
-    }
     if (topic->flags == 0 && topic->near_len == 1 && trp_short_fits(d, type, body, size)) {
         trp_publish_put(shard, topic, topic->near[0],
                         trp_short_make(d, 0, self->id, type, body, size));
@@ -161,6 +168,39 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
         return TROUPE_OK;
     }
     return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
+}
+
+/* The run's first message has passed the other checks. */
+static TRP_NOINLINE troupe_err_t publish_again(troupe_actor_t *self, trp_route_cache_topic_t *topic,
+                                               troupe_type_t type, const void *body, size_t size)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_link_brief_t brief = {topic->id, topic->generation, self->id,
+                                    body,      (uint32_t)size,    type.id};
+    if (size > TRP_COPY_SHORT_MAX || body == NULL || trp_send_is_closed(d) ||
+        !trp_plain_publish_again(d, topic->targets->nodes[0], &brief)) {
+        return publish_far(self, topic, type, body, size);
+    }
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
+                            const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic =
+        TRP_LIKELY(shard != NULL) ? trp_route_cache_at(&shard->cache, handle.id, handle.generation)
+                                  : NULL;
+    if (TRP_UNLIKELY(topic == NULL) || trp_is_throttled(d->runtime)) {
+        return publish_any(self, handle, type, body, size);
+    }
+    return trp_topic_has_one_node(topic) ? publish_again(self, topic, type, body, size)
+                                         : publish_near(self, topic, type, body, size);
 }
 
 troupe_err_t troupe_publish_name(troupe_actor_t *self, const void *name, size_t name_size,

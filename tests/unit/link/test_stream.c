@@ -167,7 +167,7 @@ static troupe_err_t bulk_chunk(bulk_bench_t *bench, uint64_t id, uint64_t size, 
         bytes[i] = (uint8_t)(offset + i);
     }
     const trp_chunk_t chunk = {id, size, offset, 0};
-    return trp_bulk_set_chunk(&bench->set, &bench->budget, &chunk, trp_view_make(bytes, len),
+    return trp_bulk_set_chunk(&bench->set, &bench->budget, &chunk, trp_view_make(bytes, len), NULL,
                               ret_bulk);
 }
 

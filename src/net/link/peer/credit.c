@@ -126,7 +126,8 @@ troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t 
     peer->late.kept += size;
     credit_release_chunks(link, peer);
     /* The last chunk may go beyond the window. */
-    return peer->late.kept <= TRP_LINK_LARGE_BULK_WINDOW + TRP_LINK_LARGE_CHUNK_SIZE
+    return peer->late.kept <=
+                   TRP_LINK_LARGE_BULK_WINDOW(TRP_LINK_LARGE_CHUNK_SIZE) + TRP_LINK_LARGE_CHUNK_SIZE
                ? TROUPE_OK
                : TROUPE_EPROTOCOL;
 }

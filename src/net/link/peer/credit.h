@@ -110,12 +110,19 @@ static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *p
     return near_mark != 0 ? near_mark / 4 * 3 : link->park_low;
 }
 
+/* Bytes of large bodies at which their senders are parked. */
+static inline uint64_t trp_credit_bulk_mark(trp_peer_t *peer)
+{
+    return atomic_load(&peer->near_mark) != 0 ? TRP_LINK_NEAR_BULK_QUEUE_MARK
+                                              : TRP_LINK_BULK_QUEUE_MARK;
+}
+
 /* Whether a dispatcher must park who sends what takes such room. Any thread. */
 static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     return wait == TRP_PARK_FRAMES
                ? atomic_load(&peer->outstanding) >= trp_credit_park_mark(link, peer)
-               : atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MARK;
+               : atomic_load(&peer->bulk_outstanding) >= trp_credit_bulk_mark(peer);
 }
 
 /* Whether it has taken nothing for a while of what some are parked for. Any thread. */

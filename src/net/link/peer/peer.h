@@ -95,17 +95,18 @@ struct trp_peer {
     _Atomic uint32_t drop_reason;         /* troupe_drop_t of what is sent to the dead. */
     _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
     _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
-    _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
-    _Atomic bool can_drain;               /* TRP_LINK_CAP_DRAIN. */
-    _Atomic uint8_t notice_level;         /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
-    _Atomic bool takes_requests;          /* TRP_LINK_CAP_REQUESTS. */
-    _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
-    _Atomic bool takes_large_chunks;      /* TRP_LINK_CAP_LARGE_CHUNKS. */
-    _Atomic bool has_entities;            /* TRP_LINK_CAP_ENTITIES. */
-    _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
-    _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
-    trp_work_item_t forget;               /* With a reference. */
-    trp_bulk_late_t late;                 /* Its large bodies that wait for dispatchers here. */
+    _Atomic bool takes_runs;
+    _Atomic bool counts_copies;      /* Of its questions: TRP_LINK_CAP_COPIES. */
+    _Atomic bool can_drain;          /* TRP_LINK_CAP_DRAIN. */
+    _Atomic uint8_t notice_level;    /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
+    _Atomic bool takes_requests;     /* TRP_LINK_CAP_REQUESTS. */
+    _Atomic bool takes_trailers;     /* TRP_LINK_CAP_TRAILERS. */
+    _Atomic bool takes_large_chunks; /* TRP_LINK_CAP_LARGE_CHUNKS. */
+    _Atomic bool has_entities;       /* TRP_LINK_CAP_ENTITIES. */
+    _Atomic uint64_t bulk_next;      /* Id for the next bulk body. */
+    _Atomic bool is_forgotten;       /* `forget` is on its way to the link thread, or was. */
+    trp_work_item_t forget;          /* With a reference. */
+    trp_bulk_late_t late;            /* Its large bodies that wait for dispatchers here. */
     _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX + TRP_LINK_EXTERNALS]; /* For counting only. */
     /* Bytes accepted from dispatchers and not yet released by the peer or dropped. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t outstanding;
@@ -188,6 +189,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
 {
     atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
+    atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
     atomic_store(&peer->notice_level,
                  (capabilities & TRP_LINK_CAP_CREDITS) != 0   ? TRP_NOTICES_CREDITS

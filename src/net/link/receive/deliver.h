@@ -30,6 +30,14 @@ void trp_deliver_fini(trp_link_t *link);
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
+typedef struct trp_outbox trp_outbox_t;
+
+/* Delivers what is for this dispatcher. Receivers may run meanwhile. */
+void trp_frame_deliver(trp_outbox_t *outbox, trp_received_t *received);
+/* For the last dispatcher that is done with the frame: counts the publishes that none has taken, because their
+ * subscribers left after the scan. */
+void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received);
+
 /* What a dispatcher gets of a bulk body. */
 typedef struct trp_deliver_bulk {
     trp_peer_t *peer; /* Reference. */

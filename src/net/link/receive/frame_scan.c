@@ -12,6 +12,7 @@
 #include "actor/api/message.h"
 #include "base/attr.h"
 #include "base/clock.h"
+#include "net/link/wire/run.h"
 
 #define TRP_FRAME_SCAN_SENDER_OFFSET 16u /* In an envelope. */
 #define TRP_FRAME_SCAN_TIME_OFFSET 8u    /* Of a timed type's time in the body. */
@@ -117,13 +118,19 @@ static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *scan, uint64_t tar
     return len;
 }
 
-/* A publish of the same topic as the last one that was placed. */
-static inline void frame_scan_placed(trp_frame_scan_t *scan, uint8_t *at)
+/* A publish without flags. False: its topic has not been placed in this frame. */
+static inline bool frame_scan_placed(trp_frame_scan_t *scan, uint8_t *at)
 {
+    const uint64_t from = trp_load_le64(at + 8);
+    const uint64_t to = scan->placed[from % TRP_FRAME_SCAN_PLACED_LEN].to;
+    if (to == 0 || scan->placed[from % TRP_FRAME_SCAN_PLACED_LEN].from != from) {
+        return false;
+    }
     scan->numbered++;
     at[4] = TRP_ENVELOPE_PLACED;
-    trp_store_le64(at + 8, scan->placed_to);
+    trp_store_le64(at + 8, to);
     frame_scan_type(scan, at);
+    return true;
 }
 
 /* A publish: its names become ours. */
@@ -147,9 +154,10 @@ static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
         scan->mask[word] |= found[word];
     }
     if (len == 1 && group == 0 && at[5] == 0) {
-        scan->placed_from = target;
-        scan->placed_to = trp_frame_scan_place(topic, trp_frame_scan_first(found));
-        frame_scan_placed(scan, at);
+        scan->placed[target % TRP_FRAME_SCAN_PLACED_LEN].from = target;
+        scan->placed[target % TRP_FRAME_SCAN_PLACED_LEN].to =
+            trp_frame_scan_place(topic, trp_frame_scan_first(found));
+        (void)frame_scan_placed(scan, at);
         return;
     }
     scan->numbered++;
@@ -182,10 +190,42 @@ static void frame_scan_deadline(const trp_frame_scan_t *scan, uint8_t *at)
     trp_store_le64(field, is_valid ? trp_deadline_make(end_ns, timeout_ms) : 0);
 }
 
+/* A run is scanned as one of its messages, which then counts for all. No caller waits for a run. */
+static troupe_err_t frame_scan_run(trp_frame_scan_t *scan, uint8_t *at)
+{
+    if (!trp_wire_run_is_sound(at)) {
+        return TROUPE_EPROTOCOL;
+    }
+    const uint32_t more = trp_wire_run_len(at) - 1;
+    const uint16_t timed_type = scan->timed_type;
+    scan->timed_type = 0;
+    at[4] &= (uint8_t)~TRP_ENVELOPE_RUN;
+    if (at[4] == TRP_ENVELOPE_TOPIC) {
+        frame_scan_topic(scan, at);
+    } else if (trp_id_is_ask(trp_load_le64(at + 8))) {
+        return TROUPE_EPROTOCOL;
+    } else {
+        frame_scan_message(scan, at, true);
+    }
+    scan->timed_type = timed_type;
+    if (at[4] != TRP_ENVELOPE_VOID && timed_type != 0 && trp_load_le16(at + 6) == timed_type) {
+        return TROUPE_EPROTOCOL;
+    }
+    scan->numbered += more;
+    scan->topics += at[4] == TRP_ENVELOPE_TOPIC ? more : 0;
+    scan->unknown_types += at[4] != TRP_ENVELOPE_VOID && trp_load_le16(at + 6) == 0 ? more : 0;
+    at[4] |= TRP_ENVELOPE_RUN;
+    return TROUPE_OK;
+}
+
 /* Everything but a plain message. */
 static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_t *at, size_t size)
 {
     uint8_t flags = at[5];
+    if (at[4] == (TRP_ENVELOPE_USER | TRP_ENVELOPE_RUN) ||
+        at[4] == (TRP_ENVELOPE_TOPIC | TRP_ENVELOPE_RUN)) {
+        return frame_scan_run(scan, at);
+    }
     if ((flags & TRP_ENVELOPE_STANDIN) != 0) {
         bool has_body =
             at[4] == TRP_ENVELOPE_USER || at[4] == TRP_ENVELOPE_TOPIC || at[4] > TRP_ENVELOPE_NAME;
@@ -210,7 +250,8 @@ static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_
         return trp_ids_in_define_type(scan->numbers, trp_load_le16(at + 6),
                                       trp_view_make(body, size));
     case TRP_ENVELOPE_NAME:
-        scan->placed_to = 0; /* The number may mean another topic now. */
+        /* The number may mean another topic now. */
+        scan->placed[trp_load_le64(at + 8) % TRP_FRAME_SCAN_PLACED_LEN].to = 0;
         return trp_ids_in_define_name(scan->numbers, trp_load_le64(at + 8),
                                       trp_view_make(body, size));
     case 0:
@@ -231,16 +272,15 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t 
             return TROUPE_EPROTOCOL;
         }
         size_t body_size = trp_load_le32(at);
-        size_t whole = trp_wire_envelope_size(at[5], body_size);
+        size_t whole = TRP_LIKELY(at[5] == 0) ? trp_wire_envelope_size(0, body_size)
+                                              : trp_wire_envelope_size(at[5], body_size);
         if (TRP_UNLIKELY(whole > left || body_size > TRP_LINK_ORDINARY_SIZE_MAX)) {
             return TROUPE_EPROTOCOL;
         }
         if (TRP_LIKELY(at[4] == TRP_ENVELOPE_USER && at[5] == 0)) {
             frame_scan_message(scan, at, true);
-        } else if (TRP_LIKELY(at[4] == TRP_ENVELOPE_TOPIC && at[5] == 0 && scan->placed_to != 0 &&
-                              trp_load_le64(at + 8) == scan->placed_from)) {
-            frame_scan_placed(scan, at);
-        } else {
+        } else if (TRP_UNLIKELY(at[4] != TRP_ENVELOPE_TOPIC || at[5] != 0 ||
+                                !frame_scan_placed(scan, at))) {
             troupe_err_t err = frame_scan_other(scan, at, body_size);
             if (err != TROUPE_OK) {
                 return err;

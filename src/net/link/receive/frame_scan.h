@@ -22,6 +22,8 @@
 #include "net/link/wire/system_code.h"
 #include "net/link/wire/wire.h"
 
+#define TRP_FRAME_SCAN_PLACED_LEN 32u
+
 typedef struct trp_frame_scan {
     trp_ids_in_t *numbers;
     uint32_t dispatchers; /* Of this node. */
@@ -37,10 +39,11 @@ typedef struct trp_frame_scan {
     uint32_t callers; /* Answers for callers, who have none. */
     bool has_publishes;
     bool has_standins;
-    /* The last publish that was placed, for the next of its topic: its target as the peer has it and as it
-     * is here (0: there was none). */
-    uint64_t placed_from;
-    uint64_t placed_to;
+    /* Topics that were placed, by the low bits of their numbers. */
+    struct {
+        uint64_t from; /* The target as the peer has it, */
+        uint64_t to;   /* and as it is here. 0: there is none. */
+    } placed[TRP_FRAME_SCAN_PLACED_LEN];
 } trp_frame_scan_t;
 
 /* Who takes a message for that target: its dispatcher, or the first when it is nobody's. */

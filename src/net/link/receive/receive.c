@@ -277,8 +277,7 @@ static troupe_err_t receive_frame(trp_link_t *link, trp_in_t *in, receive_parts_
         return receive_data(link, in, &parts->frame, header);
     }
     if (header->kind == TRP_FRAME_CHUNK && in->lane == TRP_LANE_BULK && parts->has_bytes) {
-        return trp_bulk_lane_on_chunk(link, in->peer, receive_view(&parts->frame),
-                                      receive_view(&parts->bytes));
+        return trp_bulk_lane_on_chunk(link, in->peer, receive_view(&parts->frame), &parts->bytes);
     }
     if (in->lane != TRP_LANE_CONTROL) {
         return TROUPE_EPROTOCOL;

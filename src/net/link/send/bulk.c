@@ -205,10 +205,13 @@ static void bulk_set_forget(trp_bulk_set_t *set, trp_bulk_budget_t *budget, uint
 }
 
 /* Reserves the memory of a body at its first chunk, when its sender may have so much more. */
-static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk)
+static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk,
+                      trp_body_t *whole)
 {
     if (trp_fair_share_allows(set->size, budget->used, budget->size_max, bulk->size)) {
-        bulk->body = trp_body_new(budget->depot, (size_t)bulk->size, false);
+        bulk->body = whole != NULL ? trp_body_ref(whole)
+                                   : trp_body_new(budget->depot, (size_t)bulk->size, false);
+        bulk->have = whole != NULL ? bulk->size : 0;
     }
     if (bulk->body == NULL) {
         bulk->state = TRP_BULK_FAILED;
@@ -237,7 +240,7 @@ static troupe_err_t bulk_add(trp_bulk_in_t *bulk, const trp_chunk_t *chunk, trp_
 }
 
 troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
-                                const trp_chunk_t *chunk, trp_view_t bytes,
+                                const trp_chunk_t *chunk, trp_view_t bytes, trp_body_t *whole,
                                 trp_bulk_in_t **ret_bulk)
 {
     *ret_bulk = NULL;
@@ -252,7 +255,7 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
         return err;
     }
     if (bulk->state == TRP_BULK_OPEN && bulk->body == NULL) {
-        bulk_open(set, budget, bulk);
+        bulk_open(set, budget, bulk, whole);
     }
     if (bulk->state == TRP_BULK_OPEN) {
         err = bulk_add(bulk, chunk, bytes);

@@ -108,9 +108,10 @@ void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed);
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 
 /* Takes the bytes of a chunk. When a body becomes whole or fails by it, or the chunk is of one that is
- * done, ret_bulk is set. EPROTOCOL: it contradicts itself or what came before; EFULL: too many. */
+ * done, ret_bulk is set. EPROTOCOL: it contradicts itself or what came before; EFULL: too many.
+ * `whole` may be NULL, or a body of just these bytes if they are all: then they are not copied. */
 troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
-                                const trp_chunk_t *chunk, trp_view_t bytes,
+                                const trp_chunk_t *chunk, trp_view_t bytes, trp_body_t *whole,
                                 trp_bulk_in_t **ret_bulk);
 
 /* Another frame is looked at, or the same one again. */

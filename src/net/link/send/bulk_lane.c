@@ -39,7 +39,7 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
     trp_transmit_add(link, peer);
 }
 
-/* With keys, ZeroMQ's only I/O thread would hold up all lanes while it encrypts a large chunk. */
+/* With keys, an I/O thread of ZeroMQ would hold up its other lanes while it encrypts a large chunk. */
 static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *peer)
 {
     return link->now < peer->session.bulk_fast_ns && !link->has_curve &&
@@ -51,8 +51,10 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     const bool is_large = bulk_lane_takes_large_chunks(link, peer);
-    const uint32_t size_max = is_large ? TRP_LINK_LARGE_CHUNK_SIZE : TRP_LINK_CHUNK_SIZE;
-    const uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW : TRP_LINK_BULK_WINDOW;
+    const uint32_t large =
+        atomic_load(&peer->takes_runs) ? TRP_LINK_LARGE_CHUNK_SIZE : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
+    const uint32_t size_max = is_large ? large : TRP_LINK_CHUNK_SIZE;
+    const uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW(large) : TRP_LINK_BULK_WINDOW;
     for (uint32_t turns = 0; session->bulk_sent - session->bulk_released < window; turns++) {
         if (turns == BULK_LANE_TURNS) {
             trp_transmit_add(link, peer);
@@ -133,16 +135,43 @@ static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *
     trp_body_unref(body);
 }
 
-troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
-                                    trp_view_t bytes)
+static void bulk_lane_close_message(void *message)
 {
+    (void)zmq_msg_close(message);
+}
+
+/* A body whose bytes stay in ZeroMQ's message. NULL: they are to be copied. Short ones fit the pool,
+ * and ThreadSanitizer must not see its memory (trp_zmq_isolate). */
+static trp_body_t *bulk_lane_adopt(trp_link_t *link, zmq_msg_t *message)
+{
+    const trp_view_t bytes = trp_view_make(zmq_msg_data(message), zmq_msg_size(message));
+    if (bytes.size <= TRP_POOL_BLOCK_MAX || (uintptr_t)bytes.data % TRP_WIRE_ALIGN != 0 ||
+        trp_tsan_is_marked()) {
+        return NULL;
+    }
+    trp_body_t *body = trp_body_new_external(link->budget.depot, bytes, sizeof(zmq_msg_t));
+    if (body != NULL) {
+        body->release = bulk_lane_close_message;
+        body->release_context = body->data;
+        (void)zmq_msg_init(body->release_context);
+        (void)zmq_msg_copy(body->release_context, message); /* It shares the bytes. */
+    }
+    return body;
+}
+
+troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
+                                    zmq_msg_t *message)
+{
+    const trp_view_t bytes = trp_view_make(zmq_msg_data(message), zmq_msg_size(message));
     trp_chunk_t chunk;
     troupe_err_t err = trp_wire_get_chunk(frame, &chunk);
     if (err != TROUPE_OK || link->budget.depot == NULL) {
         return TROUPE_EPROTOCOL;
     }
     trp_bulk_in_t *bulk = NULL;
-    err = trp_bulk_set_chunk(&peer->bulk_in, &link->budget, &chunk, bytes, &bulk);
+    trp_body_t *whole = bytes.size == chunk.size ? bulk_lane_adopt(link, message) : NULL;
+    err = trp_bulk_set_chunk(&peer->bulk_in, &link->budget, &chunk, bytes, whole, &bulk);
+    trp_body_unref(whole);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -24,7 +24,7 @@ void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer);
 
 /* EPROTOCOL: the session is to end. */
 troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
-                                    trp_view_t bytes);
+                                    zmq_msg_t *message);
 /* A stand-in was seen in a frame that has been given to the dispatchers in the mask. */
 troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
                                       const trp_standin_t *standin, uint16_t type,

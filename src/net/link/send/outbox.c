@@ -99,6 +99,7 @@ trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out)
     frame->epoch = epoch;
     out->frame = frame;
     out->size_flushed = 0;
+    out->run.end = 0;
     return frame;
 }
 
@@ -288,7 +289,7 @@ static bool outbox_has_taken(const outbox_wish_t *wish, uint64_t share)
 {
     trp_peer_t *peer = wish->peer;
     bool is_bulk = wish->wait == TRP_PARK_BULK;
-    uint64_t mark = is_bulk ? TRP_LINK_BULK_QUEUE_MARK : trp_credit_park_mark(wish->link, peer);
+    uint64_t mark = is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(wish->link, peer);
     uint64_t taken =
         is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
     return taken + atomic_load(&peer->reserved[wish->wait]) >= mark / share;

@@ -20,10 +20,29 @@
 
 #define TRP_OUTBOX_NAME_PAGE 4096u
 
+/* The header of a message without flags. */
+typedef struct trp_plain {
+    uint64_t target;
+    uint64_t sender;
+    uint32_t size;
+    uint32_t kind_word;
+    uint32_t generation; /* Of a topic. */
+} trp_plain_t;
+
+/* See plain.h. All places are offsets in the open frame. */
+typedef struct trp_out_run {
+    trp_plain_t last; /* It still ends the frame if `end` is the frame's size. */
+    uint32_t end;
+    uint32_t end_max; /* From here on the run is full. 0: `last` is in no run. */
+    uint32_t at;
+    uint32_t stride;
+} trp_out_run_t;
+
 struct trp_out {
     uint64_t uid;
-    trp_peer_t *peer;      /* Reference. */
-    trp_frame_t *frame;    /* Open; NULL: none. */
+    trp_peer_t *peer;   /* Reference. */
+    trp_frame_t *frame; /* Open; NULL: none. */
+    trp_out_run_t run;
     trp_out_t *next_dirty; /* In the list of those with an open frame. */
     bool is_dirty;
     uint32_t size_flushed; /* Size of the open frame when a flush left it open. */

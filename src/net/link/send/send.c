@@ -7,6 +7,7 @@
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
 #include "net/link/send/outbox.h"
+#include "net/link/send/plain.h"
 #include "net/link/send/priority.h"
 #include "net/link/wire/ids_out.h"
 #include "net/link/wire/system_code.h"
@@ -331,16 +332,20 @@ static TRP_NOINLINE troupe_drop_t send_slow(trp_outbox_t *outbox, trp_out_t *out
     return send_any(outbox, out, what, NULL, &envelope);
 }
 
-/* A small message of bytes, of a type that the peer knows, from an actor of this node. */
-static inline bool send_is_plain(const trp_outbox_t *outbox, const trp_out_t *out,
-                                 const trp_outgoing_t *what)
+/* A message of bytes from an actor of this node. */
+static inline bool send_is_plain(const trp_outbox_t *outbox, const trp_outgoing_t *what)
 {
     return what->shared == NULL && !what->is_system && what->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
-           out->frame != NULL && what->sender.node == outbox->uid && what->deadline == 0 &&
-           trp_ids_out_knows_type(out, what->type);
+           what->sender.node == outbox->uid && what->deadline == 0;
 }
 
-trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what)
+static inline trp_plain_t send_plain_of(const trp_outgoing_t *what)
+{
+    return (trp_plain_t){what->to.id, what->sender.id, (uint32_t)what->size,
+                         trp_wire_kind_word(TRP_ENVELOPE_USER, 0, what->type), 0};
+}
+
+static TRP_NOINLINE trp_remote_verdict_t send_put(trp_outbox_t *outbox, const trp_outgoing_t *what)
 {
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     trp_out_t *out = trp_outbox_find(outbox, what->to.node, &reason);
@@ -351,17 +356,31 @@ trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *
     if (!send_admit(outbox, out, what, &verdict)) {
         return verdict;
     }
-    if (TRP_LIKELY(send_is_plain(outbox, out, what))) {
-        uint8_t *at = out->frame->data + out->frame->size;
-        trp_wire_put_fixed(at, (uint32_t)what->size,
-                           trp_wire_kind_word(TRP_ENVELOPE_USER, 0, what->type), what->to.id,
-                           what->sender.id);
-        trp_wire_put_body(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(what->data, what->size));
-        trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, what->size), false);
+    if (TRP_LIKELY(send_is_plain(outbox, what) && out->frame != NULL &&
+                   trp_ids_out_knows_type(out, what->type))) {
+        const trp_plain_t plain = send_plain_of(what);
+        if (!trp_plain_repeat(out, &plain, what->data)) {
+            trp_plain_write(outbox, out, &plain, what->data);
+        }
+        /* Whoever sends next is to be parked too. */
+        out->run.end_max = verdict.parking != NULL ? 0 : out->run.end_max;
         return verdict;
     }
     reason = send_slow(outbox, out, what);
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what)
+{
+    trp_out_t *out = outbox->last;
+    if (out != NULL && out->run.last.target == what->to.id && out->uid == what->to.node &&
+        send_is_plain(outbox, what)) {
+        const trp_plain_t plain = send_plain_of(what);
+        if (trp_plain_repeat(out, &plain, what->data)) {
+            return send_taken;
+        }
+    }
+    return send_put(outbox, what);
 }
 
 trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *what)
@@ -551,18 +570,20 @@ bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_br
     trp_outbox_t *outbox = trp_outbox_of(d);
     troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
-    if (TRP_UNLIKELY(out == NULL || out->frame == NULL ||
-                     !trp_ids_out_knows_name(out, brief->topic, brief->generation) ||
-                     !trp_ids_out_knows_type(out, brief->type) ||
-                     brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
-                     trp_peer_state(out->peer) != TRP_LINK_UP ||
-                     trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES))) {
+    const trp_plain_t plain = trp_plain_of_brief(brief);
+    if (TRP_UNLIKELY(out == NULL)) {
         return false;
     }
-    uint8_t *at = out->frame->data + out->frame->size;
-    trp_wire_put_fixed(at, brief->size, trp_wire_kind_word(TRP_ENVELOPE_TOPIC, 0, brief->type),
-                       brief->topic, brief->sender);
-    trp_wire_put_body(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(brief->data, brief->size));
-    trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, brief->size), false);
+    if (trp_plain_repeat(out, &plain, brief->data)) {
+        return true;
+    }
+    if (TRP_UNLIKELY(
+            out->frame == NULL || !trp_ids_out_knows_name(out, brief->topic, brief->generation) ||
+            !trp_ids_out_knows_type(out, brief->type) || brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
+            trp_peer_state(out->peer) != TRP_LINK_UP ||
+            trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES))) {
+        return false;
+    }
+    trp_plain_write(outbox, out, &plain, brief->data);
     return true;
 }

@@ -10,6 +10,7 @@
 #include <sys/epoll.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/tsan.h"
 #include "net/link/socket/curve.h"
@@ -20,6 +21,7 @@
 #define SOCKET_KEEPALIVE_S 1
 #define SOCKET_KEEPALIVE_PROBES 3
 /* ZeroMQ's context takes five, and aborts if one of them is missing. The first socket takes one more. */
+#define SOCKET_IO_THREADS_MAX 8u
 #define SOCKET_CONTEXT_DESCRIPTORS 8u
 /* For ZeroMQ's handshake on an accepted connection. With keys it takes three and a half round trips. */
 #define SOCKET_ACCEPT_HANDSHAKE_MS 4000
@@ -350,11 +352,23 @@ static void router_hide_reaper(trp_link_t *link)
     (void)zmq_close(loop);
 }
 
+/* One for every four dispatchers, or for every two with keys, whose encryption they do. ZeroMQ spreads the connections
+ * over them. ThreadSanitizer would report races between them. */
+static uint32_t router_io_threads(const trp_link_t *link)
+{
+    const uint32_t dispatchers =
+        link->runtime != NULL ? trp_runtime_system_index(link->runtime) : 0;
+    const uint32_t len = dispatchers / (link->has_curve ? 2 : 4);
+    return trp_tsan_is_marked() ? 1 : (uint32_t)trp_min(trp_max(len, 1), SOCKET_IO_THREADS_MAX);
+}
+
 troupe_err_t trp_router_open(trp_link_t *link)
 {
     /* ZeroMQ aborts if it lacks descriptors or threads when it makes its first socket. */
-    if (!trp_system_has_descriptors(link->epoll_fd, SOCKET_CONTEXT_DESCRIPTORS) ||
-        !trp_system_has_threads()) {
+    const uint32_t io_threads = router_io_threads(link);
+    if (!trp_system_has_descriptors(link->epoll_fd,
+                                    SOCKET_CONTEXT_DESCRIPTORS + 2 * (io_threads - 1)) ||
+        !trp_system_has_threads(io_threads + 1)) {
         return TROUPE_ESYSTEM;
     }
     link->context = zmq_ctx_new();
@@ -364,6 +378,7 @@ troupe_err_t trp_router_open(trp_link_t *link)
     /* A DEALER, its monitor and the monitor's other end, for each lane and attempt. */
     (void)zmq_ctx_set(link->context, ZMQ_MAX_SOCKETS, 16384);
     (void)zmq_ctx_set(link->context, ZMQ_BLOCKY, 0);
+    (void)zmq_ctx_set(link->context, ZMQ_IO_THREADS, (int)io_threads);
     if (trp_tsan_is_marked()) {
         router_hide_reaper(link);
     }

@@ -19,8 +19,8 @@
 #include "base/clock.h"
 #include "base/thread.h"
 
-#define SYSTEM_DESCRIPTORS_MAX 16u
-#define SYSTEM_THREADS 2u
+#define SYSTEM_DESCRIPTORS_MAX 32u
+#define SYSTEM_THREADS_MAX 16u
 #define SYSTEM_EXIT_MS 100u /* The longest wait for the kernel to release a thread. */
 
 bool trp_system_has_descriptors(int fd, uint32_t len)
@@ -65,14 +65,15 @@ static void system_probe_join(const system_probe_t *probe)
     }
 }
 
-bool trp_system_has_threads(void)
+bool trp_system_has_threads(uint32_t len)
 {
     pthread_mutex_t gate;
-    system_probe_t probes[SYSTEM_THREADS];
+    system_probe_t probes[SYSTEM_THREADS_MAX];
     uint32_t made = 0;
+    TRP_ASSERT(len <= SYSTEM_THREADS_MAX);
     (void)pthread_mutex_init(&gate, NULL);
     (void)pthread_mutex_lock(&gate);
-    for (; made < SYSTEM_THREADS; made++) {
+    for (; made < len; made++) {
         probes[made].gate = &gate;
         if (trp_thread_start("troupe-probe", system_probe_main, &probes[made],
                              &probes[made].thread) != TROUPE_OK) {
@@ -84,7 +85,7 @@ bool trp_system_has_threads(void)
         system_probe_join(&probes[i]);
     }
     (void)pthread_mutex_destroy(&gate);
-    return made == SYSTEM_THREADS;
+    return made == len;
 }
 
 trp_tcp_counts_t trp_system_tcp_counts(int fd)

@@ -18,8 +18,8 @@
 /* Whether `len` descriptors, 16 at most, could be opened now. `fd` is any open descriptor. */
 bool trp_system_has_descriptors(int fd, uint32_t len);
 
-/* Whether the two threads that ZeroMQ starts could be started now. */
-bool trp_system_has_threads(void);
+/* Whether so many threads could be started now. */
+bool trp_system_has_threads(uint32_t len);
 
 /* All are zero if the descriptor is no TCP connection. */
 typedef struct trp_tcp_counts {

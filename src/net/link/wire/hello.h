@@ -34,11 +34,12 @@
 #define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Takes credit, and publishes that never wait. */
 #define TRP_LINK_CAP_REQUESTS UINT64_C(1024)    /* Takes deadlines, headers, and a wish to leave. */
 #define TRP_LINK_CAP_DRAIN UINT64_C(2048) /* Answers FLUSH, and takes declined confirmations. */
+#define TRP_LINK_CAP_RUNS UINT64_C(16384) /* Takes runs, and chunks of 1 MiB. */
 #define TRP_LINK_CAPS                                                                              \
-    (TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS |        \
-     TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS | TRP_LINK_CAP_TRAILERS |                      \
-     TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES | TRP_LINK_CAP_LARGE_CHUNKS |                      \
-     TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS)
+    (TRP_LINK_CAP_RUNS | TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK |          \
+     TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS |                        \
+     TRP_LINK_CAP_TRAILERS | TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES |                          \
+     TRP_LINK_CAP_LARGE_CHUNKS | TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS)
 
 typedef struct trp_hello_section {
     trp_view_t name;

@@ -105,7 +105,8 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
         .sender = trp_load_le64(in + 16),
     };
     size_t whole = trp_wire_envelope_size(envelope.flags, envelope.size);
-    if (whole > view->size || envelope.kind == 0 || envelope.kind >= TRP_ENVELOPE_KIND_LEN) {
+    if (whole > view->size || envelope.kind == 0 ||
+        (envelope.kind & ~TRP_ENVELOPE_RUN) >= TRP_ENVELOPE_KIND_LEN) {
         return TROUPE_EPROTOCOL;
     }
     if ((envelope.flags & TRP_ENVELOPE_STANDIN) != 0 && envelope.size != TRP_WIRE_STANDIN_SIZE) {

@@ -68,6 +68,7 @@ typedef enum trp_envelope_kind {
     TRP_ENVELOPE_VOID,   /* Written by the receiving link over what can't be delivered. */
     TRP_ENVELOPE_PLACED, /* And over a plain publish for one dispatcher (trp_frame_scan_place). */
     TRP_ENVELOPE_KIND_LEN,
+    TRP_ENVELOPE_RUN = 0x80, /* Added to a kind: see run.h. */
 } trp_envelope_kind_t;
 
 enum {

@@ -1,0 +1,305 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Delivering the envelopes of a frame that the link thread has scanned. */
+
+#include "net/link/receive/deliver.h"
+
+#include "actor/api/mailbox.h"
+#include "actor/api/send.h"
+#include "base/clock.h"
+#include "base/copy.h"
+#include "net/link/receive/envelope_in.h"
+#include "net/link/wire/run.h"
+
+/* Messages delivered between two turns of their receivers, and how long these may take in one frame. */
+#define DELIVER_GROUP 128u
+#define DELIVER_SLICE_NS (UINT64_C(100) * TRP_NS_PER_US)
+
+/* One dispatcher's work on one frame. */
+typedef struct deliver_state {
+    trp_outbox_t *outbox;
+    trp_dispatcher_t *d;
+    trp_received_t *received;
+    uint64_t uid;
+    trp_publish_count_t tally;
+    uint32_t queued; /* Since the receivers' last turn, in messages of up to 256 bytes. */
+    bool is_over;    /* The slice: the rest of the frame waits in mailboxes. */
+    uint64_t end_ns;
+} deliver_state_t;
+
+/* The receivers run now and then, so that their messages are reused while they are in the cache. */
+static TRP_ALWAYS_INLINE void deliver_pace(deliver_state_t *delivery, uint32_t len, uint32_t size)
+{
+    delivery->queued += len * (1 + size / 256);
+    if (delivery->queued >= DELIVER_GROUP && !delivery->is_over) {
+        delivery->queued = 0;
+        delivery->is_over =
+            !trp_dispatcher_yield(delivery->d, DELIVER_GROUP, DELIVER_SLICE_NS, &delivery->end_ns);
+    }
+}
+
+/* ---- what needs a closer look ---------------------------------------------------------------- */
+
+/* A publish that is for this dispatcher alone: whether it is taken shows here and now. */
+static void deliver_placed_slowly(trp_outbox_t *outbox, trp_envelope_in_t *incoming,
+                                  trp_envelope_t *envelope)
+{
+    const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
+    envelope->kind = TRP_ENVELOPE_TOPIC;
+    envelope->target = trp_frame_scan_placed_topic(envelope->target);
+    incoming->is_first = true;
+    if (!trp_envelope_in_deliver(outbox, incoming) && hooks->unwanted != NULL) {
+        const trp_link_topic_in_t in = trp_envelope_in_topic(incoming);
+        hooks->unwanted(hooks->context, outbox->d, &in);
+    }
+}
+
+static void deliver_envelope(deliver_state_t *delivery, trp_envelope_t *envelope, trp_view_t body)
+{
+    trp_dispatcher_t *d = delivery->d;
+    trp_envelope_in_t incoming = {.uid = delivery->uid,
+                                  .peer = delivery->received->peer,
+                                  .envelope = envelope,
+                                  .body = body,
+                                  .is_first = delivery->received->first == d->index};
+    if (envelope->kind == TRP_ENVELOPE_PLACED) {
+        deliver_placed_slowly(delivery->outbox, &incoming, envelope);
+    } else if (envelope->kind == TRP_ENVELOPE_TOPIC) {
+        incoming.is_alone = delivery->tally.len >= TRP_SEEN_LEN_MAX;
+        incoming.frame = incoming.is_alone ? NULL : delivery->received;
+        incoming.number = delivery->tally.len;
+        trp_publish_count_add(&delivery->tally,
+                              trp_envelope_in_deliver(delivery->outbox, &incoming));
+    } else if (((envelope->kind == TRP_ENVELOPE_USER || envelope->kind == TRP_ENVELOPE_SYSTEM) &&
+                trp_frame_scan_index(envelope->target, d->runtime->len) == d->index)) {
+        (void)trp_envelope_in_deliver(delivery->outbox, &incoming);
+    } else if (envelope->kind == TRP_ENVELOPE_VOID && incoming.is_first) {
+        trp_drop_new(d, TRP_RECEIVED, (troupe_drop_t)envelope->type, troupe_ref_none(),
+                     trp_envelope_in_sender(&incoming), 0);
+    }
+}
+
+/* An envelope that does not go straight into one mailbox. The link thread has given answers to callers itself. */
+static TRP_NOINLINE void deliver_other(deliver_state_t *delivery, const uint8_t *at)
+{
+    trp_view_t bytes = trp_view_make(at, trp_wire_envelope_size(at[5], trp_load_le32(at)));
+    trp_envelope_t envelope;
+    trp_view_t body;
+    if (trp_wire_take_envelope(&bytes, &envelope, &body) == TROUPE_OK &&
+        !trp_frame_scan_is_answer(envelope.kind, envelope.flags, envelope.type, envelope.target)) {
+        deliver_envelope(delivery, &envelope, body);
+    }
+}
+
+/* ---- what goes straight into one mailbox ----------------------------------------------------- */
+
+/* Whether the bodies of a tell or a placed publish go into messages as they are. */
+static TRP_ALWAYS_INLINE bool deliver_is_plain(const deliver_state_t *delivery, const uint8_t *at,
+                                               size_t size)
+{
+    return delivery->outbox->holds.len == 0 && size <= TRP_ENVELOPE_IN_INLINE_MAX &&
+           trp_load_le64(at + 16) != 0 &&
+           trp_types_fits(delivery->d->types, (troupe_type_t){trp_load_le16(at + 6)}, size);
+}
+
+/* As trp_deliver_user makes it, without its choices. NULL without memory. */
+static TRP_ALWAYS_INLINE trp_message_t *deliver_message(const deliver_state_t *delivery,
+                                                        const uint8_t *at, uint64_t target,
+                                                        trp_view_t body)
+{
+    trp_message_t *message = trp_message_take(&delivery->d->pool, 1, body.size, false);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return NULL;
+    }
+    message->flags = TRP_MESSAGE_FOREIGN;
+    message->type = trp_load_le16(at + 6);
+    message->target = target;
+    message->sender = trp_load_le64(at + 16);
+    trp_message_extension(message)[0] = delivery->uid;
+    trp_copy(trp_message_extension(message) + 1, body.data, body.size);
+    return message;
+}
+
+/* False, here and below: nothing was done. */
+static TRP_ALWAYS_INLINE bool deliver_tell(const deliver_state_t *delivery, const uint8_t *at,
+                                           trp_view_t body)
+{
+    trp_dispatcher_t *d = delivery->d;
+    trp_message_t *message = deliver_message(delivery, at, trp_load_le64(at + 8), body);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return false;
+    }
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+    trp_deliver_set_source(d, delivery->uid);
+    trp_deliver(d, message);
+    trp_deliver_set_source(d, 0);
+    return true;
+}
+
+/* The only subscriber here of a placed publish, or NULL. If its mailbox would drop the message or limit the sender,
+ * the pub/sub module delivers it, so that the dead letter or the notice names the topic. */
+static TRP_ALWAYS_INLINE troupe_actor_t *deliver_subscriber(const deliver_state_t *delivery,
+                                                            const uint8_t *at)
+{
+    const trp_link_topic_hooks_t *hooks = &delivery->outbox->link->topics;
+    const uint32_t topic = trp_frame_scan_placed_topic(trp_load_le64(at + 8));
+    const uint64_t id =
+        hooks->direct != NULL ? hooks->direct(hooks->context, delivery->d, topic) : 0;
+    troupe_actor_t *cell = id != 0 ? trp_cell_find(delivery->d, id) : NULL;
+    return cell == NULL || TRP_LIKELY(trp_mailbox_is_plain(cell)) ||
+                   ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_CONGESTED)) == 0 &&
+                    !trp_mailbox_is_full(cell))
+               ? cell
+               : NULL;
+}
+
+static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, const uint8_t *at,
+                                              troupe_actor_t *cell, trp_view_t body)
+{
+    trp_message_t *message = cell != NULL ? deliver_message(delivery, at, cell->id, body) : NULL;
+    if (TRP_UNLIKELY(message == NULL)) {
+        return false;
+    }
+    trp_balance_pass_many(delivery->d, 1);
+    trp_balance_enter(delivery->d, TRP_USER, TRP_MADE);
+    trp_mailbox_append(delivery->d, cell, message);
+    return true;
+}
+
+/* ---- runs ------------------------------------------------------------------------------------ */
+
+/* The next messages of a run of tells or of placed publishes. Returns their number. */
+static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
+                             const trp_message_run_t *run)
+{
+    const trp_link_topic_hooks_t *hooks = &delivery->outbox->link->topics;
+    const trp_view_t body = trp_view_make(run->body, run->size);
+    const uint64_t target = trp_load_le64(at + 8);
+    const bool is_tell = run->origin == TRP_RECEIVED;
+    trp_dispatcher_t *d = delivery->d;
+    troupe_actor_t *cell = is_tell ? trp_cell_find(d, target) : deliver_subscriber(delivery, at);
+    const uint32_t len = cell != NULL && !trp_id_is_ask(run->sender.id)
+                             ? trp_message_run_deliver(d, cell, run, !delivery->is_over)
+                             : 0;
+    if (len == 0) {
+        return is_tell ? deliver_tell(delivery, at, body)
+                       : deliver_publish(delivery, at, cell, body);
+    }
+    if (!is_tell) {
+        trp_balance_pass_many(d, len);
+    }
+    if (!is_tell && hooks->delivered != NULL) {
+        hooks->delivered(hooks->context, d, trp_frame_scan_placed_topic(target), len - 1);
+    }
+    return len;
+}
+
+static TRP_NOINLINE void deliver_run(deliver_state_t *delivery, const uint8_t *at)
+{
+    const trp_envelope_t each = trp_wire_run_envelope(at);
+    const bool is_addressed = each.kind == TRP_ENVELOPE_USER || each.kind == TRP_ENVELOPE_PLACED;
+    trp_message_run_t run = {.sender = {delivery->uid, each.sender},
+                             .body = at + TRP_WIRE_RUN_SIZE,
+                             .size = each.size,
+                             .stride = trp_wire_run_stride(each.size),
+                             .len = trp_wire_run_len(at),
+                             .type = each.type,
+                             .origin = each.kind == TRP_ENVELOPE_USER ? TRP_RECEIVED : TRP_MADE};
+    if (is_addressed && trp_id_dispatcher(each.target) != delivery->d->index) {
+        return;
+    }
+    if (run.len >= DELIVER_GROUP) { /* Its receiver is then idle, and can take it at once. */
+        deliver_pace(delivery, DELIVER_GROUP, 0);
+    }
+    while (run.len > 0) {
+        uint32_t len = is_addressed && deliver_is_plain(delivery, at, run.size)
+                           ? deliver_some(delivery, at, &run)
+                           : 0;
+        if (len == 0) {
+            trp_envelope_t envelope = each;
+            deliver_envelope(delivery, &envelope, trp_view_make(run.body, run.size));
+            len = 1;
+        }
+        run.body += (size_t)len * run.stride;
+        run.len -= len;
+        deliver_pace(delivery, len, run.size);
+    }
+}
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+/* Tells and placed publishes name their dispatcher in the highest byte of their target. */
+static TRP_ALWAYS_INLINE void deliver_one(deliver_state_t *delivery, const uint8_t *at)
+{
+    const trp_view_t body = trp_view_make(at + TRP_WIRE_ENVELOPE_SIZE, trp_load_le32(at));
+    const uint32_t kind = trp_load_le16(at + 4); /* With its flags. */
+    if (TRP_LIKELY(kind == TRP_ENVELOPE_USER || kind == TRP_ENVELOPE_PLACED)) {
+        if (trp_id_dispatcher(trp_load_le64(at + 8)) != delivery->d->index) {
+            return;
+        }
+        if (TRP_UNLIKELY(!deliver_is_plain(delivery, at, body.size)) ||
+            !(kind == TRP_ENVELOPE_USER
+                  ? deliver_tell(delivery, at, body)
+                  : deliver_publish(delivery, at, deliver_subscriber(delivery, at), body))) {
+            deliver_other(delivery, at);
+        }
+    } else if ((kind & TRP_ENVELOPE_RUN) != 0) {
+        deliver_run(delivery, at);
+        return;
+    } else {
+        deliver_other(delivery, at);
+    }
+    deliver_pace(delivery, 1, (uint32_t)body.size);
+}
+
+void trp_frame_deliver(trp_outbox_t *outbox, trp_received_t *received)
+{
+    deliver_state_t delivery = {outbox, outbox->d, received, received->peer->uid,
+                                .tally.seen = &received->seen};
+    const trp_frame_index_t *index = &received->index;
+    const uint8_t *data = received->data;
+    if (index->firsts != NULL) {
+        trp_frame_walk_t walk = {index->firsts[outbox->index],
+                                 index->firsts[outbox->d->runtime->len]};
+        for (uint32_t at; (at = trp_frame_walk_next(&walk, index)) != TRP_FRAME_INDEX_END;) {
+            deliver_one(&delivery, data + at);
+        }
+    } else {
+        const uint8_t *end = data + received->size;
+        for (const uint8_t *at = data + TRP_WIRE_FRAME_SIZE; at < end;
+             at += TRP_LIKELY(at[5] == 0) ? trp_wire_envelope_size(0, trp_load_le32(at))
+                                          : trp_wire_envelope_size(at[5], trp_load_le32(at))) {
+            deliver_one(&delivery, at);
+        }
+    }
+    trp_publish_count_end(&delivery.tally);
+}
+
+void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received)
+{
+    const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
+    if (TRP_LIKELY(trp_seen_has_all(&received->seen)) || hooks->unwanted == NULL) {
+        return;
+    }
+    trp_view_t rest =
+        trp_view_make(received->data + TRP_WIRE_FRAME_SIZE, received->size - TRP_WIRE_FRAME_SIZE);
+    trp_envelope_t envelope;
+    trp_view_t body;
+    uint32_t number = 0;
+    for (const uint8_t *at = rest.data;
+         trp_wire_take_envelope(&rest, &envelope, &body) == TROUPE_OK; at = rest.data) {
+        uint32_t len = envelope.kind == TRP_ENVELOPE_TOPIC ? 1 : 0;
+        if (envelope.kind == (TRP_ENVELOPE_TOPIC | TRP_ENVELOPE_RUN)) {
+            len = trp_wire_run_len(at);
+        }
+        for (; len > 0 && number < received->seen.len; len--) {
+            if (!trp_seen_has(&received->seen, number++)) {
+                const trp_envelope_in_t incoming = {.uid = received->peer->uid,
+                                                    .envelope = &envelope};
+                const trp_link_topic_in_t in = trp_envelope_in_topic(&incoming);
+                hooks->unwanted(hooks->context, outbox->d, &in);
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Writing a message without flags into the open frame. The second of two like messages begins a run (wire/run.h),
+ * and those that follow only lengthen it.
+ *
+ * Thread rule: the outbox's. */
+
+#ifndef TROUPE_LINK_SEND_PLAIN_H
+#define TROUPE_LINK_SEND_PLAIN_H
+
+#include "base/number.h"
+#include "net/link/send/outbox.h"
+#include "net/link/wire/run.h"
+
+static TRP_ALWAYS_INLINE trp_plain_t trp_plain_of_brief(const trp_link_brief_t *brief)
+{
+    return (trp_plain_t){brief->topic, brief->sender, brief->size,
+                         trp_wire_kind_word(TRP_ENVELOPE_TOPIC, 0, brief->type), brief->generation};
+}
+
+static TRP_ALWAYS_INLINE bool trp_plain_is_like_last(const trp_out_t *out, const trp_plain_t *plain)
+{
+    const trp_plain_t *last = &out->run.last;
+    return plain->target == last->target && plain->sender == last->sender &&
+           plain->size == last->size && plain->kind_word == last->kind_word &&
+           plain->generation == last->generation && out->frame != NULL &&
+           out->frame->size == out->run.end;
+}
+
+/* Adds the message to the run that ends the open frame, whose first message has passed all checks. False: there is no
+ * such run, or it is full. */
+static TRP_ALWAYS_INLINE bool trp_plain_repeat(trp_out_t *out, const trp_plain_t *plain,
+                                               const void *body)
+{
+    trp_out_run_t *run = &out->run;
+    if (run->end >= run->end_max || !trp_plain_is_like_last(out, plain)) {
+        return false;
+    }
+    trp_frame_t *frame = out->frame;
+    uint8_t *head = frame->data + run->at;
+    uint8_t *to = frame->data + run->end;
+    const uint32_t stride = run->stride;
+    frame->size = run->end += stride;
+    atomic_store_explicit(&out->open_user, ++frame->user_len, memory_order_relaxed);
+    trp_store_le32(head, trp_load_le32(head) + stride);
+    trp_store_le32(head + TRP_WIRE_ENVELOPE_SIZE, trp_wire_run_len(head) + 1);
+    trp_wire_run_put_body(to, trp_view_make(body, plain->size), stride);
+    return true;
+}
+
+/* trp_link_publish_brief for a publish that lengthens a run. */
+static TRP_ALWAYS_INLINE bool trp_plain_publish_again(trp_dispatcher_t *d, uint64_t uid,
+                                                      const trp_link_brief_t *brief)
+{
+    trp_out_t *out = trp_outbox_of(d)->last;
+    const trp_plain_t plain = trp_plain_of_brief(brief);
+    return out != NULL && out->uid == uid && trp_plain_repeat(out, &plain, brief->data);
+}
+
+/* A frame is open, and the peer knows the message's type and topic. */
+static TRP_ALWAYS_INLINE void trp_plain_write(trp_outbox_t *outbox, trp_out_t *out,
+                                              const trp_plain_t *plain, const void *body)
+{
+    trp_out_run_t *run = &out->run;
+    const uint32_t at = out->frame->size;
+    const trp_view_t bytes = trp_view_make(body, plain->size);
+    uint8_t *head = out->frame->data + at;
+    uint32_t size = (uint32_t)trp_wire_envelope_size(0, plain->size);
+    if (trp_plain_is_like_last(out, plain) && plain->size <= TRP_WIRE_RUN_BODY_MAX &&
+        !trp_id_is_ask(plain->target) &&
+        plain->kind_word >> 16 != outbox->link->deadline_hook.type &&
+        atomic_load_explicit(&out->peer->takes_runs, memory_order_relaxed)) {
+        run->at = at;
+        run->stride = trp_wire_run_stride(plain->size);
+        run->end_max =
+            (uint32_t)trp_min(at + TRP_LINK_ORDINARY_SIZE_MAX, TRP_LINK_BATCH_SIZE) - run->stride;
+        size = TRP_WIRE_RUN_SIZE + run->stride;
+        trp_wire_put_fixed(head, size - TRP_WIRE_ENVELOPE_SIZE, plain->kind_word | TRP_ENVELOPE_RUN,
+                           plain->target, plain->sender);
+        trp_store_le32(head + TRP_WIRE_ENVELOPE_SIZE, 1);
+        trp_store_le32(head + TRP_WIRE_ENVELOPE_SIZE + 4, plain->size);
+        trp_wire_run_put_body(head + TRP_WIRE_RUN_SIZE, bytes, run->stride);
+    } else {
+        run->last = *plain;
+        run->end_max = 0;
+        trp_wire_put_fixed(head, plain->size, plain->kind_word, plain->target, plain->sender);
+        trp_wire_put_body(head + TRP_WIRE_ENVELOPE_SIZE, bytes);
+    }
+    run->end = at + size;
+    trp_outbox_wrote(outbox, out, size, false);
+}
+
+#endif
