@@ -287,6 +287,53 @@ static bool entity_write(bench_context_t *context)
            writes_measure(context, BENCH_ENGINE_POSTGRES, 1);
 }
 
+/* A run ends when the topic has all its entries. */
+static bool outbox_run(void *context, uint64_t messages, bench_sample_t *ret_sample)
+{
+    bench_entity_load_t *load = context;
+    troupe_durable_info_t info = {.size = sizeof(info)};
+    const uint64_t start = bench_clock_now();
+    bool ok = bench_entity_load_run(load, messages, ret_sample);
+    while (ok && info.last_seq < load->total) {
+        const troupe_err_t err = troupe_durable_info(load->node->node, "bench",
+                                                     BENCH_COLLECT_TIMEOUT_MS, NULL, NULL, &info);
+        ok = (err == TROUPE_OK || err == TROUPE_ENOENT) &&
+             bench_clock_now() - start < BENCH_ENTITY_RUN_TIMEOUT_MS * BENCH_NS_PER_MS;
+    }
+    ret_sample->elapsed_ns = bench_clock_now() - start;
+    return ok && info.last_seq == load->total;
+}
+
+static bool outbox_measure(bench_context_t *context, bench_engine_t engine)
+{
+    durable_t durable = {0};
+    bench_entity_load_t loads[2];
+    const bench_plan_t plan = {.run = outbox_run,
+                               .context = &loads[0],
+                               .baseline = bench_entity_load_run,
+                               .baseline_context = &loads[1],
+                               .messages_start = WRITES_MESSAGES,
+                               .fixed = true};
+    bench_row_t *row =
+        entity_add_row(context, "outbox", "writes/s", "store", bench_engine_name(engine));
+    bool ok = durable_open(&durable, context, engine, WRITES_ENTITIES);
+    for (size_t i = 0; ok && i < 2; i++) {
+        loads[i] = durable.load;
+        loads[i].kind = bench_entity_offer_saving(&durable.node, i == 0 ? "publishing" : "saving",
+                                                  i == 0 ? "bench" : NULL);
+        ok = bench_entity_load_start(&loads[i]);
+    }
+    ok = ok && bench_measure(context, &plan, row);
+    durable_close(&durable);
+    return ok;
+}
+
+static bool entity_outbox(bench_context_t *context)
+{
+    return outbox_measure(context, BENCH_ENGINE_SQLITE) &&
+           outbox_measure(context, BENCH_ENGINE_POSTGRES);
+}
+
 typedef struct growth {
     durable_t small;
     durable_t large;
@@ -548,6 +595,8 @@ const bench_case_t bench_entity_cases[] = {
     {"writes", "1,000 busy durable entities, beside bare batches of 1,000 rows", entity_writes,
      NULL},
     {"write", "one write at a time, beside bare commits of one row", entity_write, NULL},
+    {"outbox", "1,000 busy entities that save and publish, beside saving alone", entity_outbox,
+     NULL},
     {"topic", "one durable topic with 1,000 publishes in flight, beside NATS JetStream",
      entity_topic, NULL},
     {"kill", "time until all keys answer after a member is killed", entity_kill, "kill,kill-total"},

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include <troupe/durable.h>
+
 #include "clock.h"
 
 #define LOAD_ASK_TIMEOUT_MS 40000
@@ -14,6 +16,8 @@
 typedef struct receiver_args {
     const bench_node_t *node;
     bool is_durable;
+    bool saves; /* In place of appending. */
+    const char *topic;
 } receiver_args_t;
 
 typedef struct receiver {
@@ -59,7 +63,15 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
     memcpy(&body, message->body, sizeof(body));
     receiver->lost += body.sequence != receiver->next;
     receiver->next = body.sequence + 1;
-    if (receiver->args.is_durable) {
+    if (receiver->args.topic != NULL) {
+        bench_must(troupe_entity_publish(self, receiver->args.topic, NULL,
+                                         receiver->args.node->bytes, event, sizeof(event)),
+                   "publish");
+    }
+    if (receiver->args.saves) {
+        bench_must(troupe_entity_save(self, receiver->args.node->bytes, event, sizeof(event)),
+                   "save");
+    } else if (receiver->args.is_durable) {
         bench_must(troupe_entity_append(self, receiver->args.node->bytes, event, sizeof(event)),
                    "append");
     }
@@ -79,10 +91,8 @@ static const troupe_behavior_t receiver_behavior = {
     .receive = receiver_receive,
 };
 
-troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place,
-                                  bool is_durable)
+static troupe_kind_t *receiver_offer(const char *name, uint32_t place, receiver_args_t args)
 {
-    const receiver_args_t args = {node, is_durable};
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
     troupe_kind_t *kind = NULL;
@@ -91,17 +101,29 @@ troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t
     spawn.args_size = sizeof(args);
     options.name = name;
     options.behavior = &receiver_behavior;
-    options.is_durable = is_durable;
-    options.apply = is_durable ? receiver_apply : NULL;
+    options.is_durable = args.is_durable;
+    options.apply = args.is_durable ? receiver_apply : NULL;
+    options.restore = args.saves ? receiver_apply : NULL;
     options.spawn = &spawn;
-    bench_must(troupe_kind_offer(node->node, &options, &kind), "offer a kind");
+    bench_must(troupe_kind_offer(args.node->node, &options, &kind), "offer a kind");
     return kind;
+}
+
+troupe_kind_t *bench_entity_offer(bench_node_t *node, const char *name, uint32_t place,
+                                  bool is_durable)
+{
+    return receiver_offer(name, place, (receiver_args_t){.node = node, .is_durable = is_durable});
+}
+
+troupe_kind_t *bench_entity_offer_saving(bench_node_t *node, const char *name, const char *topic)
+{
+    return receiver_offer(name, TROUPE_PLACE_DEFAULT, (receiver_args_t){node, true, true, topic});
 }
 
 bool bench_entity_spawn_actors(bench_node_t *node, uint32_t place, troupe_ref_t *ret_actors,
                                size_t len)
 {
-    const receiver_args_t args = {node, false};
+    const receiver_args_t args = {.node = node};
     bool ok = true;
     for (size_t i = 0; ok && i < len; i++) {
         ok = bench_node_spawn(node, &receiver_behavior, place, &args, sizeof(args), &ret_actors[i]);

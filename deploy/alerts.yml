@@ -84,3 +84,12 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Entities of {{ $labels.kind }} keep failing on {{ $labels.instance }}."}
+      - alert: TroupeConsumerBehind
+        expr: troupe_durable_consumer_lag > 1000
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "Consumer {{ $labels.consumer }} of {{ $labels.topic }} stays far behind."}
+      - alert: TroupeDeadLetters
+        expr: troupe_durable_dead_letters > 0
+        labels: {severity: warning}
+        annotations: {summary: "The durable topic {{ $labels.topic }} has dead letters."}

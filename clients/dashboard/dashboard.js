@@ -134,6 +134,21 @@ function showEntities(members) {
     byId("stores-panel").hidden = stores(members).length === 0;
 }
 
+/** Each consumer has its topic's dead letters beside it. @param {Member[]} members */
+function showConsumers(members) {
+    const dead = new Map(gather(members, "durable_topics", "dead_letters").map((row) => [row.topic, row]));
+    const rows = gather(members, "consumers", "lag").slice(0, 10 * ROWS)
+        .map((row) => ({ dead_letters: dead.get(row.topic)?.dead_letters ?? 0, ...row }));
+    const shown = new Set(gather(members, "consumers", "lag").map((row) => row.topic));
+    const all = [...rows, ...[...dead.values()].filter((row) => row.dead_letters > 0 && !shown.has(row.topic))
+        .map((row) => ({ consumer: "", lag: 0, ...row }))];
+    showTable("consumers", all, [
+        column("Topic", "topic"), column("Consumer", "consumer"), column("Node", "node"), column("Lag", "lag"),
+        column("Dead letters of the topic", "dead_letters"),
+    ]);
+    byId("consumers-panel").hidden = all.length === 0;
+}
+
 /** @param {Member[]} members */
 function showTree(members) {
     const reporting = members.filter((member) => member.report);
@@ -173,6 +188,7 @@ function showTables(members) {
         [column("Reason", "reason"), node, column("Drops/s", "per_s"), column("Total", "total")]);
     showBalance(members);
     showEntities(members);
+    showConsumers(members);
     showTable("links", gather(members, "links", "queue_bytes").slice(0, 10 * ROWS), [
         node, column("To", "to"), column("State", "state"), column("Ping µs", "rtt_us"),
         column("Queued bytes", "queue_bytes"), column("Sent", "messages_out"),

@@ -63,6 +63,10 @@ is_scheduled() {
     at b call shop.orders.show --key "$1" >"$work/order-$1" && grep '"slot":[1-9]' "$work/order-$1"
 }
 
+has_all_changes() {
+    at b durable orders read >"$work/changes" && [ "$(wc -l <"$work/changes")" -ge $((2 * orders)) ]
+}
+
 tool=$(command -v troupe) || { echo "run.sh: install Troupe, and add its bin folder to PATH" >&2 && exit 1; }
 work=$(mktemp -d)
 trap clean_up EXIT
@@ -102,4 +106,8 @@ done
 at b entities | sed '/^$/,$d'
 
 [ "$(cat "$work"/order-* | grep -o '"slot":[0-9]*' | sort -u | wc -l)" -eq "$orders" ] || fail "two orders share a slot"
+await "the entries of the topic" has_all_changes
+[ -z "$(cut -d ' ' -f 2- "$work/changes" | sort | uniq -d)" ] || fail "a change was published twice"
 echo "All $orders orders survived, and each has a delivery slot of its own."
+echo "The durable topic has each change once. Its last entries are:"
+tail -n 3 "$work/changes"

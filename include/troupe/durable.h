@@ -22,6 +22,7 @@
 #define TROUPE_DURABLE_H
 
 #include <troupe/ask.h>
+#include <troupe/intercept.h>
 #include <troupe/layout.h>
 
 TROUPE_BEGIN_DECLS
@@ -31,12 +32,36 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_DURABLE_END UINT64_MAX /* As a position: after the last entry. */
 #define TROUPE_PRODUCER_WINDOW_MAX 65536u
 #define TROUPE_CONSUMER_WINDOW_MAX 1024u
+#define TROUPE_CONSUMER_TRIES_UNLIMITED UINT32_MAX
+#define TROUPE_ENTRY_ID_SIZE_MAX 255u
+#define TROUPE_ENTRY_HEADERS_SIZE_MAX 8192u /* Names and values, and 3 bytes for each header. */
 
 /* ---- publishing ------------------------------------------------------------------------------ */
 
 /* A producer stores each entry once, in the order in which it was given. After ETIMEOUT, an entry that was queued may
  * still be stored. If the type is an object type, `body` points to the object, which stays the caller's. Publishing
  * can also fail with ETYPE, EBODY, or ETOOBIG for the body. */
+
+/* Copied. Where a function takes these options, NULL means none. Append only. Since 0.3. */
+typedef struct troupe_entry_options {
+    size_t size; /* sizeof(troupe_entry_options_t) */
+    /* If the topic has stored an entry with this id in the last hour, and among its last 262,144 ids, the publish
+     * stores nothing, and gets the number of that entry. Empty: none. */
+    troupe_text_t id;
+    const troupe_header_t *headers;
+    size_t headers_len;
+} troupe_entry_options_t;
+
+#define TROUPE_ENTRY_OPTIONS_INIT                                                                  \
+    {                                                                                              \
+        sizeof(troupe_entry_options_t), {0, 0}, 0, 0                                               \
+    }
+
+/* Publishes from a durable entity, as one of the callback's writes. If these are committed, the entry appears exactly
+ * once, after the entity's earlier entries. Otherwise it never appears. The errors of troupe_entity_save. Since 0.3. */
+TROUPE_API troupe_err_t troupe_entity_publish(troupe_actor_t *self, const char *topic,
+                                              const troupe_entry_options_t *options,
+                                              troupe_type_t type, const void *body, size_t size);
 
 /* One thread at a time may use it. Close it before the node is destroyed. */
 typedef struct troupe_producer troupe_producer_t;
@@ -49,6 +74,11 @@ TROUPE_API void troupe_producer_close(troupe_producer_t **producer);
 /* Queues an entry, and waits only while the window is full. After an error, the entry is not queued. */
 TROUPE_API troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type,
                                              const void *body, size_t size, uint32_t timeout_ms);
+/* The same with an id or headers. Since 0.3. */
+TROUPE_API troupe_err_t troupe_producer_send_with(troupe_producer_t *producer,
+                                                  const troupe_entry_options_t *options,
+                                                  troupe_type_t type, const void *body, size_t size,
+                                                  uint32_t timeout_ms);
 /* Waits until all queued entries are committed. `ret_seq` gets the number of the last, and may be NULL. After ETIMEOUT,
  * call it again. ESTOPPED: the producer has given up after 30 minutes without an answer, or for lack of memory.
  * EBODY: the stored topic is corrupt; EPROTOCOL. After these three errors, the producer takes no more entries. */
@@ -63,11 +93,20 @@ TROUPE_API troupe_err_t troupe_producer_publish(troupe_producer_t *producer, tro
 TROUPE_API troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
                                               troupe_ref_t *ret_producer);
 /* Publishes an entry, as troupe_ask sends a message. The reply comes after the commit. EFULL in the reply: 64 MiB wait
- * in the producer, and the entry is not stored. */
+ * in the producer, and the entry is not stored.
+ *
+ * In a durable entity, it publishes as troupe_entity_publish does, and has its errors. The producer only names the
+ * topic. ENOACTOR: it has stopped; EPERM: it is on another node. */
 TROUPE_API troupe_err_t troupe_producer_ask(troupe_actor_t *self, troupe_ref_t producer,
                                             troupe_type_t type, const void *body, size_t size,
                                             uint32_t timeout_ms, troupe_reply_fn on_reply,
                                             void *context);
+/* The same with an id or headers. Since 0.3. */
+TROUPE_API troupe_err_t troupe_producer_ask_with(troupe_actor_t *self, troupe_ref_t producer,
+                                                 const troupe_entry_options_t *options,
+                                                 troupe_type_t type, const void *body, size_t size,
+                                                 uint32_t timeout_ms, troupe_reply_fn on_reply,
+                                                 void *context);
 /* The entry's number in such a reply; 0 if the reply is an error. Any thread. */
 TROUPE_API uint64_t troupe_producer_seq(const troupe_reply_t *reply);
 
@@ -83,7 +122,7 @@ typedef struct troupe_entry {
     troupe_message_t message;
     troupe_text_t type_name;
     troupe_text_t bytes; /* The body as it is stored. */
-    /* Of a dead letter: the consumer that gave up, and the entry's number in the topic. */
+    /* Of a dead letter, also a resent one: the consumer that gave up, and the entry's number in the topic. */
     troupe_text_t consumer;
     uint64_t origin_seq;
 } troupe_entry_t;
@@ -92,19 +131,36 @@ typedef struct troupe_entry {
  * entry and ends the worker. TROUPE_ECANCELED ends the worker, and gives the entry back without a failure. */
 typedef troupe_err_t (*troupe_entry_fn)(const troupe_entry_t *entry, void *context);
 
-/* Workers that give the same topic and name share the entries, and should give the same options. Zero means the
- * default. Append only. */
+/* The next five functions are for the callback, and need the very pointer that it got. Since 0.3. */
+
+/* Empty if the entry has no id. */
+TROUPE_API troupe_text_t troupe_entry_id(const troupe_entry_t *entry);
+/* Finds a header by name or by index. The texts are not zero-terminated. */
+TROUPE_API bool troupe_entry_header(const troupe_entry_t *entry, const char *name,
+                                    troupe_text_t *ret_value);
+TROUPE_API bool troupe_entry_header_at(const troupe_entry_t *entry, size_t index,
+                                       troupe_header_t *ret_header);
+/* For a consumer, `return troupe_entry_give_up(entry);` makes the entry a dead letter at once. It returns
+ * TROUPE_EFAILED, and has no effect if the callback then succeeds. */
+TROUPE_API troupe_err_t troupe_entry_give_up(const troupe_entry_t *entry);
+/* In a long callback of troupe_consumer_run: starts `ack_timeout_ms` anew. Does not wait for an answer, and may be
+ * called often. EPERM in other callbacks. */
+TROUPE_API troupe_err_t troupe_entry_progress(const troupe_entry_t *entry);
+
+/* Workers that give the same topic and name share the entries. The window, the timeout, the tries and the back-off are
+ * stored with the consumer: a value replaces the stored one, and zero keeps it. Append only. */
 typedef struct troupe_consumer_options {
     size_t size; /* sizeof(troupe_consumer_options_t) */
     const char *topic;
     const char *name;
     uint64_t start_seq; /* Where the consumer begins if it is new; 0: at the oldest entry. */
-    /* How far delivery may run ahead of the oldest unfinished entry. 1 keeps the order, also after failures. 0: 1,024. */
+    /* How many entries may be unfinished, those that wait for a retry included. 1 keeps the order. 0: 1,024. */
     uint32_t window;
     uint32_t batch_len;      /* Entries that a worker takes at a time; 0: 64. */
-    uint32_t ack_timeout_ms; /* For a worker to handle one batch; 0: 30,000. */
-    uint32_t tries_max;      /* Failures that make an entry a dead letter, at most 254; 0: 5. */
-    uint32_t backoff_ms;     /* After the first failure. Doubles up to 64 times that. 0: 1,000. */
+    uint32_t ack_timeout_ms; /* For a worker to handle one entry; 0: 30,000. */
+    /* Failures that make an entry a dead letter: at most 254, or TROUPE_CONSUMER_TRIES_UNLIMITED; 0: 5. */
+    uint32_t tries_max;
+    uint32_t backoff_ms; /* After the first failure. Doubles up to 64 times that. 0: 1,000. */
 } troupe_consumer_options_t;
 
 #define TROUPE_CONSUMER_OPTIONS_INIT                                                               \
@@ -153,9 +209,68 @@ TROUPE_API troupe_err_t troupe_durable_find(troupe_node_t *node, const char *top
                                             uint64_t time_ms, uint32_t timeout_ms,
                                             uint64_t *ret_seq);
 /* From now on, removes entries that are older than `age_ms`, and the oldest entries while all bodies together exceed
- * `size` bytes. 0: no limit, as for a new topic. The limits are stored with the topic. */
+ * `size` bytes. 0: no limit, as for a new topic. The limits are stored with the topic, and bound its dead letters
+ * too, which have `size` bytes of their own. */
 TROUPE_API troupe_err_t troupe_durable_retain(troupe_node_t *node, const char *topic,
                                               uint64_t age_ms, uint64_t size, uint32_t timeout_ms);
+
+/* ---- operating: since 0.3 -------------------------------------------------------------------- */
+
+/* A topic is an entity of this kind, so troupe_entity_list gives the names of all topics, deleted ones included. */
+#define TROUPE_DURABLE_KIND "troupe.topics"
+
+/* These also fail with ENOENT if the topic was never used or is deleted, and with EVERSION while it runs on a node of
+ * release 0.2. */
+
+/* Append only. */
+typedef struct troupe_durable_info {
+    size_t size;       /* sizeof(troupe_durable_info_t), set by the caller */
+    uint64_t last_seq; /* The topic has the `entries` up to this number. */
+    uint64_t entries;
+    uint64_t bytes;
+    uint64_t dead_last_seq; /* The same for its dead letters. */
+    uint64_t dead_letters;
+    uint64_t dead_bytes;
+    uint64_t age_max_ms; /* The limits of troupe_durable_retain. */
+    uint64_t bytes_max;
+    uint64_t consumers;
+} troupe_durable_info_t;
+
+/* Valid until the callback returns. Append only. */
+typedef struct troupe_consumer_info {
+    const char *name;
+    uint64_t next_seq;  /* The oldest entry that is not finished. */
+    uint64_t lag;       /* Entries that are not finished, */
+    uint64_t in_flight; /* of which workers hold so many, */
+    uint64_t retrying;  /* and so many have failed before. */
+    uint64_t waiting;   /* Workers that wait for entries. */
+    uint32_t window;    /* The stored options. */
+    uint32_t ack_timeout_ms;
+    uint32_t tries_max;
+    uint32_t backoff_ms;
+} troupe_consumer_info_t;
+
+typedef void (*troupe_consumer_info_fn)(const troupe_consumer_info_t *info, void *context);
+
+/* Describes the topic, and then calls `fn` for each of its consumers. `fn` may be NULL. */
+TROUPE_API troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic,
+                                            uint32_t timeout_ms, troupe_consumer_info_fn fn,
+                                            void *context, troupe_durable_info_t *ret_info);
+/* Removes the entries up to and including `seq`; TROUPE_DURABLE_END: all present ones. Consumers miss them. */
+TROUPE_API troupe_err_t troupe_durable_purge(troupe_node_t *node, const char *topic, uint64_t seq,
+                                             uint32_t timeout_ms);
+/* The same for its dead letters. */
+TROUPE_API troupe_err_t troupe_durable_purge_dead(troupe_node_t *node, const char *topic,
+                                                  uint64_t seq, uint32_t timeout_ms);
+/* Turns the present dead letters of that consumer (NULL: of all) into new entries, each of which only its own consumer
+ * gets. The other dead letters stay, under new numbers, and so do those of a deleted consumer. `timeout_ms` is for each
+ * page. EFULL: the store is full. */
+TROUPE_API troupe_err_t troupe_durable_resend(troupe_node_t *node, const char *topic,
+                                              const char *consumer, uint32_t timeout_ms);
+/* Removes the entries, dead letters, consumers, ids and limits. A later use makes a new topic, whose numbers go on.
+ * It also works if other calls fail with EBODY because a cell of the topic is unreadable. */
+TROUPE_API troupe_err_t troupe_durable_delete(troupe_node_t *node, const char *topic,
+                                              uint32_t timeout_ms);
 
 TROUPE_END_DECLS
 

@@ -46,7 +46,8 @@ typedef struct troupe_kind_options {
     /* The kind has one entity, with the empty key. It runs on the oldest node that offers the kind, starts at once,
      * and starts again whenever it stops. */
     bool is_singleton;
-    uint32_t idle_ms; /* An entity stops after this time without mail for its key; 0: 300,000. */
+    uint32_t
+        idle_ms; /* An entity stops after this time without mail, but for its timers; 0: 300,000. */
     uint32_t entities_max; /* On this node. Mail for further ones is dropped. 0: 4,194,304. */
     /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply` for each later
      * event, and `start`. All may be NULL. If one fails, the entity does not start, and its mail is dropped. */
@@ -119,14 +120,15 @@ TROUPE_API uint64_t troupe_entity_seq(const troupe_actor_t *self);
 /* ---- state, from `start` on ------------------------------------------------------------------ */
 
 /* All writes of one callback are stored together, or not at all if the callback fails. The entity goes on at once, but
- * its replies, tells, asks and calls leave only when its writes so far are committed. Publishes and other effects do
- * not wait: for these, tell the entity itself a message, which arrives after the commit.
+ * its replies, tells, asks and calls leave only when its writes so far are committed. So does troupe_entity_publish of
+ * <troupe/durable.h>. For other effects, tell the entity itself a message, which arrives after the commit.
  *
  * EPERM: the kind lacks the store or the callback that the write needs. EAGAIN: the entity is loading. ESTOPPED: it has
  * failed. ETOOBIG: the body, or more than 8 MiB in one callback. EINVAL, ETYPE, EBODY, ENOMEM, ETHREAD. */
 
 /* Saves the state, which then stands for all events so far. Needs `restore`. If the kind is not durable, the state
- * survives a move and a failure but no crash, and the entity does not stop when it is idle. */
+ * survives a move and a failure but no crash, and the entity does not stop when it is idle. EVERSION: the save would
+ * erase what a newer contract has stored. */
 TROUPE_API troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type,
                                            const void *body, size_t size);
 /* Stores an event, and passes it to `apply`. If that fails, so does the entity. */

@@ -14,7 +14,7 @@ BELOW: dict[str, list[str]] = {
     "net/protocol": ["base", "contract", "actor", "net/gateway"],
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
-    "entity": ["base", "actor", "net/link", "cluster", "store"],
+    "entity": ["base", "contract", "actor", "net/link", "cluster", "store"],
     "durable": ["base", "actor", "entity"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],

@@ -38,7 +38,7 @@ troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t
         err = trp_random_system(&client->id, sizeof(client->id));
     }
     err = err == TROUPE_OK ? trp_durable_type(node, &client->type) : err;
-    return err == TROUPE_OK ? troupe_kind_open(node, TRP_DURABLE_KIND, &client->kind) : err;
+    return err == TROUPE_OK ? troupe_kind_open(node, TROUPE_DURABLE_KIND, &client->kind) : err;
 }
 
 troupe_err_t trp_durable_client_open(const trp_durable_client_t *client, troupe_inbox_t **ret_inbox)
@@ -175,34 +175,107 @@ static troupe_err_t client_decode(trp_types_t *types, troupe_type_t id,
     return *ret_body != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
-                                 troupe_entry_fn fn, void *context, troupe_err_t *ret_result)
+/* What lies behind the pointer that a callback gets. */
+typedef struct client_entry {
+    troupe_entry_t entry;
+    trp_durable_extras_t extras;
+    trp_durable_delivery_t *delivery;
+} client_entry_t;
+
+troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *stored,
+                                 trp_durable_delivery_t *delivery, troupe_err_t *ret_result)
 {
     trp_types_t *types = &trp_node_runtime(node)->types;
-    troupe_entry_t out = {.seq = entry->seq,
-                          .time_ms = entry->time_ms,
-                          .missed = entry->missed,
-                          .failures = (uint32_t)entry->failures,
-                          .message.body = "",
-                          .type_name = trp_durable_text(entry->type),
-                          .bytes = trp_durable_text(entry->body),
-                          .consumer = trp_durable_text(entry->consumer),
-                          .origin_seq = entry->origin_seq};
+    trp_durable_entry_t entry = *stored;
+    client_entry_t given = {.extras = trp_durable_unwrap(&entry), .delivery = delivery};
+    troupe_entry_t *out = &given.entry;
+    *out = (troupe_entry_t){.seq = entry.seq,
+                            .time_ms = entry.time_ms,
+                            .missed = entry.missed,
+                            .failures = (uint32_t)entry.failures,
+                            .message.body = "",
+                            .type_name = trp_durable_text(entry.type),
+                            .bytes = trp_durable_text(entry.body),
+                            .consumer = trp_durable_text(entry.consumer),
+                            .origin_seq = entry.origin_seq};
+    delivery->is_given_up = false;
     troupe_type_t id;
     void *body = NULL;
-    troupe_err_t err = trp_types_find(types, out.type_name.data, out.type_name.size, &id);
-    err = err == TROUPE_OK ? client_decode(types, id, entry, &body) : err;
+    troupe_err_t err = trp_types_find(types, out->type_name.data, out->type_name.size, &id);
+    err = err == TROUPE_OK ? client_decode(types, id, &entry, &body) : err;
     if (err == TROUPE_ENOMEM) {
         return err;
     }
     if (err != TROUPE_OK || body == NULL) {
-        *ret_result = fn(&out, context);
+        *ret_result = delivery->fn(out, delivery->context);
         return TROUPE_OK;
     }
     const trp_type_t *type = trp_types_at(types, id.id);
-    out.message = (troupe_message_t){
-        .body = body, .size = type->decode != NULL ? 0 : entry->body.size, .type = id};
-    *ret_result = fn(&out, context);
+    out->message = (troupe_message_t){
+        .body = body, .size = type->decode != NULL ? 0 : entry.body.size, .type = id};
+    *ret_result = delivery->fn(out, delivery->context);
     (type->decode != NULL ? type->free_object : trp_free)(body);
     return TROUPE_OK;
+}
+
+static const client_entry_t *client_entry_of(const troupe_entry_t *entry)
+{
+    return (const client_entry_t *)entry;
+}
+
+troupe_text_t troupe_entry_id(const troupe_entry_t *entry)
+{
+    return trp_durable_text(entry != NULL ? client_entry_of(entry)->extras.id
+                                          : trp_view_make(NULL, 0));
+}
+
+/* By name, or else by index. */
+static bool client_find_header(const troupe_entry_t *entry, const char *wanted, size_t index,
+                               troupe_header_t *ret_header)
+{
+    trp_view_t in = entry != NULL ? client_entry_of(entry)->extras.headers : trp_view_make(NULL, 0);
+    trp_view_t name;
+    trp_view_t value;
+    for (size_t i = 0; trp_view_take_block(&in, in.size, &name) == TROUPE_OK &&
+                       trp_view_take_block(&in, in.size, &value) == TROUPE_OK;
+         i++) {
+        if (wanted != NULL ? trp_view_equal_string(name, wanted) : i == index) {
+            *ret_header = (troupe_header_t){trp_durable_text(name), trp_durable_text(value)};
+            return true;
+        }
+    }
+    return false;
+}
+
+bool troupe_entry_header(const troupe_entry_t *entry, const char *name, troupe_text_t *ret_value)
+{
+    troupe_header_t header;
+    const bool is_found = name != NULL && client_find_header(entry, name, 0, &header);
+    if (is_found && ret_value != NULL) {
+        *ret_value = header.value;
+    }
+    return is_found;
+}
+
+bool troupe_entry_header_at(const troupe_entry_t *entry, size_t index, troupe_header_t *ret_header)
+{
+    return ret_header != NULL && client_find_header(entry, NULL, index, ret_header);
+}
+
+troupe_err_t troupe_entry_give_up(const troupe_entry_t *entry)
+{
+    if (entry == NULL) {
+        return TROUPE_EINVAL;
+    }
+    client_entry_of(entry)->delivery->is_given_up = true;
+    return TROUPE_EFAILED;
+}
+
+troupe_err_t troupe_entry_progress(const troupe_entry_t *entry)
+{
+    if (entry == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
+    return delivery->progress != NULL ? delivery->progress(delivery->worker) : TROUPE_EPERM;
 }

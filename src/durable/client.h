@@ -58,8 +58,17 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
 troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
                                      const trp_durable_frame_t *frame);
 
+/* What a callback can tell its worker, beside its result. */
+typedef struct trp_durable_delivery {
+    bool is_given_up;
+    troupe_err_t (*progress)(void *worker); /* NULL: the worker is no thread. */
+    void *worker;
+    troupe_entry_fn fn;
+    void *context;
+} trp_durable_delivery_t;
+
 /* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */
-troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
-                                 troupe_entry_fn fn, void *context, troupe_err_t *ret_result);
+troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *stored,
+                                 trp_durable_delivery_t *delivery, troupe_err_t *ret_result);
 
 #endif

@@ -8,17 +8,23 @@
  *     senders   |  batch_len refs     | ...
  *
  * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. If the producer gives
- * up, it is the error in 1 byte. */
+ * up, it is the error in 1 byte.
+ *
+ * A durable entity needs no producer: it writes its entries to the outbox (entity/fence/outbox.h). */
 
 #include "durable/producer.h"
 
 #include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
+#include "durable/durable.h"
 #include "entity/mail/envelope.h"
+#include "entity/state/journal.h"
 
 #define PRODUCER_WINDOW 1000u
+#define PRODUCER_FRAMING_SIZE_MAX 64u /* Of a new entry, or of a wrapper. */
 #define PRODUCER_QUEUE_SIZE_MAX (64u * 1024u * 1024u)
 #define PRODUCER_THREAD_SIZE_MAX                                                                   \
     (16u * 1024u * 1024u)         /* In flight; well below the queue's bound. */
@@ -33,6 +39,7 @@ typedef struct producer_state {
     size_t batch_len;  /* 0: no batch is under way. */
     size_t batch_size;
     uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
+    bool has_ids;      /* In the batch under way. */
     bool has_retried;
     troupe_err_t error; /* What the senders get if the actor stops. */
 } producer_state_t;
@@ -44,7 +51,8 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
 
 static troupe_err_t producer_send_batch(troupe_actor_t *self, producer_state_t *producer)
 {
-    const trp_durable_frame_t frame = {.op = TRP_DURABLE_PUBLISH,
+    const trp_durable_frame_t frame = {.op = producer->has_ids ? TRP_DURABLE_PUBLISH_IDS
+                                                               : TRP_DURABLE_PUBLISH,
                                        .id = producer->client.id,
                                        .seq = producer->batch,
                                        .items = {producer->entries.data, producer->batch_size}};
@@ -67,9 +75,11 @@ static troupe_err_t producer_begin_batch(troupe_actor_t *self, producer_state_t 
         return TROUPE_OK;
     }
     producer->batch_size = 0;
+    producer->has_ids = false;
     while (producer->batch_len < TRP_DURABLE_BATCH_LEN &&
            producer->batch_size < TRP_DURABLE_BATCH_SIZE && trp_durable_take_entry(&rest, &entry)) {
         producer->batch_len++;
+        producer->has_ids |= trp_durable_unwrap(&entry).id.size > 0;
         producer->batch_size = producer->entries.size - rest.size;
     }
     producer->batch++;
@@ -106,7 +116,8 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
             trp_durable_client_read(&producer->client, &reply->message, TRP_DURABLE_ANSWER, &frame);
     }
     if (err != TROUPE_OK) {
-        bool is_final = err == TROUPE_EBODY || err == TROUPE_EPROTOCOL;
+        /* A topic of release 0.2 refuses ids. They wait until it runs on a newer node. */
+        bool is_final = err == TROUPE_EBODY || (err == TROUPE_EPROTOCOL && !producer->has_ids);
         producer->has_retried = true;
         producer->error = is_final ? err : producer->error;
         if (is_final || trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
@@ -116,8 +127,9 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
     }
     bool are_sent = true;
     for (size_t i = 0; i < producer->batch_len && are_sent; i++) {
-        are_sent =
-            producer_send_receipt(self, producer, i, frame.seq - producer->batch_len + 1 + i);
+        trp_durable_entry_t receipt = {.seq = frame.seq - producer->batch_len + 1 + i};
+        (void)trp_durable_take_entry(&frame.items, &receipt); /* With ids, each has its own. */
+        are_sent = producer_send_receipt(self, producer, i, receipt.seq);
     }
     trp_buf_consume(&producer->entries, producer->batch_size);
     trp_buf_consume(&producer->senders, producer->batch_len * sizeof(troupe_ref_t));
@@ -138,7 +150,9 @@ static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void 
     producer->error = TROUPE_ESTOPPED;
     trp_buf_init(&producer->entries, PRODUCER_QUEUE_SIZE_MAX);
     trp_buf_init(&producer->senders, PRODUCER_QUEUE_SIZE_MAX);
-    return trp_durable_client_init(&producer->client, troupe_actor_node(self), client->topic);
+    troupe_err_t err = trp_durable_client_init(&producer->client, client->node, client->topic);
+    return err == TROUPE_OK ? trp_durable_note_producer(client->node, self->id, client->topic)
+                            : err;
 }
 
 /* It stops rather than fails, since a restart would store later entries without the earlier ones. */
@@ -176,6 +190,7 @@ static void producer_stop(troupe_actor_t *self, void *state, troupe_err_t reason
     if (producer->batch > 0 && !producer->has_retried) {
         (void)!trp_durable_client_send(self, &producer->client, &frame, NULL);
     }
+    (void)!trp_durable_note_producer(producer->client.node, self->id, NULL);
     trp_buf_fini(&producer->entries);
     trp_buf_fini(&producer->senders);
 }
@@ -189,57 +204,175 @@ static const troupe_behavior_t producer_behavior = {
     .stop = producer_stop,
 };
 
-static troupe_err_t producer_encode(troupe_node_t *node, const trp_typed_body_t *body,
-                                    trp_buf_t *scratch, trp_buf_t *out)
+/* ---- encoding -------------------------------------------------------------------------------- */
+
+static troupe_err_t producer_put_headers(const troupe_entry_options_t *options, trp_buf_t *out)
+{
+    size_t size = 0;
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < options->headers_len && err == TROUPE_OK; i++) {
+        const troupe_header_t *header = &options->headers[i];
+        if (header->name.size == 0 || header->name.size > UINT8_MAX || header->name.data == NULL ||
+            (header->value.data == NULL && header->value.size > 0)) {
+            return TROUPE_EINVAL;
+        }
+        size += 3 + header->name.size + trp_min(header->value.size, TROUPE_ENTRY_HEADERS_SIZE_MAX);
+        err = size <= TROUPE_ENTRY_HEADERS_SIZE_MAX
+                  ? trp_buf_append_block(out, header->name.data, header->name.size)
+                  : TROUPE_ETOOBIG;
+        err = err == TROUPE_OK ? trp_buf_append_block(out, header->value.data, header->value.size)
+                               : err;
+    }
+    return err;
+}
+
+/* Appends the entry inside a wrapper. */
+static troupe_err_t producer_put_wrapped(const troupe_entry_options_t *options,
+                                         trp_durable_entry_t *entry, trp_buf_t *out)
+{
+    uint8_t bytes[TROUPE_ENTRY_HEADERS_SIZE_MAX + TROUPE_ENTRY_HEADERS_SIZE_MAX / 128];
+    trp_buf_t headers = trp_buf_fixed(bytes, sizeof(bytes));
+    trp_buf_t wrapper;
+    if ((options->id.data == NULL && options->id.size > 0) ||
+        (options->headers == NULL && options->headers_len > 0)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = options->id.size <= TROUPE_ENTRY_ID_SIZE_MAX
+                           ? producer_put_headers(options, &headers)
+                           : TROUPE_ETOOBIG;
+    const trp_durable_extras_t extras = {trp_durable_view(options->id), trp_buf_view(&headers)};
+    /* The wrapper is written behind the place of its entry, so that one buffer is enough. */
+    const size_t size = extras.id.size + headers.size + entry->type.size + entry->body.size +
+                        PRODUCER_FRAMING_SIZE_MAX;
+    err = err == TROUPE_OK ? trp_buf_reserve(out, 2 * size + PRODUCER_FRAMING_SIZE_MAX) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    wrapper = trp_buf_fixed(out->data + out->size + size + PRODUCER_FRAMING_SIZE_MAX, size);
+    err = trp_durable_wrap(&wrapper, &extras, entry);
+    return err == TROUPE_OK ? trp_durable_put_entry(out, entry) : err;
+}
+
+/* Appends the entry to `out`. */
+static troupe_err_t producer_encode(troupe_node_t *node, const troupe_entry_options_t *options,
+                                    const trp_typed_body_t *body, trp_buf_t *scratch,
+                                    trp_buf_t *out)
 {
     trp_types_t *types = &trp_node_runtime(node)->types;
     trp_durable_entry_t entry = {0};
-    troupe_err_t err = trp_typed_body_encode(types, body, scratch, &entry.body);
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    troupe_err_t err =
+        options != NULL ? trp_typed_body_encode(types, body, scratch, &entry.body) : TROUPE_EINVAL;
     if (err != TROUPE_OK || entry.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
         return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
     }
     const trp_type_t *type = trp_types_at(types, body->type.id);
     entry.type = trp_view_from_string(type->name);
     entry.version = type->version;
-    trp_buf_clear(out);
-    return trp_durable_put_entry(out, &entry);
+    return options->id.size > 0 || options->headers_len > 0
+               ? producer_put_wrapped(options, &entry, out)
+               : trp_durable_put_entry(out, &entry);
 }
 
 /* ---- for actors ------------------------------------------------------------------------------ */
+
+/* An item of the outbox is the asker that gets the receipt, or none, and the entry. */
+static troupe_err_t producer_write_outbox(troupe_actor_t *self, const char *topic,
+                                          troupe_ref_t asker, const troupe_entry_options_t *options,
+                                          const trp_typed_body_t *body)
+{
+    trp_local_t *local = trp_local_of(self->dispatcher);
+    trp_buf_clear(&local->entry);
+    troupe_err_t err =
+        trp_durable_put_numbers(&local->entry, (uint64_t[]){asker.node, asker.id}, 2);
+    if (err == TROUPE_OK) {
+        err =
+            producer_encode(troupe_actor_node(self), options, body, &local->scratch, &local->entry);
+    }
+    troupe_store_row_t row = {.op = TROUPE_STORE_PUT,
+                              .shard = TRP_STORE_OUTBOX_SHARD,
+                              .key = troupe_text_from(topic),
+                              .body = trp_durable_text(trp_buf_view(&local->entry))};
+    return err == TROUPE_OK ? trp_journal_write(self, &row) : err;
+}
+
+troupe_err_t troupe_entity_publish(troupe_actor_t *self, const char *topic,
+                                   const troupe_entry_options_t *options, troupe_type_t type,
+                                   const void *body, size_t size)
+{
+    troupe_err_t err = trp_is_here(self) ? trp_durable_check_name(topic) : trp_here_error(self);
+    return err == TROUPE_OK ? producer_write_outbox(self, topic, troupe_ref_none(), options,
+                                                    &(trp_typed_body_t){type, body, size})
+                            : err;
+}
 
 troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
                                    troupe_ref_t *ret_producer)
 {
     trp_durable_client_t client;
+    troupe_ref_t ref;
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(client);
     spawn.place = TROUPE_PLACE_SAME;
     troupe_err_t err = trp_is_here(self)
                            ? trp_durable_client_init(&client, troupe_actor_node(self), topic)
                            : trp_here_error(self);
-    return err == TROUPE_OK ? troupe_spawn(self, &producer_behavior, &spawn, ret_producer) : err;
+    err = err == TROUPE_OK ? troupe_spawn(self, &producer_behavior, &spawn, &ref) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_durable_note_producer(client.node, ref.id, topic); /* Its init runs only later. */
+    if (err != TROUPE_OK) {
+        troupe_kill(self, ref);
+    } else if (ret_producer != NULL) {
+        *ret_producer = ref;
+    }
+    return err;
+}
+
+troupe_err_t troupe_producer_ask_with(troupe_actor_t *self, troupe_ref_t producer,
+                                      const troupe_entry_options_t *options, troupe_type_t type,
+                                      const void *body, size_t size, uint32_t timeout_ms,
+                                      troupe_reply_fn on_reply, void *context)
+{
+    const trp_typed_body_t typed = {type, body, size};
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    troupe_type_t own;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    troupe_node_t *node = troupe_actor_node(self);
+    trp_local_t *local = trp_local_of(self->dispatcher);
+    troupe_ref_t asker = {self->dispatcher->uid, 0};
+    troupe_err_t err = trp_durable_type(node, &own);
+    if (!trp_cell_is_stateful(self) ||
+        !trp_entity_config(trp_entity_of(self))->options.is_durable) {
+        trp_buf_clear(&local->entry);
+        err = err == TROUPE_OK
+                  ? producer_encode(node, options, &typed, &local->scratch, &local->entry)
+                  : err;
+        return err == TROUPE_OK ? troupe_ask(self, producer, own, local->entry.data,
+                                             local->entry.size, timeout_ms, on_reply, context)
+                                : err;
+    }
+    if (err == TROUPE_OK) {
+        err = producer.node == asker.node || producer.node == 0
+                  ? trp_durable_find_producer(node, producer.id, topic)
+                  : TROUPE_EPERM;
+    }
+    err = err == TROUPE_OK ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &asker.id) : err;
+    err = err == TROUPE_OK ? producer_write_outbox(self, topic, asker, options, &typed) : err;
+    if (err != TROUPE_OK && asker.id != 0) {
+        trp_ask_cancel(self->dispatcher, asker.id);
+    }
+    return err;
 }
 
 troupe_err_t troupe_producer_ask(troupe_actor_t *self, troupe_ref_t producer, troupe_type_t type,
                                  const void *body, size_t size, uint32_t timeout_ms,
                                  troupe_reply_fn on_reply, void *context)
 {
-    troupe_type_t own;
-    trp_buf_t out;
-    if (!trp_is_here(self)) {
-        return trp_here_error(self);
-    }
-    troupe_node_t *node = troupe_actor_node(self);
-    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
-    troupe_err_t err = trp_durable_type(node, &own);
-    if (err == TROUPE_OK) {
-        err = producer_encode(node, &(trp_typed_body_t){type, body, size},
-                              &trp_local_of(self->dispatcher)->scratch, &out);
-    }
-    if (err == TROUPE_OK) {
-        err = troupe_ask(self, producer, own, out.data, out.size, timeout_ms, on_reply, context);
-    }
-    trp_buf_fini(&out);
-    return err;
+    return troupe_producer_ask_with(self, producer, NULL, type, body, size, timeout_ms, on_reply,
+                                    context);
 }
 
 static uint64_t producer_read_receipt(const troupe_message_t *message)
@@ -265,7 +398,7 @@ troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32
         return TROUPE_ENOMEM;
     }
     producer->window = window != 0 ? window : PRODUCER_WINDOW;
-    trp_buf_init(&producer->entry, TRP_DURABLE_FRAME_SIZE_MAX);
+    trp_buf_init(&producer->entry, 2 * (size_t)TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&producer->scratch, TRP_DURABLE_FRAME_SIZE_MAX);
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(producer->client);
     troupe_err_t err = trp_durable_client_init(&producer->client, node, topic);
@@ -339,14 +472,17 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
     return producer->error;
 }
 
-troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type, const void *body,
-                                  size_t size, uint32_t timeout_ms)
+troupe_err_t troupe_producer_send_with(troupe_producer_t *producer,
+                                       const troupe_entry_options_t *options, troupe_type_t type,
+                                       const void *body, size_t size, uint32_t timeout_ms)
 {
     if (producer == NULL || !trp_node_is_usable(producer->client.node)) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = producer_encode(producer->client.node, &(trp_typed_body_t){type, body, size},
-                                       &producer->scratch, &producer->entry);
+    trp_buf_clear(&producer->entry);
+    troupe_err_t err =
+        producer_encode(producer->client.node, options, &(trp_typed_body_t){type, body, size},
+                        &producer->scratch, &producer->entry);
     bool must_drain = producer->sent_size >= PRODUCER_THREAD_SIZE_MAX;
     if (err == TROUPE_OK) {
         err = producer_wait(producer, must_drain ? 0 : producer->window - 1, timeout_ms);
@@ -360,6 +496,12 @@ troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t typ
         producer->sent_size += producer->entry.size;
     }
     return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+}
+
+troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type, const void *body,
+                                  size_t size, uint32_t timeout_ms)
+{
+    return troupe_producer_send_with(producer, NULL, type, body, size, timeout_ms);
 }
 
 troupe_err_t troupe_producer_flush(troupe_producer_t *producer, uint32_t timeout_ms,

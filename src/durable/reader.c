@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A thread's requests about a topic: reading without a consumer, finding a time, retention, and moving a consumer. */
+/* A thread's requests about a topic: reading without a consumer, finding a time, retention, and operating it. */
 
 #include "base/clock.h"
+#include "base/sized.h"
 #include "durable/client.h"
 
 typedef struct durable_reader {
@@ -30,9 +31,10 @@ static void reader_close(reader_t *reader)
 
 static troupe_err_t reader_call(reader_t *reader, const trp_durable_frame_t *frame)
 {
-    return trp_durable_client_call(&reader->client, reader->inbox, frame,
-                                   trp_clock_now() + trp_clock_from_ms(reader->timeout_ms),
-                                   &reader->answer);
+    troupe_err_t err = trp_durable_client_call(
+        &reader->client, reader->inbox, frame,
+        trp_clock_now() + trp_clock_from_ms(reader->timeout_ms), &reader->answer);
+    return err == TROUPE_EPROTOCOL && frame->op > TRP_DURABLE_WAKE ? TROUPE_EVERSION : err;
 }
 
 /* ---- single requests ------------------------------------------------------------------------- */
@@ -84,7 +86,9 @@ troupe_err_t troupe_consumer_delete(troupe_node_t *node, const char *topic, cons
 static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t seq,
                                 troupe_entry_fn fn, void *context)
 {
-    trp_durable_frame_t frame = {.op = (uint8_t)op, .seq = seq, .len = TRP_DURABLE_BATCH_LEN};
+    trp_durable_frame_t frame = {
+        .op = (uint8_t)op, .seq = seq, .len = TRP_DURABLE_BATCH_LEN, .flags = TRP_DURABLE_UNWRAPS};
+    trp_durable_delivery_t delivery = {.fn = fn, .context = context};
     trp_view_t *items = &reader->answer.frame.items;
     trp_durable_entry_t entry;
     troupe_err_t err = fn != NULL ? reader_call(reader, &frame) : TROUPE_EINVAL;
@@ -93,7 +97,7 @@ static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t 
         entry.missed = frame.seq > 0 && entry.seq > frame.seq ? entry.seq - frame.seq : 0;
         frame.seq = entry.seq + 1;
         troupe_err_t result = TROUPE_OK;
-        err = trp_durable_deliver(reader->client.node, &entry, fn, context, &result);
+        err = trp_durable_deliver(reader->client.node, &entry, &delivery, &result);
         err = err == TROUPE_OK ? result : err;
         err = err == TROUPE_OK && entry.seq >= last ? TROUPE_EEND : err;
         err = err == TROUPE_OK && items->size == 0 ? reader_call(reader, &frame) : err;
@@ -161,4 +165,119 @@ troupe_err_t troupe_durable_find(troupe_node_t *node, const char *topic, uint64_
     err = err == TROUPE_OK ? reader_search(&reader, time_ms, ret_seq) : err;
     reader_close(&reader);
     return err;
+}
+
+/* ---- operating ------------------------------------------------------------------------------- */
+
+/* Also opens the reader. The answer keeps the consumers. */
+static troupe_err_t reader_describe(reader_t *reader, troupe_node_t *node, const char *topic,
+                                    uint32_t timeout_ms, troupe_durable_info_t *info)
+{
+    trp_durable_entry_t entry;
+    uint64_t *const numbers[TRP_DURABLE_TOPIC_NUMBERS] = {
+        &info->last_seq,      &info->entries,      &info->bytes,
+        &info->dead_last_seq, &info->dead_letters, &info->dead_bytes,
+        &info->age_max_ms,    &info->bytes_max,    &info->consumers};
+    troupe_err_t err = reader_open(reader, node, topic, timeout_ms);
+    err = err == TROUPE_OK ? reader_call(reader, &(trp_durable_frame_t){.op = TRP_DURABLE_INFO})
+                           : err;
+    if (err == TROUPE_OK &&
+        (!trp_durable_take_entry(&reader->answer.frame.items, &entry) ||
+         !trp_durable_take_numbers(&entry.body, numbers, TRP_ARRAY_LEN(numbers)))) {
+        err = TROUPE_EPROTOCOL;
+    }
+    return err;
+}
+
+static troupe_err_t reader_give_consumer(trp_durable_entry_t *entry, troupe_consumer_info_fn fn,
+                                         void *context)
+{
+    char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1] = "";
+    troupe_consumer_info_t info = {.name = name};
+    uint64_t options[4];
+    uint64_t *const numbers[TRP_DURABLE_CONSUMER_NUMBERS] = {
+        &info.next_seq, &info.lag,   &info.in_flight, &info.retrying, &info.waiting,
+        &options[0],    &options[1], &options[2],     &options[3]};
+    if (!trp_durable_take_numbers(&entry->body, numbers, TRP_ARRAY_LEN(numbers))) {
+        return TROUPE_EPROTOCOL;
+    }
+    memcpy(name, trp_durable_text(entry->consumer).data, entry->consumer.size);
+    info.window = (uint32_t)options[0];
+    info.ack_timeout_ms = (uint32_t)options[1];
+    info.tries_max = (uint32_t)options[2];
+    info.backoff_ms = (uint32_t)options[3];
+    fn(&info, context);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic, uint32_t timeout_ms,
+                                 troupe_consumer_info_fn fn, void *context,
+                                 troupe_durable_info_t *ret_info)
+{
+    reader_t reader;
+    troupe_durable_info_t info = {0};
+    trp_durable_entry_t entry;
+    if (!trp_sized_is_valid(ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);
+    err = err == TROUPE_OK ? TRP_SIZED_WRITE(ret_info, &info) : err;
+    while (err == TROUPE_OK && fn != NULL &&
+           trp_durable_take_entry(&reader.answer.frame.items, &entry)) {
+        err = reader_give_consumer(&entry, fn, context);
+    }
+    reader_close(&reader);
+    return err;
+}
+
+/* The request names the present end, so that a retry touches nothing that has come since. A RESEND takes one page, and
+ * answers how far it has come. */
+static troupe_err_t reader_operate(troupe_node_t *node, const char *topic,
+                                   trp_durable_frame_t frame, uint32_t timeout_ms)
+{
+    reader_t reader;
+    troupe_durable_info_t info = {0};
+    troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);
+    err = err == TROUPE_EBODY && frame.op == TRP_DURABLE_REMOVE ? TROUPE_OK : err;
+    frame.seq =
+        trp_min(frame.seq, frame.flags == TRP_DURABLE_DEAD ? info.dead_last_seq : info.last_seq);
+    do {
+        err = err == TROUPE_OK ? reader_call(&reader, &frame) : err;
+    } while (err == TROUPE_OK && frame.op == TRP_DURABLE_RESEND &&
+             reader.answer.frame.seq < frame.seq);
+    reader_close(&reader);
+    return err;
+}
+
+troupe_err_t troupe_durable_purge(troupe_node_t *node, const char *topic, uint64_t seq,
+                                  uint32_t timeout_ms)
+{
+    return reader_operate(node, topic, (trp_durable_frame_t){.op = TRP_DURABLE_PURGE, .seq = seq},
+                          timeout_ms);
+}
+
+troupe_err_t troupe_durable_purge_dead(troupe_node_t *node, const char *topic, uint64_t seq,
+                                       uint32_t timeout_ms)
+{
+    const trp_durable_frame_t frame = {
+        .op = TRP_DURABLE_PURGE, .seq = seq, .flags = TRP_DURABLE_DEAD};
+    return reader_operate(node, topic, frame, timeout_ms);
+}
+
+troupe_err_t troupe_durable_resend(troupe_node_t *node, const char *topic, const char *consumer,
+                                   uint32_t timeout_ms)
+{
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_RESEND,
+                                       .name =
+                                           trp_view_from_string(consumer != NULL ? consumer : ""),
+                                       .seq = TROUPE_DURABLE_END,
+                                       .flags = TRP_DURABLE_DEAD};
+    troupe_err_t err = consumer != NULL ? trp_durable_check_name(consumer) : TROUPE_OK;
+    return err == TROUPE_OK ? reader_operate(node, topic, frame, timeout_ms) : err;
+}
+
+troupe_err_t troupe_durable_delete(troupe_node_t *node, const char *topic, uint32_t timeout_ms)
+{
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_REMOVE, .seq = TROUPE_DURABLE_END};
+    return reader_operate(node, topic, frame, timeout_ms);
 }

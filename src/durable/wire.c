@@ -49,6 +49,14 @@ troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *en
     return err;
 }
 
+trp_view_t trp_durable_signal(trp_durable_op_t op, uint64_t flags,
+                              uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX])
+{
+    trp_buf_t out = trp_buf_fixed(bytes, TRP_DURABLE_SIGNAL_SIZE_MAX);
+    (void)!trp_durable_put_frame(&out, &(trp_durable_frame_t){.op = (uint8_t)op, .flags = flags});
+    return trp_buf_view(&out);
+}
+
 /* ---- reading --------------------------------------------------------------------------------- */
 
 bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len)
@@ -69,7 +77,7 @@ bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
     if (!trp_durable_take_numbers(&rest, numbers, TRP_ARRAY_LEN(numbers)) ||
         trp_view_take_block(&rest, TROUPE_DURABLE_NAME_SIZE_MAX, &entry.consumer) != TROUPE_OK ||
         trp_view_take_block(&rest, TROUPE_TYPE_NAME_SIZE_MAX, &entry.type) != TROUPE_OK ||
-        trp_view_take_block(&rest, TROUPE_DURABLE_BODY_SIZE_MAX, &entry.body) != TROUPE_OK) {
+        trp_view_take_block(&rest, TRP_DURABLE_WRAPPED_SIZE_MAX, &entry.body) != TROUPE_OK) {
         return false;
     }
     *in = rest;
@@ -105,6 +113,7 @@ static bool wire_fields_are_good(const trp_durable_frame_t *frame)
 {
     switch (frame->op) {
     case TRP_DURABLE_PUBLISH:
+    case TRP_DURABLE_PUBLISH_IDS:
     case TRP_DURABLE_FORGET:
         return frame->id != 0;
     case TRP_DURABLE_FETCH:
@@ -119,7 +128,7 @@ static bool wire_fields_are_good(const trp_durable_frame_t *frame)
     case TRP_DURABLE_READ_DEAD:
         return frame->len <= TRP_DURABLE_BATCH_LEN;
     default:
-        return frame->op >= TRP_DURABLE_PUBLISH && frame->op <= TRP_DURABLE_WAKE;
+        return frame->op >= TRP_DURABLE_PUBLISH && frame->op <= TRP_DURABLE_REMOVE;
     }
 }
 
@@ -139,4 +148,42 @@ troupe_err_t trp_durable_read_frame(trp_view_t in, trp_durable_frame_t *ret_fram
     frame.items = in;
     *ret_frame = frame;
     return TROUPE_OK;
+}
+
+/* ---- wrappers -------------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras,
+                              trp_durable_entry_t *entry)
+{
+    trp_buf_clear(out);
+    troupe_err_t err = trp_buf_append_block(out, extras->id.data, extras->id.size);
+    if (err == TROUPE_OK) {
+        err = trp_buf_append_block(out, extras->headers.data, extras->headers.size);
+    }
+    err = err == TROUPE_OK ? trp_durable_put_entry(out, entry) : err;
+    *entry = (trp_durable_entry_t){.type = trp_view_from_string(TRP_DURABLE_WRAPPER),
+                                   .body = trp_buf_view(out)};
+    return err == TROUPE_OK && out->size > TRP_DURABLE_WRAPPED_SIZE_MAX ? TROUPE_ETOOBIG : err;
+}
+
+trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry)
+{
+    trp_durable_extras_t extras;
+    trp_durable_entry_t inner;
+    trp_view_t in = entry->body;
+    if (!trp_view_equal_string(entry->type, TRP_DURABLE_WRAPPER) ||
+        trp_view_take_block(&in, TROUPE_ENTRY_ID_SIZE_MAX, &extras.id) != TROUPE_OK ||
+        trp_view_take_block(&in, 2 * (size_t)TROUPE_ENTRY_HEADERS_SIZE_MAX, &extras.headers) !=
+            TROUPE_OK ||
+        !trp_durable_take_entry(&in, &inner) || inner.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
+        return (trp_durable_extras_t){0};
+    }
+    entry->version = inner.version;
+    entry->type = inner.type;
+    entry->body = inner.body;
+    if (entry->consumer.size == 0) {
+        entry->consumer = inner.consumer;
+        entry->origin_seq = inner.origin_seq;
+    }
+    return extras;
 }

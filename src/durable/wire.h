@@ -16,14 +16,22 @@
 #include "base/buf.h"
 #include "base/number.h"
 
-#define TRP_DURABLE_KIND "troupe.topics"
 #define TRP_DURABLE_TYPE "troupe.durable"
+#define TRP_DURABLE_WRAPPER                                                                        \
+    "troupe.entry" /* The type name of an entry that has more than a body. */
+#define TRP_DURABLE_WRAPPED_SIZE_MAX (TROUPE_DURABLE_BODY_SIZE_MAX + 16u * 1024u)
 #define TRP_DURABLE_FRAME_SIZE_MAX (2u * 1024u * 1024u)
 /* A frame takes entries up to this number, or until it has reached this size. */
 #define TRP_DURABLE_BATCH_LEN 1000u
 #define TRP_DURABLE_BATCH_SIZE (256u * 1024u)
 #define TRP_DURABLE_WAIT_MAX_MS 5000u /* Of a FETCH. */
 #define TRP_DURABLE_TRIES_MAX 254u
+/* A consumer's defaults. */
+#define TRP_DURABLE_ACK_TIMEOUT_MS 30000u
+#define TRP_DURABLE_TRIES 5u
+#define TRP_DURABLE_BACKOFF_MS 1000u
+/* A worker begins no further entry of its batch after this part of the timeout. The topic adds that time. */
+#define TRP_DURABLE_BATCH_PART 4u
 /* A topic remembers a producer for this long. A producer retries for half as long. */
 #define TRP_DURABLE_MARK_MS 3600000u
 
@@ -39,7 +47,29 @@ typedef enum trp_durable_op {
     TRP_DURABLE_ANSWER,
     TRP_DURABLE_TRIM, /* These two come from timers. */
     TRP_DURABLE_WAKE,
+    /* A topic of release 0.2 refuses the rest. */
+    TRP_DURABLE_PUBLISH_IDS,
+    TRP_DURABLE_OUTBOX,
+    TRP_DURABLE_PROGRESS,
+    TRP_DURABLE_INFO,
+    TRP_DURABLE_PURGE,
+    TRP_DURABLE_RESEND,
+    TRP_DURABLE_REMOVE,
 } trp_durable_op_t;
+
+/* Release 0.2 sends none of these, and ignores them. */
+enum {
+    TRP_DURABLE_UNWRAPS =
+        1 << 0, /* The sender knows wrappers, and says which options it was given: */
+    TRP_DURABLE_HAS_WINDOW = 1 << 1,
+    TRP_DURABLE_HAS_ACK_TIMEOUT = 1 << 2,
+    TRP_DURABLE_HAS_TRIES = 1 << 3,
+    TRP_DURABLE_HAS_BACKOFF = 1 << 4,
+    TRP_DURABLE_UNLIMITED = 1 << 5, /* In place of `tries_max`. */
+    TRP_DURABLE_BLAMES_ALL =
+        1 << 6,                /* The worker does not know which entry of its batch has failed. */
+    TRP_DURABLE_DEAD = 1 << 7, /* A TRIM or a PURGE is for the dead letters. */
+};
 
 /* Fields that an op does not use are zero. */
 typedef struct trp_durable_frame {
@@ -54,7 +84,10 @@ typedef struct trp_durable_frame {
     uint64_t tries_max;
     uint64_t backoff_ms;
     uint64_t age_ms;
-    uint64_t size;
+    union {
+        uint64_t size; /* Of a RETAIN. */
+        uint64_t flags;
+    };
     uint64_t serial; /* Of a FETCH: how many of its worker's fetches were answered. */
     uint64_t
         generation; /* Of a FETCH: that of the cursor which gave the entries of its verdicts. */
@@ -74,6 +107,16 @@ typedef struct trp_durable_entry {
     trp_view_t body;
 } trp_durable_entry_t;
 
+/* What a wrapper adds to an entry. */
+typedef struct trp_durable_extras {
+    trp_view_t id;
+    trp_view_t headers; /* Names and values, each a block. */
+} trp_durable_extras_t;
+
+/* The numbers of an answer to INFO: of the topic, and of each consumer. */
+#define TRP_DURABLE_TOPIC_NUMBERS 9u
+#define TRP_DURABLE_CONSUMER_NUMBERS 9u
+
 /* Registers the type of frames, or finds it. The errors of troupe_type_register. */
 troupe_err_t trp_durable_type(troupe_node_t *node, troupe_type_t *ret_type);
 
@@ -82,10 +125,21 @@ troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, si
 troupe_err_t trp_durable_put_frame(trp_buf_t *out, const trp_durable_frame_t *frame);
 troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *entry);
 
+/* A frame with only an op and flags, written into `bytes`. */
+#define TRP_DURABLE_SIGNAL_SIZE_MAX 32u
+trp_view_t trp_durable_signal(trp_durable_op_t op, uint64_t flags,
+                              uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX]);
+
 /* These three take from the front, and return false if the bytes are cut off or exceed a bound. */
 bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len);
 bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry);
 bool trp_durable_take_verdict(trp_view_t *in, uint64_t *ret_seq, bool *ret_is_done);
+
+/* Writes the entry and its extras into `out`, and makes the entry their wrapper. ETOOBIG, ENOMEM. */
+troupe_err_t trp_durable_wrap(trp_buf_t *out, const trp_durable_extras_t *extras,
+                              trp_durable_entry_t *entry);
+/* If the entry is a wrapper, makes it the entry inside, and returns the extras. Otherwise these are empty. */
+trp_durable_extras_t trp_durable_unwrap(trp_durable_entry_t *entry);
 
 /* Checks the whole frame with its items. The views point into the bytes. EPROTOCOL. */
 troupe_err_t trp_durable_read_frame(trp_view_t in, trp_durable_frame_t *ret_frame);

@@ -14,11 +14,9 @@
 #include "durable/client.h"
 
 #define WORKER_BATCH_LEN 64u
-#define WORKER_ACK_TIMEOUT_MS 30000u
-#define WORKER_TRIES 5u
-#define WORKER_BACKOFF_MS 1000u
 #define WORKER_WAIT_MS 2000u /* So long a crash of the owner can go unnoticed. */
 #define WORKER_VERDICTS_SIZE_MAX (TRP_DURABLE_BATCH_LEN * TRP_VARINT_SIZE_MAX)
+#define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS) /* Between two reports, at least. */
 
 typedef struct worker {
     trp_durable_client_t client;
@@ -26,14 +24,27 @@ typedef struct worker {
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
     bool is_ending;
+    troupe_inbox_t *inbox; /* These two are a thread's. */
+    uint64_t progress_ns;
 } worker_t;
+
+/* A topic of release 0.2 stores no options, so the frame also has a value for those that are not given. */
+static uint64_t worker_flags(const troupe_consumer_options_t *options)
+{
+    return TRP_DURABLE_UNWRAPS | (options->window != 0 ? TRP_DURABLE_HAS_WINDOW : 0) |
+           (options->ack_timeout_ms != 0 ? TRP_DURABLE_HAS_ACK_TIMEOUT : 0) |
+           (options->tries_max != 0 ? TRP_DURABLE_HAS_TRIES : 0) |
+           (options->backoff_ms != 0 ? TRP_DURABLE_HAS_BACKOFF : 0) |
+           (options->tries_max == TROUPE_CONSUMER_TRIES_UNLIMITED ? TRP_DURABLE_UNLIMITED : 0);
+}
 
 static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
                                 const troupe_consumer_options_t *options)
 {
     options = TRP_SIZED_READ(options);
     if (options == NULL || options->window > TROUPE_CONSUMER_WINDOW_MAX ||
-        options->tries_max > TRP_DURABLE_TRIES_MAX) {
+        (options->tries_max > TRP_DURABLE_TRIES_MAX &&
+         options->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED)) {
         return TROUPE_EINVAL;
     }
     *worker = (worker_t){0};
@@ -50,9 +61,10 @@ static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
         .seq = options->start_seq,
         .len = trp_min(trp_or(options->batch_len, WORKER_BATCH_LEN), TRP_DURABLE_BATCH_LEN),
         .window = trp_or(options->window, TROUPE_CONSUMER_WINDOW_MAX),
-        .ack_timeout_ms = trp_or(options->ack_timeout_ms, WORKER_ACK_TIMEOUT_MS),
-        .tries_max = trp_or(options->tries_max, WORKER_TRIES),
-        .backoff_ms = trp_or(options->backoff_ms, WORKER_BACKOFF_MS)};
+        .ack_timeout_ms = trp_or(options->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS),
+        .tries_max = trp_min(trp_or(options->tries_max, TRP_DURABLE_TRIES), TRP_DURABLE_TRIES_MAX),
+        .backoff_ms = trp_or(options->backoff_ms, TRP_DURABLE_BACKOFF_MS),
+        .flags = worker_flags(options)};
     return TROUPE_OK;
 }
 
@@ -67,28 +79,46 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     return frame;
 }
 
-/* The verdicts have arrived, so the next FETCH is a new one. */
-static void worker_note_answer(worker_t *worker, const trp_durable_frame_t *answer)
+/* The verdicts have arrived, so the next FETCH is a new one. A topic of release 0.2 does not give its timeout. */
+static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
 {
+    if (answer->ack_timeout_ms == 0) {
+        answer->ack_timeout_ms = worker->fetch.ack_timeout_ms;
+    }
+    worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
     trp_buf_clear(&worker->verdicts);
     worker->fetch.serial++;
     worker->fetch.generation = answer->seq;
 }
 
-/* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. EEND: `fn` has
- * ended the worker. ENOMEM: an entry could not be decoded, and the rest of the batch is left. */
-static troupe_err_t worker_handle(troupe_node_t *node, trp_view_t items, troupe_entry_fn fn,
-                                  void *context, trp_buf_t *verdicts)
+/* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker
+ * leaves the rest of its batch, so that its verdicts arrive in time. EEND: `fn` has ended the worker. ENOMEM: an entry
+ * could not be decoded, and the rest of the batch is left. */
+static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t *batch,
+                                  trp_durable_delivery_t *delivery, trp_buf_t *verdicts)
 {
+    const uint32_t timeout_ms = trp_or((uint32_t)batch->ack_timeout_ms, TRP_DURABLE_ACK_TIMEOUT_MS);
+    const uint64_t until_ns =
+        trp_clock_now() + trp_clock_from_ms(timeout_ms) / TRP_DURABLE_BATCH_PART;
+    trp_view_t items = batch->items;
     trp_durable_entry_t entry;
     troupe_err_t result = TROUPE_OK;
-    while (result != TROUPE_EEND && trp_durable_take_entry(&items, &entry)) {
-        troupe_err_t err = trp_durable_deliver(node, &entry, fn, context, &result);
+    for (uint32_t len = 0; trp_durable_take_entry(&items, &entry);) {
+        troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
         if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
             return err != TROUPE_OK ? err : TROUPE_EEND;
         }
         bool is_done = result == TROUPE_OK || result == TROUPE_EEND;
+        if (!is_done && delivery->is_given_up) {
+            (void)!trp_buf_append_varint(verdicts, 0);
+            len++;
+        }
         (void)!trp_buf_append_varint(verdicts, entry.seq << 1 | is_done);
+        /* A frame must have room for the two items of one more entry. */
+        if (result == TROUPE_EEND || trp_clock_now() >= until_ns ||
+            ++len + 2 > TRP_DURABLE_BATCH_LEN) {
+            break;
+        }
     }
     return result == TROUPE_EEND ? TROUPE_EEND : TROUPE_OK;
 }
@@ -103,10 +133,24 @@ static void worker_give_back(worker_t *worker, troupe_inbox_t *inbox)
     (void)!trp_durable_client_tell(&worker->client, inbox, &frame);
 }
 
+static troupe_err_t worker_progress(void *context)
+{
+    worker_t *worker = context;
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_PROGRESS,
+                                       .name = trp_view_from_string(worker->name),
+                                       .id = worker->fetch.id};
+    if (trp_clock_now() < worker->progress_ns) {
+        return TROUPE_OK;
+    }
+    worker->progress_ns = trp_clock_now() + WORKER_PROGRESS_NS;
+    return trp_durable_client_tell(&worker->client, worker->inbox, &frame);
+}
+
 static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms,
                                troupe_entry_fn fn, void *context)
 {
     trp_durable_answer_t answer = {0};
+    trp_durable_delivery_t delivery = {false, worker_progress, worker, fn, context};
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t handled = TROUPE_OK;
     troupe_err_t err = TROUPE_OK;
@@ -121,8 +165,8 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         }
         worker_note_answer(worker, &answer.frame);
         if (answer.frame.items.size > 0) {
-            handled = worker_handle(worker->client.node, answer.frame.items, fn, context,
-                                    &worker->verdicts);
+            handled =
+                worker_handle(worker->client.node, &answer.frame, &delivery, &worker->verdicts);
             worker->is_ending = handled != TROUPE_OK;
             deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
         } else if (trp_clock_now() >= deadline_ns) {
@@ -141,6 +185,7 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
     troupe_err_t err = fn != NULL ? worker_init(&worker, node, options) : TROUPE_EINVAL;
     err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &inbox) : err;
     if (err == TROUPE_OK) {
+        worker.inbox = inbox;
         err = worker_run(&worker, inbox, timeout_ms, fn, context);
         trp_buf_fini(&worker.verdicts);
         troupe_inbox_close(&inbox);
@@ -174,6 +219,7 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
     if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
         trp_view_take_u8(&verdicts, &handled) == TROUPE_OK) {
         worker->is_ending = handled == TROUPE_EEND;
+        worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
         trp_buf_clear(&worker->verdicts);
         (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
     }
@@ -199,7 +245,9 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         troupe_stop(self);
         return TROUPE_OK;
     }
-    uint64_t timeout_ms = trp_min(worker->fetch.ack_timeout_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
+    uint64_t timeout_ms =
+        trp_min(frame.ack_timeout_ms + frame.ack_timeout_ms / TRP_DURABLE_BATCH_PART,
+                TROUPE_ASK_TIMEOUT_MAX_MS);
     if (frame.items.size == 0) {
         return worker_fetch(self, worker);
     }
@@ -208,6 +256,7 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
                    NULL) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
     }
+    worker->fetch.flags |= TRP_DURABLE_BLAMES_ALL;
     while (trp_durable_take_entry(&frame.items, &entry)) {
         (void)!trp_buf_append_varint(&worker->verdicts, entry.seq << 1);
     }
@@ -278,7 +327,8 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         frame.op != TRP_DURABLE_ANSWER) {
         return false;
     }
-    troupe_err_t err = worker_handle(node, frame.items, fn, context, &verdicts);
+    troupe_err_t err = worker_handle(
+        node, &frame, &(trp_durable_delivery_t){.fn = fn, .context = context}, &verdicts);
     bytes[0] = (uint8_t)err;
     (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
     return true;

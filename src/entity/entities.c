@@ -62,8 +62,10 @@ static troupe_err_t entities_attach(void *context, trp_dispatcher_t *d)
     local->tenure =
         (uint32_t)trp_hash_u64(d->uid + d->index); /* So that tickets of different owners differ. */
     trp_buf_init(&local->scratch, TROUPE_BULK_SIZE_MAX);
+    trp_buf_init(&local->entry, TRP_TRANSACTION_SIZE_MAX);
     trp_buf_init(&local->tags, TROUPE_TYPES_MAX * sizeof(uint64_t));
     trp_buf_init(&local->rows, TRP_TRANSACTION_SIZE_MAX);
+    trp_list_init(&local->reads);
     trp_list_init(&local->loads);
     trp_list_init(&local->loaded);
     trp_list_init(&local->retries);
@@ -86,9 +88,11 @@ static void entities_detach(void *context, trp_dispatcher_t *d)
     trp_loader_fini(local);
     trp_host_fini(local);
     trp_buf_fini(&local->scratch);
+    trp_buf_fini(&local->entry);
     trp_buf_fini(&local->tags);
     trp_buf_fini(&local->rows);
     trp_map_fini(&local->ids);
+    trp_map_fini(&local->timer_failures);
     trp_free(local);
 }
 
@@ -198,9 +202,10 @@ troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url, 
                                      troupe_store_create_fn create,
                                      char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
-    const trp_writer_options_t options = {
-        entities->runtime, url, cluster, create, &entities->store, trp_transaction_on_confirmed,
-        entities_on_store};
+    const trp_writer_options_t options = {entities->runtime, url,
+                                          cluster,           create,
+                                          &entities->store,  trp_transaction_on_confirmed,
+                                          entities_on_store, entities->outbox_fn};
     trp_writer_t *writer = NULL;
     troupe_err_t err = trp_writer_start(&options, &writer, problem);
     atomic_store(&entities->writer, writer);

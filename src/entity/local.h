@@ -17,6 +17,8 @@
 #include "base/map.h"
 #include "entity/state.h"
 
+#define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
+
 typedef struct trp_kind_lane trp_kind_lane_t;
 typedef struct trp_routes trp_routes_t;
 
@@ -42,6 +44,8 @@ static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
     return message;
 }
 
+#define TRP_SHARD_SWEEPS 4u /* For idle entities, in one idle time. */
+
 typedef enum trp_shard_state {
     TRP_SHARD_ABSENT = 0,
     TRP_SHARD_RESTORING, /* Takes only saved states. */
@@ -60,6 +64,7 @@ typedef struct trp_shard {
     uint64_t generation; /* Of the writer that has claimed it. */
     uint64_t until_ns;   /* RESTORING, CLOSING: the deadline. OPEN: when a singleton may start. */
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
+    uint64_t opened_ms;  /* By the wall clock. */
     trp_list_t entities;
     trp_alarm_t alarm;
 } trp_shard_t;
@@ -94,13 +99,19 @@ typedef struct trp_entity_extra {
     trp_buf_t saved;   /* Without a store: its state, as a row. */
     trp_list_t timers; /* Durable ones, the earliest first. */
     uint32_t timers_len;
+    uint8_t guard; /* trp_guard_state_t */
+    /* What a newer program has stored, and this one cannot read (stored.h). */
+    bool would_erase;
+    uint16_t unknown_type;
+    trp_buf_t unknown;
     trp_alarm_t alarm;
 } trp_entity_extra_t;
 
 /* The first fields lie beside the key, and are all that delivery touches. */
 typedef struct trp_entity {
     troupe_actor_t *cell;
-    uint32_t used_ms; /* When it last got mail; wraps. */
+    uint32_t
+        used_ms; /* When a sweep last found that it had had mail; wraps. 0: it has had mail since. */
     uint8_t key_size;
     bool has_started;
     bool has_failed;
@@ -117,6 +128,12 @@ static inline trp_entity_t *trp_entity_of(const troupe_actor_t *cell)
     return (trp_entity_t *)((uintptr_t)cell + cell->cell_size - sizeof(trp_entity_t));
 }
 
+/* The entity is not idle. */
+static inline void trp_entity_touch(trp_entity_t *entity)
+{
+    entity->used_ms = 0;
+}
+
 static inline trp_destination_t trp_entity_destination(const troupe_entity_t *to)
 {
     return (trp_destination_t){TRP_FLOW_ENTITY, .ref.id = to->kind->id,
@@ -128,6 +145,15 @@ static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
     return (troupe_text_t){(const char *)entity - entity->key_size, entity->key_size};
 }
 
+/* A second key in the entity's shard, which release 0.2 does not load. It is longer than any entity's key. */
+static inline troupe_text_t trp_entity_side_key(const trp_entity_t *entity,
+                                                char out[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
+{
+    memset(out, 0, TROUPE_ENTITY_KEY_SIZE_MAX + 1);
+    memcpy(out, trp_entity_key(entity).data, entity->key_size);
+    return (troupe_text_t){out, TROUPE_ENTITY_KEY_SIZE_MAX + 1};
+}
+
 static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)
 {
     return entity->shard->lane->config;
@@ -137,8 +163,10 @@ typedef struct trp_local {
     trp_entities_t *entities;
     trp_dispatcher_t *d;
     trp_buf_t scratch;
-    trp_log_limit_t log_limit;
-    uint32_t tenure; /* The last one that was given out. */
+    trp_buf_t entry;              /* An entry or a state, while it is put together. */
+    trp_log_limit_t log_limit;    /* For failures, */
+    trp_log_limit_t notice_limit; /* and for the rest. */
+    uint32_t tenure;              /* The last one that was given out. */
 
     /* envelope.c */
     trp_buf_t tags; /* By type id. */
@@ -153,10 +181,14 @@ typedef struct trp_local {
     /* transaction.c */
     trp_buf_t rows;            /* Written by the callback that runs, */
     trp_mail_queue_t sent;     /* and sent by it. */
+    trp_list_t reads;          /* That it has asked for. They follow its rows. */
     trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
     size_t deferred_size;
     uint64_t position;  /* Of this dispatcher's last append. */
     uint64_t confirmed; /* The writer's, as far as its rejections were handled here. */
+
+    /* timers.c */
+    trp_map_t timer_failures;
 
     /* lease.c */
     trp_parking_t parking; /* Entities without a lease. */

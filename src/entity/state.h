@@ -23,6 +23,9 @@
 
 typedef struct trp_link trp_link_t;
 typedef struct trp_entities trp_entities_t;
+typedef struct trp_durable trp_durable_t;
+
+#define TRP_ENTITIES_GONE_LEN 64u
 
 /* What other modules add to the kinds that they offer. */
 typedef struct trp_kind_extension {
@@ -30,6 +33,7 @@ typedef struct trp_kind_extension {
     bool (*is_busy)(troupe_actor_t *self);
     /* Takes each named cell but the timers, after `restore`. An error fails the entity. */
     troupe_err_t (*on_cell)(troupe_actor_t *self, void *state, const troupe_store_row_t *row);
+    bool has_side_key;  /* `on_cell` then also takes the cells of trp_entity_side_key. */
     uint64_t linger_ns; /* How long a shard stays open after another node wants it. */
 } trp_kind_extension_t;
 
@@ -167,6 +171,8 @@ struct trp_entities {
     trp_task_fn step_fn;       /* Placement's. */
     trp_task_fn lanes_fn;      /* Takes a kind's index: its sets have changed. */
     trp_task_fn routes_fn;     /* Takes a trp_routes_change_t. */
+    trp_task_fn outbox_fn;     /* These two are set by the module of durable topics. */
+    trp_durable_t *durable;
 
     /* Any thread. */
     trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */
@@ -174,9 +180,11 @@ struct trp_entities {
     _Atomic uint64_t lease_until; /* For kinds without a store; of trp_clock_boot. */
     _Atomic uint32_t phase;
     _Atomic bool is_poked;
-    _Atomic bool is_store_refused;   /* An older member has another one. */
-    _Atomic uint32_t routes_waiting; /* Of all dispatchers. */
-    _Atomic uint32_t kinds_len;      /* Raised under the mutex. */
+    _Atomic bool has_suspect;                     /* One is starting (state/guard.h). */
+    _Atomic bool is_store_refused;                /* An older member has another one. */
+    _Atomic uint32_t routes_waiting;              /* Of all dispatchers. */
+    _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */
+    _Atomic uint64_t gone[TRP_ENTITIES_GONE_LEN]; /* The last members that went down; a ring. */
     troupe_kind_t *kinds[TRP_KINDS_MAX];
     pthread_mutex_t relay_mutex;
 
@@ -189,6 +197,7 @@ struct trp_entities {
     trp_buf_t status; /* As it was last sent. */
     trp_proof_t proof;
     trp_alarm_t alarm;
+    uint64_t gone_len;
     uint64_t status_serial;
     uint64_t ping_at;
     uint64_t lease_base;   /* The ping from which the lease counts. */

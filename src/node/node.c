@@ -15,6 +15,7 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
+#include "durable/durable.h"
 #include "durable/owner/topic.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
@@ -98,6 +99,9 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
     if (err == TROUPE_OK) {
         err = trp_entities_create(node->base.runtime, node->link,
                                   node->settings.values.node.split_policy, &node->entities);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_durable_create(node->entities, &node->durable);
     }
     if (err == TROUPE_OK) {
         const trp_rpc_options_t options = {node->base.runtime,
@@ -429,6 +433,7 @@ static void node_free(troupe_node_t *public_node)
     trp_node_t *node = trp_node_of(public_node);
     trp_node_cluster_destroy(&node->cluster);
     trp_rpc_destroy(&node->rpc);
+    trp_durable_destroy(&node->durable);
     trp_entities_destroy(&node->entities);
     trp_history_owner_destroy(&node->history_owner);
     trp_pubsub_destroy(&node->pubsub);

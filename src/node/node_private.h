@@ -45,6 +45,7 @@ typedef struct trp_node {
     trp_pubsub_t *pubsub;               /* NULL: this node takes no part in topics. */
     trp_history_owner_t *history_owner; /* Of their histories; NULL likewise. */
     trp_entities_t *entities;
+    struct trp_durable *durable;
     trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */

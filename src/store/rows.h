@@ -12,6 +12,14 @@
 
 /* Troupe's own records. Ids of kinds are below it. */
 #define TRP_STORE_OWN_SHARD (UINT64_C(1) << 62)
+/* The outbox of durable topics, and its clock (entity/fence/outbox.h). */
+#define TRP_STORE_OUTBOX_SHARD (TRP_STORE_OWN_SHARD + 1)
+#define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
+
+static inline bool trp_store_row_fills_outbox(const troupe_store_row_t *row)
+{
+    return row->shard == TRP_STORE_OUTBOX_SHARD && row->op == TROUPE_STORE_PUT;
+}
 
 /* The cell whose body is the name of the cluster that the database belongs to. */
 static inline troupe_store_row_t trp_store_cluster_row(const char *name)
@@ -29,7 +37,7 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
     bool has_state = false;
     bool has_trim = false;
     for (const troupe_store_row_t *row = rows; len > 0; row++, len--) {
-        if (row->op == TROUPE_STORE_APPEND) {
+        if (row->op == TROUPE_STORE_APPEND || trp_store_row_fills_outbox(row)) {
             return true;
         }
         has_trim |= row->op == TROUPE_STORE_TRIM;

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# `troupe pub --durable` and `troupe sub --consumer`, on SQLite and across a crash of the node.
+# `troupe pub --durable`, `troupe sub --consumer` and `troupe durable`, on SQLite and across a crash of the node.
 
 . "$(dirname "$0")/common.sh"
 
@@ -24,6 +24,54 @@ lacks OUT tea
 run 0 "$TROUPE" sub "${at[@]}" --consumer audit --count 1 --json orders
 has OUT '"seq":1'
 run 4 "$TROUPE" sub "${at[@]}" --consumer billing --timeout 100 orders
+
+# Ids and headers.
+for _ in 1 2; do
+    run 0 "$TROUPE" pub "${at[@]}" --durable --id order-7 --header zone=utc orders salt
+    has OUT "stored as 4"
+done
+run 0 "$TROUPE" sub "${at[@]}" --consumer billing --count 1 --headers orders
+has OUT "> zone: utc"
+run 2 "$TROUPE" pub "${at[@]}" --id order-7 orders salt
+
+# Showing and operating a topic.
+durable() { run "$1" "$TROUPE" durable "${at[@]}" "${@:2}" </dev/null; }
+durable 0 --json
+has OUT '"consumers_len":2,"lag_max":3,"problem":""'
+durable 0 orders --json
+has OUT '"consumer":"audit","lag":3,"next_seq":2'
+has OUT '"entries":4'
+durable 0 orders read --seq 2 --count 2
+has OUT $'2: milk\n3: rice'
+lacks OUT salt
+durable 0 orders dead
+durable 0 orders resend
+for action in purge purge-dead delete "retain --age 7d" "seek --consumer audit --seq end"; do
+    # shellcheck disable=SC2086 # The action has its flags.
+    durable 2 orders $action
+    has ERR "confirm with --yes"
+done
+durable 2 orders retain --age 7 --yes
+durable 2 orders purge --consumer audit --yes
+durable 2 orders shred
+durable 1 ordres purge --yes
+has ERR "no such durable topic"
+durable 1 orders seek --consumer adit --seq 1 --yes
+durable 0 orders seek --consumer audit --seq end --yes
+durable 0 orders retain --age 7d --size 1MiB --yes
+durable 0 orders purge --seq 3 --yes
+durable 0 orders delete --consumer billing --yes
+durable 0 orders --json
+has OUT '"consumer":"audit","lag":0'
+has OUT '"entries":1'
+has OUT '"age_max_ms":604800000,"bytes_max":1048576'
+lacks OUT billing
+durable 0 orders
+has OUT "IN FLIGHT"
+durable 0 orders delete --yes
+durable 1 orders
+durable 0
+lacks OUT orders
 
 # The largest entry, of bytes that JSON writes as six characters. No other type of a plain node allows this size.
 { head -c $((1024 * 1024 - 3)) /dev/zero | tr '\0' '\1' && printf end; } >"$WORK/large"

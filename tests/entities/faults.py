@@ -7,8 +7,8 @@
     TROUPE_BUILD_DIR=build/strict python3 tests/entities/faults.py [CASE...]
 
 Each node has a client that writes unique values (ledger/ledger.c). Each case ends by comparing the acknowledgements
-with the database's log. TROUPE_SOAK_SECONDS (600) is the length of the case with random faults. TROUPE_TEST_SEED
-repeats its choices, though not its timing."""
+with the database's log, and that with the topic to which the entities publish. TROUPE_SOAK_SECONDS (600) is the length
+of the case with random faults. TROUPE_TEST_SEED repeats its choices, though not its timing."""
 
 import collections
 import contextlib
@@ -67,7 +67,7 @@ class Cluster:
             self.add_proxies()
             self.stop_file = Path(fleet.folder, "stop")
             self.output = stack.enter_context(open(f"{fleet.folder}/clients", "w+", encoding="ascii"))
-            self.unread, self.sent, self.acknowledged = "", set(), []
+            self.unread, self.sent, self.acknowledged, self.published = "", set(), [], []
             fleet.start()
             self.recover()
             self.stack = stack.pop_all()
@@ -126,7 +126,17 @@ class Cluster:
 
     def stored(self):
         return [parse_row(*line.split()) for line in self.sql(
-            "SELECT encode(key, 'escape'), seq, encode(body, 'escape') FROM troupe_log ORDER BY key, seq")]
+            "SELECT encode(key, 'escape'), seq, encode(body, 'escape') FROM troupe_log WHERE key <> 'changes' "
+            "ORDER BY key, seq")]
+
+    def check_topic(self):
+        """The topic has each event once, and those of a key in their order."""
+        def is_complete():
+            self.published = [parse_row(*line.split()) for line in self.sql(
+                "SELECT encode(body, 'escape') FROM troupe_log WHERE key = 'changes' ORDER BY seq")]
+            return sorted(self.published, key=lambda row: row.key) == self.stored()
+
+        wait(60, "the topic has exactly the stored events, in order", is_complete)
 
     def check(self):
         """Stops the clients, and returns the database's log."""
@@ -134,6 +144,7 @@ class Cluster:
         self.read_clients()
         acknowledged = set(self.acknowledged)
         stored = self.stored()
+        self.check_topic()
         self.read_clients()
         lost = acknowledged - set(stored)
         assert not lost, f"{len(lost)} acknowledged values are not stored as acknowledged: {sorted(lost)[:5]}"
@@ -148,7 +159,8 @@ class Cluster:
             assert row.epoch >= before.epoch, f"the epoch falls from {before} to {row}"
             assert row.epoch > before.epoch or row.owner == before.owner, f"one epoch, two owners: {before}, {row}"
         print(f"        sent {len(self.sent)}, acknowledged {len(acknowledged)}, stored {len(stored)}, "
-              f"highest epoch {max(row.epoch for row in stored)}; none lost, none twice", flush=True)
+              f"published {len(self.published)}, highest epoch {max(row.epoch for row in stored)}; "
+              "none lost, none twice", flush=True)
         return stored
 
 

@@ -43,10 +43,14 @@ tests:
       - {series: 'troupe_shards_wanted{instance="good",kind="cart"}', values: 300x19 512}
       - {series: 'troupe_entities_failed_total{instance="bad",kind="cart"}', values: 0+1x20}
       - {series: 'troupe_entities_failed_total{instance="good",kind="cart"}', values: 0x18 1 1}
+      - {series: 'troupe_durable_consumer_lag{instance="bad",topic="orders",consumer="billing"}', values: 5000x20}
+      - {series: 'troupe_durable_consumer_lag{instance="good",topic="orders",consumer="mail"}', values: 9x15 5000x4}
+      - {series: 'troupe_durable_dead_letters{instance="bad",topic="orders"}', values: 3x20}
+      - {series: 'troupe_durable_dead_letters{instance="good",topic="orders"}', values: 3x15 0x4}
     promql_expr_test:
       - expr: count by (instance) (count by (instance, alertname) (ALERTS{alertstate="firing"}))
         eval_time: 20m
-        exp_samples: [{labels: '{instance="bad"}', value: 15}]
+        exp_samples: [{labels: '{instance="bad"}', value: 17}]
     alert_rule_test:
       - alertname: TroupeMessagesDropped
         eval_time: 20m

@@ -1,166 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Durable topics on whole nodes in virtual time. Nodes 0 and 1 have a store, and node 2 has none. */
+/* Durable topics on whole nodes in virtual time. */
 
-#include <troupe/durable.h>
-#include <troupe/entity.h>
-#include <troupe/store.h>
-#include <troupe/testkit.h>
+#include "simulator/topic.h"
 
-#include "actor/runtime.h"
-#include "durable/producer.h"
-#include "support/check.h"
-
-#define CLIENT 2u
-#define TOPIC "orders"
-#define PATIENCE_MS 120000u
-#define ENTRIES_MAX 4096u
 #define SEEDS 24u
 
-/* What a reader or a worker has seen. The body of an entry is one number. */
-typedef struct seen {
-    uint32_t len;
-    uint32_t len_max; /* The worker ends here; 0: never. */
-    uint64_t bad_seq; /* The worker fails at this entry. */
-    uint32_t bad_tries;
-    uint64_t missed;
-    troupe_entry_t last; /* Without its texts. */
-    uint64_t seqs[ENTRIES_MAX];
-    uint64_t values[ENTRIES_MAX];
-} seen_t;
-
-static troupe_sim_t *sim;
-static seen_t seen;
-static seen_t stored;
-static troupe_consumer_options_t consumer;
 static uint64_t receipts[ENTRIES_MAX];
-static bool all_have_stores;
-
-static void configure(uint32_t index, troupe_node_options_t *options, void *user TRP_UNUSED)
-{
-    if (index == CLIENT && !all_have_stores) {
-        options->store_url = NULL;
-        options->store_create = NULL;
-    }
-}
-
-static troupe_node_t *begin(uint64_t seed)
-{
-    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
-    options.seed = seed;
-    options.nodes = 3;
-    options.has_store = true;
-    options.configure = configure;
-    memset(&seen, 0, sizeof(seen));
-    consumer =
-        (troupe_consumer_options_t){.size = sizeof(consumer), .topic = TOPIC, .name = "billing"};
-    REQUIRE_OK(troupe_sim_create(&options, &sim));
-    REQUIRE_OK(troupe_sim_start_all(sim));
-    return troupe_sim_node(sim, CLIENT);
-}
-
-static troupe_err_t note(const troupe_entry_t *entry, void *context)
-{
-    seen_t *into = context;
-    if (entry->seq == into->bad_seq) {
-        CHECK_EQ_U64(entry->failures, into->bad_tries);
-        into->bad_tries++;
-        return TROUPE_EFAILED;
-    }
-    REQUIRE(into->len < ENTRIES_MAX && entry->message.size >= sizeof(uint64_t));
-    into->last = *entry;
-    into->missed += entry->missed;
-    into->seqs[into->len] = entry->seq;
-    into->values[into->len++] = *(const uint64_t *)entry->message.body;
-    return into->len == into->len_max ? TROUPE_EEND : TROUPE_OK;
-}
-
-static void send_values(troupe_producer_t *producer, uint64_t first, uint64_t last)
-{
-    for (uint64_t value = first; value <= last; value++) {
-        REQUIRE_OK(
-            troupe_producer_send(producer, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS));
-    }
-}
-
-/* The values equal the numbers that they must get. */
-static void publish(troupe_node_t *node, uint64_t first, uint64_t last)
-{
-    troupe_producer_t *producer = NULL;
-    uint64_t seq = 0;
-    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
-    send_values(producer, first, last);
-    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
-    CHECK_EQ_U64(seq, last);
-    troupe_producer_close(&producer);
-}
-
-static void read_log(troupe_node_t *node, uint64_t seq)
-{
-    memset(&stored, 0, sizeof(stored));
-    CHECK_OK(troupe_durable_read(node, TOPIC, seq, PATIENCE_MS, note, &stored));
-}
-
-static void check_run(const seen_t *what, uint64_t first, uint64_t last)
-{
-    REQUIRE_EQ_U64(what->len, last + 1 - first);
-    for (uint32_t i = 0; i < what->len; i++) {
-        REQUIRE_EQ_U64(what->seqs[i], first + i);
-        REQUIRE_EQ_U64(what->values[i], first + i);
-    }
-}
-
-static void consume(troupe_node_t *node, uint64_t first, uint64_t last)
-{
-    memset(&seen, 0, sizeof(seen));
-    seen.len_max = (uint32_t)(last + 1 - first);
-    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, note, &seen));
-    check_run(&seen, first, last);
-}
-
-static void count_entities(void *user, const troupe_kind_info_t *info)
-{
-    *(uint64_t *)user += info->entities;
-}
-
-static uint32_t find_owner(void)
-{
-    for (uint32_t index = 0; index <= CLIENT; index++) {
-        uint64_t entities = 0;
-        if (troupe_sim_node(sim, index) != NULL) {
-            troupe_kinds(troupe_sim_node(sim, index), count_entities, &entities);
-        }
-        if (entities > 0) {
-            return index;
-        }
-    }
-    CHECK_FAIL("the topic does not run");
-    return 0;
-}
 
 /* ---- actors ---------------------------------------------------------------------------------- */
-
-static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
-                                const void *args TRP_UNUSED)
-{
-    return troupe_consumer_spawn(self, &consumer, NULL);
-}
-
-static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
-                                   const troupe_message_t *message)
-{
-    CHECK(troupe_consumer_receive(self, message, note, &seen));
-    return TROUPE_OK;
-}
-
-static void spawn_worker(troupe_node_t *node)
-{
-    static const troupe_behavior_t behavior = {
-        .size = sizeof(behavior), .name = "worker", .init = worker_init, .receive = worker_receive};
-    troupe_ref_t ref;
-    REQUIRE_OK(troupe_node_spawn(node, &behavior, NULL, &ref));
-}
 
 static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
                                const troupe_reply_t *reply, void *context)
@@ -519,6 +368,27 @@ static void a_producer_reports_a_corrupt_topic(void)
     CHECK_ERR(troupe_producer_flush(producer, PATIENCE_MS, NULL), TROUPE_EBODY);
     CHECK_ERR(troupe_producer_send(producer, TROUPE_TYPE_TEXT, "tea", 3, 1), TROUPE_EBODY);
     troupe_producer_close(&producer);
+    CHECK_OK(troupe_durable_delete(node, "broken", PATIENCE_MS));
+    CHECK_OK(troupe_durable_read(node, "broken", 0, PATIENCE_MS, note, &stored));
+    troupe_sim_destroy(&sim);
+}
+
+static void a_topic_with_an_unreadable_state_can_be_deleted(void)
+{
+    troupe_node_t *node = begin(20);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 5);
+    troupe_sim_sleep(sim, 600000);
+    plant_row((troupe_store_row_t){
+        .op = TROUPE_STORE_PUT, .key = {TOPIC, sizeof(TOPIC) - 1}, .name = {"s", 1}});
+    CHECK_ERR(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, note, &seen), TROUPE_EBODY);
+    CHECK_OK(troupe_durable_delete(node, TOPIC, PATIENCE_MS));
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    send_values(producer, 6, 6);
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
+    read_log(node, 0);
+    CHECK(stored.len == 1 && stored.seqs[0] > 5);
+    troupe_producer_close(&producer);
     troupe_sim_destroy(&sim);
 }
 
@@ -749,6 +619,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(retention_keeps_up_with_many_producers),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
     CHECK_CASE(a_producer_reports_a_corrupt_topic),
+    CHECK_CASE(a_topic_with_an_unreadable_state_can_be_deleted),
     CHECK_CASE(an_expired_row_that_is_still_stored_is_not_read),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };

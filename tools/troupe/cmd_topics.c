@@ -165,6 +165,9 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, const char *
     if (tool_flag(args, "durable") != NULL) {
         cJSON_AddBoolToObject(request, "durable", true);
     }
+    if (tool_flag(args, "id") != NULL) {
+        tool_request_add(request, "id", tool_flag(args, "id"), strlen(tool_flag(args, "id")));
+    }
     cJSON_AddBoolToObject(request, "confirm", pub_is_confirmed(args));
     cJSON_AddBoolToObject(request, "to_groups", tool_flag(args, "groups") != NULL);
     cJSON_AddNumberToObject(request, "wait_ms", tool_flag_number(args, "wait", 0));
@@ -362,8 +365,12 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
         tool_complain("%s: give either BODY or --file", args->command->name);
         return TOOL_USAGE;
     }
-    if ((is_durable || pub_is_confirmed(args)) && args->options_len > 0) {
-        tool_complain("pub: --header does not go with --confirm, --wait or --durable");
+    if (pub_is_confirmed(args) && args->options_len > 0) {
+        tool_complain("pub: --header does not go with --confirm or --wait");
+        return TOOL_USAGE;
+    }
+    if (tool_flag(args, "id") != NULL && (!is_durable || tool_flag(args, "lines") != NULL)) {
+        tool_complain("pub: --id needs --durable, and does not go with --lines");
         return TOOL_USAGE;
     }
     pub.is_batching = tool_flag(args, "lines") != NULL && !is_durable && !pub_is_confirmed(args);

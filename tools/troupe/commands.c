@@ -77,6 +77,7 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
     {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
+    {TOOL_FLAG_TEXT, "id", "ID", "with --durable: store nothing if the topic has this id"},
     {TOOL_FLAG_BOOL, "lines", "", "publish each line of the input as a message"},
     {TOOL_FLAG_TEXT, "file", "FILE", "read the input from this file"},
     {TOOL_FLAG_END, "", "", ""},
@@ -93,6 +94,17 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "no-newline", "",
      "print bodies only, byte for byte, with nothing between them"},
     {TOOL_FLAG_BOOL, "headers", "", "print a message's headers before it"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_durable_flags[] = {
+    {TOOL_FLAG_TEXT, "consumer", "NAME", "for seek, resend and delete"},
+    {TOOL_FLAG_TEXT, "seq", "N",
+     "where read, dead and seek begin, or purge ends; also start or end"},
+    {TOOL_FLAG_NUMBER, "count", "N", "read at most so many"},
+    {TOOL_FLAG_TEXT, "age", "TIME", "for retain, such as 90s, 12h or 7d; 0: no limit"},
+    {TOOL_FLAG_TEXT, "size", "BYTES", "for retain, such as 512MiB; 0: no limit"},
+    {TOOL_FLAG_BOOL, "yes", "", "do not ask before data is removed or skipped"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -244,6 +256,11 @@ const tool_command_t tool_commands[] = {
      "into an empty database. adopt hands the database to the cluster of cluster.name. Stop the\n"
      "nodes that use FILE or the database first.\n",
      1, 2, tool_store_flags, true, true, tool_run_store},
+    {"durable", "[TOPIC [ACTION]]", "durable topics, their consumers and dead letters",
+     "Lists the topics, or shows one with its consumers. The actions read and dead print entries\n"
+     "and dead letters. resend gives dead letters to their consumers again. seek, retain, purge,\n"
+     "purge-dead and delete ask first. retain sets both limits.\n",
+     0, 2, tool_durable_flags, false, false, tool_run_durable},
     {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
      false, false, tool_run_leave},
     {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,

@@ -132,6 +132,7 @@ tool_exit_t tool_run_dump(const tool_args_t *args);
 tool_exit_t tool_run_entities(const tool_args_t *args);
 tool_exit_t tool_run_backup(const tool_args_t *args);
 tool_exit_t tool_run_store(const tool_args_t *args);
+tool_exit_t tool_run_durable(const tool_args_t *args);
 tool_exit_t tool_run_leave(const tool_args_t *args);
 tool_exit_t tool_run_found(const tool_args_t *args);
 tool_exit_t tool_run_down(const tool_args_t *args);

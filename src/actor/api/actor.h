@@ -104,6 +104,8 @@ uint32_t trp_cell_children(const troupe_actor_t *cell);
 bool trp_cell_has_asks(const troupe_actor_t *cell);
 /* True if the actor has a name, or has ever had a child. */
 bool trp_cell_owns_name(const troupe_actor_t *cell);
+/* The stash counts too. */
+bool trp_cell_has_mail(const troupe_actor_t *cell);
 /* True if the actor has no mail, stash or open ask, and waits for nothing but flow control. */
 bool trp_cell_is_idle(const troupe_actor_t *cell);
 

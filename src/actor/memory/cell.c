@@ -36,11 +36,16 @@ bool trp_cell_owns_name(const troupe_actor_t *cell)
            (cell->name != NULL && cell->name->id == cell->id);
 }
 
+bool trp_cell_has_mail(const troupe_actor_t *cell)
+{
+    return cell->head != NULL || cell->urgent != NULL ||
+           (cell->extra != NULL && cell->extra->bounds.stash_len > 0);
+}
+
 bool trp_cell_is_idle(const troupe_actor_t *cell)
 {
-    return cell->head == NULL && cell->urgent == NULL && !trp_cell_has_asks(cell) &&
-           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0 &&
-           (cell->extra == NULL || cell->extra->bounds.stash_len == 0);
+    return !trp_cell_has_mail(cell) && !trp_cell_has_asks(cell) &&
+           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0;
 }
 
 void trp_cell_begin_entity(troupe_actor_t *cell, bool is_stateful, bool has_args)

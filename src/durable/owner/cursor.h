@@ -1,10 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A consumer on its topic's owner: the *cursor*, and a window of slots after it.
- *
- *     finished | done  held  waiting  done  ready | not loaded
- *          cursor                              loaded
+/* A consumer on its topic's owner, the *cursor*: its window (window.h), and its waiting workers.
  *
  * Workers pull. A worker has one FETCH under way, which carries its verdicts on the last batch and waits here for the
  * next. So the owner needs to know no worker across a move or a crash.
@@ -16,13 +13,13 @@
 
 #include "durable/owner/log.h"
 
-/* Takes a cursor's cell at the load. */
+/* Takes either cell of a cursor at the load. `name` has the cell's first byte. */
 troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t name,
                                         trp_view_t body);
 /* Answers the waiting workers, so that they ask the next owner, and frees all cursors. */
 void trp_durable_cursors_fini(trp_durable_topic_t *topic);
 
-/* Handles a FETCH, a SEEK or a DELETE. */
+/* Handles a FETCH, a PROGRESS, a SEEK or a DELETE. */
 troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                         const trp_durable_frame_t *frame);
 /* Gives a new entry to the consumers that have caught up. Follow it with trp_durable_cursors_serve. */
@@ -30,5 +27,14 @@ troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic,
                                        const trp_durable_entry_t *entry);
 /* Delivers what is due to the waiting workers of all consumers. */
 troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic);
+
+bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name);
+/* Whether any consumer has entries to finish. */
+bool trp_durable_cursors_lag(const trp_durable_topic_t *topic);
+/* Adds an item for each consumer to the answer to an INFO. */
+troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic);
+/* After a purge: drops the copies of removed entries. Follow it with trp_durable_cursors_serve. */
+void trp_durable_cursors_purge(trp_durable_topic_t *topic);
+troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic);
 
 #endif

@@ -6,11 +6,11 @@
 #include "durable/owner/log.h"
 
 #include "base/clock.h"
+#include "base/copy.h"
 #include "base/memory.h"
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 
-#define LOG_DEAD_LEN_MAX 100000u
 #define LOG_READS_MAX 1024u
 #define LOG_TRIM_LEN_MIN 256u /* Doubles while whole pages expire. */
 #define LOG_TRIM_LEN_MAX 32768u
@@ -18,14 +18,6 @@
 #define LOG_TRIM_PAUSE_MS 1000u  /* Entries that expire within it are removed together. */
 #define LOG_TRIM_RETRY_MS 10000u /* If the owner ends while it trims. */
 #define LOG_TRIM_DELAY_MAX_MS UINT32_MAX
-#define LOG_TRIM_TIMER 1u
-
-typedef struct log_read {
-    trp_node_link_t link;
-    troupe_ref_t asker;
-    uint64_t last;
-    bool is_dead;
-} log_read_t;
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
@@ -34,6 +26,16 @@ troupe_err_t trp_durable_answer_begin(trp_durable_topic_t *topic, uint64_t seq)
     trp_buf_clear(&topic->out);
     return trp_durable_put_frame(&topic->out,
                                  &(trp_durable_frame_t){.op = TRP_DURABLE_ANSWER, .seq = seq});
+}
+
+troupe_err_t trp_durable_answer_add(trp_durable_topic_t *topic, const trp_durable_entry_t *entry,
+                                    uint64_t flags)
+{
+    trp_durable_entry_t plain = *entry;
+    if ((flags & TRP_DURABLE_UNWRAPS) == 0) {
+        (void)trp_durable_unwrap(&plain);
+    }
+    return trp_durable_put_entry(&topic->out, &plain);
 }
 
 void trp_durable_answer_send(trp_durable_topic_t *topic, troupe_ref_t to)
@@ -54,19 +56,23 @@ troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uin
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
-static troupe_text_t log_key(const trp_durable_topic_t *topic)
+/* The dead letters have the side key. */
+static troupe_text_t log_key(const trp_durable_topic_t *topic, bool is_side,
+                             char side[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
 {
-    return troupe_entity_self(topic->self).key;
+    const trp_entity_t *entity = trp_entity_of(topic->self);
+    return is_side ? trp_entity_side_key(entity, side) : trp_entity_key(entity);
 }
 
-/* Longer than any entity's key, so that no topic has it. */
-static troupe_text_t log_dead_key(const trp_durable_topic_t *topic,
-                                  char out[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
+troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name)
 {
-    const troupe_text_t key = log_key(topic);
-    memset(out, 0, TROUPE_ENTITY_KEY_SIZE_MAX + 1);
-    memcpy(out, key.data, key.size);
-    return (troupe_text_t){out, TROUPE_ENTITY_KEY_SIZE_MAX + 1};
+    char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
+    troupe_store_row_t row = {.op = topic->cell.size > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
+                              .key = log_key(topic, name.data[0] <= 'Z', key),
+                              .name = trp_durable_text(name),
+                              .version = troupe_entity_epoch(topic->self),
+                              .body = trp_durable_text(trp_buf_view(&topic->cell))};
+    return trp_journal_write(topic->self, &row);
 }
 
 troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
@@ -75,34 +81,49 @@ troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
     trp_buf_clear(&topic->cell);
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, len);
     err = err == TROUPE_OK ? trp_buf_append(&topic->cell, rest.data, rest.size) : err;
-    troupe_store_row_t row = {.op = len > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
-                              .key = log_key(topic),
-                              .name = trp_durable_text(name),
-                              .version = troupe_entity_epoch(topic->self),
-                              .body = trp_durable_text(trp_buf_view(&topic->cell))};
-    return err == TROUPE_OK ? trp_journal_write(topic->self, &row) : err;
+    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, name) : err;
 }
 
 static troupe_err_t log_put_state(trp_durable_topic_t *topic)
 {
     const uint8_t name = TRP_DURABLE_CELL_STATE;
-    const uint64_t numbers[] = {topic->expired,   topic->last,       topic->last_ms, topic->size,
-                                topic->dead_last, topic->age_max_ms, topic->size_max};
+    const trp_durable_log_t *entries = &topic->entries;
+    const trp_durable_log_t *dead = &topic->dead;
+    const uint64_t numbers[] = {entries->expired, entries->last,    topic->last_ms,
+                                entries->size,    dead->last,       topic->age_max_ms,
+                                topic->size_max,  entries->counted, dead->expired,
+                                dead->size,       dead->counted,    topic->deleted_last};
+    atomic_store(&topic->gauge.value, dead->last - dead->expired);
     return trp_durable_log_put(topic, trp_view_make(&name, 1), numbers, TRP_ARRAY_LEN(numbers),
                                trp_view_make(NULL, 0));
 }
 
+static bool log_is_good(const trp_durable_log_t *log)
+{
+    return log->expired <= log->counted && log->counted <= log->last && log->last < INT64_MAX;
+}
+
+/* Release 0.2 writes only the first numbers. */
 troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
     trp_view_t body = trp_durable_view(row->body);
-    uint64_t *const numbers[] = {&topic->expired, &topic->last,      &topic->last_ms,
-                                 &topic->size,    &topic->dead_last, &topic->age_max_ms,
-                                 &topic->size_max};
-    bool is_good = trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) &&
-                   topic->expired <= topic->last && topic->last < INT64_MAX;
-    topic->loaded_last = topic->last;
+    trp_durable_log_t *entries = &topic->entries;
+    trp_durable_log_t *dead = &topic->dead;
+    uint64_t *const first[] = {&entries->expired, &entries->last, &topic->last_ms,
+                               &entries->size,    &dead->last,    &topic->age_max_ms,
+                               &topic->size_max};
+    uint64_t *const rest[] = {&entries->counted, &dead->expired, &dead->size, &dead->counted,
+                              &topic->deleted_last};
+    bool is_good = trp_durable_take_numbers(&body, first, TRP_ARRAY_LEN(first));
+    entries->counted = entries->last;
+    dead->expired = dead->last - trp_min(dead->last, TRP_DURABLE_DEAD_LEN_MAX);
+    dead->counted = dead->expired;
+    is_good =
+        is_good && (body.size == 0 || trp_durable_take_numbers(&body, rest, TRP_ARRAY_LEN(rest)));
+    topic->loaded_last = entries->last;
     topic->loaded_epoch = row->version;
-    return is_good ? TROUPE_OK : TROUPE_EBODY;
+    atomic_store(&topic->gauge.value, dead->last - dead->expired);
+    return is_good && log_is_good(entries) && log_is_good(dead) ? TROUPE_OK : TROUPE_EBODY;
 }
 
 /* ---- retention ------------------------------------------------------------------------------- */
@@ -121,202 +142,292 @@ bool trp_durable_log_take(trp_view_t *rows, trp_durable_entry_t *ret_entry)
     return true;
 }
 
-static troupe_err_t log_trim_later(trp_durable_topic_t *topic, uint64_t delay_ms)
+static uint64_t log_timer(const trp_durable_log_t *log)
 {
-    trp_buf_clear(&topic->cell);
-    troupe_err_t err =
-        trp_durable_put_frame(&topic->cell, &(trp_durable_frame_t){.op = TRP_DURABLE_TRIM});
+    return log->is_dead ? TRP_DURABLE_TIMER_TRIM_DEAD : TRP_DURABLE_TIMER_TRIM;
+}
+
+static troupe_err_t log_trim_later(trp_durable_topic_t *topic, const trp_durable_log_t *log,
+                                   uint64_t delay_ms)
+{
+    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
+    const trp_view_t frame =
+        trp_durable_signal(TRP_DURABLE_TRIM, log->is_dead ? TRP_DURABLE_DEAD : 0, bytes);
     delay_ms = trp_min(delay_ms, LOG_TRIM_DELAY_MAX_MS) + LOG_TRIM_PAUSE_MS;
-    return err == TROUPE_OK
-               ? troupe_entity_timer_once(topic->self, LOG_TRIM_TIMER, delay_ms, topic->type,
-                                          topic->cell.data, topic->cell.size)
-               : err;
+    return troupe_entity_timer_once(topic->self, log_timer(log), delay_ms, topic->type, frame.data,
+                                    frame.size);
 }
 
-static bool log_is_too_big(const trp_durable_topic_t *topic)
+static troupe_err_t log_trim_cancel(trp_durable_topic_t *topic, const trp_durable_log_t *log)
 {
-    return topic->size_max > 0 && topic->size > topic->size_max;
+    troupe_err_t err = troupe_entity_timer_cancel(topic->self, log_timer(log));
+    return err == TROUPE_ENOENT ? TROUPE_OK : err;
 }
 
-static troupe_err_t log_trim_read(trp_durable_topic_t *topic, uint32_t len);
+void trp_durable_log_expire(trp_durable_log_t *log, uint64_t seq, size_t size)
+{
+    log->size -= seq <= log->counted ? trp_min(log->size, size) : 0;
+    log->expired = seq;
+    log->counted = trp_max(log->counted, seq);
+}
+
+troupe_err_t trp_durable_log_write_trim(trp_durable_topic_t *topic, const trp_durable_log_t *log)
+{
+    char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
+    troupe_store_row_t row = {
+        .op = TROUPE_STORE_TRIM, .key = log_key(topic, log->is_dead, key), .seq = log->expired};
+    return trp_journal_write(topic->self, &row);
+}
+
+/* Retention first counts the rows whose size it does not know, and then looks at the oldest. */
+static uint64_t log_trim_next(const trp_durable_log_t *log)
+{
+    return (log->counted < log->last ? log->counted : log->expired) + 1;
+}
+
+/* Release 0.2 forgets which dead letters are gone, so the first ones may be missing. */
+static void log_count_page(trp_durable_log_t *log, trp_view_t rows)
+{
+    trp_durable_entry_t entry = {.seq = log->trim_last + 1};
+    bool has_entry = trp_durable_log_take(&rows, &entry);
+    if (log->counted == log->expired && log->is_dead) {
+        trp_durable_log_expire(log, entry.seq - 1, 0);
+    }
+    log->counted = has_entry ? log->counted : log->trim_last;
+    for (; has_entry && entry.seq <= log->last; has_entry = trp_durable_log_take(&rows, &entry)) {
+        log->size += entry.body.size;
+        log->counted = entry.seq;
+    }
+}
+
+/* True: it has found a row that stays, and gives its age. */
+static bool log_expire_page(const trp_durable_topic_t *topic, trp_durable_log_t *log,
+                            trp_view_t rows, uint64_t *ret_age_ms)
+{
+    const uint64_t now_ms = trp_clock_wall_ms();
+    trp_durable_entry_t entry;
+    while (trp_durable_log_take(&rows, &entry)) {
+        *ret_age_ms = now_ms - trp_min(now_ms, entry.time_ms);
+        if (!trp_durable_log_is_too_big(topic, log) &&
+            (topic->age_max_ms == 0 || *ret_age_ms < topic->age_max_ms)) {
+            return true;
+        }
+        trp_durable_log_expire(log, entry.seq, entry.body.size);
+    }
+    return false;
+}
+
+static troupe_err_t log_trim_read(trp_durable_topic_t *topic, trp_durable_log_t *log, uint32_t len);
 
 static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full,
                                   void *context)
 {
     trp_durable_topic_t *topic = state;
-    trp_durable_entry_t entry;
-    const uint64_t now_ms = trp_clock_wall_ms();
-    const uint32_t len = topic->trim_len;
+    trp_durable_log_t *log = context;
+    const uint32_t len = log->trim_len;
     uint64_t age_ms = 0;
     bool is_kept = false;
-    (void)context;
-    if (rows.size == 0) { /* The state counts entries that the log lacks. */
+    troupe_err_t err = TROUPE_OK;
+    (void)self;
+    log->trim_len = 0;
+    if (log->trim_first != log_trim_next(log)) { /* A purge has come between. */
+        return trp_durable_log_trim(topic, log);
+    }
+    if (log->counted < log->last) {
+        log_count_page(log, rows);
+    } else if (rows.size == 0) { /* The state counts rows that the log lacks. */
         return TROUPE_EBODY;
+    } else {
+        is_kept = log_expire_page(topic, log, rows, &age_ms);
+        err = trp_durable_log_write_trim(topic, log);
     }
-    while (!is_kept && trp_durable_log_take(&rows, &entry)) {
-        age_ms = now_ms - trp_min(now_ms, entry.time_ms);
-        is_kept = !log_is_too_big(topic) && (topic->age_max_ms == 0 || age_ms < topic->age_max_ms);
-        if (!is_kept) {
-            topic->expired = entry.seq;
-            topic->size -= trp_min(topic->size, entry.body.size);
-        }
-    }
-    topic->trim_len = 0;
-    troupe_store_row_t row = {
-        .op = TROUPE_STORE_TRIM, .key = log_key(topic), .seq = topic->expired};
-    troupe_err_t err = trp_journal_write(self, &row);
     err = err == TROUPE_OK ? log_put_state(topic) : err;
     if (err != TROUPE_OK) {
         return err;
     }
-    if (!is_kept && topic->expired < topic->last) {
-        return log_trim_read(topic, is_full && len < LOG_TRIM_LEN_MAX ? 2 * len : len);
+    if (!is_kept && log->expired < log->last) {
+        return log_trim_read(topic, log, is_full && len < LOG_TRIM_LEN_MAX ? 2 * len : len);
     }
-    return is_kept && topic->age_max_ms > 0 ? log_trim_later(topic, topic->age_max_ms - age_ms)
-                                            : troupe_entity_timer_cancel(self, LOG_TRIM_TIMER);
+    return is_kept && topic->age_max_ms > 0 ? log_trim_later(topic, log, topic->age_max_ms - age_ms)
+                                            : log_trim_cancel(topic, log);
 }
 
-static troupe_err_t log_trim_read(trp_durable_topic_t *topic, uint32_t len)
+static troupe_err_t log_trim_read(trp_durable_topic_t *topic, trp_durable_log_t *log, uint32_t len)
 {
-    const troupe_store_query_t query = {
-        TROUPE_STORE_LOG,
-        {.op = TROUPE_STORE_TRIM, .key = log_key(topic), .seq = topic->expired + 1},
-        len,
-        LOG_TRIM_SIZE};
-    topic->trim_len = len;
-    troupe_err_t err = log_trim_later(topic, LOG_TRIM_RETRY_MS);
-    return err == TROUPE_OK ? trp_journal_read(topic->self, &query, log_trim_page, NULL) : err;
+    char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
+    const troupe_store_query_t query = {TROUPE_STORE_LOG,
+                                        {.op = TROUPE_STORE_TRIM,
+                                         .key = log_key(topic, log->is_dead, key),
+                                         .seq = log_trim_next(log)},
+                                        len,
+                                        LOG_TRIM_SIZE};
+    log->trim_len = len;
+    log->trim_first = query.from.seq;
+    log->trim_last = log->last;
+    troupe_err_t err = log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
+    return err == TROUPE_OK ? trp_journal_read(topic->self, &query, log_trim_page, log) : err;
 }
 
-troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic)
+troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic, trp_durable_log_t *log)
 {
-    topic->is_trim_due = false;
-    if (topic->trim_len > 0) {
-        return log_trim_later(topic, LOG_TRIM_RETRY_MS);
+    log->is_trim_due = false;
+    if (log->trim_len > 0) {
+        return log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
     }
-    if (topic->expired < topic->last) {
-        return log_trim_read(topic, LOG_TRIM_LEN_MIN);
+    return log->expired < log->last ? log_trim_read(topic, log, LOG_TRIM_LEN_MIN)
+                                    : log_trim_cancel(topic, log);
+}
+
+/* The size of the rest is not known without reading it, so retention counts it anew. */
+troupe_err_t trp_durable_log_purge(trp_durable_topic_t *topic, trp_durable_log_t *log, uint64_t seq)
+{
+    seq = trp_min(seq, log->last);
+    if (seq <= log->expired) {
+        return TROUPE_OK;
     }
-    troupe_err_t err = troupe_entity_timer_cancel(topic->self, LOG_TRIM_TIMER);
-    return err == TROUPE_ENOENT ? TROUPE_OK : err;
+    log->expired = seq;
+    log->counted = seq;
+    log->size = 0;
+    troupe_err_t err = trp_durable_log_write_trim(topic, log);
+    return err == TROUPE_OK ? trp_durable_log_trim(topic, log) : err;
 }
 
 /* ---- appending ------------------------------------------------------------------------------- */
 
+static troupe_err_t log_append_row(trp_durable_topic_t *topic, trp_durable_log_t *log,
+                                   const troupe_store_row_t *row)
+{
+    char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
+    if (log->counted == log->last++) {
+        log->counted++;
+        log->size += row->body.size;
+    }
+    troupe_store_row_t keyed = *row;
+    keyed.op = TROUPE_STORE_APPEND;
+    keyed.key = log_key(topic, log->is_dead, key);
+    keyed.seq = log->last;
+    return trp_journal_write(topic->self, &keyed);
+}
+
 troupe_err_t trp_durable_log_append(trp_durable_topic_t *topic, uint64_t now_ms,
                                     trp_durable_entry_t *entry)
 {
-    topic->last_ms = now_ms > topic->last_ms ? now_ms : topic->last_ms;
-    topic->size += entry->body.size;
-    *entry = (trp_durable_entry_t){.seq = ++topic->last,
+    topic->last_ms = trp_max(now_ms, topic->last_ms);
+    *entry = (trp_durable_entry_t){.seq = topic->entries.last + 1,
                                    .time_ms = topic->last_ms,
                                    .version = entry->version,
                                    .type = entry->type,
                                    .body = entry->body};
-    troupe_store_row_t row = {.op = TROUPE_STORE_APPEND,
-                              .key = log_key(topic),
-                              .seq = entry->seq,
-                              .time_ms = entry->time_ms,
-                              .type = trp_durable_text(entry->type),
-                              .version = entry->version,
-                              .body = trp_durable_text(entry->body)};
-    return trp_journal_write(topic->self, &row);
+    return log_append_row(topic, &topic->entries,
+                          &(troupe_store_row_t){.time_ms = entry->time_ms,
+                                                .type = trp_durable_text(entry->type),
+                                                .version = entry->version,
+                                                .body = trp_durable_text(entry->body)});
+}
+
+troupe_err_t trp_durable_log_append_dead(trp_durable_topic_t *topic, trp_durable_entry_t letter)
+{
+    letter.seq = topic->dead.last + 1;
+    trp_buf_clear(&topic->cell);
+    troupe_err_t err = trp_durable_put_entry(&topic->cell, &letter);
+    const troupe_store_row_t row = {.time_ms = letter.time_ms,
+                                    .body = trp_durable_text(trp_buf_view(&topic->cell))};
+    return err == TROUPE_OK ? log_append_row(topic, &topic->dead, &row) : err;
+}
+
+static troupe_err_t log_set_timer(trp_durable_topic_t *topic, trp_durable_log_t *log)
+{
+    if (log->trim_len > 0 || log->is_trim_due || log->expired == log->last) {
+        return TROUPE_OK;
+    }
+    if (trp_durable_log_is_too_big(topic, log) || log->counted < log->last) {
+        log->is_trim_due = true;
+        return log_trim_later(topic, log, 0);
+    }
+    return topic->age_max_ms > 0 && !troupe_entity_timer_is_active(topic->self, log_timer(log))
+               ? log_trim_later(topic, log, topic->age_max_ms)
+               : TROUPE_OK;
 }
 
 troupe_err_t trp_durable_log_save(trp_durable_topic_t *topic)
 {
     troupe_err_t err = log_put_state(topic);
-    bool has_timer = troupe_entity_timer_is_active(topic->self, LOG_TRIM_TIMER);
-    if (err != TROUPE_OK || topic->trim_len > 0) {
-        return err;
-    }
-    if (log_is_too_big(topic) && !topic->is_trim_due) {
-        topic->is_trim_due = true;
-        return log_trim_later(topic, 0);
-    }
-    return topic->age_max_ms > 0 && !has_timer ? log_trim_later(topic, topic->age_max_ms)
-                                               : TROUPE_OK;
-}
-
-troupe_err_t trp_durable_log_append_dead(trp_durable_topic_t *topic,
-                                         const trp_durable_entry_t *entry)
-{
-    char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
-    trp_durable_entry_t letter = *entry;
-    letter.origin_seq = entry->seq;
-    letter.seq = ++topic->dead_last;
-    letter.time_ms = trp_clock_wall_ms();
-    trp_buf_clear(&topic->cell);
-    troupe_err_t err = trp_durable_put_entry(&topic->cell, &letter);
-    troupe_store_row_t row = {.op = TROUPE_STORE_APPEND,
-                              .key = log_dead_key(topic, key),
-                              .seq = letter.seq,
-                              .time_ms = letter.time_ms,
-                              .body = trp_durable_text(trp_buf_view(&topic->cell))};
-    err = err == TROUPE_OK ? trp_journal_write(topic->self, &row) : err;
-    if (err == TROUPE_OK && letter.seq > LOG_DEAD_LEN_MAX) {
-        row = (troupe_store_row_t){
-            .op = TROUPE_STORE_TRIM, .key = row.key, .seq = letter.seq - LOG_DEAD_LEN_MAX};
-        err = trp_journal_write(topic->self, &row);
-    }
-    return err == TROUPE_OK ? log_put_state(topic) : err;
+    err = err == TROUPE_OK ? log_set_timer(topic, &topic->entries) : err;
+    return err == TROUPE_OK ? log_set_timer(topic, &topic->dead) : err;
 }
 
 /* ---- reading without a consumer -------------------------------------------------------------- */
 
-static troupe_err_t log_read_page(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full,
-                                  void *context)
+static troupe_err_t log_on_page(troupe_actor_t *self, void *state, trp_view_t rows, bool is_full,
+                                void *context)
 {
     trp_durable_topic_t *topic = state;
-    log_read_t *read = context;
-    trp_durable_entry_t entry;
+    trp_durable_read_t *read = context;
     (void)self;
     (void)is_full;
-    troupe_err_t err = trp_durable_answer_begin(topic, read->last);
-    while (err == TROUPE_OK && topic->out.size < TRP_DURABLE_BATCH_SIZE &&
-           trp_durable_log_take(&rows, &entry)) {
-        err = read->is_dead ? trp_buf_append(&topic->out, entry.body.data, entry.body.size)
-                            : trp_durable_put_entry(&topic->out, &entry);
-    }
-    if (err == TROUPE_OK) {
-        trp_durable_answer_send(topic, read->asker);
-    }
+    troupe_err_t err = read->fn(topic, read, rows);
     trp_list_remove(&read->link);
     topic->reads_len--;
     trp_free(read);
     return err;
 }
 
-/* The store may still have expired rows, so the read begins after them. */
-troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+troupe_err_t trp_durable_log_ask(trp_durable_topic_t *topic, const trp_durable_frame_t *frame,
+                                 uint64_t seq, uint32_t len, trp_durable_read_fn fn)
 {
     char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
-    bool is_dead = frame->op == TRP_DURABLE_READ_DEAD;
-    uint64_t last = is_dead ? topic->dead_last : topic->last;
-    uint64_t expired = is_dead ? last - trp_min(last, LOG_DEAD_LEN_MAX) : topic->expired;
-    uint64_t first = frame->seq > expired ? frame->seq : expired + 1;
-    if (frame->len == 0 || first > last) {
-        return trp_durable_answer(topic, troupe_sender(topic->self), last);
-    }
-    log_read_t *read = topic->reads_len < LOG_READS_MAX ? trp_alloc(sizeof(*read)) : NULL;
+    const trp_durable_log_t *log = frame->op == TRP_DURABLE_READ ? &topic->entries : &topic->dead;
+    trp_durable_read_t *read =
+        topic->reads_len < LOG_READS_MAX ? trp_alloc(sizeof(*read) + frame->name.size) : NULL;
     if (read == NULL) {
         (void)!troupe_reply_error(topic->self, TROUPE_EBUSY);
         return TROUPE_OK;
     }
-    *read = (log_read_t){.asker = troupe_sender(topic->self), .last = last, .is_dead = is_dead};
+    *read = (trp_durable_read_t){
+        .fn = fn, .asker = troupe_sender(topic->self), .last = log->last, .frame = *frame};
+    trp_copy(read->name, frame->name.data, frame->name.size);
+    read->frame.name.data = read->name;
     trp_list_push_back(&topic->reads, &read->link);
     topic->reads_len++;
-    const troupe_store_query_t query = {
-        TROUPE_STORE_LOG,
-        {.key = is_dead ? log_dead_key(topic, key) : log_key(topic), .seq = first},
-        (uint32_t)frame->len,
-        TRP_DURABLE_BATCH_SIZE};
-    return trp_journal_read(topic->self, &query, log_read_page, read);
+    const troupe_store_query_t query = {TROUPE_STORE_LOG,
+                                        {.key = log_key(topic, log->is_dead, key), .seq = seq},
+                                        len,
+                                        TRP_DURABLE_BATCH_SIZE};
+    return trp_journal_read(topic->self, &query, log_on_page, read);
+}
+
+static troupe_err_t log_read_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
+                                  trp_view_t rows)
+{
+    trp_durable_entry_t entry;
+    troupe_err_t err = trp_durable_answer_begin(topic, read->last);
+    while (err == TROUPE_OK && topic->out.size < TRP_DURABLE_BATCH_SIZE &&
+           trp_durable_log_take(&rows, &entry)) {
+        trp_view_t letter = entry.body;
+        if (read->frame.op == TRP_DURABLE_READ_DEAD && !trp_durable_take_entry(&letter, &entry)) {
+            entry.version = 0; /* The reader gets the bytes without a type. */
+        }
+        err = trp_durable_answer_add(topic, &entry, read->frame.flags);
+    }
+    if (err == TROUPE_OK) {
+        trp_durable_answer_send(topic, read->asker);
+    }
+    return err;
+}
+
+/* The store may still have expired rows, so the read begins after them. */
+troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+{
+    const trp_durable_log_t *log = frame->op == TRP_DURABLE_READ ? &topic->entries : &topic->dead;
+    const uint64_t first = trp_max(frame->seq, log->expired + 1);
+    return frame->len == 0 || first > log->last
+               ? trp_durable_answer(topic, troupe_sender(topic->self), log->last)
+               : trp_durable_log_ask(topic, frame, first, (uint32_t)frame->len, log_read_page);
 }
 
 void trp_durable_log_fini(trp_durable_topic_t *topic)
 {
     TRP_LIST_FOREACH_SAFE (link, &topic->reads) {
-        trp_free(TRP_CONTAINER_OF(link, log_read_t, link));
+        trp_free(TRP_CONTAINER_OF(link, trp_durable_read_t, link));
     }
 }

@@ -13,52 +13,92 @@
 #include <troupe/store.h>
 
 #include "base/list.h"
+#include "base/log.h"
 #include "base/map.h"
+#include "durable/durable.h"
 #include "durable/wire.h"
 
-/* The first byte of a cell's name. */
-enum { TRP_DURABLE_CELL_STATE = 's', TRP_DURABLE_CELL_MARK = 'p', TRP_DURABLE_CELL_CURSOR = 'c' };
+/* The first byte of a cell's name. The cells with capitals have the side key. */
+enum {
+    TRP_DURABLE_CELL_STATE = 's',
+    TRP_DURABLE_CELL_MARK = 'p',
+    TRP_DURABLE_CELL_CURSOR = 'c',
+    TRP_DURABLE_CELL_CONSUMER = 'C',
+    TRP_DURABLE_CELL_IDS = 'I',
+};
+
+#define TRP_DURABLE_DEAD_LEN_MAX 100000u
+
+/* The keys of durable timers. */
+enum { TRP_DURABLE_TIMER_TRIM = 1, TRP_DURABLE_TIMER_TRIM_DEAD, TRP_DURABLE_TIMER_WATCH };
+
+/* The entries, or the dead letters. */
+typedef struct trp_durable_log {
+    bool is_dead;
+    uint64_t expired; /* The number of the last row that was removed. */
+    uint64_t last;
+    uint64_t size;    /* Of the bodies up to `counted`. */
+    uint64_t counted; /* Below `last` after a purge, or if release 0.2 wrote the state. */
+
+    uint32_t trim_len;   /* Rows that retention is reading; 0: none. */
+    uint64_t trim_first; /* The first of these, */
+    uint64_t trim_last;  /* and `last` when it asked. */
+    bool is_trim_due;    /* The timer is set because the log is too big. */
+} trp_durable_log_t;
 
 typedef struct trp_durable_topic {
     troupe_actor_t *self;
     troupe_type_t type;
     /* The state cell. */
-    uint64_t expired; /* The number of the last entry that was removed. */
-    uint64_t last;
+    trp_durable_log_t entries;
+    trp_durable_log_t dead;
     uint64_t last_ms;
-    uint64_t size; /* Of the bodies in the log. */
-    uint64_t dead_last;
     uint64_t age_max_ms;
     uint64_t size_max;
+    uint64_t deleted_last; /* The last entry when the topic was deleted. */
 
-    uint64_t loaded_last;  /* `last` as it was loaded, */
+    uint64_t loaded_last;  /* The last entry as it was loaded, */
     uint64_t loaded_epoch; /* and the epoch of the owner that wrote it. */
 
-    uint32_t trim_len; /* Rows that retention is reading; 0: none. */
-    bool is_trim_due;  /* The timer is set because the log is too big. */
-    trp_list_t reads;  /* That wait for their page. */
+    trp_buf_t
+        bad_cells; /* Rows that remove them. While there are any, the topic can only be deleted. */
+
+    trp_list_t reads; /* That wait for their page. */
     uint32_t reads_len;
     trp_list_t marks; /* Of producers. */
     trp_map_t marks_by_id;
     uint64_t mail_ns; /* When the last message was handled, by trp_clock_boot. */
     uint64_t
         sweep_ns; /* No mark expires before this time. 0: no message has come since the load. */
+    trp_list_t id_blocks; /* The oldest first. */
+    trp_map_t ids;
+    size_t ids_len;
+    trp_buf_t new_ids;      /* That are in no block yet. */
+    bool is_reading_outbox; /* A page is under way, */
+    bool is_outbox_due;     /* and may lack the newest cells. */
     trp_list_t cursors;
     uint32_t cursors_len;
     uintptr_t cursors_made;
     uint64_t wake_ns; /* When the cursors' timer fires; 0: it is not set. */
-    trp_buf_t out;    /* The frame that is being written. */
-    trp_buf_t cell;   /* The body of the row that is being written. */
+    trp_durable_gauge_t gauge;
+    trp_log_limit_t log_limit;
+    trp_buf_t out;  /* The frame that is being written. */
+    trp_buf_t cell; /* The body of the row that is being written. */
 } trp_durable_topic_t;
 
 /* Starts an ANSWER in `out`, to which entries may be added. */
 troupe_err_t trp_durable_answer_begin(trp_durable_topic_t *topic, uint64_t seq);
+/* Adds an entry to it. A wrapper is taken off for an asker without the flag UNWRAPS. */
+troupe_err_t trp_durable_answer_add(trp_durable_topic_t *topic, const trp_durable_entry_t *entry,
+                                    uint64_t flags);
 /* The answer leaves after the writes so far are committed. Its asker retries if it is lost. */
 void trp_durable_answer_send(trp_durable_topic_t *topic, troupe_ref_t to);
 /* Both in one. */
 troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uint64_t seq);
 
-/* Writes a cell of numbers and further bytes, or removes it if `len` is 0. */
+/* Writes `cell` as the cell of that name, or removes that if it is empty. */
+troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name);
+/* The same for numbers and further bytes. */
 troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
                                  const uint64_t *numbers, size_t len, trp_view_t rest);
 troupe_err_t trp_durable_log_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
@@ -68,15 +108,45 @@ void trp_durable_log_fini(trp_durable_topic_t *topic);
 /* Numbers the entry and adds it to the log. Follow it with trp_durable_log_save. */
 troupe_err_t trp_durable_log_append(trp_durable_topic_t *topic, uint64_t now_ms,
                                     trp_durable_entry_t *entry);
-/* Writes the state cell, and sets the timer for the retention limits. */
+/* The same for the dead letters. `letter` is what a reader gets, and keeps its time. */
+troupe_err_t trp_durable_log_append_dead(trp_durable_topic_t *topic, trp_durable_entry_t letter);
+/* Writes the state cell, and sets the timers for the retention limits. */
 troupe_err_t trp_durable_log_save(trp_durable_topic_t *topic);
-troupe_err_t trp_durable_log_append_dead(trp_durable_topic_t *topic,
-                                         const trp_durable_entry_t *entry);
 /* Takes an entry off a page of the log. False: there is none. */
 bool trp_durable_log_take(trp_view_t *rows, trp_durable_entry_t *ret_entry);
 
+static inline bool trp_durable_log_is_too_big(const trp_durable_topic_t *topic,
+                                              const trp_durable_log_t *log)
+{
+    return (topic->size_max > 0 && log->size > topic->size_max) ||
+           (log->is_dead && log->last - log->expired > TRP_DURABLE_DEAD_LEN_MAX);
+}
+
 /* Starts to remove what exceeds the limits. */
-troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic);
+troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic, trp_durable_log_t *log);
+/* Removes the rows up to `seq`. Follow it with trp_durable_log_save. */
+troupe_err_t trp_durable_log_purge(trp_durable_topic_t *topic, trp_durable_log_t *log,
+                                   uint64_t seq);
+/* Removes the oldest row, which has that size. Follow the last one with trp_durable_log_write_trim. */
+void trp_durable_log_expire(trp_durable_log_t *log, uint64_t seq, size_t size);
+troupe_err_t trp_durable_log_write_trim(trp_durable_topic_t *topic, const trp_durable_log_t *log);
+
+/* A request that waits for a page. */
+typedef struct trp_durable_read trp_durable_read_t;
+typedef troupe_err_t (*trp_durable_read_fn)(trp_durable_topic_t *topic,
+                                            const trp_durable_read_t *read, trp_view_t rows);
+struct trp_durable_read {
+    trp_node_link_t link;
+    trp_durable_read_fn fn;
+    troupe_ref_t asker;
+    uint64_t last;             /* Of the log, when the request came. */
+    trp_durable_frame_t frame; /* Without its items. */
+    uint8_t name[];
+};
+
+/* Reads `len` rows from `seq` on for the request that is being handled, or fails that with EBUSY. */
+troupe_err_t trp_durable_log_ask(trp_durable_topic_t *topic, const trp_durable_frame_t *frame,
+                                 uint64_t seq, uint32_t len, trp_durable_read_fn fn);
 /* Answers a READ or a READ_DEAD. */
 troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_frame_t *frame);
 

@@ -8,16 +8,26 @@
 
 #include "durable/owner/topic.h"
 
+#include "base/bytes.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/text.h"
 #include "durable/owner/cursor.h"
+#include "durable/owner/ids.h"
+#include "entity/fence/rows.h"
 #include "entity/lane/host.h"
 #include "entity/state/journal.h"
+#include "entity/state/stored.h"
 
 #define TOPIC_MARKS_MAX 65536u
 #define TOPIC_MARKS_SWEEP_LEN 16u /* Marks that are checked for each new producer. */
 #define TOPIC_GRACE_NS (60000 * TRP_NS_PER_MS)
 #define TOPIC_MARK_NAME_SIZE 9u
+#define TOPIC_OUTBOX_LEN 1000u /* Cells of a page. */
+#define TOPIC_OUTBOX_SIZE (1024u * 1024u)
+#define TOPIC_ROWS_SIZE_MAX                                                                        \
+    ((size_t)2 * 1024 * 1024) /* A callback takes no further cell after writing this. */
+#define TOPIC_WATCH_MS 60000u
 
 typedef struct topic_mark {
     trp_node_link_t link;
@@ -25,6 +35,7 @@ typedef struct topic_mark {
     uint64_t batch;
     uint64_t last;
     uint64_t time_ms;
+    uint64_t before; /* The topic's last entry before the batch. */
 } topic_mark_t;
 
 #define MARK_OF(at) TRP_CONTAINER_OF(at, topic_mark_t, link)
@@ -53,7 +64,7 @@ static topic_mark_t *topic_add_mark(trp_durable_topic_t *topic, uint64_t produce
 static troupe_err_t topic_write_mark(trp_durable_topic_t *topic, const topic_mark_t *mark,
                                      bool is_kept)
 {
-    const uint64_t numbers[] = {mark->batch, mark->last, mark->time_ms};
+    const uint64_t numbers[] = {mark->batch, mark->last, mark->time_ms, mark->before};
     uint8_t name[TOPIC_MARK_NAME_SIZE] = {TRP_DURABLE_CELL_MARK};
     trp_store_be64(name + 1, mark->producer);
     return trp_durable_log_put(topic, trp_view_make(name, sizeof(name)), numbers,
@@ -106,11 +117,56 @@ static troupe_err_t topic_restore_mark(trp_durable_topic_t *topic, trp_view_t na
         return TROUPE_ENOMEM;
     }
     uint64_t *const numbers[] = {&mark->batch, &mark->last, &mark->time_ms};
-    return trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers)) ? TROUPE_OK
-                                                                            : TROUPE_EBODY;
+    const bool is_good = trp_durable_take_numbers(&body, numbers, TRP_ARRAY_LEN(numbers));
+    (void)!trp_view_take_varint(&body, &mark->before); /* Release 0.2 does not write it. */
+    return is_good ? TROUPE_OK : TROUPE_EBODY;
+}
+
+/* ---- staying visible ------------------------------------------------------------------------- */
+
+/* Only a topic that runs has gauges. So while it has lag or dead letters, a timer starts it after a move, and keeps it
+ * from being idle. */
+static troupe_err_t topic_watch(trp_durable_topic_t *topic)
+{
+    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
+    if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_WATCH) ||
+        (topic->dead.last == topic->dead.expired && !trp_durable_cursors_lag(topic))) {
+        return TROUPE_OK;
+    }
+    const trp_view_t frame = trp_durable_signal(TRP_DURABLE_WAKE, 0, bytes);
+    trp_entity_touch(trp_entity_of(topic->self));
+    return troupe_entity_timer_once(topic->self, TRP_DURABLE_TIMER_WATCH, TOPIC_WATCH_MS,
+                                    topic->type, frame.data, frame.size);
 }
 
 /* ---- publishing ------------------------------------------------------------------------------ */
+
+static trp_view_t topic_id_of(trp_durable_entry_t entry)
+{
+    return trp_durable_unwrap(&entry).id;
+}
+
+/* Appends the entry unless its id is known, and sets its number. Follow the last one with topic_finish. */
+static troupe_err_t topic_store(trp_durable_topic_t *topic, trp_durable_entry_t *entry,
+                                uint64_t now_ms)
+{
+    const trp_view_t id = topic_id_of(*entry);
+    entry->seq = trp_durable_ids_find(topic, id);
+    if (entry->seq != 0) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_durable_log_append(topic, now_ms, entry);
+    err = err == TROUPE_OK && id.size > 0 ? trp_durable_ids_add(topic, id) : err;
+    return err == TROUPE_OK ? trp_durable_cursors_offer(topic, entry) : err;
+}
+
+static troupe_err_t topic_finish(trp_durable_topic_t *topic)
+{
+    troupe_err_t err = trp_durable_ids_save(topic);
+    err = err == TROUPE_OK ? trp_durable_ids_expire(topic) : err;
+    err = err == TROUPE_OK ? trp_durable_log_save(topic) : err;
+    return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
+}
 
 static troupe_err_t topic_append(trp_durable_topic_t *topic, topic_mark_t *mark,
                                  const trp_durable_frame_t *frame, uint64_t now_ms)
@@ -118,16 +174,35 @@ static troupe_err_t topic_append(trp_durable_topic_t *topic, topic_mark_t *mark,
     trp_view_t items = frame->items;
     trp_durable_entry_t entry;
     troupe_err_t err = TROUPE_OK;
+    mark->before = topic->entries.last;
     while (err == TROUPE_OK && trp_durable_take_entry(&items, &entry)) {
-        err = trp_durable_log_append(topic, now_ms, &entry);
-        err = err == TROUPE_OK ? trp_durable_cursors_offer(topic, &entry) : err;
+        err = topic_store(topic, &entry, now_ms);
     }
     mark->batch = frame->seq;
-    mark->last = topic->last;
+    mark->last = topic->entries.last;
     mark->time_ms = now_ms;
-    err = err == TROUPE_OK ? topic_write_mark(topic, mark, true) : err;
-    err = err == TROUPE_OK ? trp_durable_log_save(topic) : err;
-    return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
+    return err == TROUPE_OK ? topic_write_mark(topic, mark, true) : err;
+}
+
+/* With ids, the numbers of a batch need not follow each other. They are worked out alike for a retry. */
+static troupe_err_t topic_confirm(trp_durable_topic_t *topic, const topic_mark_t *mark,
+                                  const trp_durable_frame_t *frame)
+{
+    trp_view_t items = frame->op == TRP_DURABLE_PUBLISH_IDS ? frame->items : trp_view_make(NULL, 0);
+    trp_durable_entry_t entry;
+    uint64_t last = mark->before;
+    troupe_err_t err = trp_durable_answer_begin(topic, mark->last);
+    while (err == TROUPE_OK && trp_durable_take_entry(&items, &entry)) {
+        const uint64_t found = trp_durable_ids_find(topic, topic_id_of(entry));
+        const trp_durable_entry_t receipt = {.seq = found != 0 ? found
+                                                               : trp_min(last + 1, mark->last)};
+        last += receipt.seq == last + 1;
+        err = trp_durable_put_entry(&topic->out, &receipt);
+    }
+    if (err == TROUPE_OK) {
+        trp_durable_answer_send(topic, troupe_sender(topic->self));
+    }
+    return err;
 }
 
 static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
@@ -148,26 +223,227 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
         return TROUPE_ENOMEM;
     }
     /* Nobody waits for the answer to a batch before the mark's. */
-    err = frame->seq > mark->batch ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
-    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), mark->last)
-                            : err;
+    const bool is_new = frame->seq > mark->batch;
+    err = is_new ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
+    err = err == TROUPE_OK ? topic_confirm(topic, mark, frame) : err;
+    return err == TROUPE_OK && is_new ? topic_finish(topic) : err;
 }
 
-/* A rejected write would fail the topic, and with it the retention that can make room. The producer tries again. */
-static troupe_err_t topic_refuse_publish(trp_durable_topic_t *topic)
+/* A rejected write would fail the topic, and with it the retention that can make room. The sender tries again. */
+static troupe_err_t topic_refuse_full(trp_durable_topic_t *topic)
 {
+    trp_durable_log_t *log = &topic->entries;
     (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
-    const bool is_too_big = topic->size_max > 0 && topic->size > topic->size_max;
-    return is_too_big && topic->trim_len == 0 ? trp_durable_log_trim(topic) : TROUPE_OK;
+    return trp_durable_log_is_too_big(topic, log) && log->trim_len == 0
+               ? trp_durable_log_trim(topic, log)
+               : TROUPE_OK;
+}
+
+/* ---- the outbox ------------------------------------------------------------------------------ */
+
+static bool topic_take_item(trp_view_t *items, troupe_ref_t *ret_asker,
+                            trp_durable_entry_t *ret_entry)
+{
+    return trp_durable_take_numbers(items, (uint64_t *const[]){&ret_asker->node, &ret_asker->id},
+                                    2) &&
+           trp_durable_take_entry(items, ret_entry);
+}
+
+/* A cell that cannot be read stays in the outbox, and the later ones go on. */
+static bool topic_can_read(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
+{
+    char text[TRP_LOG_TEXT_SIZE_MAX / 2];
+    trp_dispatcher_t *d = topic->self->dispatcher;
+    trp_view_t items = trp_durable_view(cell->body);
+    troupe_ref_t asker;
+    trp_durable_entry_t entry;
+    bool is_good = true;
+    while (is_good && items.size > 0) {
+        is_good = topic_take_item(&items, &asker, &entry);
+    }
+    TRP_LOG_LIMITED(is_good ? NULL : d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY,
+                    TROUPE_LOG_ERROR, "outbox.unreadable", "topic=%s",
+                    trp_text_escape(text, sizeof(text), cell->key.data, cell->key.size));
+    return is_good;
+}
+
+static troupe_err_t topic_take_cell(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
+{
+    const uint64_t now_ms = trp_clock_wall_ms();
+    trp_view_t items = trp_durable_view(cell->body);
+    troupe_ref_t asker;
+    trp_durable_entry_t entry;
+    troupe_store_row_t removal = {.op = TROUPE_STORE_DELETE,
+                                  .shard = TRP_STORE_OUTBOX_SHARD,
+                                  .key = cell->key,
+                                  .name = cell->name};
+    troupe_err_t err = trp_journal_write(topic->self, &removal);
+    while (err == TROUPE_OK && topic_take_item(&items, &asker, &entry)) {
+        uint8_t receipt[sizeof(uint64_t)];
+        err = topic_store(topic, &entry, now_ms);
+        trp_store_le64(receipt, entry.seq);
+        if (asker.id != 0) {
+            (void)!troupe_tell(topic->self, asker, topic->type, receipt, sizeof(receipt));
+        }
+    }
+    return err;
+}
+
+static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic);
+
+static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_view_t rows,
+                                      bool is_full, void *context)
+{
+    trp_durable_topic_t *topic = state;
+    const trp_buf_t *written = &trp_local_of(self->dispatcher)->rows;
+    troupe_store_row_t cell;
+    troupe_err_t err = TROUPE_OK;
+    (void)context;
+    topic->is_reading_outbox = false;
+    if (trp_journal_is_full(self)) { /* The next sweep comes back. */
+        return TROUPE_OK;
+    }
+    while (err == TROUPE_OK && written->size < TOPIC_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell)) {
+        err = topic_can_read(topic, &cell) ? topic_take_cell(topic, &cell) : TROUPE_OK;
+    }
+    const bool has_taken = written->size > 0;
+    err = err == TROUPE_OK && has_taken ? topic_finish(topic) : err;
+    if (err == TROUPE_OK && (topic->is_outbox_due || (has_taken && (is_full || rows.size > 0)))) {
+        err = topic_read_outbox(topic);
+    }
+    return err == TROUPE_OK ? topic_watch(topic) : err;
+}
+
+static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic)
+{
+    const troupe_store_query_t query = {
+        TROUPE_STORE_CELLS,
+        {.shard = TRP_STORE_OUTBOX_SHARD, .key = troupe_entity_self(topic->self).key},
+        TOPIC_OUTBOX_LEN,
+        TOPIC_OUTBOX_SIZE};
+    topic->is_outbox_due = topic->is_reading_outbox;
+    topic->is_reading_outbox = true;
+    return topic->is_outbox_due ? TROUPE_OK
+                                : trp_journal_read(topic->self, &query, topic_take_outbox, NULL);
+}
+
+/* ---- operating ------------------------------------------------------------------------------- */
+
+static troupe_err_t topic_answer_saved(trp_durable_topic_t *topic, troupe_err_t err)
+{
+    err = err == TROUPE_OK ? topic_finish(topic) : err;
+    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
 }
 
 static troupe_err_t topic_retain(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
 {
     topic->age_max_ms = frame->age_ms;
     topic->size_max = frame->size;
-    troupe_err_t err = trp_durable_log_trim(topic);
-    err = err == TROUPE_OK ? trp_durable_log_save(topic) : err;
-    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+    troupe_err_t err = trp_durable_log_trim(topic, &topic->entries);
+    return topic_answer_saved(topic,
+                              err == TROUPE_OK ? trp_durable_log_trim(topic, &topic->dead) : err);
+}
+
+static troupe_err_t topic_purge(trp_durable_topic_t *topic, trp_durable_log_t *log, uint64_t seq)
+{
+    troupe_err_t err = trp_durable_log_purge(topic, log, seq);
+    trp_durable_cursors_purge(topic);
+    return topic_answer_saved(topic, err);
+}
+
+/* The state cell stays, because the store may remove the rows late, and so their numbers cannot be used again. */
+static troupe_err_t topic_remove(trp_durable_topic_t *topic, uint64_t seq)
+{
+    topic->age_max_ms = 0;
+    topic->size_max = 0;
+    topic->deleted_last = trp_min(seq, topic->entries.last);
+    troupe_err_t err = trp_durable_cursors_delete(topic);
+    err = err == TROUPE_OK ? trp_durable_log_purge(topic, &topic->dead, topic->dead.last) : err;
+    return err == TROUPE_OK ? topic_purge(topic, &topic->entries, seq) : err;
+}
+
+static troupe_err_t topic_describe(trp_durable_topic_t *topic)
+{
+    const trp_durable_log_t *entries = &topic->entries;
+    const trp_durable_log_t *dead = &topic->dead;
+    const uint64_t numbers[TRP_DURABLE_TOPIC_NUMBERS] = {entries->last,
+                                                         entries->last - entries->expired,
+                                                         entries->size,
+                                                         dead->last,
+                                                         dead->last - dead->expired,
+                                                         dead->size,
+                                                         topic->age_max_ms,
+                                                         topic->size_max,
+                                                         topic->cursors_len};
+    if (entries->last == topic->deleted_last && topic->cursors_len == 0 && topic->age_max_ms == 0 &&
+        topic->size_max == 0) {
+        (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);
+        return TROUPE_OK;
+    }
+    trp_buf_clear(&topic->cell);
+    troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
+    const trp_durable_entry_t item = {.body = trp_buf_view(&topic->cell)};
+    err = err == TROUPE_OK ? trp_durable_answer_begin(topic, 0) : err;
+    err = err == TROUPE_OK ? trp_durable_put_entry(&topic->out, &item) : err;
+    err = err == TROUPE_OK ? trp_durable_cursors_describe(topic) : err;
+    if (err == TROUPE_OK) {
+        trp_durable_answer_send(topic, troupe_sender(topic->self));
+    }
+    return err;
+}
+
+/* Rows leave a log only at its front, so a letter that stays moves to the end. */
+static troupe_err_t topic_resend_letter(trp_durable_topic_t *topic, trp_view_t consumer,
+                                        const trp_durable_entry_t *row)
+{
+    trp_view_t body = row->body;
+    trp_durable_entry_t letter;
+    if (!trp_durable_take_entry(&body, &letter)) {
+        letter = *row;
+    }
+    if ((consumer.size > 0 && !trp_view_equal(consumer, letter.consumer)) ||
+        !trp_durable_cursor_exists(topic, letter.consumer)) {
+        return trp_durable_log_append_dead(topic, letter);
+    }
+    const trp_durable_extras_t extras = trp_durable_unwrap(&letter);
+    troupe_err_t err = trp_durable_wrap(&topic->out, &extras, &letter);
+    err = err == TROUPE_OK ? trp_durable_log_append(topic, trp_clock_wall_ms(), &letter) : err;
+    return err == TROUPE_OK ? trp_durable_cursors_offer(topic, &letter) : err;
+}
+
+static troupe_err_t topic_resend_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
+                                      trp_view_t rows)
+{
+    const uint64_t last = trp_min(read->frame.seq, read->last);
+    trp_durable_entry_t row = {.seq = UINT64_MAX};
+    troupe_err_t err = TROUPE_OK;
+    bool has_row = trp_durable_log_take(&rows, &row);
+    if (row.seq > last &&
+        topic->dead.expired < last) { /* Release 0.2 has forgotten that they are gone. */
+        trp_durable_log_expire(&topic->dead, last, 0);
+    }
+    for (; err == TROUPE_OK && has_row && row.seq <= last;
+         has_row = trp_durable_log_take(&rows, &row)) {
+        if (row.seq > topic->dead.expired) {
+            trp_durable_log_expire(&topic->dead, row.seq, row.body.size);
+            err = topic_resend_letter(topic, read->frame.name, &row);
+        }
+    }
+    err = err == TROUPE_OK ? trp_durable_log_write_trim(topic, &topic->dead) : err;
+    err = err == TROUPE_OK ? topic_finish(topic) : err;
+    return err == TROUPE_OK ? trp_durable_answer(topic, read->asker, topic->dead.expired) : err;
+}
+
+static troupe_err_t topic_resend(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+{
+    if (frame->name.size > 0 && !trp_durable_cursor_exists(topic, frame->name)) {
+        (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);
+        return TROUPE_OK;
+    }
+    return topic->dead.expired >= trp_min(frame->seq, topic->dead.last)
+               ? trp_durable_answer(topic, troupe_sender(topic->self), frame->seq)
+               : trp_durable_log_ask(topic, frame, topic->dead.expired + 1, TRP_DURABLE_BATCH_LEN,
+                                     topic_resend_page);
 }
 
 /* ---- the entity ------------------------------------------------------------------------------ */
@@ -180,24 +456,121 @@ static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *ar
     trp_list_init(&topic->reads);
     trp_list_init(&topic->marks);
     trp_list_init(&topic->cursors);
+    trp_list_init(&topic->id_blocks);
+    topic->dead.is_dead = true;
+    topic->gauge.topic = trp_durable_view(troupe_entity_self(self).key);
+    trp_durable_add_gauge(troupe_actor_node(self), &topic->gauge);
+    trp_buf_init(&topic->bad_cells, TRP_DURABLE_FRAME_SIZE_MAX);
+    trp_buf_init(&topic->new_ids, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&topic->out, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&topic->cell, TRP_DURABLE_FRAME_SIZE_MAX);
     return TROUPE_OK;
 }
 
-static troupe_err_t topic_on_cell(troupe_actor_t *self, void *state, const troupe_store_row_t *row)
+static troupe_err_t topic_restore(trp_durable_topic_t *state, const troupe_store_row_t *row)
 {
     const trp_view_t name = trp_view_make(row->name.data + 1, row->name.size - 1);
-    (void)self;
     switch (row->name.data[0]) {
     case TRP_DURABLE_CELL_STATE:
         return trp_durable_log_restore(state, row);
     case TRP_DURABLE_CELL_MARK:
         return topic_restore_mark(state, name, trp_durable_view(row->body));
     case TRP_DURABLE_CELL_CURSOR:
-        return trp_durable_cursor_restore(state, name, trp_durable_view(row->body));
+    case TRP_DURABLE_CELL_CONSUMER:
+        return trp_durable_cursor_restore(state, trp_durable_view(row->name),
+                                          trp_durable_view(row->body));
+    case TRP_DURABLE_CELL_IDS:
+        return trp_durable_ids_restore(state, trp_durable_view(row->body));
     default:
         return TROUPE_EBODY;
+    }
+}
+
+/* A topic with a bad cell still starts, so that it can be deleted. */
+static troupe_err_t topic_on_cell(troupe_actor_t *self, void *state, const troupe_store_row_t *row)
+{
+    trp_durable_topic_t *topic = state;
+    troupe_err_t err = topic_restore(topic, row);
+    if (err != TROUPE_EBODY) {
+        return err;
+    }
+    trp_stored_report(trp_entity_of(self), "cell", 0, err);
+    return trp_rows_add(
+        &topic->bad_cells,
+        &(troupe_store_row_t){.op = TROUPE_STORE_DELETE, .key = row->key, .name = row->name});
+}
+
+/* Without its state, the topic does not know its last numbers, and goes on far above any that it can have used. */
+static troupe_err_t topic_remove_bad(trp_durable_topic_t *topic)
+{
+    troupe_store_row_t row;
+    troupe_err_t err = TROUPE_OK;
+    for (trp_view_t rows = trp_buf_view(&topic->bad_cells);
+         err == TROUPE_OK && trp_rows_take(&rows, &row);) {
+        if (row.name.data[0] == TRP_DURABLE_CELL_STATE) {
+            topic->entries = (trp_durable_log_t){.last = trp_clock_wall_ms() * 1000};
+            topic->dead = (trp_durable_log_t){.is_dead = true, .last = topic->entries.last};
+            topic->last_ms = 0;
+        }
+        err = trp_journal_write(topic->self, &row);
+    }
+    trp_buf_fini(&topic->bad_cells);
+    return err == TROUPE_OK ? topic_remove(topic, topic->entries.last) : err;
+}
+
+/* Sets the gauges. Retention begins for dead letters that release 0.2 has left uncounted. */
+static troupe_err_t topic_start(troupe_actor_t *self, void *state)
+{
+    trp_durable_topic_t *topic = state;
+    (void)self;
+    if (topic->bad_cells.size > 0) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = topic->dead.counted < topic->dead.last
+                           ? trp_durable_log_trim(topic, &topic->dead)
+                           : TROUPE_OK;
+    return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
+}
+
+static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
+{
+    trp_durable_log_t *log =
+        (frame->flags & TRP_DURABLE_DEAD) != 0 ? &topic->dead : &topic->entries;
+    const bool is_full = trp_journal_is_full(topic->self);
+    switch (frame->op) {
+    case TRP_DURABLE_PUBLISH:
+    case TRP_DURABLE_PUBLISH_IDS:
+        return is_full ? topic_refuse_full(topic) : topic_publish(topic, frame);
+    case TRP_DURABLE_OUTBOX:
+        return topic_read_outbox(topic);
+    case TRP_DURABLE_FORGET:
+        return topic_forget(topic, topic_find_mark(topic, frame->id));
+    case TRP_DURABLE_FETCH:
+    case TRP_DURABLE_PROGRESS:
+    case TRP_DURABLE_SEEK:
+    case TRP_DURABLE_DELETE:
+        return trp_durable_cursor_receive(topic, frame);
+    case TRP_DURABLE_READ:
+    case TRP_DURABLE_READ_DEAD:
+        return trp_durable_log_read(topic, frame);
+    case TRP_DURABLE_RETAIN:
+        return topic_retain(topic, frame);
+    case TRP_DURABLE_TRIM:
+        return trp_durable_log_trim(topic, log);
+    case TRP_DURABLE_WAKE:
+        topic->wake_ns = 0;
+        return trp_durable_cursors_serve(topic);
+    case TRP_DURABLE_INFO:
+        return topic_describe(topic);
+    case TRP_DURABLE_PURGE:
+        return topic_purge(topic, log, frame->seq);
+    case TRP_DURABLE_RESEND:
+        return is_full ? topic_refuse_full(topic) : topic_resend(topic, frame);
+    case TRP_DURABLE_REMOVE:
+        return topic_remove(topic, frame->seq);
+    default:
+        (void)!troupe_reply_error(topic->self, TROUPE_EPROTOCOL);
+        return TROUPE_OK;
     }
 }
 
@@ -205,48 +578,36 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     trp_durable_topic_t *topic = state;
-    trp_durable_frame_t frame;
-    bool is_good =
-        message->type.id == topic->type.id &&
-        trp_durable_read_frame(trp_view_make(message->body, message->size), &frame) == TROUPE_OK;
-    topic_note_mail(topic);
-    switch (is_good ? frame.op : 0) {
-    case TRP_DURABLE_PUBLISH:
-        return trp_journal_is_full(self) ? topic_refuse_publish(topic)
-                                         : topic_publish(topic, &frame);
-    case TRP_DURABLE_FORGET:
-        return topic_forget(topic, topic_find_mark(topic, frame.id));
-    case TRP_DURABLE_FETCH:
-    case TRP_DURABLE_SEEK:
-    case TRP_DURABLE_DELETE:
-        return trp_durable_cursor_receive(topic, &frame);
-    case TRP_DURABLE_READ:
-    case TRP_DURABLE_READ_DEAD:
-        return trp_durable_log_read(topic, &frame);
-    case TRP_DURABLE_RETAIN:
-        return topic_retain(topic, &frame);
-    case TRP_DURABLE_TRIM:
-        return trp_durable_log_trim(topic);
-    case TRP_DURABLE_WAKE:
-        topic->wake_ns = 0;
-        return trp_durable_cursors_serve(topic);
-    default:
-        (void)!troupe_reply_error(self, TROUPE_EPROTOCOL);
-        return TROUPE_OK;
+    trp_durable_frame_t frame = {0};
+    if (message->type.id == topic->type.id) {
+        (void)!trp_durable_read_frame(trp_view_make(message->body, message->size), &frame);
     }
+    (void)self;
+    if (topic->bad_cells.size > 0 && frame.op == TRP_DURABLE_REMOVE) {
+        return topic_remove_bad(topic);
+    }
+    if (topic->bad_cells.size >
+        0) { /* It fails, so that the next request finds a cell that was mended. */
+        return TROUPE_EBODY;
+    }
+    topic_note_mail(topic);
+    troupe_err_t err = topic_handle(topic, &frame);
+    return err == TROUPE_OK ? topic_watch(topic) : err;
 }
 
 static void topic_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     trp_durable_topic_t *topic = state;
-    (void)self;
     (void)reason;
     trp_durable_cursors_fini(topic);
+    trp_durable_remove_gauge(troupe_actor_node(self), &topic->gauge);
+    trp_durable_ids_fini(topic);
     trp_durable_log_fini(topic);
     TRP_LIST_FOREACH_SAFE (link, &topic->marks) {
         trp_free(MARK_OF(link));
     }
     trp_map_fini(&topic->marks_by_id);
+    trp_buf_fini(&topic->bad_cells);
     trp_buf_fini(&topic->out);
     trp_buf_fini(&topic->cell);
 }
@@ -262,13 +623,14 @@ static const troupe_behavior_t topic_behavior = {
 
 troupe_err_t trp_durable_offer(troupe_node_t *node)
 {
-    const trp_kind_extension_t extension = {.on_cell = topic_on_cell};
+    const trp_kind_extension_t extension = {.on_cell = topic_on_cell, .has_side_key = true};
     troupe_type_t type;
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(type);
     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
-    options.name = TRP_DURABLE_KIND;
+    options.name = TROUPE_DURABLE_KIND;
     options.behavior = &topic_behavior;
     options.is_durable = true;
+    options.start = topic_start;
     options.spawn = &spawn;
     troupe_err_t err = trp_durable_type(node, &type);
     return err == TROUPE_OK ? trp_host_spawn_front(node, &options, &extension, NULL) : err;

@@ -5,6 +5,7 @@
 
 #include "base/random.h"
 #include "base/text.h"
+#include "entity/fence/outbox.h"
 #include "entity/fence/records.h"
 #include "entity/fence/rejects.h"
 #include "entity/fence/rows.h"
@@ -68,6 +69,8 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         err = err == TROUPE_OK ? trp_rejects_judge(writer, &head, len) : err;
         len = batch->rows.size / sizeof(troupe_store_row_t);
     }
+    err = err == TROUPE_OK ? trp_outbox_join(writer) : err;
+    len = batch->rows.size / sizeof(troupe_store_row_t);
     if (err == TROUPE_OK) {
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);
     }
@@ -106,6 +109,7 @@ static void commit_landed(trp_writer_t *writer)
     writer->landed = batch->position;
     writer->backlog_at += batch->size;
     writer->is_unmarked |= batch->appends > 0;
+    trp_outbox_landed(writer);
     trp_trims_landed(writer);
     trp_rejects_landed(writer);
     pthread_mutex_lock(&writer->mutex);

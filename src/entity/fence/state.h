@@ -50,6 +50,20 @@ typedef struct trp_commit_batch {
     trp_buf_t slots;
 } trp_commit_batch_t;
 
+/* See outbox.h. */
+typedef struct trp_writer_outbox {
+    uint64_t clock;
+    uint64_t ceiling; /* As it is stored. */
+    uint64_t serial;
+    bool has_claimed; /* Since the highest ceiling was read. */
+    uint8_t ceiling_name[2];
+    trp_buf_t entries; /* Of troupe_store_row_t. */
+    trp_buf_t bytes;   /* The names and bodies of the open batch's cells. */
+    uint64_t sweep_at;
+    size_t swept_size;
+    char swept[TROUPE_ENTITY_KEY_SIZE_MAX]; /* The last topic that this sweep has reported. */
+} trp_writer_outbox_t;
+
 struct trp_writer {
     trp_writer_options_t options;
     troupe_store_t *store;
@@ -111,6 +125,8 @@ struct trp_writer {
     trp_buf_t trims;    /* Rows that were postponed, */
     size_t trims_at;    /* of which so much is done. */
     uint64_t trim_from; /* The first of the rest has no rows below this number. */
+
+    trp_writer_outbox_t outbox;
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
     uint64_t look_at;

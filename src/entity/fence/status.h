@@ -59,6 +59,8 @@ typedef struct trp_writer_options {
         on_confirmed; /* For a dispatcher that has appended, when `confirmed` has changed. */
     trp_task_fn
         on_change; /* For the system dispatcher, when the lease begins or shards were freed. */
+    trp_task_fn
+        on_outbox; /* For the first dispatcher, with a topic that has cells in the outbox. */
 } trp_writer_options_t;
 
 /* Acquire: pairs with the writer's release, so that a new generation is never seen with the old lease. */

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
+#include "entity/fence/outbox.h"
 #include "entity/fence/reads.h"
 #include "entity/fence/rejects.h"
 #include "entity/fence/takeover.h"
@@ -62,6 +63,9 @@ static troupe_err_t writer_work(trp_writer_t *writer)
     }
     if (err == TROUPE_OK && writer->id != 0 && trp_clock_now() >= writer->look_at) {
         err = trp_takeover_look(writer);
+    }
+    if (err == TROUPE_OK && writer->id != 0) {
+        err = trp_outbox_sweep(writer);
     }
     if (err != TROUPE_OK) {
         trp_takeover_forget(writer);
@@ -154,9 +158,9 @@ troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t 
     trp_latch_init(&writer->wake);
     trp_latch_init(&writer->ended);
     trp_list_init(&writer->reads);
-    trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,     &writer->spared,
-                            &writer->batch.rows, &writer->batch.slots, &writer->others,
-                            &writer->trims};
+    trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,        &writer->spared,
+                            &writer->batch.rows, &writer->batch.slots,    &writer->others,
+                            &writer->trims,      &writer->outbox.entries, &writer->outbox.bytes};
     for (size_t i = 0; i < TRP_ARRAY_LEN(buffers); i++) {
         trp_buf_init(buffers[i], TRP_WRITER_QUEUE_MAX);
     }
@@ -216,6 +220,8 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     trp_buf_fini(&writer->batch.slots);
     trp_buf_fini(&writer->others);
     trp_buf_fini(&writer->trims);
+    trp_buf_fini(&writer->outbox.entries);
+    trp_buf_fini(&writer->outbox.bytes);
     (void)pthread_mutex_destroy(&writer->mutex);
     trp_free(writer);
 }

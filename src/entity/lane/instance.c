@@ -6,6 +6,7 @@
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "entity/mail/router.h"
+#include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/loader.h"
 #include "entity/state/stored.h"
@@ -57,7 +58,6 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     entity->cell = cell;
     entity->key_size = (uint8_t)key.size;
     entity->shard = shard;
-    entity->used_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS);
     trp_cell_begin_entity(cell, config->is_stateful, config->spawn.args_size > 0);
     local->d->has_stateful = local->d->has_stateful || config->is_stateful;
     local->has_durable = local->has_durable || config->options.is_durable;
@@ -65,7 +65,9 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     trp_entity_slot_t *slot = trp_hash_table_add(&lane->table, &trp_entity_slot_kind, hash);
     *slot = (trp_entity_slot_t){entity, hash, cell->cell_size - (uint32_t)sizeof(*entity)};
     trp_list_push_back(&shard->entities, &entity->link);
-    trp_shard_wake(local->d, shard, local->d->now + trp_clock_from_ms(config->options.idle_ms));
+    trp_shard_wake(local->d, shard,
+                   local->d->now +
+                       trp_clock_from_ms(config->options.idle_ms / TRP_SHARD_SWEEPS + 1));
     atomic_fetch_add(&config->kind->entities_len, 1);
     atomic_fetch_add(&config->kind->started, 1);
     return entity;
@@ -215,10 +217,12 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     atomic_fetch_sub(&kind->entities_len, 1);
     atomic_fetch_sub(&kind->loading, (cell->flags & TRP_CELL_LOADING) != 0);
     atomic_fetch_add(&kind->failed, reason != TROUPE_OK && reason != TROUPE_ESTOPPED);
+    trp_guard_release(entity);
     instance_leave_timers(d, entity, has_failed);
     instance_succeed(trp_local_of(d), entity, reason);
     if (entity->extra != NULL) {
         trp_buf_fini(&entity->extra->saved);
+        trp_buf_fini(&entity->extra->unknown);
         trp_free(entity->extra);
     }
     if (trp_entity_config(entity)->options.is_singleton && shard->state == TRP_SHARD_OPEN) {

@@ -8,22 +8,23 @@
 #include "entity/lane/instance.h"
 #include "entity/lane/wake.h"
 #include "entity/state/erase.h"
+#include "entity/state/guard.h"
 #include "entity/state/lease.h"
+#include "entity/state/stored.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
 #define SHARD_CLOSE_NS (10 * TRP_NS_PER_S)  /* For entities to work off their mail. */
+#define SHARD_WAIT_NS (2 * TRP_NS_PER_S)    /* Of that, for those that have none, and only wait. */
 #define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For the next sign of saved states. */
 #define SHARD_POLL_NS (2 * TRP_NS_PER_MS)
 #define SHARD_RETRY_NS TRP_NS_PER_S
-#define SHARD_SWEEPS 4u /* In one idle time. */
 
 /* ---- what its alarm does --------------------------------------------------------------------- */
 
 /* A successor is added at the end of the list, so a walk that stops entities is bounded by its first length. */
 static void shard_stop_entities(trp_local_t *local, trp_shard_t *shard,
-                                bool (*must_stop)(const trp_local_t *local,
-                                                  const trp_entity_t *entity))
+                                bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity))
 {
     const trp_node_link_t *last = trp_list_last(&shard->entities);
     trp_node_link_t *link = trp_list_first(&shard->entities);
@@ -36,18 +37,33 @@ static void shard_stop_entities(trp_local_t *local, trp_shard_t *shard,
     }
 }
 
-static bool shard_entity_is_idle(const trp_local_t *local, const trp_entity_t *entity)
+/* The time counts from the sweep after the last mail, so a long callback does not count as idle. */
+static bool shard_entity_is_idle(const trp_local_t *local, trp_entity_t *entity)
 {
-    uint32_t unused_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS) - entity->used_ms;
-    return unused_ms > trp_entity_config(entity)->options.idle_ms &&
+    const uint32_t now_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS) | 1u;
+    entity->used_ms = entity->used_ms != 0 ? entity->used_ms : now_ms;
+    return now_ms - entity->used_ms >= trp_entity_config(entity)->options.idle_ms &&
            (entity->extra == NULL || entity->extra->saved.size == 0) &&
            trp_instance_is_quiet(local, entity);
 }
 
-static bool shard_entity_is_done(const trp_local_t *local, const trp_entity_t *entity)
+/* The other keys of the shard have no owner meanwhile. */
+static bool shard_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
 {
-    return local->d->now >= entity->shard->until_ns || trp_shard_is_lost(local, entity->shard) ||
-           trp_instance_is_quiet(local, entity);
+    const trp_shard_t *shard = entity->shard;
+    const uint64_t now = local->d->now;
+    if (trp_shard_is_lost(local, shard) || trp_instance_is_quiet(local, entity) ||
+        (entity->cell->flags & TRP_CELL_STOPPING) != 0) {
+        return true;
+    }
+    const bool has_work = trp_cell_has_mail(entity->cell) || trp_transaction_is_open(local, entity);
+    if (now + (has_work ? 0 : SHARD_CLOSE_NS - SHARD_WAIT_NS) < shard->until_ns) {
+        return false;
+    }
+    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced",
+                   has_work ? "it has not worked off its mail in 10 s"
+                            : "it has waited for an answer for 2 s");
+    return true;
 }
 
 static void shard_tend_closing(trp_local_t *local, trp_shard_t *shard)
@@ -76,6 +92,8 @@ static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)
         trp_shard_wake(local->d, shard, shard->until_ns);
     } else if (trp_instance_start(local, shard, (troupe_text_t){"", 0}, &entity) != TROUPE_OK) {
         trp_shard_wake(local->d, shard, local->d->now + SHARD_RETRY_NS);
+    } else {
+        trp_guard_want(entity);
     }
 }
 
@@ -89,7 +107,7 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
     shard_stop_entities(local, shard, shard_entity_is_idle);
     if (!trp_list_is_empty(&shard->entities)) {
         trp_shard_wake(local->d, shard,
-                       local->d->now + trp_clock_from_ms(options->idle_ms / SHARD_SWEEPS + 1));
+                       local->d->now + trp_clock_from_ms(options->idle_ms / TRP_SHARD_SWEEPS + 1));
     }
     trp_wake_due(local, shard);
 }
@@ -133,6 +151,7 @@ static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind
     shard->epoch = kind->epochs[shard->number];
     shard->generation = kind->generation;
     shard->is_scanning = false;
+    shard->opened_ms = trp_clock_wall_ms();
     shard->due_ms = (kind->mode & TRP_OFFER_DURABLE) != 0 ? 1 : 0; /* Only the store knows. */
     if (awaits_states || kind->mode != 0) {
         trp_shard_wake(local->d, shard, 0);
@@ -271,7 +290,6 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
         return;
     }
     troupe_actor_t *cell = entity->cell;
-    entity->used_ms = (uint32_t)(d->now / TRP_NS_PER_MS);
     message->target = cell->id;
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && !trp_mailbox_is_full(cell)) {
         trp_mailbox_push(d, cell, message); /* For its successor. */

@@ -4,6 +4,7 @@
 #include "entity/lane/wake.h"
 
 #include "entity/lane/instance.h"
+#include "entity/state/guard.h"
 #include "entity/state/timers.h"
 
 #define WAKE_PAGE_LEN 128u
@@ -51,6 +52,9 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
         if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
             trp_instance_find(shard->lane, row.key) == NULL) {
             err = trp_instance_start(local, shard, row.key, &entity);
+        }
+        if (entity != NULL && row.time_ms <= shard->opened_ms) {
+            trp_guard_want(entity);
         }
     }
     if (err != TROUPE_OK) {

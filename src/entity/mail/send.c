@@ -134,6 +134,21 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
     return TROUPE_OK;
 }
 
+void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type,
+                       trp_view_t body)
+{
+    const trp_trailer_t trailer = send_trailer(to, type);
+    trp_message_t *message = trp_envelope_make(trp_local_of(d), 0, body, to->key, &trailer);
+    if (message == NULL) {
+        (void)!send_refuse(d, type, TROUPE_EOVERLOAD);
+        return;
+    }
+    trp_envelope_view_t envelope = trp_envelope_view(message);
+    message->sender = trp_id_make(d->index, TRP_SLOT_ASK, 0); /* An ask that never exists. */
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    trp_router_send(trp_local_of(d), &envelope);
+}
+
 /* ---- from threads ---------------------------------------------------------------------------- */
 
 /* A thread cannot be parked, so its mail passes a *relay*: an actor beside its inbox, one for each kind. If the relay is

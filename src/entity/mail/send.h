@@ -22,4 +22,8 @@ typedef struct trp_entity_call {
 troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
                                   const trp_entity_call_t *call);
 
+/* Tells an entity from a task. A failure is counted as a drop. */
+void trp_entity_notify(trp_dispatcher_t *d, const troupe_entity_t *to, troupe_type_t type,
+                       trp_view_t body);
+
 #endif

@@ -301,6 +301,7 @@ void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
         return;
     }
     if (is_gone) {
+        atomic_store(&entities->gone[entities->gone_len++ % TRP_ENTITIES_GONE_LEN], member->uid);
         trp_peers_remove(entities, peer);
     } else {
         peer->state = member->state;

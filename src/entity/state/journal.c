@@ -51,6 +51,16 @@ bool trp_journal_is_full(const troupe_actor_t *self)
     return d->now < atomic_load(&trp_local_of(d)->entities->store.no_room_until);
 }
 
+bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
+{
+    const trp_entities_t *entities = trp_local_of(self->dispatcher)->entities;
+    bool is_gone = false;
+    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN && node != 0 && !is_gone; i++) {
+        is_gone = atomic_load(&entities->gone[i]) == node;
+    }
+    return is_gone;
+}
+
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,
                                 size_t size)
 {
@@ -62,6 +72,7 @@ troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const 
                   ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
                   : TROUPE_EPERM;
     }
+    err = err == TROUPE_OK ? trp_stored_keep_unknown(entity, type, &row) : err;
     if (err != TROUPE_OK) {
         return err;
     }
@@ -173,11 +184,14 @@ troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *
     if (read == NULL) {
         return TROUPE_ENOMEM;
     }
-    read->query.from.shard = kind->id + entity->shard->number;
+    if (query->from.shard != TRP_STORE_OUTBOX_SHARD) {
+        read->query.from.shard = kind->id + entity->shard->number;
+    }
     read->done = journal_on_page;
     read->owner = self->id;
     read->fn = (void (*)(void))fn;
     read->context = context;
-    trp_writer_read(atomic_load(&kind->entities->writer), self->dispatcher->index, read);
+    trp_list_push_back(&trp_local_of(self->dispatcher)->reads, &read->link);
+    trp_activation_request_settle(self->dispatcher);
     return TROUPE_OK;
 }

@@ -9,19 +9,23 @@
 #define TROUPE_ENTITY_STATE_JOURNAL_H
 
 #include "entity/local.h"
+#include "store/rows.h"
 
-/* Writes any row in the entity's shard, which it fills in. The name of a cell must not begin with "t". The errors of
- * troupe_entity_save. */
+/* Writes any row in the entity's shard, which it fills in, or in the outbox. The name of a cell must not begin with
+ * "t". The errors of troupe_entity_save. */
 troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
 
 /* Whether the store would reject a write that adds data. */
 bool trp_journal_is_full(const troupe_actor_t *self);
 
+/* Whether the node is one of the last members that went down. */
+bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node);
+
 /* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,
                                             bool is_full, void *context);
 
-/* Reads a page of the entity's shard, with all that earlier callbacks have written. `fn` runs as a callback of the
+/* Reads a page of the entity's shard or the outbox, with all that this callback writes. `fn` runs as a callback of the
  * entity, unless that has stopped. If the page is corrupt, the entity fails. ENOMEM. */
 troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
                               trp_journal_page_fn fn, void *context);

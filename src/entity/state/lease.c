@@ -23,6 +23,13 @@ static void lease_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 bool trp_lease_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_local_t *local = trp_local_of(d);
+    const trp_message_t *mail = cell->head;
+    while (TRP_UNLIKELY(mail != NULL && (mail->flags & TRP_MESSAGE_TIMER) != 0)) {
+        mail = mail->next; /* Its own timers must not keep it for ever. */
+    }
+    if (TRP_LIKELY(mail != NULL)) {
+        trp_entity_touch(trp_entity_of(cell));
+    }
     /* The way to the entity's shard costs two cache misses. */
     if (TRP_LIKELY(local->has_durable ? trp_lease_holds(local, trp_entity_of(cell)->shard)
                                       : trp_lease_held_from_peers(local))) {

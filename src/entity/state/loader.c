@@ -5,6 +5,7 @@
 
 #include "actor/api/mailbox.h"
 #include "entity/fence/rows.h"
+#include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
@@ -19,6 +20,7 @@ typedef struct loader_page {
     trp_read_t *next; /* NULL: the entity has started, or failed. */
     const char *what; /* These two say what was being loaded. */
     uint64_t seq;
+    troupe_err_t error; /* That fails the entity before any row. */
 } loader_page_t;
 
 static trp_read_t *loader_read(troupe_store_range_t range, const troupe_store_row_t *from)
@@ -48,9 +50,13 @@ static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_ro
         if (row->type.size == 0) { /* It was deleted. */
             return TROUPE_OK;
         }
-        return config->options.restore != NULL
-                   ? trp_stored_deliver(self, config->options.restore, row)
-                   : TROUPE_ETYPE;
+        troupe_err_t err = config->options.restore != NULL
+                               ? trp_stored_deliver(self, config->options.restore, row)
+                               : TROUPE_ETYPE;
+        return err == TROUPE_OK ? trp_stored_note_unknown(entity, row, true) : err;
+    }
+    if (trp_cell_is_guard(row)) {
+        return TROUPE_OK;
     }
     if (trp_cell_is_timer(row)) {
         return trp_entity_timers_load(entity, row);
@@ -65,9 +71,12 @@ static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_r
     trp_entity_t *entity = trp_entity_of(self);
     page->what = "event";
     page->seq = ++entity->seq;
-    return row->seq == entity->seq
-               ? trp_stored_deliver(self, trp_entity_config(entity)->options.apply, row)
-               : TROUPE_EBODY;
+    troupe_receive_fn apply = trp_entity_config(entity)->options.apply;
+    if (apply == NULL || row->seq != entity->seq) {
+        return apply == NULL ? TROUPE_ETYPE : TROUPE_EBODY;
+    }
+    troupe_err_t err = trp_stored_deliver(self, apply, row);
+    return err == TROUPE_OK ? trp_stored_note_unknown(entity, row, false) : err;
 }
 
 /* Sets the next page, if there is one. `last` is this page's last row. */
@@ -75,8 +84,9 @@ static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_r
                                 loader_page_t *page)
 {
     const trp_read_t *read = page->read;
-    const troupe_kind_options_t *options = &trp_entity_config(entity)->options;
-    troupe_store_row_t from = {.shard = read->query.from.shard, .key = trp_entity_key(entity)};
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    const troupe_kind_options_t *options = &config->options;
+    troupe_store_row_t from = {.shard = read->query.from.shard, .key = read->query.from.key};
     bool has_cells = read->query.range == TROUPE_STORE_CELLS;
     char name[TROUPE_STORE_KEY_SIZE_MAX + 1] = "";
     if (has_cells && read->is_full) {
@@ -86,8 +96,13 @@ static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_r
         memcpy(name, last->name.data, last->name.size);
         from.name = (troupe_text_t){name, last->name.size + 1};
         page->next = loader_read(TROUPE_STORE_CELLS, &from);
-    } else if (options->is_durable && options->apply != NULL && (has_cells || read->is_full)) {
-        from.seq = entity->seq + 1;
+    } else if (config->extension.has_side_key && from.key.size == entity->key_size) {
+        from.key = trp_entity_side_key(entity, name);
+        page->next = loader_read(TROUPE_STORE_CELLS, &from);
+    } else if (options->is_durable && config->extension.on_cell == NULL &&
+               (has_cells || read->is_full)) {
+        from.seq =
+            entity->seq + 1; /* Also without `apply`, since another release may have had one. */
         page->next = loader_read(TROUPE_STORE_LOG, &from);
     } else {
         return TROUPE_OK;
@@ -102,7 +117,7 @@ static troupe_err_t loader_take_rows(troupe_actor_t *self, loader_page_t *page)
     bool is_saved = !trp_entity_config(entity)->options.is_durable && entity->extra != NULL;
     trp_view_t rows = trp_buf_view(is_saved ? &entity->extra->saved : &read->rows);
     troupe_store_row_t row = {.name = {"", 0}};
-    troupe_err_t err = read->error;
+    troupe_err_t err = page->error;
     while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
         err = read->query.range == TROUPE_STORE_CELLS ? loader_take_cell(self, &row, page)
                                                       : loader_take_event(self, &row, page);
@@ -135,7 +150,8 @@ static void loader_start(troupe_actor_t *self)
         trp_fail(self->dispatcher, self, err);
     }
     entity->has_started = err == TROUPE_OK && !self->dispatcher->must_stop;
-    entity->used_ms = (uint32_t)(self->dispatcher->now / TRP_NS_PER_MS);
+    trp_entity_touch(entity);
+    trp_entity_timers_release_guard(entity);
 }
 
 static void loader_take_page(troupe_actor_t *self, void *context)
@@ -175,16 +191,26 @@ static void loader_ask(trp_local_t *local, trp_read_t *read, uint64_t owner)
     trp_writer_read(atomic_load(&local->entities->writer), local->d->index, read);
 }
 
-/* False: the page must wait for the lease. */
+/* False: the page must wait for the lease, or for its turn as a suspect. */
 static bool loader_try_page(trp_local_t *local, trp_read_t *read)
 {
     troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
-    loader_page_t page = {.read = read, .what = "store"};
+    loader_page_t page = {.read = read, .what = "store", .error = read->error};
     if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 &&
         !trp_entity_of(cell)->is_deleted) {
         if (!trp_lease_holds(local, trp_entity_of(cell)->shard)) {
             return false;
         }
+        troupe_err_t verdict = trp_guard_check(trp_entity_of(cell), read);
+        if (verdict == TROUPE_EBUSY) {
+            return false;
+        }
+        if (verdict == TROUPE_EAGAIN) { /* The page comes again once the guard is committed. */
+            loader_ask(local, read, read->owner);
+            return true;
+        }
+        page.what = verdict != TROUPE_OK ? "guard" : page.what;
+        page.error = verdict != TROUPE_OK ? verdict : page.error;
         trp_activation_call(local->d, cell, true, loader_take_page, &page);
     }
     if (page.next != NULL) {

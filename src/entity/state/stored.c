@@ -4,7 +4,20 @@
 #include "entity/state/stored.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
+#include "contract/unknown.h"
+
+trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
+{
+    if (entity->extra == NULL && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != NULL) {
+        entity->extra->entity = entity;
+        trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
+        trp_buf_init(&entity->extra->unknown, TRP_TRANSACTION_SIZE_MAX);
+        trp_list_init(&entity->extra->timers);
+    }
+    return entity->extra;
+}
 
 troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
                                 const troupe_store_row_t *row)
@@ -34,6 +47,71 @@ troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
     troupe_err_t err = fn(self, self->state, &message);
     (type->decode != NULL ? type->free_object : trp_free)(body);
     return err;
+}
+
+troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row,
+                                     bool is_state)
+{
+    trp_types_t *types = entity->cell->dispatcher->types;
+    const trp_view_t body = trp_view_make(row->body.data, row->body.size);
+    troupe_type_t id;
+    const troupe_layout_t *layout =
+        trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
+            ? trp_types_at(types, id.id)->layout
+            : NULL;
+    if (layout == NULL || trp_unknown_find(layout, body, NULL) == TROUPE_OK) {
+        return TROUPE_OK;
+    }
+    trp_entity_extra_t *extra = trp_entity_extra(entity);
+    if (extra == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = TROUPE_EVERSION;
+    if (is_state) {
+        trp_buf_clear(&extra->unknown);
+        extra->unknown_type = id.id;
+        err = trp_unknown_find(layout, body, &extra->unknown);
+    }
+    extra->would_erase |= err == TROUPE_EVERSION;
+    return err == TROUPE_EVERSION ? TROUPE_OK : err;
+}
+
+troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
+                                     troupe_store_row_t *row)
+{
+    const trp_entity_extra_t *extra = entity->extra;
+    trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
+    if (extra == NULL || (!extra->would_erase && extra->unknown.size == 0)) {
+        return TROUPE_OK;
+    }
+    if (extra->would_erase || extra->unknown_type != type.id) {
+        trp_stored_log(
+            entity, TROUPE_LOG_ERROR, "entity.save_refused",
+            "the save would erase what a newer contract has stored; upgrade this program, or "
+            "reserve the numbers that it has removed");
+        return TROUPE_EVERSION;
+    }
+    trp_buf_clear(out);
+    troupe_err_t err = trp_unknown_merge(trp_view_make(row->body.data, row->body.size),
+                                         trp_buf_view(&extra->unknown), out);
+    const uint32_t size_max =
+        trp_types_at(entity->cell->dispatcher->types, type.id)->layout->size_max;
+    row->body = (troupe_text_t){(const char *)out->data, out->size};
+    return err == TROUPE_OK && out->size > trp_or(size_max, TROUPE_ENTITY_BODY_SIZE_MAX)
+               ? TROUPE_ETOOBIG
+               : err;
+}
+
+void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const char *event,
+                    const char *text)
+{
+    char escaped[TRP_LOG_TEXT_SIZE_MAX / 2];
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    trp_local_t *local = trp_local_of(d);
+    const troupe_text_t key = trp_entity_key(entity);
+    TRP_LOG_LIMITED(local->entities->log, &local->notice_limit, d->now, TROUPE_LOG_ENTITY, level,
+                    event, "kind=%s key=%s text=%s", trp_entity_config(entity)->kind->name,
+                    trp_text_escape(escaped, sizeof(escaped), key.data, key.size), text);
 }
 
 void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t seq,

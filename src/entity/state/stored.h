@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gives a stored body to the program.
+/* Gives a stored body to the program, and keeps what the program cannot read of it.
  *
  * Thread rule: in a callback of the entity. */
 
@@ -10,10 +10,26 @@
 
 #include "entity/local.h"
 
+/* The entity's extra part, made if need be. NULL: no memory. */
+trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity);
+
 /* Calls `fn` with the row's body as a message, and returns its error. ETYPE: the row's type is unknown, or has another
  * version; EBODY; ENOMEM. */
 troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
                                 const troupe_store_row_t *row);
+
+/* After a state or an event was delivered: notes what its contract message has that this program does not know. A
+ * state's own fields can be carried over to the next state. Anything else would be erased by a save. ENOMEM. */
+troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row,
+                                     bool is_state);
+
+/* Adds those fields to a state that is being saved. EVERSION: the save would erase something; ETOOBIG, ENOMEM. */
+troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
+                                     troupe_store_row_t *row);
+
+/* Logs an event with the entity's kind and key. */
+void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const char *event,
+                    const char *text);
 
 /* Logs why an entity has failed, with its kind and key. */
 void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t seq,

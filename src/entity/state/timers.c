@@ -4,6 +4,8 @@
 #include "entity/state/timers.h"
 
 #include "base/memory.h"
+#include "base/number.h"
+#include "entity/state/guard.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/transaction.h"
@@ -11,9 +13,13 @@
 #define TIMERS_MAX 1024u
 #define TIMERS_WAIT_MAX_MS 60000u
 #define TIMERS_DELAY_MAX_MS (UINT64_C(1) << 48)
+#define TIMERS_RETRY_MS 1000u /* After the first failure. */
+#define TIMERS_DOUBLINGS_MAX 6u
+#define TIMERS_FAILURES_MAX 65536u /* That a dispatcher remembers. */
 
 typedef struct entity_timer {
     trp_node_link_t link;
+    uint64_t due_ms;        /* Later than the row says if it has failed. */
     troupe_store_row_t row; /* Its texts lie in `bytes`. */
     char bytes[];
 } entity_timer_t;
@@ -24,6 +30,37 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
     uint64_t wait_ms = due_ms > now_ms ? due_ms - now_ms : 0;
     return trp_dispatcher_now(d) +
            trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
+}
+
+/* ---- failures -------------------------------------------------------------------------------- */
+
+/* A failure replaces the entity, so its dispatcher remembers when to try the timer again, and how often it has failed.
+ * The stored timer stays as it is, and keeps its period. */
+static uint64_t timers_failure_key(const trp_entity_t *entity, const troupe_store_row_t *row)
+{
+    const uint64_t seed =
+        trp_hash_bytes(row->name.data, row->name.size, entity->shard->lane->seed + row->time_ms);
+    return trp_hash_bytes(row->key.data, row->key.size, seed) | 1u;
+}
+
+/* Without memory, the timer is only tried earlier. */
+static void timers_note_result(const trp_entity_t *entity, const troupe_store_row_t *row,
+                               bool has_failed)
+{
+    trp_map_t *failures = &trp_local_of(entity->cell->dispatcher)->timer_failures;
+    uint64_t failure = 0;
+    if (failures->len > 0) {
+        (void)trp_map_remove(failures, timers_failure_key(entity, row), &failure);
+    }
+    if (failures->len >= TIMERS_FAILURES_MAX) { /* Those of cancelled and moved timers pile up. */
+        trp_map_fini(failures);
+    }
+    if (has_failed) {
+        const uint64_t doublings = trp_min(failure & UINT8_MAX, TIMERS_DOUBLINGS_MAX);
+        const uint64_t retry_ms = trp_clock_wall_ms() + (TIMERS_RETRY_MS << doublings);
+        (void)!trp_map_put(failures, timers_failure_key(entity, row),
+                           retry_ms << 8 | (doublings + 1));
+    }
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -57,6 +94,7 @@ static entity_timer_t *timers_make(trp_entity_t *entity, const troupe_store_row_
         return NULL;
     }
     timer->row = *row;
+    timer->due_ms = row->time_ms;
     timer->row.op = TROUPE_STORE_PUT;
     timer->row.key = trp_entity_key(entity);
     troupe_text_t *texts[] = {&timer->row.name, &timer->row.type, &timer->row.body};
@@ -77,7 +115,7 @@ static void timers_arm(const trp_entity_t *entity)
     const entity_timer_t *first = timers_first(entity);
     entity->extra->alarm.fn = timers_on_alarm;
     if (first != NULL) {
-        trp_alarm_set(d, &entity->extra->alarm, trp_wall_deadline(d, first->row.time_ms));
+        trp_alarm_set(d, &entity->extra->alarm, trp_wall_deadline(d, first->due_ms));
     } else {
         trp_alarm_cancel(d, &entity->extra->alarm);
     }
@@ -88,7 +126,7 @@ static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
     trp_node_link_t *head = &entity->extra->timers.head;
     trp_node_link_t *before = head->prev;
     while (before != head &&
-           TRP_CONTAINER_OF(before, entity_timer_t, link)->row.time_ms > timer->row.time_ms) {
+           TRP_CONTAINER_OF(before, entity_timer_t, link)->due_ms > timer->due_ms) {
         before = before->prev;
     }
     trp_list_insert_before(before->next, &timer->link);
@@ -109,6 +147,9 @@ troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row
     if (timer == NULL) {
         return TROUPE_ENOMEM;
     }
+    const uint64_t *failure = trp_map_find(&trp_local_of(entity->cell->dispatcher)->timer_failures,
+                                           timers_failure_key(entity, &timer->row));
+    timer->due_ms = trp_max(timer->due_ms, failure != NULL ? *failure >> 8 : 0);
     timers_insert(entity, timer);
     return TROUPE_OK;
 }
@@ -116,7 +157,7 @@ troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row
 uint64_t trp_entity_timers_fini(trp_entity_t *entity)
 {
     entity_timer_t *timer = timers_first(entity);
-    uint64_t due_ms = timer != NULL ? timer->row.time_ms : 0;
+    uint64_t due_ms = timer != NULL ? timer->due_ms : 0;
     for (; timer != NULL; timer = timers_first(entity)) {
         timers_remove(entity, timer);
         trp_free(timer);
@@ -228,6 +269,14 @@ bool troupe_entity_timer_is_active(const troupe_actor_t *self, uint64_t key)
 
 /* ---- firing ---------------------------------------------------------------------------------- */
 
+void trp_entity_timers_release_guard(trp_entity_t *entity)
+{
+    const entity_timer_t *first = timers_first(entity);
+    if (first == NULL || first->due_ms > entity->shard->opened_ms) {
+        trp_guard_release(entity);
+    }
+}
+
 /* The timer is removed or reset in the transaction of its own receive. */
 static void timers_fire(troupe_actor_t *self, void *context)
 {
@@ -245,7 +294,9 @@ static void timers_fire(troupe_actor_t *self, void *context)
     if (err == TROUPE_OK) {
         err = trp_stored_deliver(self, self->receive, &timer->row);
     }
+    timers_note_result(entity, &timer->row, err != TROUPE_OK || entity->has_failed);
     trp_free(timer);
+    trp_entity_timers_release_guard(entity);
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "timer", entity->seq, err);
         trp_fail(self->dispatcher, self, err);
@@ -256,7 +307,7 @@ static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_entity_t *entity = TRP_CONTAINER_OF(alarm, trp_entity_extra_t, alarm)->entity;
     entity_timer_t *timer = timers_first(entity);
-    if (timer->row.time_ms > trp_clock_wall_ms()) {
+    if (timer->due_ms > trp_clock_wall_ms()) {
         timers_arm(entity);
     } else if ((entity->cell->flags & TRP_CELL_BLOCKED) != 0 ||
                entity->shard->state != TRP_SHARD_OPEN ||

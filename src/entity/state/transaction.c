@@ -8,6 +8,7 @@
 #include "entity/fence/rows.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
+#include "store/rows.h"
 
 typedef enum transaction_outcome {
     TRANSACTION_OPEN,
@@ -27,16 +28,6 @@ static transaction_outcome_t transaction_outcome(const trp_local_t *local, uint6
 bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity)
 {
     return transaction_outcome(local, entity->position) == TRANSACTION_OPEN;
-}
-
-trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
-{
-    if (entity->extra == NULL && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != NULL) {
-        entity->extra->entity = entity;
-        trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
-        trp_list_init(&entity->extra->timers);
-    }
-    return entity->extra;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -86,7 +77,9 @@ troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row
         row->body.size > TROUPE_STORE_BODY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    row->shard = trp_entity_config(entity)->kind->id + entity->shard->number;
+    if (row->shard != TRP_STORE_OUTBOX_SHARD) {
+        row->shard = trp_entity_config(entity)->kind->id + entity->shard->number;
+    }
     trp_activation_request_settle(d);
     return trp_rows_add(&trp_local_of(d)->rows, row);
 }
@@ -377,6 +370,10 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_buf_clear(&local->rows);
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
+    }
+    while (!trp_list_is_empty(&local->reads)) {
+        trp_writer_read(atomic_load(&local->entities->writer), d->index,
+                        TRP_CONTAINER_OF(trp_list_pop_front(&local->reads), trp_read_t, link));
     }
     trp_mail_queue_t sent = local->sent;
     trp_message_t *message = NULL;

@@ -13,7 +13,6 @@
 
 #include "entity/mail/envelope.h"
 
-#define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
 /* Of a deferred message's extension: the receiver's node, a position, and the entity's actor. */
 #define TRP_DEFERRED_WORDS 3u
 
@@ -27,7 +26,7 @@ troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable,
 troupe_err_t trp_transaction_encode(const trp_entity_t *entity, const trp_typed_body_t *body,
                                     troupe_store_row_t *ret_row);
 
-/* Adds a row for the entity's shard. ETOOBIG, ENOMEM. */
+/* Adds a row for the entity's shard, or for the outbox. ETOOBIG, ENOMEM. */
 troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row);
 
 /* Takes over a message with TRP_DEFERRED_WORDS, which the running entity sends and has counted as made. */
@@ -35,9 +34,6 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
 
 /* Whether some of its writes are neither confirmed nor lost. */
 bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity);
-
-/* The entity's extra part, made if need be. NULL: no memory. */
-trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity);
 
 /* The hooks of these names, and the writer's task. */
 void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell);

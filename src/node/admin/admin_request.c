@@ -19,6 +19,7 @@ typedef enum admin_kind {
     ADMIN_TEXT,  /* const char * */
     ADMIN_TEXTS, /* troupe_string_list_t */
     ADMIN_U32,
+    ADMIN_U64, /* Up to 2^53. */
     ADMIN_BOOL,
 } admin_kind_t;
 
@@ -53,6 +54,11 @@ static const admin_field_t admin_fields[] = {
     {"confirm", ADMIN_BOOL, offsetof(trp_admin_request_t, confirm), 0, 0},
     {"durable", ADMIN_BOOL, offsetof(trp_admin_request_t, is_durable), 0, 0},
     {"consumer", ADMIN_TEXT, offsetof(trp_admin_request_t, consumer), 0, 0},
+    {"id", ADMIN_BYTES, offsetof(trp_admin_request_t, id), 0, 0},
+    {"action", ADMIN_TEXT, offsetof(trp_admin_request_t, action), 0, 0},
+    {"seq", ADMIN_U64, offsetof(trp_admin_request_t, seq), 0, 0},
+    {"age_ms", ADMIN_U64, offsetof(trp_admin_request_t, age_ms), 0, 0},
+    {"size", ADMIN_U64, offsetof(trp_admin_request_t, size), 0, 0},
     {"to_groups", ADMIN_BOOL, offsetof(trp_admin_request_t, to_groups), 0, 0},
     {"pattern", ADMIN_BOOL, offsetof(trp_admin_request_t, is_pattern), 0, 0},
     {"drop", ADMIN_BOOL, offsetof(trp_admin_request_t, may_drop), 0, 0},
@@ -183,6 +189,12 @@ static troupe_err_t admin_take_value(admin_parse_t *parse, const admin_field_t *
             return admin_refuse(parse, field->name, "must be a number within its bounds");
         }
         *(uint32_t *)place = (uint32_t)item->valuedouble;
+        return TROUPE_OK;
+    case ADMIN_U64:
+        if (!cJSON_IsNumber(item) || !(item->valuedouble >= 0) || item->valuedouble > 0x1p53) {
+            return admin_refuse(parse, field->name, "must be a number within its bounds");
+        }
+        *(uint64_t *)place = (uint64_t)item->valuedouble;
         return TROUPE_OK;
     case ADMIN_TEXTS:
         return admin_take_strings(parse, field, item);

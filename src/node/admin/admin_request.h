@@ -48,6 +48,7 @@
     X(ENTITY_ROWS, "entity_rows", TRP_ADMIN_HAS_TARGET)                                            \
     X(ENTITY_DELETE, "entity_delete", TRP_ADMIN_HAS_TARGET)                                        \
     X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                      \
+    X(DURABLE, "durable", 0)                                                                       \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \
     X(TOP, "top", 0)                                                                               \
@@ -78,6 +79,7 @@ typedef struct trp_admin_request {
     trp_view_t topic;
     trp_view_t group;
     trp_view_t body;
+    trp_view_t id;  /* Of an entry. */
     trp_view_t key; /* Of the instance that is called. */
     const char
         *target; /* Path, address with path, or reference; of services a name. NULL: not given. */
@@ -90,6 +92,10 @@ typedef struct trp_admin_request {
     const char *room;
     const char *error;    /* The name of the error that `reply` answers with. */
     const char *consumer; /* Of a durable topic. */
+    const char *action;   /* These four are of `durable`. */
+    uint64_t seq;
+    uint64_t age_ms;
+    uint64_t size;
     uint32_t timeout_ms;
     uint32_t wait_ms;
     uint32_t limit; /* Of rows or messages; 0: none. */

@@ -4,6 +4,7 @@
 #include "node/monitor/entity_report.h"
 
 #include "base/clock.h"
+#include "durable/durable.h"
 
 typedef struct entity_report {
     trp_json_t *json;
@@ -58,6 +59,22 @@ static void entity_report_store(trp_json_t *json, const troupe_store_info_t *sto
     trp_json_object_end(json);
 }
 
+static void entity_report_highest(trp_json_t *json, const char *key, const char *value_key,
+                                  const trp_durable_top_t *top)
+{
+    trp_json_array_begin(json, key);
+    for (const trp_durable_reading_t *at = top->readings; at < top->readings + top->len; at++) {
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "topic", at->topic);
+        if (at->consumer[0] != '\0') {
+            trp_json_text(json, "consumer", at->consumer);
+        }
+        trp_json_u64(json, value_key, at->value);
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+}
+
 void trp_entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds_max)
 {
     troupe_store_info_t store = {.size = sizeof(store)};
@@ -65,6 +82,10 @@ void trp_entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds
     troupe_kinds(node, entity_report_kind, &(entity_report_t){json, kinds_max});
     trp_json_array_end(json);
     if (troupe_store_info(node, &store) == TROUPE_OK) {
+        trp_durable_report_t durable;
+        trp_durable_report(node, &durable);
         entity_report_store(json, &store);
+        entity_report_highest(json, "consumers", "lag", &durable.lag);
+        entity_report_highest(json, "durable_topics", "dead_letters", &durable.dead);
     }
 }

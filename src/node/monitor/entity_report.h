@@ -12,7 +12,8 @@
 
 #include "base/json_writer.h"
 
-/* Writes the array `kinds` with at most `kinds_max` rows. If the node has a store, also writes the object `store`. */
+/* Writes the array `kinds` with at most `kinds_max` rows. If the node has a store, also writes the object `store`,
+ * and the `consumers` with the most lag and the `durable_topics` with the most dead letters. */
 void trp_entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds_max);
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "base/memory.h"
 #include "base/text.h"
+#include "durable/durable.h"
 #include "net/gateway/stats/traffic.h"
 #include "node/monitor/prometheus.h"
 #include "node/monitor/report.h"
@@ -397,6 +398,36 @@ static void metrics_kinds(trp_prometheus_t *writer, trp_node_t *node)
     trp_prometheus_table_end(writer);
 }
 
+/* The series without labels has the rest. */
+static void metrics_highest(trp_prometheus_t *writer, const char *name, const char *help,
+                            const trp_durable_top_t *top)
+{
+    char texts[2][4 * TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    uint64_t rest = top->sum;
+    trp_prometheus_family(writer, name, help);
+    for (const trp_durable_reading_t *at = top->readings; at < top->readings + top->len; at++) {
+        const char *const labels[] = {
+            "topic", trp_text_escape(texts[0], sizeof(texts[0]), at->topic, strlen(at->topic)),
+            at->consumer[0] != '\0' ? "consumer" : "",
+            trp_text_escape(texts[1], sizeof(texts[1]), at->consumer, strlen(at->consumer)), ""};
+        trp_prometheus_labelled(writer, name, labels, at->value);
+        rest -= at->value;
+    }
+    trp_prometheus_series(writer, name, "", "", (double)rest);
+}
+
+static void metrics_durable(trp_prometheus_t *writer, trp_node_t *node)
+{
+    trp_durable_report_t report;
+    trp_durable_report(&node->base, &report);
+    metrics_highest(writer, "troupe_durable_consumer_lag",
+                    "Entries that a consumer has not finished.", &report.lag);
+    metrics_highest(writer, "troupe_durable_dead_letters",
+                    "Dead letters that a durable topic keeps.", &report.dead);
+    trp_prometheus_single(writer, "troupe_durable_given_up_total",
+                          "Entries that have become dead letters.", report.given_up);
+}
+
 static void metrics_store(trp_prometheus_t *writer, trp_node_t *node)
 {
     static const char seconds[] = "troupe_store_commit_seconds_total";
@@ -419,6 +450,7 @@ static void metrics_store(trp_prometheus_t *writer, trp_node_t *node)
                           store.errors);
     trp_prometheus_single(writer, "troupe_store_queue_bytes",
                           "Written by entities, and not yet committed.", store.queued_bytes);
+    metrics_durable(writer, node);
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */

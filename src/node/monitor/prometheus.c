@@ -83,6 +83,14 @@ void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const cha
     put_series(writer, name, (const char *const[]){label, label_value, ""}, number);
 }
 
+void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
+                             uint64_t value)
+{
+    char number[32];
+    (void)trp_text_format(number, sizeof(number), "%llu", (unsigned long long)value);
+    put_series(writer, name, labels, number);
+}
+
 void trp_prometheus_single(trp_prometheus_t *writer, const char *name, const char *help,
                            uint64_t value)
 {

@@ -41,6 +41,9 @@ typedef struct trp_prometheus {
 void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help);
 void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
                            const char *label_value, double value);
+/* `labels` are names and values in turn, ended by an empty name. */
+void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
+                             uint64_t value);
 /* A family of one series without labels. */
 void trp_prometheus_single(trp_prometheus_t *writer, const char *name, const char *help,
                            uint64_t value);

@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The node of tests/entities/faults.py. It offers the durable kind "ledger", whose entities store each message as an
- * event. Its client sends them a new value every 10 ms, never retries, and prints:
+ * event, and publish their reply to the durable topic "changes". Its client sends them a new value every 10 ms, never
+ * retries, and prints:
  *
  *     sent VALUE
  *     acknowledged KEY COUNT VALUE EPOCH OWNER
@@ -59,7 +60,7 @@ static troupe_err_t ledger_receive(troupe_actor_t *self, void *state,
                     ledger->count, event);
     (void)troupe_reply(self, TROUPE_TYPE_TEXT, reply,
                        (size_t)size); /* The client's node may be gone. */
-    return TROUPE_OK;
+    return troupe_entity_publish(self, "changes", NULL, TROUPE_TYPE_TEXT, reply, (size_t)size);
 }
 
 static const troupe_behavior_t ledger_behavior = {

@@ -1,7 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The operations `pub` and `sub` on a durable topic. */
+/* The operations `pub` and `sub` on a durable topic, and the operation `durable`. */
+
+#include <troupe/entity.h>
 
 #include "base/clock.h"
 #include "durable/wire.h"
@@ -25,7 +27,11 @@ static troupe_err_t durable_refuse(trp_admin_session_t *session, troupe_err_t er
     if (err == TROUPE_EINVAL) {
         text = "a durable topic and a consumer have names of 1 to 255 bytes, none of them zero";
     } else if (err == TROUPE_ETOOBIG) {
-        text = "an entry has at most 1 MiB";
+        text = "an entry has at most 1 MiB, and its id at most 255 bytes";
+    } else if (err == TROUPE_ENOENT) {
+        text = "no such durable topic or consumer; see `troupe durable`";
+    } else if (err == TROUPE_EVERSION) {
+        text = "the topic runs on a node of release 0.2, which cannot do that";
     } else if (err == TROUPE_ETIMEOUT) {
         text = "the commit was not confirmed in time, and may still happen; check that a node has "
                "store.url, and that its store is available";
@@ -72,7 +78,8 @@ static troupe_err_t durable_flush(const trp_admin_session_t *session, troupe_pro
 }
 
 troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   troupe_type_t type, trp_view_t body)
+                                   const troupe_entry_options_t *options, troupe_type_t type,
+                                   trp_view_t body)
 {
     troupe_node_t *node = &session->node->base;
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
@@ -87,7 +94,8 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
     troupe_err_t err = durable_name(request->topic, topic);
     err = err == TROUPE_OK ? troupe_producer_open(node, topic, 1, &producer) : err;
     if (err == TROUPE_OK) {
-        err = troupe_producer_send(producer, type, body.data, body.size, request->timeout_ms);
+        err = troupe_producer_send_with(producer, options, type, body.data, body.size,
+                                        request->timeout_ms);
     }
     err = err == TROUPE_OK ? durable_flush(session, producer, request->timeout_ms, &seq) : err;
     troupe_producer_close(&producer);
@@ -104,6 +112,34 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
 _Static_assert(6 * TROUPE_DURABLE_BODY_SIZE_MAX < TRP_ADMIN_REPLY_SIZE_MAX,
                "JSON writes a byte as up to six");
 
+static void durable_write_extras(trp_json_t *json, const troupe_entry_t *entry)
+{
+    const troupe_text_t id = troupe_entry_id(entry);
+    troupe_header_t header;
+    if (entry->missed > 0) {
+        trp_json_u64(json, "missed", entry->missed);
+    }
+    if (id.size > 0) {
+        trp_json_bytes(json, "id", id.data, id.size);
+    }
+    if (entry->consumer.size > 0) {
+        trp_json_bytes(json, "consumer", entry->consumer.data, entry->consumer.size);
+        trp_json_u64(json, "origin_seq", entry->origin_seq);
+        trp_json_u64(json, "failures", entry->failures);
+    }
+    if (!troupe_entry_header_at(entry, 0, &header)) {
+        return;
+    }
+    trp_json_array_begin(json, "headers");
+    for (size_t i = 0; troupe_entry_header_at(entry, i, &header); i++) {
+        trp_json_object_begin(json, NULL);
+        trp_json_bytes(json, "name", header.name.data, header.name.size);
+        trp_json_bytes(json, "value", header.value.data, header.value.size);
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+}
+
 /* An entry is never cut, because the client acknowledges it. */
 static troupe_err_t durable_send(const durable_sub_t *sub, const troupe_entry_t *entry)
 {
@@ -114,9 +150,7 @@ static troupe_err_t durable_send(const durable_sub_t *sub, const troupe_entry_t 
     trp_json_u64(json, "time_ms", entry->time_ms);
     trp_json_bytes(json, "type", entry->type_name.data, entry->type_name.size);
     trp_json_bytes(json, "body", entry->bytes.data, entry->bytes.size);
-    if (entry->missed > 0) {
-        trp_json_u64(json, "missed", entry->missed);
-    }
+    durable_write_extras(json, entry);
     return trp_admin_reply_send(sub->session, true);
 }
 
@@ -169,4 +203,194 @@ troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session, const trp_admin
     }
     trp_admin_reply_begin(session);
     return trp_admin_reply_send(session, false);
+}
+
+/* ---- durable --------------------------------------------------------------------------------- */
+
+static void durable_write_topic(trp_json_t *json, const char *topic,
+                                const troupe_durable_info_t *info)
+{
+    trp_json_text(json, "topic", topic);
+    trp_json_u64(json, "entries", info->entries);
+    trp_json_u64(json, "bytes", info->bytes);
+    trp_json_u64(json, "last_seq", info->last_seq);
+    trp_json_u64(json, "dead_letters", info->dead_letters);
+    trp_json_u64(json, "dead_bytes", info->dead_bytes);
+    trp_json_u64(json, "age_max_ms", info->age_max_ms);
+    trp_json_u64(json, "bytes_max", info->bytes_max);
+}
+
+static void durable_write_consumer(const troupe_consumer_info_t *info, void *json)
+{
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "consumer", info->name);
+    trp_json_u64(json, "lag", info->lag);
+    trp_json_u64(json, "next_seq", info->next_seq);
+    trp_json_u64(json, "in_flight", info->in_flight);
+    trp_json_u64(json, "retrying", info->retrying);
+    trp_json_u64(json, "waiting", info->waiting);
+    trp_json_u64(json, "window", info->window);
+    trp_json_u64(json, "ack_timeout_ms", info->ack_timeout_ms);
+    trp_json_u64(json, "tries_max",
+                 info->tries_max != TROUPE_CONSUMER_TRIES_UNLIMITED ? info->tries_max : 0);
+    trp_json_u64(json, "backoff_ms", info->backoff_ms);
+    trp_json_object_end(json);
+}
+
+/* Writes the topic's fields and its consumers into the object that is open. */
+static troupe_err_t durable_describe(trp_admin_session_t *session, const char *topic,
+                                     uint32_t timeout_ms)
+{
+    troupe_durable_info_t info = {.size = sizeof(info)};
+    trp_json_array_begin(&session->json, "consumers");
+    troupe_err_t err = troupe_durable_info(&session->node->base, topic, timeout_ms,
+                                           durable_write_consumer, &session->json, &info);
+    trp_json_array_end(&session->json);
+    durable_write_topic(&session->json, topic, &info);
+    return err;
+}
+
+static void durable_note_lag(const troupe_consumer_info_t *info, void *lag_max)
+{
+    *(uint64_t *)lag_max = trp_max(*(uint64_t *)lag_max, info->lag);
+}
+
+/* A topic that does not answer is listed with the reason, and a deleted one is left out. */
+static troupe_err_t durable_on_key(void *context, const troupe_store_row_t *row)
+{
+    durable_sub_t *sub = context;
+    trp_json_t *json = &sub->session->json;
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    troupe_durable_info_t info = {.size = sizeof(info)};
+    uint64_t lag_max = 0;
+    troupe_err_t err =
+        durable_name(trp_durable_view(row->key), topic) == TROUPE_OK
+            ? troupe_durable_info(&sub->session->node->base, topic, sub->request->timeout_ms,
+                                  durable_note_lag, &lag_max, &info)
+            : TROUPE_ENOENT;
+    trp_admin_reply_begin(sub->session);
+    trp_json_array_begin(json, "topics");
+    if (err != TROUPE_ENOENT) {
+        trp_json_object_begin(json, NULL);
+        durable_write_topic(json, topic, &info);
+        trp_json_u64(json, "consumers_len", info.consumers);
+        trp_json_u64(json, "lag_max", lag_max);
+        trp_json_text(json, "problem", err != TROUPE_OK ? troupe_err_text(err) : "");
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+    sub->error = trp_admin_reply_send(sub->session, true);
+    return sub->error;
+}
+
+static troupe_err_t durable_list(durable_sub_t *sub)
+{
+    trp_admin_session_t *session = sub->session;
+    troupe_kind_t *kind = NULL;
+    troupe_store_info_t store = {.size = sizeof(store)};
+    if (troupe_store_info(&session->node->base, &store) != TROUPE_OK) {
+        return trp_admin_refuse(session, TROUPE_ENOENT,
+                                "only a node with store.url can list the topics");
+    }
+    troupe_err_t err = troupe_kind_open(&session->node->base, TROUPE_DURABLE_KIND, &kind);
+    if (err == TROUPE_OK) {
+        err = troupe_entity_list(troupe_entity(kind, NULL), sub->request->timeout_ms,
+                                 durable_on_key, sub);
+    }
+    if (err != TROUPE_OK) {
+        return sub->error != TROUPE_OK ? err : trp_admin_refuse(session, err, NULL);
+    }
+    trp_admin_reply_begin(session);
+    trp_json_array_begin(&session->json, "topics");
+    trp_json_array_end(&session->json);
+    return trp_admin_reply_send(session, false);
+}
+
+static troupe_err_t durable_on_read(const troupe_entry_t *entry, void *context)
+{
+    durable_sub_t *sub = context;
+    sub->error = durable_send(sub, entry);
+    return sub->error != TROUPE_OK || ++sub->taken == sub->request->limit ? TROUPE_EEND : TROUPE_OK;
+}
+
+typedef struct durable_search {
+    const char *name;
+    bool is_found;
+} durable_search_t;
+
+static void durable_on_consumer(const troupe_consumer_info_t *info, void *context)
+{
+    durable_search_t *search = context;
+    search->is_found |= strcmp(info->name, search->name) == 0;
+}
+
+/* A misspelt name must not create a topic or a consumer, or pass for a deletion. A node of release 0.2 cannot tell, and
+ * neither can a corrupt topic. */
+static troupe_err_t durable_check(troupe_node_t *node, const char *topic,
+                                  const trp_admin_request_t *request)
+{
+    troupe_durable_info_t info = {.size = sizeof(info)};
+    durable_search_t search = {request->consumer, request->consumer == NULL};
+    troupe_err_t err =
+        troupe_durable_info(node, topic, request->timeout_ms,
+                            search.is_found ? NULL : durable_on_consumer, &search, &info);
+    return err == TROUPE_EVERSION || err == TROUPE_EBODY ? TROUPE_OK
+           : err == TROUPE_OK && !search.is_found        ? TROUPE_ENOENT
+                                                         : err;
+}
+
+/* EPROTOCOL: there is no such action. */
+static troupe_err_t durable_act(durable_sub_t *sub, const char *topic)
+{
+    const trp_admin_request_t *request = sub->request;
+    troupe_node_t *node = &sub->session->node->base;
+    const char *action = request->action;
+    const uint32_t timeout_ms = request->timeout_ms;
+    if (strcmp(action, "retain") == 0) {
+        return troupe_durable_retain(node, topic, request->age_ms, request->size, timeout_ms);
+    }
+    troupe_err_t err = durable_check(node, topic, request);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (strcmp(action, "read") == 0 || strcmp(action, "dead") == 0) {
+        sub->session->is_patient = true;
+        return (action[0] == 'r' ? troupe_durable_read : troupe_durable_read_dead)(
+            node, topic, request->seq, timeout_ms, durable_on_read, sub);
+    }
+    if (strcmp(action, "purge") == 0 || strcmp(action, "purge-dead") == 0) {
+        return (strchr(action, '-') == NULL ? troupe_durable_purge : troupe_durable_purge_dead)(
+            node, topic, request->seq, timeout_ms);
+    }
+    if (strcmp(action, "seek") == 0) {
+        return troupe_consumer_seek(node, topic, request->consumer, request->seq, timeout_ms);
+    }
+    if (strcmp(action, "resend") == 0) {
+        return troupe_durable_resend(node, topic, request->consumer, timeout_ms);
+    }
+    if (strcmp(action, "delete") == 0) {
+        return request->consumer != NULL
+                   ? troupe_consumer_delete(node, topic, request->consumer, timeout_ms)
+                   : troupe_durable_delete(node, topic, timeout_ms);
+    }
+    return TROUPE_EPROTOCOL;
+}
+
+troupe_err_t trp_admin_durable(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    durable_sub_t sub = {.session = session, .request = request};
+    if (request->topic.size == 0 && request->action == NULL) {
+        return durable_list(&sub);
+    }
+    troupe_err_t err = durable_name(request->topic, topic);
+    err = err == TROUPE_OK && request->action != NULL ? durable_act(&sub, topic) : err;
+    if (sub.error != TROUPE_OK) {
+        return sub.error;
+    }
+    trp_admin_reply_begin(session);
+    if (err == TROUPE_OK && request->action == NULL) {
+        err = durable_describe(session, topic, request->timeout_ms);
+    }
+    return err == TROUPE_OK ? trp_admin_reply_send(session, false) : durable_refuse(session, err);
 }

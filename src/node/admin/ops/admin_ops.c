@@ -42,6 +42,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_ENTITIES] = trp_admin_entities,
         [TRP_ADMIN_REQUEST] = trp_admin_pub,
         [TRP_ADMIN_REPLY] = trp_admin_sub,
+        [TRP_ADMIN_DURABLE] = trp_admin_durable,
         [TRP_ADMIN_BACKUP] = trp_admin_backup,
         [TRP_ADMIN_ENTITY_KEYS] = trp_admin_stored,
         [TRP_ADMIN_ENTITY_ROWS] = trp_admin_stored,

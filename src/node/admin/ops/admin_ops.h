@@ -9,6 +9,8 @@
 #ifndef TROUPE_NODE_ADMIN_OPS_ADMIN_OPS_H
 #define TROUPE_NODE_ADMIN_OPS_ADMIN_OPS_H
 
+#include <troupe/durable.h>
+
 #include "net/gateway/stats/traffic.h"
 #include "node/admin/admin_request.h"
 #include "node/admin/admin_session.h"
@@ -42,7 +44,9 @@ troupe_err_t trp_admin_log(trp_admin_session_t *session, const trp_admin_request
 
 /* admin_durable.c */
 troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   troupe_type_t type, trp_view_t body);
+                                   const troupe_entry_options_t *options, troupe_type_t type,
+                                   trp_view_t body);
+troupe_err_t trp_admin_durable(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session,
                                    const trp_admin_request_t *request);
 

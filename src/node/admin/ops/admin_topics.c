@@ -69,7 +69,7 @@ static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_re
         size += 3 + ret->headers[i].name.size + ret->headers[i].value.size;
         is_good = ret->headers[i].name.size <= UINT8_MAX && size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
     }
-    if (!is_good || (request->headers.len > 0 && (request->confirm || request->is_durable))) {
+    if (!is_good || (request->headers.len > 0 && request->confirm)) {
         return TROUPE_EBODY;
     }
     return request->type == NULL || troupe_type_find(&session->node->base, request->type,
@@ -329,7 +329,11 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
         return trp_admin_reply_send(session, false);
     }
     if (err == TROUPE_OK && request->is_durable) {
-        err = trp_admin_durable_pub(session, request, what.message.type,
+        const troupe_entry_options_t options = {sizeof(options),
+                                                {(const char *)request->id.data, request->id.size},
+                                                what.headers,
+                                                what.options.headers_len};
+        err = trp_admin_durable_pub(session, request, &options, what.message.type,
                                     trp_buf_view(&session->parts));
         trp_buf_fini(&session->parts);
         return err;

@@ -1,0 +1,163 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "durable/durable.h"
+
+#include "base/memory.h"
+#include "durable/wire.h"
+#include "entity/mail/send.h"
+
+typedef struct durable_producer {
+    uint64_t id;
+    char topic[];
+} durable_producer_t;
+
+struct trp_durable {
+    pthread_mutex_t mutex;
+    /* By an actor's slot. One that is killed before its init has no stop, and leaves its record to a later producer. */
+    trp_map_t producers;
+    trp_list_t gauges;
+    _Atomic uint64_t given_up;
+};
+
+/* The writer has found cells of this topic in the outbox. Its next sweep makes up for a failure here. */
+static void durable_on_outbox(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    troupe_node_t *node = d->runtime->node;
+    troupe_entity_t to = {.key = {payload, size}};
+    troupe_type_t type;
+    uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
+    if (atomic_load(&trp_entities_of(node)->phase) != TRP_ENTITIES_WITHDRAWN &&
+        trp_durable_type(node, &type) == TROUPE_OK &&
+        troupe_kind_open(node, TROUPE_DURABLE_KIND, &to.kind) == TROUPE_OK) {
+        trp_entity_notify(d, &to, type, trp_durable_signal(TRP_DURABLE_OUTBOX, 0, bytes));
+    }
+}
+
+troupe_err_t trp_durable_create(trp_entities_t *entities, trp_durable_t **ret_durable)
+{
+    trp_durable_t *durable = trp_calloc(1, sizeof(*durable));
+    if (durable == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    (void)pthread_mutex_init(&durable->mutex, NULL);
+    trp_list_init(&durable->gauges);
+    entities->outbox_fn = durable_on_outbox;
+    entities->durable = durable;
+    *ret_durable = durable;
+    return TROUPE_OK;
+}
+
+void trp_durable_destroy(trp_durable_t **durable_p)
+{
+    trp_durable_t *durable = *durable_p;
+    *durable_p = NULL;
+    if (durable == NULL) {
+        return;
+    }
+    TRP_MAP_FOREACH(entry, &durable->producers)
+    {
+        trp_free((void *)(uintptr_t)entry->value);
+    }
+    trp_map_fini(&durable->producers);
+    (void)pthread_mutex_destroy(&durable->mutex);
+    trp_free(durable);
+}
+
+static trp_durable_t *durable_lock(troupe_node_t *node)
+{
+    trp_durable_t *durable = trp_entities_of(node)->durable;
+    pthread_mutex_lock(&durable->mutex);
+    return durable;
+}
+
+/* ---- producers ------------------------------------------------------------------------------- */
+
+static uint64_t durable_slot(uint64_t id)
+{
+    return trp_id_make(trp_id_dispatcher(id), trp_id_slot(id), 1);
+}
+
+troupe_err_t trp_durable_note_producer(troupe_node_t *node, uint64_t id, const char *topic)
+{
+    const size_t size = topic != NULL ? strlen(topic) + 1 : 0;
+    durable_producer_t *producer = topic != NULL ? trp_alloc(sizeof(*producer) + size) : NULL;
+    uint64_t before = 0;
+    troupe_err_t err = topic != NULL ? TROUPE_ENOMEM : TROUPE_OK;
+    trp_durable_t *durable = durable_lock(node);
+    (void)trp_map_remove(&durable->producers, durable_slot(id), &before);
+    if (producer != NULL) {
+        producer->id = id;
+        memcpy(producer->topic, topic, size);
+        err = trp_map_put(&durable->producers, durable_slot(id), (uintptr_t)producer);
+    }
+    pthread_mutex_unlock(&durable->mutex);
+    trp_free((void *)(uintptr_t)before);
+    trp_free(err != TROUPE_OK ? producer : NULL);
+    return err;
+}
+
+troupe_err_t trp_durable_find_producer(troupe_node_t *node, uint64_t id,
+                                       char ret_topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1])
+{
+    trp_durable_t *durable = durable_lock(node);
+    const uint64_t *value = trp_map_find(&durable->producers, durable_slot(id));
+    const durable_producer_t *producer = value != NULL ? (void *)(uintptr_t)*value : NULL;
+    const bool is_found = producer != NULL && producer->id == id;
+    if (is_found) {
+        memcpy(ret_topic, producer->topic, strlen(producer->topic) + 1);
+    }
+    pthread_mutex_unlock(&durable->mutex);
+    return is_found ? TROUPE_OK : TROUPE_ENOACTOR;
+}
+
+/* ---- gauges ---------------------------------------------------------------------------------- */
+
+void trp_durable_add_gauge(troupe_node_t *node, trp_durable_gauge_t *gauge)
+{
+    trp_durable_t *durable = durable_lock(node);
+    trp_list_push_back(&durable->gauges, &gauge->link);
+    pthread_mutex_unlock(&durable->mutex);
+}
+
+void trp_durable_remove_gauge(troupe_node_t *node, trp_durable_gauge_t *gauge)
+{
+    trp_durable_t *durable = durable_lock(node);
+    trp_list_unlink(&gauge->link);
+    pthread_mutex_unlock(&durable->mutex);
+}
+
+void trp_durable_count_dead_letter(troupe_node_t *node)
+{
+    atomic_fetch_add(&trp_entities_of(node)->durable->given_up, 1);
+}
+
+static void durable_rank(trp_durable_top_t *top, const trp_durable_gauge_t *gauge, uint64_t value)
+{
+    size_t at = top->len;
+    top->sum += value;
+    while (at > 0 && top->readings[at - 1].value < value) {
+        at--;
+    }
+    if (at == TRP_DURABLE_TOP_LEN) {
+        return;
+    }
+    top->len += top->len < TRP_DURABLE_TOP_LEN;
+    trp_durable_reading_t *reading = &top->readings[at];
+    memmove(reading + 1, reading, (top->len - 1 - at) * sizeof(*reading));
+    *reading = (trp_durable_reading_t){.value = value};
+    trp_copy(reading->topic, gauge->topic.data, gauge->topic.size);
+    trp_copy(reading->consumer, gauge->consumer.data, gauge->consumer.size);
+}
+
+void trp_durable_report(troupe_node_t *node, trp_durable_report_t *ret_report)
+{
+    trp_durable_t *durable = durable_lock(node);
+    *ret_report = (trp_durable_report_t){.given_up = atomic_load(&durable->given_up)};
+    TRP_LIST_FOREACH (link, &durable->gauges) {
+        const trp_durable_gauge_t *gauge = TRP_CONTAINER_OF(link, trp_durable_gauge_t, link);
+        durable_rank(gauge->consumer.size > 0 ? &ret_report->lag : &ret_report->dead, gauge,
+                     atomic_load(&gauge->value));
+    }
+    pthread_mutex_unlock(&durable->mutex);
+}

@@ -1,0 +1,69 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a node keeps for durable topics: the topics of its producers, and gauges for the monitor.
+ *
+ * Thread rule: any thread, unless a function says otherwise. */
+
+#ifndef TROUPE_DURABLE_DURABLE_H
+#define TROUPE_DURABLE_DURABLE_H
+
+#include <stdatomic.h>
+
+#include <troupe/durable.h>
+
+#include "base/list.h"
+#include "base/view.h"
+
+typedef struct trp_durable trp_durable_t;
+typedef struct trp_entities trp_entities_t;
+
+/* Before the store is opened. ENOMEM. */
+troupe_err_t trp_durable_create(trp_entities_t *entities, trp_durable_t **ret_durable);
+/* After the dispatchers have ended. NULL is allowed. */
+void trp_durable_destroy(trp_durable_t **durable_p);
+
+/* Notes the topic of a producer of this node, or forgets it if `topic` is NULL. ENOMEM. */
+troupe_err_t trp_durable_note_producer(troupe_node_t *node, uint64_t id, const char *topic);
+/* ENOACTOR. */
+troupe_err_t trp_durable_find_producer(troupe_node_t *node, uint64_t id,
+                                       char ret_topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1]);
+
+/* A consumer's lag or, if `consumer` is empty, a topic's dead letters. Its owner writes the value at any time. */
+typedef struct trp_durable_gauge {
+    trp_node_link_t link;
+    trp_view_t topic;
+    trp_view_t consumer;
+    _Atomic uint64_t value;
+} trp_durable_gauge_t;
+
+/* The gauge and its names must live until it is removed. */
+void trp_durable_add_gauge(troupe_node_t *node, trp_durable_gauge_t *gauge);
+void trp_durable_remove_gauge(troupe_node_t *node, trp_durable_gauge_t *gauge);
+void trp_durable_count_dead_letter(troupe_node_t *node);
+
+#define TRP_DURABLE_TOP_LEN 20u
+
+typedef struct trp_durable_reading {
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    char consumer[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    uint64_t value;
+} trp_durable_reading_t;
+
+/* The highest gauges of one sort, the highest first. */
+typedef struct trp_durable_top {
+    uint64_t sum; /* Of all, also those that are left out. */
+    size_t len;
+    trp_durable_reading_t readings[TRP_DURABLE_TOP_LEN];
+} trp_durable_top_t;
+
+/* Of the topics that run on this node. */
+typedef struct trp_durable_report {
+    trp_durable_top_t lag;
+    trp_durable_top_t dead;
+    uint64_t given_up; /* Since the node's start. */
+} trp_durable_report_t;
+
+void trp_durable_report(troupe_node_t *node, trp_durable_report_t *ret_report);
+
+#endif

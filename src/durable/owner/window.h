@@ -1,0 +1,95 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A consumer's position: a *slot* for each unfinished entry up to `high`. All other entries up to there are finished.
+ *
+ *     finished | slot  done  done  slot  slot  done | not looked at
+ *                                               high
+ *
+ * Two cells store it. The first has the format of release 0.2, and covers 1,024 numbers. The second has the options,
+ * and all slots if the first cannot. Each says only what is true, so they can be merged whichever release wrote last.
+ *
+ * Thread rule: as log.h. */
+
+#ifndef TROUPE_DURABLE_OWNER_WINDOW_H
+#define TROUPE_DURABLE_OWNER_WINDOW_H
+
+#include "durable/owner/log.h"
+
+typedef struct trp_window_slot {
+    uint64_t seq;
+    uint64_t due_ns; /* When the worker's time is up, or else the back-off. */
+    uint64_t worker; /* That holds the entry; 0: none. */
+    uint64_t node;   /* The worker's. */
+    uint64_t serial; /* Of the FETCH that took the entry. */
+    uint32_t failures;
+    bool is_alone;              /* In its batch. */
+    bool is_doomed;             /* It is to become a dead letter. */
+    bool is_done;               /* Until trp_window_compact. */
+    trp_durable_entry_t *entry; /* With its bytes behind it; NULL: it must be read. */
+} trp_window_slot_t;
+
+typedef struct trp_window_options {
+    uint64_t len;
+    uint64_t ack_timeout_ms;
+    uint64_t tries_max;
+    uint64_t backoff_ms;
+} trp_window_options_t;
+
+typedef struct trp_window {
+    uint64_t high;
+    uint64_t missed;     /* Entries that have expired unread, */
+    uint64_t missed_at;  /* before this one. */
+    uint64_t generation; /* Each seek raises it, which voids the verdicts on earlier deliveries. */
+    trp_window_options_t options;
+    trp_buf_t slots; /* By their numbers. */
+    size_t loaded_size;
+    bool is_changed;      /* Since the cells were written. */
+    bool has_second_cell; /* That must be written again with the next change. */
+} trp_window_t;
+
+#define TRP_WINDOW_FOREACH(slot, window)                                                           \
+    for (trp_window_slot_t *slot = (void *)(window)->slots.data, *slot##_first = slot;             \
+         slot != NULL && slot < slot##_first + trp_window_len(window); slot++)
+
+static inline size_t trp_window_len(const trp_window_t *window)
+{
+    return window->slots.size / sizeof(trp_window_slot_t);
+}
+
+static inline trp_window_slot_t *trp_window_slots(const trp_window_t *window)
+{
+    return (void *)window->slots.data;
+}
+
+/* All entries up to this one are acknowledged, dead or expired. */
+static inline uint64_t trp_window_finished(const trp_window_t *window)
+{
+    return trp_window_len(window) > 0 ? trp_window_slots(window)->seq - 1 : window->high;
+}
+
+/* With the default options. */
+void trp_window_init(trp_window_t *window, uint64_t finished);
+void trp_window_fini(trp_window_t *window);
+
+/* NULL: the entry has no slot. */
+trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq);
+/* Adds a slot for the entry after `high`. The other slots may move. NULL: no memory. */
+trp_window_slot_t *trp_window_extend(trp_window_t *window);
+/* Copies the entry into its slot. ENOMEM. */
+troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
+                             const trp_durable_entry_t *entry);
+void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
+/* Follow it with trp_window_compact. */
+void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot);
+void trp_window_compact(trp_window_t *window);
+/* Counts the entries up to `expired` as missed, unless they are loaded. */
+void trp_window_skip(trp_window_t *window, uint64_t expired);
+
+/* Writes the cells if the window has changed, or removes them if it is NULL. `name` is the consumer's. */
+troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name);
+/* These take the first cell, and then the second. EBODY, ENOMEM. */
+troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
+troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
+
+#endif

@@ -1,0 +1,310 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Entities that publish to durable topics, and single items that fail, on whole nodes in virtual time. */
+
+#include "simulator/counter.h"
+
+#define TOPIC "orders"
+#define KEYS 12u
+#define SEEDS 12u
+
+/* The body of an entry. */
+typedef struct change {
+    uint64_t key;
+    uint64_t count;
+} change_t;
+
+static uint64_t published[KEYS];
+static uint64_t receipt;
+static uint32_t crashes;
+static bool is_poisoned;
+
+static const char *key_of(uint64_t number)
+{
+    static char key[2];
+    key[0] = (char)('a' + number);
+    return key;
+}
+
+static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                               const troupe_reply_t *reply, void *context TRP_UNUSED)
+{
+    receipt = troupe_producer_seq(reply);
+    return TROUPE_OK;
+}
+
+/* A command with "!" publishes the next count, and one with "&" does so through a producer. */
+static troupe_err_t order_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    const change_t change = {(uint64_t)(troupe_entity_self(self).key.data[0] - 'a'),
+                             *(uint64_t *)state + 1};
+    troupe_ref_t producer;
+    if (memchr(message->body, '!', message->size) != NULL) {
+        CHECK_OK(
+            troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_BYTES, &change, sizeof(change)));
+    } else if (memchr(message->body, '&', message->size) != NULL) {
+        CHECK_OK(troupe_producer_spawn(self, TOPIC, &producer));
+        CHECK_OK(troupe_producer_ask(self, producer, TROUPE_TYPE_BYTES, &change, sizeof(change),
+                                     PATIENCE_MS, on_receipt, NULL));
+    } else if (is_command(message, "arm")) {
+        CHECK_OK(troupe_entity_timer_once(self, 1, 100, TROUPE_TYPE_TEXT, "bad", 3));
+        CHECK_OK(troupe_entity_timer_once(self, 2, 500, TROUPE_TYPE_TEXT, "tick0", 5));
+    } else if (is_command(message, "bad")) {
+        scene.ticks[2]++;
+        return TROUPE_EUNREACHABLE;
+    } else if (is_command(message, "wait")) {
+        return troupe_ask(self, troupe_inbox_ref(scene.inboxes[0]), TROUPE_TYPE_TEXT, "", 0, 60000,
+                          on_receipt, NULL);
+    } else if (is_command(message, "ref")) {
+        const troupe_ref_t ref = troupe_self(self);
+        const answer_t answer = {.node = ref.node, .seq = ref.id};
+        return troupe_reply(self, TROUPE_TYPE_BYTES, &answer, sizeof(answer));
+    } else if (is_command(message, "misuse")) {
+        CHECK_ERR(troupe_entity_publish(self, "", NULL, TROUPE_TYPE_TEXT, "", 0), TROUPE_EINVAL);
+        CHECK_ERR(troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_TEXT, "", 0),
+                  scene.kind.is_durable ? TROUPE_OK : TROUPE_EPERM);
+    }
+    return counter_receive(self, state, message);
+}
+
+static void prepare(uint32_t nodes, bool is_durable)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .name = KIND,
+                                               .state_size = sizeof(uint64_t),
+                                               .receive = order_receive};
+    scene_prepare(nodes, is_durable);
+    scene.kind.behavior = &behavior;
+}
+
+static troupe_err_t note_change(const troupe_entry_t *entry, void *context TRP_UNUSED)
+{
+    const change_t *change = entry->message.body;
+    CHECK_EQ_U64(change->count, ++published[change->key]);
+    return TROUPE_OK;
+}
+
+/* Each entity's entries must count up from 1. */
+static void read_changes(uint32_t node)
+{
+    memset(published, 0, sizeof(published));
+    CHECK_OK(troupe_durable_read(troupe_sim_node(scene.sim, node), TOPIC, 0, PATIENCE_MS,
+                                 note_change, NULL));
+}
+
+/* ---- the outbox ------------------------------------------------------------------------------ */
+
+static void an_entry_appears_if_and_only_if_its_write_commits(void)
+{
+    prepare(2, true);
+    scene_begin();
+    (void)scene_do(0, "a", "add!?");
+    CHECK_ERR(scene_ask(0, "a", "fail!?", PATIENCE_MS, NULL), TROUPE_EPERM);
+    (void)scene_do(0, "a", "delete!?");
+    (void)scene_do(0, "b", "add&?");
+    CHECK_ERR(scene_ask(0, "b", "fail&?", PATIENCE_MS, NULL), TROUPE_EPERM);
+    (void)scene_do(0, "b", "delete&?");
+    (void)scene_do(0, "c", "add&?");
+    troupe_sim_sleep(scene.sim, 200);
+    read_changes(1);
+    CHECK(published[0] == 2 && published[1] == 2 && published[2] == 1);
+    CHECK_EQ_U64(receipt, 5);
+    scene_check_balance(0);
+    scene_end();
+}
+
+static void only_a_durable_entity_has_an_outbox(void)
+{
+    for (int is_durable = 0; is_durable < 2; is_durable++) {
+        prepare(1, is_durable);
+        scene_begin();
+        (void)scene_do(0, "a", "misuse?");
+        scene_end();
+    }
+}
+
+static void tell_all(uint32_t rounds)
+{
+    for (uint32_t i = 0; i < rounds * KEYS; i++) {
+        scene_tell(0, key_of(i % KEYS), "add!");
+        troupe_sim_sleep(scene.sim, i % KEYS == 0);
+    }
+}
+
+static void entries_keep_their_order_across_crashes_and_moves(void)
+{
+    for (uint32_t seed = 0; seed < SEEDS; seed++) {
+        prepare(3, true);
+        scene.options.seed += seed;
+        scene_begin();
+        tell_all(5);
+        CHECK_OK(troupe_sim_store_lose_answers(scene.sim, 1 + seed % 2, seed % 3));
+        tell_all(1 + seed % 4);
+        CHECK_OK(seed % 4 == 3 ? troupe_sim_stop(scene.sim, 1) : troupe_sim_crash(scene.sim, 1));
+        tell_all(5);
+        troupe_sim_sleep(scene.sim, 20000);
+        tell_all(2);
+        troupe_sim_sleep(scene.sim, 6000);
+        read_changes(0);
+        for (uint64_t key = 0; key < KEYS; key++) {
+            CHECK_EQ_U64(published[key], scene_do(0, key_of(key), "get?").count);
+        }
+        scene_end();
+    }
+}
+
+/* Nobody sends anything after the restart. */
+static void the_outbox_of_a_crashed_node_is_found(void)
+{
+    for (uint32_t delay_ms = 0; delay_ms < 400; delay_ms += 50) {
+        prepare(1, true);
+        scene_begin();
+        CHECK_OK(troupe_sim_store_delay(scene.sim, TROUPE_SIM_ALL, 40));
+        (void)scene_do(0, "a", "delete!?");
+        troupe_sim_sleep(scene.sim, delay_ms);
+        CHECK_OK(troupe_sim_crash(scene.sim, 0));
+        CHECK_OK(troupe_sim_store_delay(scene.sim, TROUPE_SIM_ALL, 0));
+        CHECK_OK(troupe_sim_start(scene.sim, 0));
+        troupe_sim_sleep(scene.sim, 10000);
+        read_changes(0);
+        CHECK_EQ_U64(published[0], 1);
+        scene_end();
+    }
+}
+
+static void a_full_store_refuses_the_write_with_its_entry(void)
+{
+    prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "a", "add!?");
+    CHECK_OK(troupe_sim_store_full(scene.sim, true));
+    CHECK_ERR(scene_ask(0, "a", "delete!?", PATIENCE_MS, NULL), TROUPE_EFULL);
+    troupe_sim_sleep(scene.sim, 8000);
+    CHECK_OK(troupe_sim_store_full(scene.sim, false));
+    troupe_sim_sleep(scene.sim, 8000);
+    read_changes(0);
+    CHECK(published[0] == 1 && scene_do(0, "a", "get?").count == 1);
+    scene_end();
+}
+
+/* ---- one bad item ---------------------------------------------------------------------------- */
+
+static void a_failing_timer_leaves_room_for_mail_and_other_timers(void)
+{
+    prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "a", "arm?");
+    for (uint32_t i = 0; i < 20; i++) {
+        troupe_sim_sleep(scene.sim, 1000);
+        (void)scene_do(0, "a", "get?");
+    }
+    CHECK_EQ_U64(scene.ticks[0], 1);
+    CHECK(scene.ticks[2] >= 4 && scene.ticks[2] <= 6); /* After 1, 2, 4 and 8 s. */
+    CHECK(strstr(scene.errors, "key=a in=timer") != NULL);
+    scene_end();
+}
+
+/* Stands for a crash: nothing reaches the store any more, and the test then kills the node. */
+static troupe_err_t poisoned_apply(troupe_actor_t *self, void *state, const troupe_message_t *event)
+{
+    if (is_poisoned && troupe_entity_self(self).key.data[0] == 'c') {
+        crashes++;
+        CHECK_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, true));
+    }
+    return counter_apply(self, state, event);
+}
+
+static void an_event_that_crashes_the_process_stops_only_its_entity(void)
+{
+    prepare(1, true);
+    scene.kind.apply = poisoned_apply;
+    scene_begin();
+    for (uint64_t key = 0; key < KEYS; key++) {
+        (void)scene_do(0, key_of(key), "add?");
+        (void)scene_do(0, key_of(key), "timers?");
+    }
+    is_poisoned = true;
+    for (uint32_t before = UINT32_MAX; before != crashes && crashes < 8;) {
+        before = crashes;
+        CHECK_OK(troupe_sim_crash(scene.sim, 0));
+        CHECK_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, false));
+        CHECK_OK(troupe_sim_start(scene.sim, 0));
+        troupe_sim_sleep(scene.sim, 10000);
+    }
+    CHECK_EQ_U64(crashes, 3);
+    CHECK(strstr(scene.errors, "entity.quarantined kind=counter key=c") != NULL);
+    for (uint64_t key = 0; key < KEYS; key++) {
+        CHECK_ERR(scene_ask(0, key_of(key), "get?", PATIENCE_MS, NULL),
+                  key == 2 ? TROUPE_EBODY : TROUPE_OK);
+    }
+    is_poisoned = false;
+    CHECK_OK(troupe_sim_crash(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 900000);
+    CHECK_OK(troupe_sim_start(scene.sim, 0));
+    CHECK_EQ_U64(scene_do(0, "c", "get?").count, 1);
+    scene_end();
+}
+
+static void an_entity_that_only_waits_does_not_hold_up_its_shard(void)
+{
+    char key[16];
+    prepare(2, true);
+    scene_begin();
+    (void)snprintf(key, sizeof(key), "%s", scene_key_on(1));
+    scene_tell(0, key, "wait");
+    troupe_sim_sleep(scene.sim, 100);
+    CHECK_OK(troupe_node_leave(troupe_sim_node(scene.sim, 1)));
+    troupe_sim_sleep(scene.sim, 500);
+    CHECK_OK(scene_ask(0, key, "get?", 4000, NULL));
+    scene_end();
+}
+
+static void events_are_not_skipped_for_lack_of_apply(void)
+{
+    prepare(1, true);
+    scene_begin();
+    (void)scene_do(0, "a", "add?");
+    (void)scene_do(0, "b", "add?");
+    (void)scene_do(0, "b", "compact?");
+    scene_stop(0);
+    scene.kind.apply = NULL;
+    CHECK_OK(troupe_sim_start(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_ERR(scene_ask(0, "a", "get?", PATIENCE_MS, NULL), TROUPE_EBODY);
+    CHECK_EQ_U64(scene_do(0, "b", "get?").count, 1);
+    scene_end();
+}
+
+static void mail_by_reference_keeps_an_entity(void)
+{
+    prepare(1, true);
+    scene.kind.idle_ms = 200;
+    scene_begin();
+    const answer_t self = scene_do(0, "a", "ref?");
+    for (uint32_t i = 0; i < 20; i++) {
+        CHECK_OK(troupe_inbox_tell(scene.inboxes[0], (troupe_ref_t){self.node, self.seq},
+                                   TROUPE_TYPE_TEXT, "get", 3, 1));
+        troupe_sim_sleep(scene.sim, 150);
+    }
+    CHECK_EQ_U64(scene.taken, 20);
+    troupe_sim_sleep(scene.sim, 200);
+    CHECK_EQ_U64(scene_info(0).entities, 0);
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(an_entry_appears_if_and_only_if_its_write_commits),
+    CHECK_CASE(only_a_durable_entity_has_an_outbox),
+    CHECK_CASE(entries_keep_their_order_across_crashes_and_moves),
+    CHECK_CASE(the_outbox_of_a_crashed_node_is_found),
+    CHECK_CASE(a_full_store_refuses_the_write_with_its_entry),
+    CHECK_CASE(a_failing_timer_leaves_room_for_mail_and_other_timers),
+    CHECK_CASE(an_event_that_crashes_the_process_stops_only_its_entity),
+    CHECK_CASE(an_entity_that_only_waits_does_not_hold_up_its_shard),
+    CHECK_CASE(events_are_not_skipped_for_lack_of_apply),
+    CHECK_CASE(mail_by_reference_keeps_an_entity),
+};
+
+CHECK_MAIN("simulator.outbox", cases)

@@ -1,0 +1,241 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `troupe durable`: shows and operates durable topics. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/attr.h"
+#include "base/text.h"
+#include "client.h"
+#include "node/config/option.h"
+#include "print.h"
+
+#define DURABLE_NUMBER_MAX                                                                         \
+    (UINT64_C(1) << 53) /* That JSON carries. As a position, it is the end. */
+
+typedef struct durable_action {
+    const char *name;
+    const char *takes; /* Flags. */
+    const char *needs;
+    const char *question; /* NULL: it loses nothing. */
+} durable_action_t;
+
+static const durable_action_t durable_actions[] = {
+    {"read", "seq count", "", NULL},
+    {"dead", "seq count", "", NULL},
+    {"resend", "consumer", "", NULL},
+    {"seek", "consumer seq", "consumer seq", "Move this consumer of"},
+    {"retain", "age size", "", "Replace both limits, and remove what exceeds them, in"},
+    {"purge", "seq", "", "Remove entries of"},
+    {"purge-dead", "seq", "", "Remove dead letters of"},
+    {"delete", "consumer", "", "Delete"},
+    {"", "", "", NULL},
+};
+
+/* ---- the request ----------------------------------------------------------------------------- */
+
+static bool durable_check_flags(const tool_args_t *args, const durable_action_t *action)
+{
+    static const char *const flags[] = {"consumer", "seq", "count", "age", "size"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(flags); i++) {
+        const bool is_given = tool_flag(args, flags[i]) != NULL;
+        if (is_given ? strstr(action->takes, flags[i]) == NULL
+                     : strstr(action->needs, flags[i]) != NULL) {
+            tool_complain("durable: %s %s --%s", action->name[0] != '\0' ? action->name : "showing",
+                          is_given ? "takes no" : "needs", flags[i]);
+            return false;
+        }
+    }
+    if (strcmp(action->name, "retain") == 0 && tool_flag(args, "age") == NULL &&
+        tool_flag(args, "size") == NULL) {
+        tool_complain("durable: retain needs --age or --size");
+        return false;
+    }
+    return true;
+}
+
+static troupe_err_t durable_parse_seq(const char *text, uint64_t *ret_seq)
+{
+    *ret_seq = strcmp(text, "end") == 0 ? DURABLE_NUMBER_MAX : 0;
+    return *ret_seq != 0 || strcmp(text, "start") == 0
+               ? TROUPE_OK
+               : trp_text_parse_u64(text, DURABLE_NUMBER_MAX, ret_seq);
+}
+
+/* A number without a unit would be taken for the wrong one. */
+static troupe_err_t durable_parse_age(const char *text, uint64_t *ret_ms)
+{
+    static const struct {
+        const char *name;
+        uint64_t ms;
+    } units[] = {{"ms", 1}, {"s", 1000}, {"m", 60000}, {"h", 3600000}, {"d", 86400000}};
+    const size_t digits = strspn(text, "0123456789");
+    *ret_ms = 0;
+    for (size_t i = 0; digits > 0 && digits < 10 && i < TRP_ARRAY_LEN(units); i++) {
+        if (strcmp(text + digits, units[i].name) == 0) {
+            *ret_ms = strtoull(text, NULL, 10) * units[i].ms;
+            return TROUPE_OK;
+        }
+    }
+    return strcmp(text, "0") == 0 ? TROUPE_OK : TROUPE_EINVAL;
+}
+
+static bool durable_add_numbers(const tool_args_t *args, const durable_action_t *action,
+                                cJSON *request)
+{
+    const struct {
+        const char *flag;
+        const char *field;
+        troupe_err_t (*parse)(const char *text, uint64_t *ret_value);
+        const char *fallback;
+        const char *form;
+    } numbers[] = {{"seq", "seq", durable_parse_seq, action->name[0] == 'p' ? "end" : "start",
+                    "a number, start or end"},
+                   {"age", "age_ms", durable_parse_age, "0", "0, or a number and ms, s, m, h or d"},
+                   {"size", "size", trp_option_parse_size, "0", "a size such as 512MiB"}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
+        const char *text = tool_flag(args, numbers[i].flag);
+        uint64_t value = 0;
+        char digits[32];
+        if (numbers[i].parse(text != NULL ? text : numbers[i].fallback, &value) != TROUPE_OK ||
+            value > DURABLE_NUMBER_MAX) {
+            tool_complain("durable: --%s takes %s", numbers[i].flag, numbers[i].form);
+            return false;
+        }
+        (void)trp_text_format(digits, sizeof(digits), "%llu", (unsigned long long)value);
+        cJSON_AddRawToObject(request, numbers[i].field, digits);
+    }
+    cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
+    return true;
+}
+
+static bool durable_is_confirmed(const tool_args_t *args, const durable_action_t *action)
+{
+    char answer[8] = "";
+    if (action->question == NULL || tool_flag(args, "yes") != NULL) {
+        return true;
+    }
+    if (isatty(STDIN_FILENO)) {
+        const bool is_consumer = action->name[0] == 'd' && tool_flag(args, "consumer") != NULL;
+        (void)fprintf(stderr, "%s %sthe topic %s? [y/N] ", action->question,
+                      is_consumer ? "this consumer of " : "", args->items[0]);
+        (void)!fgets(answer, sizeof(answer), stdin);
+    }
+    if (strcmp(answer, "y\n") == 0 || strcmp(answer, "yes\n") == 0) {
+        return true;
+    }
+    tool_complain("durable: %s can lose data; confirm with --yes", action->name);
+    return false;
+}
+
+/* ---- the answers ----------------------------------------------------------------------------- */
+
+static void durable_print_entry(const cJSON *entry)
+{
+    static const char *const keys[] = {"seq", "consumer", "origin_seq", "failures", "body"};
+    const bool is_letter = cJSON_HasObjectItem(entry, "origin_seq");
+    for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
+        const bool is_last = i + 1 == TRP_ARRAY_LEN(keys);
+        char *cell = i == 0 || is_last || is_letter ? print_cell(entry, keys[i]) : NULL;
+        if (cell != NULL) {
+            printf(is_last  ? ": %s%s\n"
+                   : i == 0 ? "%s%s"
+                            : " %s=%s",
+                   is_last || i == 0 ? "" : keys[i], cell);
+        }
+        free(cell);
+    }
+}
+
+static tool_exit_t durable_read(const tool_args_t *args, cJSON *request)
+{
+    tool_client_t client;
+    tool_exit_t code = tool_client_begin(&client, args, request);
+    if (code != TOOL_OK) {
+        return code;
+    }
+    for (bool has_more = true; has_more && !ferror(stdout);) {
+        cJSON *reply = NULL;
+        code = tool_client_receive(&client, args->timeout_ms, &reply);
+        has_more = code == TOOL_OK && cJSON_HasObjectItem(reply, "seq");
+        if (has_more) {
+            cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
+            cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
+            (args->is_json ? print_json : durable_print_entry)(reply);
+        }
+        cJSON_Delete(reply);
+    }
+    tool_client_close(&client);
+    return code;
+}
+
+static void durable_print(const tool_args_t *args, cJSON *reply)
+{
+    static const print_column_t topics[] = {
+        {"TOPIC", "topic", false},      {"ENTRIES", "entries", true},
+        {"BYTES", "bytes", true},       {"LAST", "last_seq", true},
+        {"DEAD", "dead_letters", true}, {"CONSUMERS", "consumers_len", true},
+        {"LAG", "lag_max", true},       {"PROBLEM", "problem", false}};
+    static const print_column_t consumers[] = {
+        {"CONSUMER", "consumer", false}, {"LAG", "lag", true},
+        {"NEXT", "next_seq", true},      {"IN FLIGHT", "in_flight", true},
+        {"RETRYING", "retrying", true},  {"WAITING", "waiting", true},
+        {"WINDOW", "window", true},      {"TIMEOUT", "ack_timeout_ms", true},
+        {"TRIES", "tries_max", true},    {"BACK-OFF", "backoff_ms", true}};
+    if (args->is_json) {
+        print_json(reply);
+    } else if (args->len == 0) {
+        print_table(cJSON_GetObjectItemCaseSensitive(reply, "topics"), topics,
+                    TRP_ARRAY_LEN(topics));
+    } else if (args->len == 1) {
+        cJSON *rows = cJSON_DetachItemFromObjectCaseSensitive(reply, "consumers");
+        print_fields(reply);
+        printf("\n");
+        print_table(rows, consumers, TRP_ARRAY_LEN(consumers));
+        cJSON_Delete(rows);
+    }
+}
+
+tool_exit_t tool_run_durable(const tool_args_t *args)
+{
+    const char *name = args->len > 1 ? args->items[1] : "";
+    const durable_action_t *action = durable_actions;
+    cJSON *reply = NULL;
+    while (action->name[0] != '\0' && strcmp(action->name, name) != 0) {
+        action++;
+    }
+    if (args->len > 1 && action->name[0] == '\0') {
+        tool_complain("durable: the actions are read, dead, resend, seek, retain, purge, "
+                      "purge-dead and delete");
+        return TOOL_USAGE;
+    }
+    cJSON *request = tool_request("durable");
+    if (!durable_check_flags(args, action) || !durable_add_numbers(args, action, request) ||
+        !durable_is_confirmed(args, action)) {
+        cJSON_Delete(request);
+        return TOOL_USAGE;
+    }
+    const char *const texts[][2] = {{"topic", args->len > 0 ? args->items[0] : NULL},
+                                    {"action", args->len > 1 ? name : NULL},
+                                    {"consumer", tool_flag(args, "consumer")}};
+    for (size_t i = 0; request != NULL && i < TRP_ARRAY_LEN(texts); i++) {
+        if (texts[i][1] != NULL) {
+            tool_request_add(request, texts[i][0], texts[i][1], strlen(texts[i][1]));
+        }
+    }
+    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+    if (strstr(action->takes, "count") != NULL) {
+        return durable_read(args, request);
+    }
+    tool_exit_t code = tool_call_rows(args, request, "topics", &reply);
+    if (code == TOOL_OK) {
+        cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
+        durable_print(args, reply);
+        cJSON_Delete(reply);
+    }
+    return code;
+}
