@@ -9,10 +9,12 @@
 
 #include "base/random.h"
 #include "entity/shards.h"
+#include "simulator/changes.h"
 #include "simulator/database.h"
 #include "simulator/membership.h"
 
-#define LEDGER_KEYS 3u
+#define LEDGER_KEYS CHANGES_BOOKS
+#define LEDGER_POISON 8u /* In one of so many ticks, a book gets a message that fails it. */
 #define LEDGER_TICK_MS 450u
 #define LEDGER_ALIVE_MS 200u /* Between two signs of life of an entity. */
 #define LEDGER_IDLE_MS 1200u
@@ -226,6 +228,10 @@ static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
     entity_t *entity = state;
     item_t item;
     entity_check_owner(self, entity);
+    if (message->size == 1) {
+        changes_publish(self, (uint32_t)(entity->account - accounts), 0, 0);
+        return TROUPE_EFAILED;
+    }
     if (message->size != sizeof(item) || record.is_over) {
         return TROUPE_OK;
     }
@@ -237,6 +243,7 @@ static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
     item.handled_ms = (uint32_t)record_now();
     if (entity->account->kind == LEDGER_BOOK) {
         MUST(troupe_entity_append(self, TROUPE_TYPE_BYTES, &item, sizeof(item)));
+        changes_publish(self, (uint32_t)(entity->account - accounts), item.count, item.value);
     } else {
         entity->count++;
     }
@@ -412,6 +419,10 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
     if (!record.is_quiet) {
         account_t *account = &accounts[trp_random_below(&client->random, TRP_ARRAY_LEN(accounts))];
         client_send(self, client, account, false);
+        if (account->kind == LEDGER_BOOK && trp_random_below(&client->random, LEDGER_POISON) == 0) {
+            MUST(troupe_entity_tell(self, troupe_entity(client->kinds[LEDGER_BOOK], account->key),
+                                    TROUPE_TYPE_TEXT, "!", 1));
+        }
         client_send(self, client, account, true);
     }
     for (account_t *account = accounts;
@@ -469,7 +480,8 @@ void ledger_start(life_t *life, troupe_node_t *node)
     troupe_err_t err = TROUPE_OK;
     if (!record.plan->store) {
         static const char *const invariants[] = {"one-owner", "entity-order", "entity-no-loss",
-                                                 "durable", "fence"};
+                                                 "durable",   "fence",        "outbox",
+                                                 "consumer"};
         for (size_t i = 0; i < TRP_ARRAY_LEN(invariants); i++) {
             record_check(invariants[i], false, EXCUSE_NO_STORE);
         }
@@ -485,6 +497,23 @@ void ledger_start(life_t *life, troupe_node_t *node)
     }
     err = err == TROUPE_OK ? troupe_node_spawn(node, &behavior, &spawn, &ref) : err;
     record_must_start(life, err);
+    changes_start(life, node);
+}
+
+static void ledger_expect_change(void *context, size_t index, const troupe_store_row_t *row)
+{
+    item_t item;
+    store_copy_item(&item, index, row);
+    changes_expect(*(const uint32_t *)context, row->seq, item.value);
+}
+
+static const char *ledger_compare_changes(void)
+{
+    changes_read();
+    for (uint32_t i = 0; i < LEDGER_KEYS; i++) {
+        store_read(&accounts[i], 1, UINT32_MAX, ledger_expect_change, &i);
+    }
+    return changes_divergence();
 }
 
 const char *ledger_divergence(void)
@@ -508,5 +537,5 @@ const char *ledger_divergence(void)
             }
         }
     }
-    return NULL;
+    return record.plan->store ? ledger_compare_changes() : NULL;
 }

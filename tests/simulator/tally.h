@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 33u
-#define TALLY_OF_PROGRAMS 22u /* Only programs check the invariants from this one on. */
+#define TALLY_INVARIANTS 35u
+#define TALLY_OF_PROGRAMS 24u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */
 typedef enum excuse {
