@@ -307,8 +307,9 @@ static void store_note_item(void *context, size_t index, const troupe_store_row_
 /* A writer that was ended knows only its last mark, which can be a few slow commits old. */
 static void store_note_loss(const item_t *item)
 {
-    const bool may_be_ended = record.may_down != EXCUSE_NONE ||
-                              plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS, UINT32_MAX);
+    const uint32_t host = 1u << record.lives[item->handler]->host;
+    const bool may_be_ended = plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, host) ||
+                              plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_LOSS, host);
     has_lost_commits[item->handler] |=
         !may_be_ended ||
         item->handled_ms > database_fault(TRP_FAULT_STORE_RESTORE)->at_ms + LEDGER_LEASE_MS;
