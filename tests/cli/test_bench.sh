@@ -149,9 +149,9 @@ fi
 run 0 "$BENCH" entities --case tells --dispatchers 2 --runs 1 --messages 1000 --json
 has_cases entities tells
 if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
-    run 0 "$BENCH" entities --case writes,write,topic,kill,memory,more-entities,more-entries --runs 1 \
+    run 0 "$BENCH" entities --case writes,write,outbox,topic,kill,memory,more-entities,more-entries --runs 1 \
         --messages 1000 --json
-    has_cases entities writes write topic kill kill-total memory more-entities more-entries
+    has_cases entities writes write outbox topic kill kill-total memory more-entities more-entries
 fi
 
 # ---- the codec, by way of the command line, which passes on arguments and status

@@ -10,6 +10,7 @@
 #include "entity/fence/rejects.h"
 #include "entity/fence/rows.h"
 #include "entity/fence/trims.h"
+#include "store/rows.h"
 
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
@@ -36,12 +37,14 @@ static void commit_take_queue(trp_writer_t *writer)
     writer->backlog_at = 0;
 }
 
-static troupe_err_t commit_add_rows(trp_commit_batch_t *batch, trp_view_t rows)
+/* Rows for the outbox are not counted, because they will be joined. */
+static troupe_err_t commit_add_rows(trp_commit_batch_t *batch, trp_view_t rows, size_t *counted)
 {
     troupe_store_row_t row;
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
         err = trp_buf_append(&batch->rows, &row, sizeof(row));
+        *counted += !trp_store_row_fills_outbox(&row);
     }
     return err;
 }
@@ -58,14 +61,16 @@ static troupe_err_t commit_form(trp_writer_t *writer)
     const uint32_t appends_max = trp_rejects_limit(writer);
     troupe_err_t err = TROUPE_OK;
     size_t len = 0;
+    size_t counted = 0;
     while (err == TROUPE_OK && writer->backlog_at + batch->size < writer->backlog.size &&
-           batch->appends < appends_max && len < COMMIT_ROWS_MAX && batch->size < COMMIT_SIZE_MAX) {
+           batch->appends < appends_max && counted < COMMIT_ROWS_MAX &&
+           batch->size < COMMIT_SIZE_MAX) {
         const uint8_t *append = writer->backlog.data + writer->backlog_at + batch->size;
         trp_append_head_t head;
         memcpy(&head, append, sizeof(head));
         batch->size += sizeof(head) + head.size;
         batch->position++;
-        err = commit_add_rows(batch, trp_view_make(append + sizeof(head), head.size));
+        err = commit_add_rows(batch, trp_view_make(append + sizeof(head), head.size), &counted);
         err = err == TROUPE_OK ? trp_rejects_judge(writer, &head, len) : err;
         len = batch->rows.size / sizeof(troupe_store_row_t);
     }
