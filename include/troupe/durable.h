@@ -95,8 +95,8 @@ TROUPE_API troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *
 /* Publishes an entry, as troupe_ask sends a message. The reply comes after the commit. EFULL in the reply: 64 MiB wait
  * in the producer, and the entry is not stored.
  *
- * In a durable entity, it publishes as troupe_entity_publish does, and has its errors. The producer only names the
- * topic. ENOACTOR: it has stopped; EPERM: it is on another node. */
+ * In a durable entity, from `start` on, it publishes as troupe_entity_publish does, and has its errors. The producer
+ * only names the topic. ENOACTOR: it has stopped; EPERM: it is on another node. */
 TROUPE_API troupe_err_t troupe_producer_ask(troupe_actor_t *self, troupe_ref_t producer,
                                             troupe_type_t type, const void *body, size_t size,
                                             uint32_t timeout_ms, troupe_reply_fn on_reply,

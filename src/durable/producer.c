@@ -344,7 +344,7 @@ troupe_err_t troupe_producer_ask_with(troupe_actor_t *self, troupe_ref_t produce
     trp_local_t *local = trp_local_of(self->dispatcher);
     troupe_ref_t asker = {self->dispatcher->uid, 0};
     troupe_err_t err = trp_durable_type(node, &own);
-    if (!trp_cell_is_stateful(self) ||
+    if (!trp_cell_is_stateful(self) || (self->flags & TRP_CELL_LOADING) != 0 ||
         !trp_entity_config(trp_entity_of(self))->options.is_durable) {
         trp_buf_clear(&local->entry);
         err = err == TROUPE_OK

@@ -41,6 +41,9 @@ static troupe_err_t order_receive(troupe_actor_t *self, void *state,
     const change_t change = {(uint64_t)(troupe_entity_self(self).key.data[0] - 'a'),
                              *(uint64_t *)state + 1};
     troupe_ref_t producer;
+    if (is_command(message, "close")) {
+        CHECK_OK(troupe_entity_delete(self));
+    }
     if (memchr(message->body, '!', message->size) != NULL) {
         CHECK_OK(
             troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_BYTES, &change, sizeof(change)));
@@ -106,11 +109,14 @@ static void an_entry_appears_if_and_only_if_its_write_commits(void)
     (void)scene_do(0, "b", "add&?");
     CHECK_ERR(scene_ask(0, "b", "fail&?", PATIENCE_MS, NULL), TROUPE_EPERM);
     (void)scene_do(0, "b", "delete&?");
+    (void)scene_do(0, "d", "close!?");
+    (void)scene_do(0, "e", "close&?");
     (void)scene_do(0, "c", "add&?");
     troupe_sim_sleep(scene.sim, 200);
     read_changes(1);
-    CHECK(published[0] == 2 && published[1] == 2 && published[2] == 1);
-    CHECK_EQ_U64(receipt, 5);
+    CHECK(published[0] == 2 && published[1] == 2 && published[2] == 1 && published[3] == 1 &&
+          published[4] == 1);
+    CHECK_EQ_U64(receipt, 7);
     scene_check_balance(0);
     scene_end();
 }
@@ -277,6 +283,93 @@ static void events_are_not_skipped_for_lack_of_apply(void)
     scene_end();
 }
 
+/* The older program knows only the first field. */
+typedef struct account {
+    uint64_t cents;
+    uint64_t points;
+} account_t;
+
+static const troupe_layout_field_t account_fields[] = {
+    {"cents", {.value = TROUPE_VALUE_U64}, .number = 1, .form = TROUPE_FORM_PLAIN},
+    {"points",
+     {.value = TROUPE_VALUE_U64},
+     .offset = offsetof(account_t, points),
+     .number = 2,
+     .form = TROUPE_FORM_PLAIN,
+     .has_default = true}};
+static troupe_layout_t account_layout = {
+    "test.account", account_fields, .defaults = &(const account_t){0}, .size = sizeof(account_t),
+    .size_max = 64, .hash = 1};
+
+static troupe_err_t account_encode(const void *object, void *out, size_t capacity, size_t *ret_size)
+{
+    return troupe_layout_pack(&account_layout, object, out, capacity, ret_size, NULL);
+}
+
+static troupe_err_t account_decode(const void *data, size_t size, void **ret_object)
+{
+    return troupe_layout_unpack_copy(&account_layout, data, size, 1024, ret_object, NULL);
+}
+
+static troupe_err_t account_restore(troupe_actor_t *self TRP_UNUSED, void *state,
+                                    const troupe_message_t *saved)
+{
+    *(account_t *)state = *(const account_t *)saved->body;
+    return TROUPE_OK;
+}
+
+static troupe_err_t account_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    account_t *account = state;
+    troupe_type_t type;
+    CHECK_OK(troupe_type_find(troupe_actor_node(self), account_layout.name, &type));
+    const account_t next = {account->cents + 1, account->points + 7};
+    const answer_t answer = {.count = next.cents, .seq = next.points};
+    CHECK_OK(troupe_reply(self, TROUPE_TYPE_BYTES, &answer, sizeof(answer)));
+    return (is_command(message, "append") ? troupe_entity_append : troupe_entity_save)(self, type,
+                                                                                       &next, 0);
+}
+
+static void restart_with_fields(uint32_t len)
+{
+    const troupe_type_options_t options = {.size = sizeof(options),
+                                           .name = account_layout.name,
+                                           .version = account_layout.hash,
+                                           .layout = &account_layout,
+                                           .size_max = account_layout.size_max,
+                                           .encode = account_encode,
+                                           .decode = account_decode,
+                                           .free_object = troupe_layout_free};
+    scene_stop(0);
+    account_layout.field_len = len;
+    CHECK_OK(troupe_sim_start(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_OK(troupe_type_register(troupe_sim_node(scene.sim, 0), &options, &(troupe_type_t){0}));
+}
+
+static void an_older_program_erases_no_field_of_a_newer_one(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(account_t), .receive = account_receive};
+    prepare(1, true);
+    scene.kind.behavior = &behavior;
+    scene.kind.restore = account_restore;
+    scene.kind.apply = account_restore;
+    scene_begin();
+    restart_with_fields(2);
+    (void)scene_do(0, "a", "save");
+    (void)scene_do(0, "b", "append");
+    restart_with_fields(1);
+    CHECK_EQ_U64(scene_do(0, "a", "save").count, 2);
+    CHECK_ERR(scene_ask(0, "b", "save", PATIENCE_MS, NULL), TROUPE_EVERSION);
+    CHECK(strstr(scene.errors, "entity.save_refused kind=counter key=b") != NULL);
+    restart_with_fields(2);
+    const answer_t answer = scene_do(0, "a", "save");
+    CHECK(answer.count == 3 && answer.seq == 14);
+    scene_end();
+}
+
 static void mail_by_reference_keeps_an_entity(void)
 {
     prepare(1, true);
@@ -304,6 +397,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_event_that_crashes_the_process_stops_only_its_entity),
     CHECK_CASE(an_entity_that_only_waits_does_not_hold_up_its_shard),
     CHECK_CASE(events_are_not_skipped_for_lack_of_apply),
+    CHECK_CASE(an_older_program_erases_no_field_of_a_newer_one),
     CHECK_CASE(mail_by_reference_keeps_an_entity),
 };
 

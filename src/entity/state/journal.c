@@ -42,6 +42,11 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
 {
     trp_entity_t *entity = NULL;
     troupe_err_t err = trp_transaction_enter(self, true, &entity);
+    /* An entity may announce its deletion after it. */
+    if (err == TROUPE_ESTOPPED && trp_store_row_fills_outbox(row) &&
+        !trp_entity_of(self)->has_failed) {
+        return trp_transaction_write(trp_entity_of(self), row);
+    }
     return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
 }
 
