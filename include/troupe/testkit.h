@@ -34,7 +34,7 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_sim troupe_sim_t;
 typedef struct troupe_probe troupe_probe_t;
 
-#define TROUPE_SIM_NODES_MAX 250u
+#define TROUPE_SIM_NODES_MAX 500u
 #define TROUPE_SIM_ALL UINT32_MAX /* In place of a node's number, where a function allows it. */
 
 /* Zero means the default. Append only. The callbacks run on the main thread of the simulated

@@ -32,6 +32,7 @@ typedef struct trp_mock_connection_end {
     struct trp_mock_connection_end *peer;
     trp_world_host_t *host;
     connection_state_t state;
+    trp_node_link_t link;         /* In the list of its ROUTER. */
     trp_mock_socket_t *socket;    /* NULL while it is unused or closed. */
     trp_descriptor_t *descriptor; /* From TCP's handshake until it is closed. */
     bool is_within_message;       /* The last part that it received has more behind it. */
@@ -167,6 +168,7 @@ static void connection_close(connection_end_t *end, bool reports)
     if (end->descriptor != NULL) {
         trp_descriptor_close(end->descriptor);
     }
+    trp_list_unlink(&end->link);
     end->descriptor = NULL;
     end->socket = NULL;
     end->state = CONNECTION_CLOSED;
@@ -196,33 +198,35 @@ static void connection_collect(connection_t *connection)
     }
 }
 
-/* Either of the two is NULL. */
-static void connections_end(const trp_mock_socket_t *socket, const trp_process_t *process)
+static void connection_end(connection_end_t *end)
 {
-    TRP_LIST_FOREACH_SAFE (at, &connection_table.all) {
-        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        connection_end_t *ends[] = {&connection->client, &connection->server};
-        for (size_t i = 0; i < TRP_ARRAY_LEN(ends); i++) {
-            const trp_mock_socket_t *own = ends[i]->socket;
-            if (own != NULL && (own == socket || own->context->process == process)) {
-                connection_close(ends[i], false);
-            }
-        }
-        connection_collect(connection);
-    }
+    connection_close(end, false);
+    connection_collect(end->connection);
 }
 
 void trp_connections_end_socket(trp_mock_socket_t *socket)
 {
     trp_list_unlink(&socket->bound_link);
-    if (socket->type == ZMQ_ROUTER || socket->end != NULL) {
-        connections_end(socket, NULL);
+    TRP_LIST_FOREACH_SAFE (at, &socket->accepted) {
+        connection_end(TRP_CONTAINER_OF(at, connection_end_t, link));
+    }
+    if (socket->end != NULL) {
+        connection_end(socket->end);
     }
 }
 
 void trp_connections_end_process(const trp_process_t *process)
 {
-    connections_end(NULL, process);
+    TRP_LIST_FOREACH_SAFE (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        connection_end_t *ends[] = {&connection->client, &connection->server};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(ends); i++) {
+            if (ends[i]->socket != NULL && ends[i]->socket->context->process == process) {
+                connection_close(ends[i], false);
+            }
+        }
+        connection_collect(connection);
+    }
 }
 
 void trp_connections_shut_down(connection_end_t *end)
@@ -324,6 +328,7 @@ static void connection_accept(connection_end_t *end)
         connection_close(end, false);
         return;
     }
+    trp_list_push_back(&end->socket->accepted, &end->link);
     connection_begin_greeting(end, ZMQ_EVENT_ACCEPTED, TRP_MOCK_ACCEPT);
 }
 
@@ -474,6 +479,7 @@ static void connection_init_end(connection_t *connection, connection_end_t *end,
     end->connection = connection;
     end->peer = end == &connection->client ? &connection->server : &connection->client;
     end->host = host;
+    trp_list_link_init(&end->link);
     trp_list_init(&end->unsent);
     trp_list_init(&end->under_way);
     trp_list_init(&end->unread);
@@ -498,11 +504,11 @@ void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uin
 void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, size_t size)
 {
     router->end = NULL;
-    TRP_LIST_FOREACH (at, &connection_table.all) {
-        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
-        if (connection->server.socket == router && size == sizeof(connection->id) &&
-            memcmp(routing_id, &connection->id, size) == 0) {
-            router->end = &connection->server;
+    TRP_LIST_FOREACH (at, &router->accepted) {
+        connection_end_t *end = TRP_CONTAINER_OF(at, connection_end_t, link);
+        if (size == sizeof(end->connection->id) &&
+            memcmp(routing_id, &end->connection->id, size) == 0) {
+            router->end = end;
         }
     }
 }
@@ -572,4 +578,16 @@ bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *
         connection_put_control(&chosen->server, TRP_MOCK_CLOSE);
     }
     return true;
+}
+
+void trp_connections_silence_host(const trp_world_host_t *host)
+{
+    TRP_LIST_FOREACH (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        if (connection->client.host == host || connection->server.host == host) {
+            connection_clear(&connection->client);
+            connection_clear(&connection->server);
+            connection->is_silenced = true;
+        }
+    }
 }

@@ -49,5 +49,7 @@ void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_
 
 /* Resets or silences one open connection between those hosts; NULL is any host. False: there is none. */
 bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently);
+/* Silences all connections of a host, as when its machine loses power. */
+void trp_connections_silence_host(const trp_world_host_t *host);
 
 #endif

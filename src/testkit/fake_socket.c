@@ -67,10 +67,11 @@ static int socket_look_up(const char *name, uint16_t port, struct addrinfo **ret
     if (host == NULL || host->lookup_fails) {
         return EAI_AGAIN;
     }
-    uint32_t ip = trp_world_resolve(name);
+    uint32_t ip = trp_world_resolve(host, name);
     struct addrinfo *infos = ip != 0 ? socket_answer_v4(ip, port, NULL) : NULL;
     for (uint32_t i = trp_world.hosts_len; i > 0 && strcmp(name, SOCKET_ALL_HOSTS) == 0; i--) {
-        infos = socket_answer_v4(TRP_WORLD_FIRST_IP + i - 1, port, infos);
+        ip = trp_world_listed_ip(host, i - 1);
+        infos = ip != 0 ? socket_answer_v4(ip, port, infos) : infos;
     }
     *ret_infos = infos;
     return infos != NULL ? 0 : EAI_NONAME;
@@ -130,7 +131,7 @@ int trp_fake_bind(int fd, const struct sockaddr_in *address, socklen_t size)
         return trp_fail_with(EINVAL);
     }
     uint32_t ip = ntohl(address->sin_addr.s_addr);
-    if (ip != INADDR_ANY && trp_world_host_at(host, ip) != host) {
+    if (ip != INADDR_ANY && host->ip != 0 && trp_world_host_at(host, ip) != host) {
         return trp_fail_with(EADDRNOTAVAIL);
     }
     descriptor->port = ntohs(address->sin_port);

@@ -158,6 +158,7 @@ void *trp_fake_zmq_socket(void *context, int type)
     socket->type = type;
     socket->signal = trp_descriptor_open(TRP_DESCRIPTOR_EVENT);
     trp_list_init(&socket->inbox);
+    trp_list_init(&socket->accepted);
     trp_list_push_back(&socket->context->sockets, &socket->link);
     return socket;
 }
@@ -285,7 +286,7 @@ static uint32_t mock_resolve(trp_mock_context_t *context, const char *name)
     }
     uint64_t begin = context->busy_until > trp_world.now ? context->busy_until : trp_world.now;
     context->busy_until = begin + host->lookup_delay_ns;
-    return host->lookup_fails ? 0 : trp_world_resolve(name);
+    return host->lookup_fails ? 0 : trp_world_resolve(host, name);
 }
 
 TRP_FAKE(zmq_connect);

@@ -58,6 +58,13 @@ troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t
     return TROUPE_OK;
 }
 
+troupe_err_t trp_faults_remove_machine(troupe_sim_t *sim, uint32_t index)
+{
+    trp_connections_silence_host(&trp_world.hosts[index]);
+    trp_world.hosts[index].ip = 0;
+    return troupe_sim_crash(sim, index);
+}
+
 /* ---- the store ----------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms)

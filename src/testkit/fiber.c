@@ -309,11 +309,22 @@ static trp_list_t *fiber_bucket(const void *key)
     return &fiber_scheduler.buckets[trp_hash_u64((uintptr_t)key) % FIBER_BUCKETS];
 }
 
+static void fiber_on_processor(trp_sim_alarm_t *alarm)
+{
+    fiber_list_add(&fiber_scheduler.ready, TRP_CONTAINER_OF(alarm, fiber_t, alarm));
+}
+
 static void fiber_make_ready(fiber_t *fiber)
 {
+    const uint64_t delay_ns = fiber->process != NULL ? fiber->process->host->wake_delay_ns : 0;
     trp_list_remove(&fiber->link);
     trp_sim_alarm_cancel(&fiber->alarm);
-    fiber_list_add(&fiber_scheduler.ready, fiber);
+    if (delay_ns == 0) {
+        fiber_list_add(&fiber_scheduler.ready, fiber);
+        return;
+    }
+    trp_sim_alarm_set(&fiber->alarm, trp_world.now + trp_random_below(&trp_world.random, delay_ns),
+                      fiber_on_processor);
 }
 
 static void fiber_on_deadline(trp_sim_alarm_t *alarm)

@@ -69,6 +69,7 @@ typedef struct trp_mock_socket {
     struct trp_mock_socket *monitor;
 
     trp_node_link_t bound_link;          /* ROUTER: in the list of those that listen. */
+    trp_list_t accepted; /* ROUTER: its ends of connections. */
     bool is_sending;                     /* ROUTER: it has been given a routing id. */
     struct trp_mock_connection_end *end; /* Where a send goes; NULL: nowhere. */
 } trp_mock_socket_t;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "testkit/simulation.h"
 
@@ -17,10 +18,11 @@
 #define PLAN_STOP_MS 120000u /* For a node that still stops when its plan is over. */
 
 static const char *const plan_names[TRP_FAULT_KINDS] = {
-    "partition",    "cut",        "delay",      "bandwidth",  "break",
-    "silence",      "pause",      "crash",      "stop",       "loss",
-    "late",         "drift",      "dns-slow",   "dns-fail",   "store-delay",
-    "store-outage", "store-loss", "store-full", "store-copy", "store-restore"};
+    "partition",   "cut",           "delay",       "bandwidth",    "break",      "silence",
+    "pause",       "crash",         "stop",        "loss",         "late",       "drift",
+    "dns-slow",    "dns-fail",      "store-delay", "store-outage", "store-loss", "store-full",
+    "store-copy",  "store-restore", "replace",     "scale",        "swap",       "dns-stale",
+    "dns-missing", "blackout",      "slow-cpu"};
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -39,7 +41,15 @@ static void plan_draw_nodes(trp_random_t *random, uint32_t nodes, trp_fault_t *f
     const uint32_t one =
         1u << (trp_plan_one_in(random, 4) ? 0 : trp_plan_between(random, 0, nodes - 1));
     const uint32_t some = trp_plan_between(random, 1, all - 1);
-    if (fault->kind >= TRP_FAULT_DNS_SLOW) {
+    if (fault->kind == TRP_FAULT_DNS_MISSING) {
+        fault->from = trp_plan_one_in(random, 2) ? one : some;
+        fault->to =
+            trp_plan_one_in(random, 2) ? all & ~fault->from : trp_plan_between(random, 1, all);
+    } else if (fault->kind == TRP_FAULT_BLACKOUT) {
+        fault->from = all;
+    } else if (fault->kind >= TRP_FAULT_REPLACE && fault->kind <= TRP_FAULT_SWAP) {
+        fault->from = trp_plan_one_in(random, 6) ? all : some;
+    } else if (fault->kind >= TRP_FAULT_DNS_SLOW) {
         fault->from = trp_plan_one_in(random, 2) ? all : some;
     } else if (fault->kind >= TRP_FAULT_PAUSE) {
         fault->from = fault->kind != TRP_FAULT_LOSS && trp_plan_one_in(random, 5) ? some : one;
@@ -69,6 +79,8 @@ static int32_t plan_draw_value(trp_random_t *random, trp_fault_kind_t kind)
         return (int32_t)trp_plan_between(random, 5, trp_plan_one_in(random, 2) ? 500 : 4000);
     case TRP_FAULT_STORE_LOSS:
         return (int32_t)trp_plan_between(random, 1, trp_plan_one_in(random, 2) ? 3 : 30);
+    case TRP_FAULT_SLOW_CPU:
+        return (int32_t)trp_plan_between(random, 1, trp_plan_one_in(random, 2) ? 10 : 100);
     default:
         return 0;
     }
@@ -233,16 +245,44 @@ static bool plan_hits(uint32_t nodes, uint32_t index)
     return index < TRP_PLAN_NODES_MAX && (nodes >> index & 1) != 0;
 }
 
+static void plan_end_process(trp_plan_player_t *player, const trp_fault_t *fault, uint32_t index)
+{
+    const bool is_orderly = fault->kind == TRP_FAULT_STOP || fault->kind == TRP_FAULT_SCALE;
+    troupe_err_t err = TROUPE_OK;
+    if (fault->kind == TRP_FAULT_REPLACE) {
+        err = trp_faults_remove_machine(player->sim, index);
+    } else {
+        err = (is_orderly ? troupe_sim_stop : troupe_sim_crash)(player->sim, index);
+    }
+    player->lost |= (uint32_t)(fault->kind == TRP_FAULT_LOSS) << index;
+    trp_world.hosts[index].is_unlisted |= fault->kind == TRP_FAULT_LOSS;
+    trp_world.hosts[index].is_replaced |= fault->kind == TRP_FAULT_SCALE;
+    if (err == TROUPE_OK && player->on_ended != NULL) {
+        player->on_ended(fault, index);
+    }
+}
+
+/* Each node exchanges with the one before it, which leaves no node at its address. */
+static void plan_swap(uint32_t nodes, uint32_t index)
+{
+    for (uint32_t other = index; other-- > 0;) {
+        if (plan_hits(nodes, other)) {
+            const uint32_t ip = trp_world.hosts[index].ip;
+            trp_world.hosts[index].ip = trp_world.hosts[other].ip;
+            trp_world.hosts[other].ip = ip;
+            return;
+        }
+    }
+}
+
 static void plan_begin(trp_plan_player_t *player, const trp_fault_t *fault, uint32_t from)
 {
     troupe_sim_t *sim = player->sim;
-    if (fault->kind >= TRP_FAULT_CRASH && fault->kind <= TRP_FAULT_LOSS) {
-        player->lost |= (uint32_t)(fault->kind == TRP_FAULT_LOSS) << from;
-        troupe_err_t err = fault->kind == TRP_FAULT_STOP ? troupe_sim_stop(sim, from)
-                                                         : troupe_sim_crash(sim, from);
-        if (err == TROUPE_OK && player->on_ended != NULL) {
-            player->on_ended(fault, from);
-        }
+    if (fault->kind == TRP_FAULT_SWAP) {
+        plan_swap(fault->from, from);
+    }
+    if (trp_fault_ends_process(fault->kind)) {
+        plan_end_process(player, fault, from);
     } else if (fault->kind == TRP_FAULT_STORE_LOSS) {
         (void)!troupe_sim_store_lose_answers(sim, from, (uint32_t)fault->value);
     }
@@ -262,8 +302,8 @@ static int32_t plan_sum(const trp_plan_player_t *player, trp_fault_kind_t kind, 
     int32_t sum = 0;
     for (uint32_t i = 0; i < player->plan->len; i++) {
         const trp_fault_t *fault = &player->plan->items[i];
-        bool is_hit =
-            plan_hits(fault->from, from) && (kind >= TRP_FAULT_PAUSE || plan_hits(fault->to, to));
+        const bool has_to = kind < TRP_FAULT_PAUSE || kind == TRP_FAULT_DNS_MISSING;
+        bool is_hit = plan_hits(fault->from, from) && (!has_to || plan_hits(fault->to, to));
         if (kind == TRP_FAULT_PARTITION || kind == TRP_FAULT_DELAY) {
             is_hit = is_hit || (plan_hits(fault->from, to) && plan_hits(fault->to, from));
         }
@@ -281,18 +321,29 @@ bool trp_plan_has(const trp_plan_player_t *player, trp_fault_kind_t kind, uint32
 
 bool trp_plan_should_run(const trp_plan_player_t *player, uint32_t index)
 {
-    return !plan_hits(player->lost, index) && !trp_plan_has(player, TRP_FAULT_CRASH, index) &&
-           !trp_plan_has(player, TRP_FAULT_STOP, index) &&
-           !trp_plan_has(player, TRP_FAULT_LATE, index);
+    for (uint32_t kind = 0; kind < TRP_FAULT_KINDS; kind++) {
+        if ((trp_fault_ends_process(kind) || kind == TRP_FAULT_LATE) &&
+            trp_plan_has(player, (trp_fault_kind_t)kind, index)) {
+            return false;
+        }
+    }
+    return !plan_hits(player->lost, index);
 }
 
 /* Without a store, its faults are refused and have no effect. So is a sum of drifts beyond the limit. */
 static void plan_set_host(const trp_plan_player_t *player, uint32_t i)
 {
     troupe_sim_t *sim = player->sim;
+    trp_world_host_t *host = &trp_world.hosts[i];
+    trp_world_set_stale(host, trp_plan_has(player, TRP_FAULT_DNS_STALE, i));
+    host->wake_delay_ns =
+        trp_clock_from_ms((uint64_t)plan_sum(player, TRP_FAULT_SLOW_CPU, i, i, false));
     for (uint32_t to = 0; to < trp_world.hosts_len; to++) {
+        host->routes[to].is_name_missing = plan_sum(player, TRP_FAULT_DNS_MISSING, i, to, true) > 0;
         int32_t cuts = plan_sum(player, TRP_FAULT_PARTITION, i, to, true) +
-                       plan_sum(player, TRP_FAULT_CUT, i, to, true);
+                       plan_sum(player, TRP_FAULT_CUT, i, to, true) +
+                       trp_plan_has(player, TRP_FAULT_BLACKOUT, i) +
+                       trp_plan_has(player, TRP_FAULT_BLACKOUT, to);
         (void)!troupe_sim_cut(sim, i, to, cuts > 0);
         (void)!troupe_sim_delay(sim, i, to,
                                 (uint32_t)plan_sum(player, TRP_FAULT_DELAY, i, to, false));

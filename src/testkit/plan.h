@@ -41,6 +41,13 @@ typedef enum trp_fault_kind {
     TRP_FAULT_STORE_FULL,    /* For all nodes, as is the restore. */
     TRP_FAULT_STORE_COPY,    /* The nodes reach a copy from the fault's beginning. */
     TRP_FAULT_STORE_RESTORE, /* A backup at the beginning, which is restored at the end. */
+    TRP_FAULT_REPLACE, /* The machine vanishes. At the end, the node starts at a new address, without files. */
+    TRP_FAULT_SCALE,       /* The same, after an orderly stop. */
+    TRP_FAULT_SWAP,        /* A crash, after which the nodes have one another's addresses. */
+    TRP_FAULT_DNS_STALE,   /* Lookups give the answers of the fault's beginning. */
+    TRP_FAULT_DNS_MISSING, /* For FROM, the names of TO do not exist. */
+    TRP_FAULT_BLACKOUT,    /* FROM reaches no node. */
+    TRP_FAULT_SLOW_CPU,    /* VALUE: milliseconds that a thread may wait for a processor. */
     TRP_FAULT_KINDS,
 } trp_fault_kind_t;
 
@@ -57,6 +64,12 @@ typedef struct trp_plan {
     uint32_t len;
     trp_fault_t items[TRP_PLAN_FAULTS_MAX];
 } trp_plan_t;
+
+static inline bool trp_fault_ends_process(uint32_t kind)
+{
+    return (kind >= TRP_FAULT_CRASH && kind <= TRP_FAULT_LOSS) ||
+           (kind >= TRP_FAULT_REPLACE && kind <= TRP_FAULT_SWAP);
+}
 
 static inline uint32_t trp_plan_between(trp_random_t *random, uint32_t low, uint32_t high)
 {

@@ -136,6 +136,19 @@ static void *program_main(void *argument)
 
 /* ---- the simulation -------------------------------------------------------------------------- */
 
+static void simulation_write_addresses(troupe_sim_t *sim, uint32_t index)
+{
+    trp_simulation_node_t *node = &sim->nodes[index];
+    const uint32_t ip = trp_world.hosts[index].ip;
+    (void)trp_text_format(node->bind, sizeof(node->bind), "10.0.%u.%u:%u", ip >> 8 & 0xffu,
+                          ip & 0xffu, SIMULATION_PORT);
+    (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", index,
+                          SIMULATION_PORT);
+    if (!sim->options.use_names) {
+        (void)trp_text_copy(node->advertise, sizeof(node->advertise), node->bind);
+    }
+}
+
 troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t **ret_sim)
 {
     options = TRP_SIZED_READ_OPTIONAL(options);
@@ -149,20 +162,14 @@ troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t
     sim->options = *options;
     trp_list_init(&sim->programs);
     trp_list_init(&sim->probes);
+    trp_world_open(options->seed, options->nodes > 0 ? options->nodes : 1);
     for (uint32_t i = 0; i < options->nodes; i++) {
-        trp_simulation_node_t *node = &sim->nodes[i];
-        (void)trp_text_format(node->bind, sizeof(node->bind), "10.0.0.%u:%u", i + 1,
-                              SIMULATION_PORT);
-        (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", i,
-                              SIMULATION_PORT);
-        if (!options->use_names) {
-            (void)trp_text_copy(node->advertise, sizeof(node->advertise), node->bind);
-        }
+        simulation_write_addresses(sim, i);
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(sim->seeds); i++) {
-        sim->seeds[i] = sim->nodes[i].advertise;
+        (void)trp_text_copy(sim->seed_texts[i], sizeof(sim->seed_texts[i]), sim->nodes[i].advertise);
+        sim->seeds[i] = sim->seed_texts[i];
     }
-    trp_world_open(options->seed, options->nodes > 0 ? options->nodes : 1);
     trp_fibers_open();
     trp_connections_open();
     if (options->has_store) {
@@ -181,6 +188,7 @@ void troupe_sim_destroy(troupe_sim_t **sim_p)
     TRP_ASSERT(trp_fiber_process() == NULL);
     sim->is_ending = true;
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_world.hosts[i].wake_delay_ns = 0;
         trp_world.hosts[i].lookup_delay_ns = 0;
         trp_fiber_wake(&trp_world.hosts[i].lookup_delay_ns);
     }
@@ -244,9 +252,16 @@ troupe_err_t troupe_sim_start(troupe_sim_t *sim, uint32_t index)
     if (trp_simulation_program(sim, index) != NULL || sim->is_ending) {
         return TROUPE_EBUSY;
     }
+    trp_world_host_t *host = &trp_world.hosts[index];
+    if (host->is_replaced || host->ip == 0) {
+        host->is_replaced = false;
+        host->ip = trp_world_free_ip();
+        trp_files_close(host);
+    }
+    simulation_write_addresses(sim, index);
     trp_program_t *program = trp_world_alloc(sizeof(*program));
     program->sim = sim;
-    program->process.host = &trp_world.hosts[index];
+    program->process.host = host;
     trp_list_init(&program->process.held);
     trp_list_push_back(&sim->programs, &program->link);
     sim->nodes[index].program = program;

@@ -42,6 +42,7 @@ struct troupe_sim {
     troupe_sim_options_t options;
     trp_simulation_node_t nodes[TROUPE_SIM_NODES_MAX];
     const char *seeds[3];
+    char seed_texts[3][TRP_SIMULATION_ADDRESS_SIZE]; /* They do not follow a node that moves. */
     trp_list_t programs;
     trp_list_t probes;
     bool is_ending;
@@ -58,6 +59,9 @@ static inline bool trp_simulation_has(const troupe_sim_t *sim, uint32_t index)
 {
     return sim != NULL && index < trp_world.hosts_len;
 }
+
+/* faults.c: the host's machine is gone without a word, with its address and its files. ESTOPPED: no process ran. */
+troupe_err_t trp_faults_remove_machine(troupe_sim_t *sim, uint32_t index);
 
 /* probe.c: frees all probes. Their nodes have stopped. */
 void trp_probes_close(troupe_sim_t *sim);

@@ -15,6 +15,7 @@
 #include "base/text.h"
 
 #define WORLD_MILLION 1000000
+#define WORLD_SPARE_IPS 250u
 
 trp_world_t trp_world;
 
@@ -27,6 +28,7 @@ void trp_world_open(uint64_t seed, uint32_t hosts_len)
     for (uint32_t i = 0; i < hosts_len; i++) {
         trp_world_host_t *host = &trp_world.hosts[i];
         host->index = i;
+        host->ip = TRP_WORLD_FIRST_IP + i;
         host->routes = trp_world_alloc(hosts_len * sizeof(trp_world_route_t));
         trp_list_init(&host->files);
     }
@@ -109,23 +111,75 @@ void trp_world_set_drift(trp_world_host_t *host, int32_t ppm)
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
+static trp_world_host_t *world_balance(void)
+{
+    trp_world_host_t *chosen = NULL;
+    uint64_t seen = 0;
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_world_host_t *host = &trp_world.hosts[i];
+        if (host->ip != 0 && !host->is_unlisted &&
+            trp_random_below(&trp_world.random, ++seen) == 0) {
+            chosen = host;
+        }
+    }
+    return chosen;
+}
+
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
 {
     if (ip >> 24 == IN_LOOPBACKNET) {
         return from;
     }
-    uint32_t index = ip - TRP_WORLD_FIRST_IP;
-    return index < trp_world.hosts_len ? &trp_world.hosts[index] : NULL;
+    for (uint32_t i = 0; i < trp_world.hosts_len && ip != 0; i++) {
+        if (trp_world.hosts[i].ip == ip) {
+            return &trp_world.hosts[i];
+        }
+    }
+    return ip == TRP_WORLD_BALANCER_IP ? world_balance() : NULL;
 }
 
-uint32_t trp_world_resolve(const char *name)
+uint32_t trp_world_free_ip(void)
+{
+    for (;;) {
+        const uint32_t len = trp_world.hosts_len;
+        const uint32_t ip = TRP_WORLD_FIRST_IP + len +
+                            (uint32_t)trp_random_below(&trp_world.random, len + WORLD_SPARE_IPS);
+        if (trp_world_host_at(NULL, ip) == NULL) {
+            return ip;
+        }
+    }
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index)
+{
+    const trp_world_host_t *host = &trp_world.hosts[index];
+    if (from->routes[index].is_name_missing) {
+        return 0;
+    }
+    if (from->has_stale_names) {
+        return from->routes[index].stale_ip;
+    }
+    return host->is_unlisted || host->is_replaced ? 0 : host->ip;
+}
+
+uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name)
 {
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
         char known[16];
         (void)trp_text_format(known, sizeof(known), "node%u", i);
         if (strcmp(name, known) == 0) {
-            return TRP_WORLD_FIRST_IP + i;
+            return trp_world_listed_ip(from, i);
         }
     }
     return strcmp(name, "localhost") == 0 ? INADDR_LOOPBACK : 0;
+}
+
+void trp_world_set_stale(trp_world_host_t *host, bool is_stale)
+{
+    for (uint32_t i = 0; i < trp_world.hosts_len && !host->has_stale_names; i++) {
+        host->routes[i].stale_ip = trp_world_listed_ip(host, i);
+    }
+    host->has_stale_names = is_stale;
 }

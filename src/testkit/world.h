@@ -24,17 +24,24 @@
 #include "base/random.h"
 
 #define TRP_WORLD_START_NS UINT64_C(3600000000000) /* Code may take a time of 0 for "never". */
-#define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0. */
+#define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0, until it moves. */
+#define TRP_WORLD_BALANCER_IP 0x0a010001u /* 10.1.0.1 passes each connection to a random host. */
 
 /* One direction between two hosts. */
 typedef struct trp_world_route {
     uint64_t delay_ns;
     uint64_t bytes_per_s; /* Of each connection; 0: no limit. */
     bool is_cut;
+    bool is_name_missing; /* The sender's name server says that the receiver's name does not exist. */
+    uint32_t stale_ip; /* What that server last knew of the name; 0: nothing. */
 } trp_world_route_t;
 
 typedef struct trp_world_host {
     uint32_t index;
+    uint32_t ip;      /* 0: the machine is gone. */
+    bool is_unlisted; /* Neither the name service nor the balancer knows it. */
+    bool is_replaced; /* Its next process runs on a new machine. */
+    uint64_t wake_delay_ns; /* A thread waits up to so long for a processor. */
     trp_world_route_t *routes; /* By the index of the receiver. */
     trp_list_t files;
     /* The host's clock showed `clock_ns` at the world's time `clock_set_ns`, and drifts since. */
@@ -43,6 +50,7 @@ typedef struct trp_world_host {
     int32_t drift_ppm;
     uint64_t lookup_delay_ns;
     bool lookup_fails;
+    bool has_stale_names; /* Lookups answer with `stale_ip` of the routes. */
     uint64_t store_delay_ns;
     uint32_t store_answers_to_lose;
     bool store_is_out;
@@ -93,7 +101,12 @@ void trp_world_set_drift(trp_world_host_t *host, int32_t ppm);
 
 /* The host that `from` reaches at that IPv4 address, or NULL. */
 trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip);
-/* The IPv4 address of a host name, or 0. */
-uint32_t trp_world_resolve(const char *name);
+/* The IPv4 address that the name server of `from` has for a host, or for a host name; or 0. */
+uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index);
+uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name);
+/* Makes the host's name server keep the answers that it has now, or ends that. */
+void trp_world_set_stale(trp_world_host_t *host, bool is_stale);
+/* An address that no host has. It may have been in use before. */
+uint32_t trp_world_free_ip(void);
 
 #endif

@@ -9,8 +9,10 @@
 #include <string.h>
 
 #include "cluster/membership/voter_set.h"
+#include "testkit/world.h"
 
 #define MEMBERSHIP_LOSER_MS 35000u  /* For a member that was given up, to find out by itself. */
+#define MEMBERSHIP_REFOUND_MS 14000u /* cluster.refound_after_ms, by a clock that is fast. */
 #define MEMBERSHIP_VERDICT_MS 1500u /* For the votes to come in, or for a verdict to spread. */
 
 static bool keeps_all(void)
@@ -61,7 +63,7 @@ static bool may_not_know(const life_t *founder, const life_t *other)
                                (!life->was_up || cluster_of(life) == cluster_of(founder) ||
                                 (is_other_new && cluster_of(life) == cluster_of(other))));
     }
-    return has_uninformed && record_hindrance_since(founder->began_ms) != EXCUSE_NONE;
+    return has_uninformed && record.hosts[founder->host].blind_until_ms > founder->began_ms;
 }
 
 /* Members that stop count on no side. A minority that learns of it by gossip may win among the rest,
@@ -81,6 +83,23 @@ static bool has_majority_stopped(const life_t *founder)
     return 2 * stopped > members && record.plan->strategy != TROUPE_SPLIT_DOWN_ALL;
 }
 
+/* The seeds found a cluster when they have all waited together, so they cannot be part of the other. */
+static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
+{
+    const plan_t *plan = record.plan;
+    for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
+        const bool is_named = plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
+        const trp_world_host_t *host = trp_world_host_at(
+            NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
+                           : TRP_WORLD_FIRST_IP + i);
+        const life_t *seed = host != NULL ? record.hosts[host->index].life : NULL;
+        if (seed != NULL && !seed->has_ended && cluster_of(seed) == cluster_of(other)) {
+            return false;
+        }
+    }
+    return record_now() >= founder->began_ms + MEMBERSHIP_REFOUND_MS;
+}
+
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
 {
     if (keeps_all()) {
@@ -88,6 +107,9 @@ static excuse_t founding_excuse(const life_t *founder, const life_t *other)
     }
     if (!has_living_majority(other)) {
         return EXCUSE_NO_MAJORITY;
+    }
+    if (has_waited_for_seeds(founder, other)) {
+        return EXCUSE_NO_SEED;
     }
     return may_not_know(founder, other)
                ? EXCUSE_UNINFORMED
@@ -161,7 +183,6 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     const char *reason = line->fields[0].value;
     host_t *host = &record.hosts[life->host];
     const bool has_lost = strcmp(reason, "split") == 0 || strcmp(reason, "downed") == 0;
-    host->has_lost_once = host->has_lost_once || has_lost;
     if (life->was_up) {
         life->has_lost_split = strcmp(reason, "split") == 0;
         host->remembered = life;
@@ -222,6 +243,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         record.lives[cluster_of(life)]->cluster = cluster_of(member);
     }
     opinion->is_member = true;
+    opinion->up_ms = opinion->is_up ? opinion->up_ms : record_now();
     opinion->is_up =
         event->kind == TROUPE_MEMBER_EVENT_UP || event->kind == TROUPE_MEMBER_EVENT_LEAVING;
     if (member == life && event->kind == TROUPE_MEMBER_EVENT_UP &&
@@ -266,16 +288,23 @@ void membership_check(uint64_t elapsed_ms)
 
 /* ---- convergence ----------------------------------------------------------------------------- */
 
+bool membership_may_linger(const life_t *life)
+{
+    const life_t *next = record.hosts[life->host].life;
+    return keeps_all() && life->has_ended &&
+           (record.hosts[life->host].is_lost || strcmp(life->address, next->address) != 0);
+}
+
 static const char *view_divergence(uint32_t index, uint32_t running)
 {
-    static troupe_member_t members[2 * PLAN_NODES_MAX];
+    static troupe_member_t members[RECORD_LIVES_MAX];
     size_t len = 0;
     MUST(troupe_cluster_members(troupe_sim_node(record.sim, index), members, TRP_ARRAY_LEN(members),
                                 &len));
     uint32_t living = 0;
     for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
         const life_t *life = record_find_life(members[i].uid);
-        if (life != NULL && keeps_all() && record.hosts[life->host].is_lost) {
+        if (life != NULL && membership_may_linger(life)) {
             record_check("convergence", true, EXCUSE_KEEP_ALL);
             continue; /* It stays for a day. */
         }

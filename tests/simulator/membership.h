@@ -16,6 +16,9 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event);
 
 bool membership_are_one_cluster(const life_t *a, const life_t *b);
 
+/* With keep-all, a dead member stays for a day unless a new process has its address. */
+bool membership_may_linger(const life_t *life);
+
 /* Called as time passes. */
 void membership_check(uint64_t elapsed_ms);
 

@@ -14,6 +14,7 @@
 
 #include "base/attr.h"
 #include "base/random.h"
+#include "simulator/cloud.h"
 #include "simulator/database.h"
 #include "simulator/program/program.h"
 
@@ -31,7 +32,7 @@ static const struct {
     {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_KEEP_ALL},
     {"form_quorum", offsetof(plan_t, form_quorum), 1, PLAN_NODES_MAX},
     {"dispatchers", offsetof(plan_t, dispatchers), 1, 8},
-    {"names", offsetof(plan_t, names), 0, PLAN_NAMES_SEEDS_DNS},
+    {"names", offsetof(plan_t, names), 0, PLAN_NAMES_FOREIGN},
     {"peers_file", offsetof(plan_t, peers_file), 0, 1},
     {"store", offsetof(plan_t, store), 0, 1},
     {"program", offsetof(plan_t, program), 0, 1},
@@ -125,6 +126,9 @@ plan_t plan_draw(uint64_t seed)
         trp_fault_kind_t kind = kinds[trp_plan_between(&random, 0, kinds_len - 1)];
         trp_plan_draw_fault(&random, &plan.faults, plan.nodes,
                             plan_allows(&plan, kind) ? kind : TRP_FAULT_PARTITION);
+    }
+    if (seed % 5 < 2) {
+        cloud_draw(&random, &plan);
     }
     draw_store_faults(&random, &plan);
     return plan;

@@ -17,6 +17,8 @@
 #define PLAN_NODES_MAX 7u
 #define PLAN_NAMES_HOSTS 1u     /* Nodes advertise host names, and list their seeds by them. */
 #define PLAN_NAMES_SEEDS_DNS 2u /* One name has the addresses of all nodes. */
+#define PLAN_NAMES_BALANCER 3u  /* The only seed is an address that leads to any node. */
+#define PLAN_NAMES_FOREIGN 4u   /* As 0, but another cluster gets an address that is given up. */
 
 /* The steps of a program. program/program.h explains their VALUE. */
 enum {

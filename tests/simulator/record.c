@@ -9,9 +9,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define RECORD_RECOVERY_MS                                                                         \
-    12000u /* The longest delays of TCP and of the link before they try again. */
-
 record_t record;
 
 uint64_t record_now(void)

@@ -16,10 +16,13 @@
 
 #define RECORD_LIVES_MAX 256u
 #define RECORD_TOPICS 3u
+/* The longest delays of TCP and of the link before they try again. */
+#define RECORD_RECOVERY_MS 12000u
 
 /* What one incarnation has been told about another. */
 typedef struct opinion {
     bool is_member;
+    uint64_t up_ms; /* Since when it is up. */
     bool is_up;
     bool is_down;     /* Or removed. It is final. */
     bool may_be_lost; /* A fault began as the verdict was reached, so it may never have spread. */
@@ -37,6 +40,7 @@ typedef struct life {
     uint32_t index; /* In the record. */
     uint32_t host;
     uint64_t uid;
+    char address[24];
     uint64_t began_ms;
     troupe_node_state_t state;
     bool has_ended; /* It has crashed, or is down or stopping. */
@@ -59,6 +63,7 @@ typedef struct life {
     uint32_t requests_open;
     stream_t streams[RECORD_LIVES_MAX]; /* To each other life. */
     uint64_t published_stamp;           /* Of its latest publish. */
+    bool has_read_back;                 /* An entry that it appended after the last fault. */
 } life_t;
 
 typedef struct host {
@@ -67,8 +72,9 @@ typedef struct host {
     bool is_paused;
     bool is_lost;
     bool has_been_member;     /* Its present process. */
-    bool has_lost_once;       /* It may remember a split, */
-    bool remembers_split;     /* and it must. */
+    bool loses_files;         /* Before its next start. */
+    uint64_t blind_until_ms;  /* Until then a fault may keep it from finding a cluster. */
+    bool remembers_split;     /* It must remember a lost split. */
     const life_t *remembered; /* The life that lost it. */
 } host_t;
 

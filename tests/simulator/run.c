@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "simulator/cloud.h"
 #include "simulator/database.h"
 #include "simulator/flood.h"
 #include "simulator/ledger.h"
@@ -17,8 +18,9 @@
 #define RUN_STEP_MS 250u
 #define RUN_AUDIT_MS 2000u
 #define RUN_CONVERGE_MS 90000u /* After the last fault. */
-#define RUN_OPERATOR_MS 30000u /* Then an operator notices that no cluster is left. */
-#define RUN_SETTLE_MS 6000u    /* The effects of a silenced connection take that long to show. */
+#define RUN_BLACKOUT_MS 20000u /* One that is no longer restarts no node. */
+#define RUN_MILD_CPU_MS 10
+#define RUN_SETTLE_MS 6000u /* The effects of a silenced connection take that long to show. */
 #define RUN_REPEATED_SILENCE_MS 20000u
 #define RUN_MILD_DELAY_MS 60 /* A probe still has its answer in time. */
 
@@ -41,10 +43,20 @@ static run_t run;
 static void run_configure(uint32_t index, troupe_node_options_t *options, void *user)
 {
     const plan_t *plan = record.plan;
+    if (index == plan->nodes) { /* The foreign node. */
+        options->seeds.len = 0;
+        options->store_url = NULL;
+        options->store_create = NULL;
+        options->split_policy =
+            plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_ALL : TROUPE_SPLIT_DEFAULT;
+        options->log_level = TROUPE_LOG_OFF;
+        return;
+    }
     host_t *host = &record.hosts[index];
     life_t *life = record_add_life(index);
     (void)user;
     life->is_uninformed = !host->has_been_member && !host->remembers_split;
+    (void)snprintf(life->address, sizeof(life->address), "%s", options->advertise);
     host->life = life;
     options->seeds = (troupe_string_list_t){run.seeds, plan->seeds};
     if (plan->names == PLAN_NAMES_SEEDS_DNS) {
@@ -67,14 +79,18 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
 static troupe_err_t run_on_create(uint32_t index, troupe_node_t *node, void *user)
 {
     (void)user;
-    record.hosts[index].life->uid = troupe_node_uid(node);
+    if (index < record.plan->nodes) {
+        record.hosts[index].life->uid = troupe_node_uid(node);
+    }
     return TROUPE_OK;
 }
 
 static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user)
 {
-    (void)index;
     (void)user;
+    if (index == record.plan->nodes) {
+        return TROUPE_OK;
+    }
     workload_start(record_find_life(troupe_node_uid(node)), node);
     flood_start(record_find_life(troupe_node_uid(node)), node);
     ledger_start(record_find_life(troupe_node_uid(node)), node);
@@ -84,8 +100,10 @@ static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user
 static void run_on_stop(uint32_t index, troupe_node_t *node, void *user)
 {
     life_t *life = record_find_life(troupe_node_uid(node));
-    (void)index;
     (void)user;
+    if (index == record.plan->nodes) {
+        return;
+    }
     workload_stop(life);
     while (run.audited == life) {
         troupe_sim_sleep(record.sim, 1);
@@ -131,14 +149,31 @@ static void run_judge_silence(uint32_t a, uint32_t b)
     record_allow_down(EXCUSE_SILENCE);
     if (*was_silenced) {
         run_hinder(record_now() + RUN_REPEATED_SILENCE_MS, EXCUSE_SILENCE);
+        record.hosts[a].blind_until_ms = record.hindered_ms + RECORD_RECOVERY_MS;
+        record.hosts[b].blind_until_ms = record.hosts[a].blind_until_ms;
     }
     *was_silenced = true;
 }
 
-static excuse_t run_severity(trp_fault_kind_t kind, int32_t delay_ms)
+/* A short blackout is mild if it is the only fault of its kind, and all nodes are members when it begins. */
+static bool run_is_mild_blackout(const trp_fault_t *fault)
 {
-    if (kind == TRP_FAULT_PARTITION || kind == TRP_FAULT_CUT) {
+    uint32_t len = 0;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        len += record.plan->faults.items[i].kind == TRP_FAULT_BLACKOUT;
+    }
+    return fault->kind == TRP_FAULT_BLACKOUT && len == 1 && fault->duration_ms <= RUN_BLACKOUT_MS &&
+           fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining();
+}
+
+static excuse_t run_severity(const trp_fault_t *fault, int32_t delay_ms)
+{
+    const trp_fault_kind_t kind = fault->kind;
+    if (kind == TRP_FAULT_PARTITION || kind == TRP_FAULT_CUT || kind == TRP_FAULT_BLACKOUT) {
         return EXCUSE_PARTITION;
+    }
+    if (kind == TRP_FAULT_SLOW_CPU) {
+        return excuse_if(fault->value > RUN_MILD_CPU_MS, EXCUSE_SLOW);
     }
     return kind == TRP_FAULT_PAUSE
                ? EXCUSE_PAUSE
@@ -151,20 +186,29 @@ static void run_judge_faults(void)
 {
     int32_t delay_ms = 0;
     excuse_t severe = EXCUSE_NONE;
-    bool is_dns = false;
+    uint32_t misled = 0; /* The hosts whose name service is slow, fails or is wrong. */
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
         if (!run.player.is_active[i]) {
             continue;
         }
         delay_ms += fault->kind == TRP_FAULT_DELAY ? fault->value : 0;
-        severe = excuse_either(severe, run_severity(fault->kind, delay_ms));
-        is_dns = is_dns || fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL;
+        const excuse_t excuse = run_severity(fault, delay_ms);
+        severe = excuse_either(severe, excuse);
+        record_allow_down(excuse_if(!run_is_mild_blackout(fault), excuse));
+        const bool is_dns =
+            fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL ||
+            fault->kind == TRP_FAULT_DNS_STALE || fault->kind == TRP_FAULT_DNS_MISSING;
+        misled |= is_dns ? fault->from : 0;
     }
-    run_hinder(record_now(), excuse_either(severe, excuse_if(is_dns, EXCUSE_DNS)));
-    record_allow_down(severe);
+    run_hinder(record_now(), excuse_either(severe, excuse_if(misled != 0, EXCUSE_DNS)));
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0) {
+            record.hosts[i].blind_until_ms = record_now() + RECORD_RECOVERY_MS;
+        }
+    }
     /* A name service matters only to a node that has still to find the others. */
-    record_allow_down(excuse_if(is_dns && is_anybody_joining(), EXCUSE_DNS));
+    record_allow_down(excuse_if(misled != 0 && is_anybody_joining(), EXCUSE_DNS));
 }
 
 /* Only a majority strategy survives a crash for certain, and only while the others stay. */
@@ -189,7 +233,7 @@ static bool has(uint32_t nodes, uint32_t index)
 static void run_on_ended(const trp_fault_t *fault, uint32_t index)
 {
     host_t *host = &record.hosts[index];
-    run_judge_end(fault->kind != TRP_FAULT_STOP);
+    run_judge_end(fault->kind != TRP_FAULT_STOP && fault->kind != TRP_FAULT_SCALE);
     host->life->has_ended = true;
     host->is_running = false;
     /* The memory of a split is certain to be in the file only after an orderly end. */
@@ -206,6 +250,10 @@ static void run_on_begin(const trp_fault_t *fault)
     }
     database_on_begin(fault);
     for (uint32_t from = 0; from < record.plan->nodes; from++) {
+        if (has(fault->from, from) &&
+            (fault->kind == TRP_FAULT_REPLACE || fault->kind == TRP_FAULT_SCALE)) {
+            record.hosts[from].loses_files = true;
+        }
         record.hosts[from].is_lost |= has(fault->from, from) && fault->kind == TRP_FAULT_LOSS;
         for (uint32_t to = 0; to < record.plan->nodes && has(fault->from, from); to++) {
             if (has(fault->to, to) && fault->kind == TRP_FAULT_SILENCE) {
@@ -221,9 +269,11 @@ static void run_keep_process(uint32_t index)
     host_t *host = &record.hosts[index];
     if (!host->is_running && trp_plan_should_run(&run.player, index)) {
         host->has_been_member = false;
-        host->remembers_split = host->remembers_split && record.plan->peers_file;
+        host->remembers_split =
+            host->remembers_split && record.plan->peers_file && !host->loses_files;
         troupe_err_t err = troupe_sim_start(record.sim, index);
         host->is_running = err == TROUPE_OK;
+        host->loses_files = host->loses_files && !host->is_running;
         MUST(err == TROUPE_EBUSY ? TROUPE_OK : err);
     }
     host->is_paused = trp_plan_has(&run.player, TRP_FAULT_PAUSE, index);
@@ -246,6 +296,7 @@ static uint64_t run_apply(void)
             run_keep_process(i);
         }
     }
+    cloud_run_foreign();
     run_judge_faults();
     return next;
 }
@@ -255,7 +306,9 @@ static uint64_t run_apply(void)
 static void run_audit(uint32_t index)
 {
     troupe_node_t *node = troupe_sim_node(record.sim, index);
-    if (node != NULL && !record.hosts[index].is_paused) {
+    if (node != NULL && trp_plan_has(&run.player, TRP_FAULT_SLOW_CPU, index)) {
+        record_check("balance", false, EXCUSE_SLOW);
+    } else if (node != NULL && !record.hosts[index].is_paused) {
         run.audited = record.hosts[index].life;
         workload_audit(index, node);
         run.audited = NULL;
@@ -279,28 +332,9 @@ static bool run_step(void)
     return next != UINT64_MAX;
 }
 
-/* Nodes that lost a split wait for an operator if a member that they knew is gone for good. */
-static void run_call_operator(void)
-{
-    bool has_loss = false;
-    troupe_node_t *waiting = NULL;
-    for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        const host_t *host = &record.hosts[i];
-        has_loss = has_loss || host->is_lost;
-        if (!host->is_lost && host->has_lost_once) {
-            waiting = troupe_sim_node(record.sim, i);
-        }
-    }
-    if (has_loss && waiting != NULL && count_up() == 0) {
-        record_check("convergence", true, EXCUSE_OPERATOR);
-        (void)!troupe_cluster_found(waiting);
-    }
-}
-
 static void run_converge(void)
 {
     const uint64_t begin = record_now();
-    bool has_called = false;
     const char *problem = "";
     while (problem != NULL) {
         (void)run_step();
@@ -308,14 +342,14 @@ static void run_converge(void)
         record.is_quiet = record.is_quiet || problem == NULL;
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
-        if (record_check("convergence", problem != NULL && record_now() > begin + RUN_CONVERGE_MS,
-                         EXCUSE_NONE)) {
+        const bool is_late = problem != NULL && record_now() > begin + RUN_CONVERGE_MS;
+        if (is_late && cloud_must_wait()) {
+            record_check("convergence", true, EXCUSE_OPERATOR);
+            return;
+        }
+        if (record_check("convergence", is_late, EXCUSE_NONE)) {
             record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
                         problem);
-        }
-        if (!has_called && record_now() > begin + RUN_OPERATOR_MS) {
-            has_called = true;
-            run_call_operator();
         }
     }
 }
@@ -324,7 +358,8 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
 {
     const troupe_sim_options_t options = {.size = sizeof(options),
                                           .seed = plan->seed,
-                                          .nodes = plan->nodes,
+                                          .nodes =
+                                              plan->nodes + (plan->names == PLAN_NAMES_FOREIGN),
                                           .use_names = plan->names == PLAN_NAMES_HOSTS,
                                           .rejoin = true,
                                           .configure = run_configure,
@@ -338,8 +373,9 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     uint64_t settled_ms = 0;
     for (uint32_t i = 0; i < plan->nodes; i++) {
         (void)snprintf(run.addresses[i], sizeof(run.addresses[i]),
-                       plan->names ? "node%u:7000" : "10.0.0.%u:7000", plan->names ? i : i + 1);
-        run.seeds[i] = run.addresses[i];
+                       options.use_names ? "node%u:7000" : "10.0.0.%u:7000",
+                       options.use_names ? i : i + 1);
+        run.seeds[i] = plan->names == PLAN_NAMES_BALANCER ? "10.1.0.1:7000" : run.addresses[i];
     }
     for (uint32_t i = 0; i < plan->faults.len; i++) {
         const uint64_t at = (uint64_t)plan->faults.items[i].at_ms + RUN_SETTLE_MS;

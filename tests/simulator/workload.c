@@ -18,6 +18,8 @@
 #define WORKLOAD_LATE_MS 1000u /* A result may come so long after its deadline. */
 /* A silent connection is noticed within 5 s. Then it is dialled again. */
 #define WORKLOAD_DELIVERY_MS 8000u
+/* By then a member has either told of its subscriptions, or is known to lack a link. */
+#define WORKLOAD_KNOWN_MS 20000u
 #define WORKLOAD_LARGE_SIZE 70000u /* It crosses a link in chunks. */
 #define WORKLOAD_REQUESTS_MAX 65536u
 #define WORKLOAD_ENTRIES_MAX 4096u
@@ -35,7 +37,7 @@ typedef struct note {
     uint32_t kind;
     uint32_t sender; /* Its life. */
     uint64_t stamp;  /* Counts all that the sender sends. */
-    uint64_t number; /* TELL: counts the tells to this receiver. ASK: the request. */
+    uint64_t number; /* TELL: counts the tells to this receiver. ASK: the request. An entry: 1 after the last fault. */
     uint64_t sent_ms;
 } note_t;
 
@@ -62,6 +64,7 @@ typedef struct worker {
     uint32_t first_open;          /* No earlier request of this worker is open. */
     bool knows[RECORD_LIVES_MAX]; /* It has had a publish of that life. */
     troupe_history_position_t position;
+    note_t confirming; /* The confirmed publish that has no answer yet; else its stamp is 0. */
 } worker_t;
 
 static request_t requests[WORKLOAD_REQUESTS_MAX];
@@ -246,19 +249,40 @@ static void worker_publish(troupe_actor_t *self, worker_t *worker, uint64_t topi
     worker->life->published_stamp = note.stamp;
 }
 
-static void worker_act(troupe_actor_t *self, worker_t *worker)
+/* One at a time, to the topic that every worker subscribes to. */
+static void worker_confirm(troupe_actor_t *self, worker_t *worker)
+{
+    const troupe_confirm_options_t options = {.size = sizeof(options)};
+    troupe_body_t *body = NULL;
+    if (worker->confirming.stamp != 0) {
+        return;
+    }
+    worker->confirming = worker_note(worker, NOTE_PUBLISH, 0);
+    MUST(troupe_body_create(self, worker->note_type, &worker->confirming, sizeof(note_t), &body));
+    MUST(troupe_publish_confirmed(self, worker->life->topics[0], &options, body));
+    troupe_body_unref(&body);
+}
+
+static void worker_append(troupe_actor_t *self, worker_t *worker)
 {
     static const troupe_history_retention_t retention = {.len_max = 8};
+    note_t note = worker_note(worker, NOTE_PUBLISH, record.is_quiet);
+    MUST(troupe_history_append(self, history_name, &retention, worker->note_type, &note,
+                               sizeof(note)));
+}
+
+static void worker_act(troupe_actor_t *self, worker_t *worker)
+{
     const life_t *peer = worker_pick_peer(worker);
     const uint64_t choice = trp_random_below(&worker->random, 64);
-    if (choice < 12) {
+    if (choice < 4) {
+        worker_confirm(self, worker);
+    } else if (choice < 12) {
         worker_publish(self, worker, choice % RECORD_TOPICS);
     } else if (choice < 18) {
         worker_toggle(self, worker->life, 1 + choice % (RECORD_TOPICS - 1));
     } else if (choice < 21) {
-        note_t note = worker_note(worker, NOTE_PUBLISH, 0);
-        MUST(troupe_history_append(self, history_name, &retention, worker->note_type, &note,
-                                   sizeof(note)));
+        worker_append(self, worker);
     } else if (choice < 33) {
         worker_call(self, worker);
     } else if (peer != NULL && choice < 45) {
@@ -273,6 +297,9 @@ static void worker_tick(troupe_actor_t *self, worker_t *worker)
 {
     requests_check(worker);
     worker->ticked_ns = troupe_now(self);
+    if (record.is_quiet && !worker->life->has_read_back) {
+        worker_append(self, worker);
+    }
     if (record.is_quiet || worker->life->published_stamp == 0) {
         worker_publish(self, worker, 0);
     } else {
@@ -319,6 +346,24 @@ static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t 
     }
 }
 
+/* A success says that no member was missed. */
+static void worker_on_published(worker_t *worker, const troupe_published_t *published)
+{
+    const life_t *life = worker->life;
+    uint64_t members = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const opinion_t *opinion = &life->opinions[i];
+        members += opinion->is_up && !opinion->is_down && are_well(life, record.lives[i]) &&
+                   opinion->up_ms + WORKLOAD_KNOWN_MS < worker->confirming.sent_ms;
+    }
+    if (record_check("no-loss", published->error == TROUPE_OK && published->subscribers < members,
+                     EXCUSE_NONE)) {
+        record_fail("no-loss", "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members",
+                    life->host, published->subscribers, members);
+    }
+    worker->confirming.stamp = 0;
+}
+
 static void check_position(troupe_history_position_t position, const note_t *note)
 {
     for (uint32_t i = entries_len; i > 0; i--) {
@@ -347,7 +392,9 @@ static void worker_on_history(worker_t *worker, const troupe_history_event_t *ev
             record_fail("history", "node %u gets entry %" PRIu64 " after %" PRIu64,
                         worker->life->host, event->position.seq, worker->position.seq);
         }
-        check_position(event->position, event->body);
+        const note_t *note = event->body;
+        check_position(event->position, note);
+        worker->life->has_read_back |= note->sender == worker->life->index && note->number != 0;
     }
     worker->position = event->position;
 }
@@ -364,6 +411,8 @@ static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
         worker_on_note(self, worker, message->body);
     } else if (message->type.id == worker->event_type.id) {
         membership_on_event(worker->life, message->body);
+    } else if (message->type.id == TROUPE_TYPE_PUBLISHED.id) {
+        worker_on_published(worker, message->body);
     } else if (troupe_history_read(self, message, &event)) {
         worker_on_history(worker, &event);
     } else if (!worker->life->has_ended) {
@@ -463,7 +512,9 @@ static bool knows_subscribers(const life_t *life, uint32_t topic)
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         const host_t *host = &record.hosts[i];
         living += !host->is_lost && host->life->is_subscribed[topic];
-        lost += host->is_lost && record.plan->strategy == TROUPE_SPLIT_KEEP_ALL;
+    }
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        lost += membership_may_linger(record.lives[i]);
     }
     MUST(troupe_topic_count(troupe_sim_node(record.sim, life->host), life->topics[topic], &info));
     const uint64_t known = info.subscribers_here + info.subscribers_others;
@@ -497,6 +548,9 @@ static const char *life_divergence(const life_t *life)
     }
     if (!knows_servants(life)) {
         return "lacks a servant";
+    }
+    if (!life->has_read_back) {
+        return "appends to a history, but reads no entry";
     }
     if (converged_stamps[life->index] == 0) {
         converged_stamps[life->index] = life->published_stamp + 1;
