@@ -5,12 +5,22 @@
 
 #include "testkit/alarm.h"
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "testkit/world.h"
 
+#define ALARM_FAN_OUT 4u
+
+/* A place of the heap repeats its alarm's key, so that comparing touches no alarm: a large cluster has a million. */
+typedef struct alarm_item {
+    uint64_t at;
+    uint64_t order;
+    trp_sim_alarm_t *alarm;
+} alarm_item_t;
+
 typedef struct alarm_heap {
-    trp_sim_alarm_t **items; /* From 1 to `len`. */
+    alarm_item_t *items;
     size_t len;
     size_t capacity;
     uint64_t next_order;
@@ -18,48 +28,50 @@ typedef struct alarm_heap {
 
 static alarm_heap_t alarm_heap;
 
-static bool alarm_is_before(const trp_sim_alarm_t *a, const trp_sim_alarm_t *b)
+static bool alarm_is_before(const alarm_item_t *a, const alarm_item_t *b)
 {
     return a->at != b->at ? a->at < b->at : a->order < b->order;
 }
 
-static void alarm_put(trp_sim_alarm_t *alarm, size_t place)
+static void alarm_put(const alarm_item_t *item, size_t index)
 {
-    alarm_heap.items[place] = alarm;
-    alarm->place = place;
+    alarm_heap.items[index] = *item;
+    item->alarm->place = index + 1;
 }
 
-/* Fills the hole at `place` with the alarm, and moves it up or down to where it belongs. */
-static void alarm_sift(trp_sim_alarm_t *alarm, size_t place)
+/* Fills the hole at `index` with the item, and moves it up or down to where it belongs. */
+static void alarm_sift(alarm_item_t item, size_t index)
 {
-    trp_sim_alarm_t **items = alarm_heap.items;
-    while (place > 1 && alarm_is_before(alarm, items[place / 2])) {
-        alarm_put(items[place / 2], place);
-        place /= 2;
+    const alarm_item_t *items = alarm_heap.items;
+    while (index > 0 && alarm_is_before(&item, &items[(index - 1) / ALARM_FAN_OUT])) {
+        alarm_put(&items[(index - 1) / ALARM_FAN_OUT], index);
+        index = (index - 1) / ALARM_FAN_OUT;
     }
-    for (size_t child = 2 * place; child <= alarm_heap.len; child = 2 * place) {
-        if (child < alarm_heap.len && alarm_is_before(items[child + 1], items[child])) {
-            child++;
+    for (size_t first; (first = ALARM_FAN_OUT * index + 1) < alarm_heap.len;) {
+        size_t child = first;
+        for (size_t i = first + 1; i < first + ALARM_FAN_OUT && i < alarm_heap.len; i++) {
+            child = alarm_is_before(&items[i], &items[child]) ? i : child;
         }
-        if (!alarm_is_before(items[child], alarm)) {
+        if (!alarm_is_before(&items[child], &item)) {
             break;
         }
-        alarm_put(items[child], place);
-        place = child;
+        alarm_put(&items[child], index);
+        index = child;
     }
-    alarm_put(alarm, place);
+    alarm_put(&item, index);
 }
 
 void trp_sim_alarm_set(trp_sim_alarm_t *alarm, uint64_t at, trp_sim_alarm_fn fire)
 {
-    alarm->at = at;
-    alarm->order = alarm_heap.next_order++;
     alarm->fire = fire;
     if (alarm->place == 0) {
         alarm->place = ++alarm_heap.len;
-        alarm_heap.items = trp_world_grow(alarm_heap.items, alarm_heap.len, &alarm_heap.capacity);
+        if (TRP_ARRAY_RESERVE(alarm_heap.items, alarm_heap.capacity, alarm_heap.len, 64) !=
+            TROUPE_OK) {
+            trp_world_abort("out of memory");
+        }
     }
-    alarm_sift(alarm, alarm->place);
+    alarm_sift((alarm_item_t){at, alarm_heap.next_order++, alarm}, alarm->place - 1);
 }
 
 void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
@@ -67,9 +79,9 @@ void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
     if (alarm->place == 0) {
         return;
     }
-    trp_sim_alarm_t *last = alarm_heap.items[alarm_heap.len--];
-    if (last != alarm) {
-        alarm_sift(last, alarm->place);
+    const alarm_item_t last = alarm_heap.items[--alarm_heap.len];
+    if (last.alarm != alarm) {
+        alarm_sift(last, alarm->place - 1);
     }
     alarm->place = 0;
 }
@@ -77,12 +89,12 @@ void trp_sim_alarm_cancel(trp_sim_alarm_t *alarm)
 uint64_t trp_sim_alarms_fire(void)
 {
     while (alarm_heap.len > 0) {
-        trp_sim_alarm_t *alarm = alarm_heap.items[1];
-        if (alarm->at > trp_world.now) {
-            return alarm->at;
+        const alarm_item_t first = alarm_heap.items[0];
+        if (first.at > trp_world.now) {
+            return first.at;
         }
-        trp_sim_alarm_cancel(alarm);
-        alarm->fire(alarm);
+        trp_sim_alarm_cancel(first.alarm);
+        first.alarm->fire(first.alarm);
     }
     return TRP_CLOCK_NEVER;
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Alarms in virtual time: a binary heap by time, and by order of setting for equal times. An alarm is
+/* Alarms in virtual time: a heap by time, and by order of setting for equal times. An alarm is
  * embedded in its owner, and zeroed memory is an alarm that is not set.
  *
  * Thread rule: the simulation's thread. */
@@ -18,8 +18,6 @@ typedef struct trp_sim_alarm trp_sim_alarm_t;
 typedef void (*trp_sim_alarm_fn)(trp_sim_alarm_t *alarm);
 
 struct trp_sim_alarm {
-    uint64_t at;
-    uint64_t order;
     size_t place; /* In the heap, from 1; 0: not set. */
     trp_sim_alarm_fn fire;
 };

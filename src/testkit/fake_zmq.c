@@ -163,16 +163,23 @@ void *trp_fake_zmq_socket(void *context, int type)
     return socket;
 }
 
+/* Parts a socket, which may be NULL, from its monitor. */
+static void mock_unpair(trp_mock_socket_t *socket)
+{
+    if (socket != NULL && socket->monitor != NULL) {
+        socket->monitor->watched = NULL;
+        socket->monitor = NULL;
+    }
+}
+
 TRP_FAKE(zmq_close);
 int trp_fake_zmq_close(void *handle)
 {
     trp_mock_socket_t *socket = handle;
     trp_connections_end_socket(socket);
     trp_list_remove(&socket->link);
-    TRP_LIST_FOREACH (at, &socket->context->sockets) {
-        trp_mock_socket_t *other = TRP_CONTAINER_OF(at, trp_mock_socket_t, link);
-        other->monitor = other->monitor == socket ? NULL : other->monitor;
-    }
+    mock_unpair(socket);
+    mock_unpair(socket->watched);
     if (socket->listener != NULL) {
         trp_descriptor_close(socket->listener);
     }
@@ -241,7 +248,7 @@ int trp_fake_zmq_socket_monitor(void *handle, const char *name, int events)
     trp_mock_socket_t *socket = handle;
     (void)trp_text_copy(socket->monitor_name, sizeof(socket->monitor_name),
                         name != NULL ? name : "");
-    socket->monitor = NULL;
+    mock_unpair(socket);
     socket->events = events;
     return 0;
 }
@@ -260,12 +267,16 @@ int trp_fake_zmq_bind(void *handle, const char *endpoint)
 
 TRP_FAKE_FAILS(zmq_unbind, ENOENT); /* Only a new CURVE key needs it. */
 
+/* The socket that is looked for is one of the newest. */
 static int mock_connect_monitor(trp_mock_socket_t *monitor, const char *name)
 {
-    TRP_LIST_FOREACH (at, &monitor->context->sockets) {
+    trp_list_t *sockets = &monitor->context->sockets;
+    for (trp_node_link_t *at = sockets->head.prev; at != &sockets->head; at = at->prev) {
         trp_mock_socket_t *socket = TRP_CONTAINER_OF(at, trp_mock_socket_t, link);
         if (strcmp(socket->monitor_name, name) == 0) {
+            mock_unpair(socket);
             socket->monitor = monitor;
+            monitor->watched = socket;
             return 0;
         }
     }

@@ -67,9 +67,10 @@ typedef struct trp_mock_socket {
     int events; /* Those that are sent to `monitor`. */
     char monitor_name[TRP_MOCK_NAME_SIZE];
     struct trp_mock_socket *monitor;
+    struct trp_mock_socket *watched; /* The socket whose monitor this one is. */
 
     trp_node_link_t bound_link;          /* ROUTER: in the list of those that listen. */
-    trp_list_t accepted; /* ROUTER: its ends of connections. */
+    trp_list_t accepted;                 /* ROUTER: its ends of connections. */
     bool is_sending;                     /* ROUTER: it has been given a routing id. */
     struct trp_mock_connection_end *end; /* Where a send goes; NULL: nowhere. */
 } trp_mock_socket_t;
