@@ -20,6 +20,11 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} cannot reach some members."}
+      - alert: TroupeMemberUnlinked
+        expr: troupe_members_unlinked > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has no link to some members, so messages between them wait."}
       - alert: TroupeNodeRestarting
         expr: changes(troupe_start_time_seconds[15m]) > 2
         labels: {severity: warning}

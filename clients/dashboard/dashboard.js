@@ -15,7 +15,8 @@ const TIMEOUT_MS = 5000;
 const HISTORY = 300; // Points of a chart.
 const ROWS = 10;
 const FINDINGS = 5;
-const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "down", "unavailable"]);
+const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
+    "unavailable"]);
 
 const exact = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -206,6 +207,8 @@ function diagnose(members) {
     const receivers = gather(members, "mailboxes", "mail").filter((row) => BAD_STATES.has(row.state));
     return [
         ...members.filter((member) => member.state === "unreachable").map((member) => `${label(member)} is unreachable.`),
+        ...members.filter((member) => member.state === "unlinked")
+            .map((member) => `${label(member)} has no link to this node.`),
         ...gather(members, "blocking", "held_ms").map((row) => `${row.path} on ${row.node} has blocked its ` +
             `dispatcher for ${Math.round(row.held_ms / 1000)} s.`),
         ...stores(members).filter((row) => row.state === "unavailable")

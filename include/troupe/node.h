@@ -183,6 +183,13 @@ typedef struct troupe_node_options {
     /* The store of durable entities and topics (<troupe/store.h>). Since 0.2. */
     const char *store_url; /* A SQLite file, or "postgresql://..."; NULL: there is no store. */
     troupe_store_create_fn store_create; /* NULL: the URL chooses the engine. */
+
+    /* How long all seeds wait together before they found a cluster, whatever they remember; 0: 15,000. Since 0.3. */
+    uint32_t refound_after_ms;
+    /* How long a node that hears no member waits before it judges a split; 0: ten times stable_after_ms. Since 0.3. */
+    uint32_t blackout_ms;
+    bool strict_founding; /* Only an operator overrules the memory of a lost split. Since 0.3. */
+    uint8_t cluster_reserved[7];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

@@ -93,6 +93,17 @@ TROUPE_API troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
                                        const void *body, size_t size, uint32_t timeout_ms,
                                        troupe_reply_fn on_reply, void *context);
 
+#define TROUPE_PUBLISH_MISSED_MAX 16
+
+/* The answer to a confirmed publish with `wants_report`. `missed` has the uids of the first members whose subscribers it
+ * may have missed. With keep-all, a member that this side goes on without is named, but is no error if another
+ * subscriber took the message. Since 0.3. */
+typedef struct troupe_publish_report {
+    troupe_published_t published;
+    uint64_t missed_len;
+    uint64_t missed[TROUPE_PUBLISH_MISSED_MAX];
+} troupe_publish_report_t;
+
 TROUPE_END_DECLS
 
 #endif

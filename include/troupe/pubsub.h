@@ -100,8 +100,7 @@ typedef enum troupe_routing {
     TROUPE_ROUTING_HASH = 3,
 } troupe_routing_t;
 
-/* Sends to one member of each group of the topic. `routing` and `key` choose; key 0 with
- * TROUPE_ROUTING_HASH is a key like any other. */
+/* Sends to one member of each group of the topic. `routing` and `key` choose; 0 is a key like any other. */
 TROUPE_API troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t topic,
                                                  troupe_routing_t routing, uint64_t key,
                                                  troupe_body_t *body);
@@ -114,11 +113,12 @@ typedef struct troupe_confirm_options {
     bool to_groups;           /* To one member of each group, not to the plain subscribers. */
     troupe_routing_t routing; /* With to_groups. */
     uint64_t key;
+    uint64_t wants_report; /* Not 0: the answer is a troupe_publish_report_t. Since 0.3. */
 } troupe_confirm_options_t;
 
 #define TROUPE_CONFIRM_OPTIONS_INIT                                                                \
     {                                                                                              \
-        sizeof(troupe_confirm_options_t), 0, 0, 0, false, TROUPE_ROUTING_DEFAULT, 0                \
+        sizeof(troupe_confirm_options_t), 0, 0, 0, false, TROUPE_ROUTING_DEFAULT, 0, 0             \
     }
 
 /* Publishes in order with other publishes, and answers with one TROUPE_TYPE_PUBLISHED message.
@@ -129,7 +129,7 @@ TROUPE_API troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_to
                                                  const troupe_confirm_options_t *options,
                                                  troupe_body_t *body);
 
-/* The answer to a confirmed publish. */
+/* The answer to a confirmed publish. Its error is EUNREACHABLE if this node has long had no link to a member. */
 typedef struct troupe_published {
     uint64_t tag;
     uint64_t subscribers; /* Mailboxes that took it. */

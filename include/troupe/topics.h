@@ -34,8 +34,9 @@ TROUPE_API troupe_err_t troupe_port_publish_with(troupe_port_t *port, troupe_top
                                                  troupe_type_t type, const void *body, size_t size,
                                                  uint32_t timeout_ms);
 
-/* Publishes as troupe_publish_confirmed, and waits for the answer. Returns the answer's error: OK, ENOSUBSCRIBER or
- * ETIMEOUT. `options` and `ret_published` may be NULL. */
+/* Publishes as troupe_publish_confirmed, and waits for the answer. Returns the answer's error: OK, ENOSUBSCRIBER,
+ * EUNREACHABLE or ETIMEOUT. `options` and `ret_published` may be NULL. With `wants_report`, `ret_published` must be the
+ * first field of a troupe_publish_report_t, which is filled as a whole. */
 TROUPE_API troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t topic,
                                                       const troupe_confirm_options_t *options,
                                                       troupe_type_t type, const void *body,

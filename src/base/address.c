@@ -69,6 +69,7 @@ void trp_address_look_up(const char *host, uint16_t port, int first_family,
     struct addrinfo *found = NULL;
     int error = getaddrinfo(host, NULL, &hints, &found);
     list->len = 0;
+    list->is_denied = error == EAI_NONAME || error == EAI_NODATA;
     if (error != 0) {
         list->problem = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
         return;

@@ -33,6 +33,7 @@ typedef struct trp_address_list {
     char items[TRP_ADDRESS_LIST_LEN_MAX][TRP_ADDRESS_NUMERIC_SIZE];
     uint32_t len;
     const char *problem; /* Static; NULL if the lookup has succeeded. */
+    bool is_denied;      /* The name service has answered that the name does not exist. */
 } trp_address_list_t;
 
 /* Looks up the numeric addresses of a host, and blocks meanwhile. Those of `first_family` come first. With AF_UNSPEC,

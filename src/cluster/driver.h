@@ -40,6 +40,8 @@ typedef struct trp_cluster_hooks {
                        const char *text);
     /* The promise has changed. Save trp_cluster_last_view, and then call trp_cluster_promise_saved. */
     void (*on_promise)(void *context, trp_dispatcher_t *d);
+    /* This node's link to a member has been missing for long, or is back. */
+    void (*on_link)(void *context, const troupe_member_t *member, trp_member_link_t link);
 } trp_cluster_hooks_t;
 
 typedef struct trp_cluster_driver_options {
@@ -78,8 +80,9 @@ bool trp_cluster_knows_settled(trp_cluster_t *cluster);
 /* A member that was held may become up. */
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster);
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len);
-/* The seeds as they are listed now, at least one. */
-troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len);
+/* The seeds as they are listed now, at least one. `unnamed` has a bit for each whose name does not exist. */
+troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len,
+                               uint64_t unnamed);
 /* EEXIST. */
 troupe_err_t trp_cluster_found(trp_cluster_t *cluster);
 /* See trp_cluster_core_promise_saved. */
@@ -100,6 +103,8 @@ const char *trp_cluster_visit_seeds(trp_cluster_t *cluster, trp_cluster_seed_fn 
                                     void *context);
 /* See trp_cluster_core_last_view. */
 bool trp_cluster_last_view(trp_cluster_t *cluster, trp_last_view_t *ret_view);
+/* See trp_cluster_core_mark. */
+uint64_t trp_cluster_mark(trp_cluster_t *cluster);
 /* 0: nobody. */
 uint64_t trp_cluster_leader(trp_cluster_t *cluster);
 uint64_t trp_cluster_oldest(trp_cluster_t *cluster);

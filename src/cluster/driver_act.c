@@ -52,7 +52,8 @@ static void act_connect(trp_cluster_t *cluster, const trp_output_t *output)
         act_dial(cluster, output->address);
         return;
     }
-    (void)!trp_link_dial(cluster->link, output->address, output->uid);
+    (void)!trp_link_dial_with_key(cluster->link, output->address, output->uid,
+                                  output->who != NULL ? output->who->key : "");
 }
 
 static bool act_is_sought(trp_cluster_t *cluster, const char *address)
@@ -134,6 +135,16 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     trp_subscribers_tell(cluster, d, &event);
 }
 
+static void act_link(trp_cluster_t *cluster, const trp_output_t *output)
+{
+    const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
+    troupe_member_t member = {0};
+    act_fill_member(cluster, output, &member);
+    if (hooks->on_link != NULL) {
+        hooks->on_link(hooks->context, &member, (trp_member_link_t)output->count);
+    }
+}
+
 static void act_stop_self(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output)
 {
     const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
@@ -165,6 +176,8 @@ static troupe_log_level_t act_note_level(trp_cluster_note_t note)
     case TRP_NOTE_WAITING_SEED:
     case TRP_NOTE_TWO_MEMBERS:
     case TRP_NOTE_FULL:
+    case TRP_NOTE_UNLINKED:
+    case TRP_NOTE_REFOUNDED:
         break;
     }
     return TROUPE_LOG_WARN;
@@ -223,6 +236,12 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
         break;
     case TRP_OUTPUT_CONNECT:
         act_connect(cluster, output);
+        break;
+    case TRP_OUTPUT_RECHECK:
+        trp_link_recheck(cluster->link, output->address);
+        break;
+    case TRP_OUTPUT_LINK:
+        act_link(cluster, output);
         break;
     case TRP_OUTPUT_HANGUP:
         act_hangup(cluster, output->address);

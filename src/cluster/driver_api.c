@@ -91,6 +91,10 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
     case TRP_LINK_EVENT_DIALLED:
         trp_cluster_core_peer_alias(core, now, event->uid, event->address);
         break;
+    case TRP_LINK_EVENT_MEMBER:
+        trp_cluster_core_member_seen(core, now, event->uid, event->cluster,
+                                     event->address[0] != '\0' ? event->address : NULL);
+        break;
     case TRP_LINK_EVENT_LOST:
     case TRP_LINK_EVENT_BYE:
     case TRP_LINK_EVENT_REPLACED:
@@ -143,6 +147,7 @@ static bool driver_next(trp_cluster_t *cluster, trp_output_t *output, uint64_t *
     pthread_mutex_lock(&cluster->mutex);
     if (cluster->core != NULL && !cluster->is_stopped) {
         is_there = trp_cluster_core_next(cluster->core, output);
+        trp_link_set_member(cluster->link, trp_cluster_core_id(cluster->core));
         *ret_wakeup = trp_cluster_core_wakeup(cluster->core);
     }
     pthread_mutex_unlock(&cluster->mutex);
@@ -366,8 +371,6 @@ void trp_cluster_destroy(trp_cluster_t **cluster_p)
 /* ---- words from other threads ----------------------------------------------------------------- */
 
 typedef void (*driver_wish_fn)(trp_cluster_core_t *core, uint64_t now);
-typedef void (*driver_seek_fn)(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
-                               size_t len);
 
 static troupe_err_t driver_wish(trp_cluster_t *cluster, driver_wish_fn wish)
 {
@@ -376,18 +379,6 @@ static troupe_err_t driver_wish(trp_cluster_t *cluster, driver_wish_fn wish)
         return TROUPE_ENOTREADY;
     }
     wish(core, trp_clock_now());
-    driver_leave(cluster);
-    return driver_poll(cluster);
-}
-
-static troupe_err_t driver_seek(trp_cluster_t *cluster, const char *const *addresses, size_t len,
-                                driver_seek_fn seek)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return TROUPE_ENOTREADY;
-    }
-    seek(core, trp_clock_now(), addresses, len);
     driver_leave(cluster);
     return driver_poll(cluster);
 }
@@ -404,12 +395,29 @@ troupe_err_t trp_cluster_ready(trp_cluster_t *cluster)
 
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len)
 {
-    return driver_seek(cluster, addresses, len, trp_cluster_core_join);
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    trp_cluster_core_join(core, trp_clock_now(), addresses, len);
+    driver_leave(cluster);
+    return driver_poll(cluster);
 }
 
-troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len)
+troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len,
+                               uint64_t unnamed)
 {
-    return driver_seek(cluster, addresses, len, trp_cluster_core_seeds);
+    TRP_ASSERT(len <= 64);
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    trp_cluster_core_seeds(core, trp_clock_now(), addresses, len);
+    for (size_t i = 0; i < len; i++) {
+        trp_cluster_core_seed_unnamed(core, addresses[i], (unnamed >> i & 1) != 0);
+    }
+    driver_leave(cluster);
+    return driver_poll(cluster);
 }
 
 void trp_cluster_promise_saved(trp_cluster_t *cluster, uint64_t uid)
@@ -530,6 +538,17 @@ bool trp_cluster_last_view(trp_cluster_t *cluster, trp_last_view_t *ret_view)
     bool has_lost = trp_cluster_core_last_view(core, ret_view);
     driver_leave(cluster);
     return has_lost;
+}
+
+uint64_t trp_cluster_mark(trp_cluster_t *cluster)
+{
+    const trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return 0;
+    }
+    uint64_t mark = trp_cluster_core_mark(core);
+    driver_leave(cluster);
+    return mark;
 }
 
 uint64_t trp_cluster_leader(trp_cluster_t *cluster)

@@ -49,6 +49,8 @@ _Static_assert((int)TROUPE_SPLIT_STATIC_QUORUM == (int)TRP_QUORUM_STATIC, "same 
 _Static_assert((int)TROUPE_SPLIT_KEEP_OLDEST == (int)TRP_QUORUM_OLDEST, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_DOWN_ALL == (int)TRP_QUORUM_DOWN_ALL, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_KEEP_ALL == (int)TRP_QUORUM_KEEP_ALL, "same numbers");
+_Static_assert((int)TRP_MEMBER_UNLINKED == (int)TRP_MISSING_UNLINKED, "same numbers");
+_Static_assert((int)TRP_MEMBER_ABSENT == (int)TRP_MISSING_ABSENT, "same numbers");
 
 /* ---- topics: on the system dispatcher ----------------------------------------------------------- */
 
@@ -90,6 +92,14 @@ static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_eve
     }
 }
 
+static void cluster_on_link(void *context, const troupe_member_t *member, trp_member_link_t link)
+{
+    trp_node_cluster_t *own = context;
+    if (own->node->pubsub != NULL && cluster_takes_part(own, member)) {
+        trp_pubsub_node_link(own->node->pubsub, member->uid, (trp_missing_kind_t)link);
+    }
+}
+
 static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, sync);
@@ -113,6 +123,10 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static void cluster_tell_peers(trp_node_cluster_t *own, const troupe_member_event_t *event)
 {
     if (event->member.is_self) {
+        if (event->kind == TROUPE_MEMBER_EVENT_JOINED) {
+            own->peers.mark = trp_cluster_mark(own->cluster);
+            own->peers.is_changed = true;
+        }
         if (event->kind == TROUPE_MEMBER_EVENT_UP && own->peers.last_view.len > 0) {
             memset(&own->peers.last_view, 0, sizeof(own->peers.last_view));
             own->peers.is_changed = true;
@@ -211,6 +225,9 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
     core->seeds_len = own->seeds.len;
     core->peers = own->known;
     core->peers_len = own->known_len;
+    core->peers_mark = own->peers.mark;
+    core->is_strict = node->strict_founding;
+    core->key = own->node->settings.has_keys ? own->node->settings.public_key.text : NULL;
     core->last_view = own->last_view;
     core->is_rejoin = own->is_rejoin;
     core->hold_ready = own->node->pubsub != NULL;
@@ -225,6 +242,8 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
     core->timings.stable_after_ms = node->stable_after_ms;
     core->timings.leave_timeout_ms = node->leave_timeout_ms;
     core->timings.remove_after_ms = node->remove_after_ms;
+    core->timings.refound_after_ms = node->refound_after_ms;
+    core->timings.blackout_ms = node->blackout_ms;
 }
 
 /* The seeds. The core takes a node without any for the first of its cluster: when file or DNS may still
@@ -300,8 +319,12 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
     options.runtime = own->node->base.runtime;
     options.link = own->node->link;
     options.log = &own->node->log;
-    options.hooks = (trp_cluster_hooks_t){own, cluster_on_event, cluster_on_stop,
-                                          cluster_on_refused, cluster_on_promise};
+    options.hooks = (trp_cluster_hooks_t){own,
+                                          cluster_on_event,
+                                          cluster_on_stop,
+                                          cluster_on_refused,
+                                          cluster_on_promise,
+                                          cluster_on_link};
     cluster_fill_options(own, &options.core);
     const trp_runtime_hook_t hook = {own, cluster_attach, cluster_detach};
     troupe_err_t err = trp_runtime_add_hook(own->node->base.runtime, &hook);
@@ -352,7 +375,8 @@ static bool cluster_has_begun(const trp_node_cluster_t *own)
 }
 
 /* Begins to join if no seed was known before. */
-static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_t *seeds)
+static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_t *seeds,
+                                     uint64_t unnamed)
 {
     trp_node_cluster_t *own = node->cluster;
     TRP_ASSERT(seeds->len > 0);
@@ -364,7 +388,7 @@ static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_
             return err;
         }
     }
-    return trp_cluster_seeds(own->cluster, seeds->items, seeds->len);
+    return trp_cluster_seeds(own->cluster, seeds->items, seeds->len, unnamed);
 }
 
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)

@@ -80,7 +80,8 @@ static troupe_err_t pubsub_add_type(trp_pubsub_t *pubsub, const char *name, size
     troupe_type_t type = {0};
     options.name = name;
     options.version = 1;
-    options.fixed_size = size;
+    options.fixed_size = want.id != TROUPE_TYPE_PUBLISHED.id ? size : 0; /* It has two sizes. */
+    options.size_max = size;
     troupe_err_t err = trp_types_register(&pubsub->runtime->types, &options, &type);
     if (err == TROUPE_OK && type.id != want.id) {
         return TROUPE_EINTERNAL;
@@ -94,7 +95,7 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
     troupe_err_t err = pubsub_add_type(pubsub, "troupe.pubsub.ack", sizeof(troupe_pubsub_ack_t),
                                        TROUPE_TYPE_PUBSUB_ACK);
     if (err == TROUPE_OK) {
-        err = pubsub_add_type(pubsub, "troupe.pubsub.published", sizeof(troupe_published_t),
+        err = pubsub_add_type(pubsub, "troupe.pubsub.published", sizeof(troupe_publish_report_t),
                               TROUPE_TYPE_PUBLISHED);
     }
     if (err == TROUPE_OK) {
@@ -148,6 +149,7 @@ troupe_err_t trp_pubsub_create(const trp_pubsub_options_t *options, trp_pubsub_t
         return TROUPE_ENOMEM;
     }
     (void)pthread_mutex_init(&pubsub->stats_lock, NULL);
+    trp_missing_init(&pubsub->missing);
     pubsub->options = *options;
     pubsub->runtime = options->runtime;
     pubsub->link = options->link;
@@ -180,6 +182,7 @@ void trp_pubsub_destroy(trp_pubsub_t **pubsub_p)
     trp_mediator_destroy(&pubsub->mediator);
     trp_directory_fini(&pubsub->directory);
     trp_intern_fini(&pubsub->names);
+    trp_missing_fini(&pubsub->missing);
     (void)pthread_mutex_destroy(&pubsub->stats_lock);
     trp_free(pubsub);
 }
@@ -210,6 +213,14 @@ void trp_pubsub_node_up(trp_pubsub_t *pubsub, uint64_t uid)
 void trp_pubsub_node_gone(trp_pubsub_t *pubsub, uint64_t uid)
 {
     pubsub_node(pubsub, uid, TRP_NODE_GONE);
+}
+
+void trp_pubsub_node_link(trp_pubsub_t *pubsub, uint64_t uid, trp_missing_kind_t kind)
+{
+    static const trp_node_change_t changes[] = {[TRP_MISSING_NONE] = TRP_NODE_LINKED,
+                                                [TRP_MISSING_UNLINKED] = TRP_NODE_UNLINKED,
+                                                [TRP_MISSING_ABSENT] = TRP_NODE_ABSENT};
+    pubsub_node(pubsub, uid, changes[kind]);
 }
 
 void trp_pubsub_node_reachable(trp_pubsub_t *pubsub, uint64_t uid, bool is_reachable)

@@ -20,6 +20,8 @@
 
 #include "base/log.h"
 
+#include "pubsub/missing.h"
+
 typedef struct trp_pubsub trp_pubsub_t;
 typedef struct trp_runtime trp_runtime_t;
 typedef struct trp_link trp_link_t;
@@ -49,6 +51,8 @@ void trp_pubsub_node_up(trp_pubsub_t *pubsub, uint64_t uid);
 /* It is gone for good, and what it had registered with it. */
 void trp_pubsub_node_gone(trp_pubsub_t *pubsub, uint64_t uid);
 void trp_pubsub_node_reachable(trp_pubsub_t *pubsub, uint64_t uid, bool is_reachable);
+/* This node has long had no link to the member, or has one again. */
+void trp_pubsub_node_link(trp_pubsub_t *pubsub, uint64_t uid, trp_missing_kind_t kind);
 /* Whether the registries of all reachable members were taken in once: what a node that joins waits
  * for. */
 bool trp_pubsub_is_synced(trp_pubsub_t *pubsub);

@@ -33,6 +33,7 @@ struct trp_pubsub {
     trp_directory_t directory;
     trp_mediator_t *mediator;           /* The system dispatcher's alone. */
     trp_history_owner_t *history_owner; /* Borrowed; set before the start. */
+    trp_missing_t missing;
     _Atomic bool is_synced;
     _Atomic bool is_withdrawn; /* The node stops or leaves: others know of no subscriber here. */
     pthread_mutex_t stats_lock;

@@ -62,6 +62,9 @@ typedef enum trp_node_change {
     TRP_NODE_GONE = 2,
     TRP_NODE_REACHABLE = 3,
     TRP_NODE_UNREACHABLE = 4,
+    TRP_NODE_LINKED = 5,
+    TRP_NODE_UNLINKED = 6,
+    TRP_NODE_ABSENT = 7,
 } trp_node_change_t;
 
 void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size);

@@ -167,7 +167,8 @@ troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t
         simulation_write_addresses(sim, i);
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(sim->seeds); i++) {
-        (void)trp_text_copy(sim->seed_texts[i], sizeof(sim->seed_texts[i]), sim->nodes[i].advertise);
+        (void)trp_text_copy(sim->seed_texts[i], sizeof(sim->seed_texts[i]),
+                            sim->nodes[i].advertise);
         sim->seeds[i] = sim->seed_texts[i];
     }
     trp_fibers_open();

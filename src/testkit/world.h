@@ -32,16 +32,17 @@ typedef struct trp_world_route {
     uint64_t delay_ns;
     uint64_t bytes_per_s; /* Of each connection; 0: no limit. */
     bool is_cut;
-    bool is_name_missing; /* The sender's name server says that the receiver's name does not exist. */
+    /* The sender's name server says that the receiver's name does not exist. */
+    bool is_name_missing;
     uint32_t stale_ip; /* What that server last knew of the name; 0: nothing. */
 } trp_world_route_t;
 
 typedef struct trp_world_host {
     uint32_t index;
-    uint32_t ip;      /* 0: the machine is gone. */
-    bool is_unlisted; /* Neither the name service nor the balancer knows it. */
-    bool is_replaced; /* Its next process runs on a new machine. */
-    uint64_t wake_delay_ns; /* A thread waits up to so long for a processor. */
+    uint32_t ip;               /* 0: the machine is gone. */
+    bool is_unlisted;          /* Neither the name service nor the balancer knows it. */
+    bool is_replaced;          /* Its next process runs on a new machine. */
+    uint64_t wake_delay_ns;    /* A thread waits up to so long for a processor. */
     trp_world_route_t *routes; /* By the index of the receiver. */
     trp_list_t files;
     /* The host's clock showed `clock_ns` at the world's time `clock_set_ns`, and drifts since. */

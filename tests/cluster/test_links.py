@@ -187,7 +187,8 @@ def ten_thousand_watches_in_one_burst_do_not_end_the_session():
 
 
 def the_watchers_of_a_stopped_node_are_told_once_within_the_bound():
-    told_once_within_the_bound(lambda b: b.signal(signal.SIGSTOP))
+    # The other node of two hears nobody, and by default would first wait out a blackout.
+    told_once_within_the_bound(lambda b: b.signal(signal.SIGSTOP), **{"cluster.blackout_ms": 1})
 
 
 def the_watchers_of_a_killed_node_are_told_once_within_the_bound():
@@ -204,10 +205,10 @@ def the_watchers_of_a_node_that_is_cut_off_are_told_once_within_the_bound():
         told_once_within_the_bound(cut_off, (to_a, to_b))
 
 
-def told_once_within_the_bound(lose, between=(None, None)):
+def told_once_within_the_bound(lose, between=(None, None), **options):
     # A probe each 500 ms, its time-out, suspicion, 3 s in which it may come back; see configuration.md.
     bound = 0.5 + 0.2 + 1 + 3 + 1.5
-    with two_nodes(between) as (a, b):
+    with two_nodes(between, **options) as (a, b):
         ref = spawn(b, "r")
         for i in range(50):
             spawn(a, f"w{i}")

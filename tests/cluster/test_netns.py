@@ -79,7 +79,8 @@ def two_that_are_cut_off_from_each_other_only_stay_and_get_all():
 
 
 def the_smaller_side_of_a_long_cut_gives_up_and_comes_back():
-    with network_of(3, Node) as (network, fleet):
+    # A node that is cut off alone first waits out a blackout, by default for longer than this cut.
+    with network_of(3, Node, **{"cluster.blackout_ms": 1}) as (network, fleet):
         before = fleet[0].members()
         with network.cut(1, [0, 2]):
             wait(LONG_CUT_S, "the larger side goes on", lambda: are_whole([fleet[0], fleet[2]]))

@@ -249,7 +249,7 @@ static void only_a_node_that_hears_nothing_is_suspected(void)
         }
     }
     CHECK_EQ_U64(others, 0);
-    CHECK(world_settle(&world, 59, 10 * WORLD_S));
+    CHECK(world_settle(&world, 59, 40 * WORLD_S)); /* It takes its deafness for a blackout. */
     CHECK_EQ_U64(world.counts.stops[TRP_STOP_SPLIT] + world.counts.stops[TRP_STOP_DOWNED], 1);
     world_fini(&world);
 }

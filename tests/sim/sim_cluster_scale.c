@@ -302,7 +302,8 @@ static void a_member_whose_answers_come_late_stays_up_with_a_warning(void)
         CHECK_GE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], len - 1);
         CHECK_LE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));
         world_kill(&world, 1, true); /* Its crash is still found. */
-        CHECK(world_settle(&world, len - 1, 30 * WORLD_S));
+        /* The survivor of two hears nobody, and first waits out a blackout. */
+        CHECK(world_settle(&world, len - 1, (len == 2 ? 60 : 30) * WORLD_S));
         world_fini(&world);
     }
 }

@@ -35,7 +35,8 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
     const bool has_names = plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
     const bool has_fixed_seeds = !has_names && plan->names != PLAN_NAMES_BALANCER;
     trp_fault_t *fault = cloud_add(random, plan, kind);
-    if (kind == TRP_FAULT_PARTITION && trp_plan_one_in(random, 2)) { /* A missing rule of a firewall. */
+    if (kind == TRP_FAULT_PARTITION &&
+        trp_plan_one_in(random, 2)) { /* A missing rule of a firewall. */
         const uint32_t a = trp_plan_between(random, 0, plan->nodes - 1);
         fault->from = 1u << a;
         fault->to = 1u << (a + trp_plan_between(random, 1, plan->nodes - 1)) % plan->nodes;
@@ -50,6 +51,11 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
     }
     if (kind == TRP_FAULT_REPLACE || kind == TRP_FAULT_SCALE || kind == TRP_FAULT_LOSS) {
         fault->from &= has_fixed_seeds ? ~((1u << plan->seeds) - 1) : UINT32_MAX;
+    }
+    if (kind == TRP_FAULT_SWAP &&
+        has_fixed_seeds) { /* A seed's address stays with the machines that stay. */
+        const uint32_t seeds = (1u << plan->seeds) - 1;
+        fault->from &= trp_plan_one_in(random, 2) ? seeds : ~seeds;
     }
     if (has_names && trp_fault_ends_process(kind) && trp_plan_one_in(random, 2)) {
         cloud_add_lag(random, plan);
@@ -110,11 +116,14 @@ bool cloud_must_wait(void)
     uint32_t living = 0;
     uint32_t seeds = 0;
     bool is_seed_dead = false;
+    bool is_remembered = false;
     for (uint32_t i = 0; i < plan->nodes; i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
             return false;
         }
         living += !record.hosts[i].is_lost;
+        is_remembered =
+            is_remembered || (!record.hosts[i].is_lost && record.hosts[i].remembers_split);
     }
     for (uint32_t i = 0; i < plan->seeds; i++) {
         const trp_world_host_t *host = trp_world_host_at(NULL, TRP_WORLD_FIRST_IP + i);
@@ -126,6 +135,9 @@ bool cloud_must_wait(void)
                                             (host == NULL || record.hosts[host->index].is_lost));
         }
     }
-    return is_seed_dead || seeds == 0 || (seeds < 3 && 2 * living <= plan->nodes) ||
+    /* Without an old cluster to count, a lone seed founds only if it is the first. */
+    const bool is_lone =
+        seeds == 1 && plan->names == PLAN_NAMES_HOSTS && record.hosts[0].is_lost && !is_remembered;
+    return is_seed_dead || is_lone || seeds == 0 || (seeds < 3 && 2 * living <= plan->nodes) ||
            (plan->names == PLAN_NAMES_SEEDS_DNS && seeds < plan->form_quorum);
 }

@@ -136,9 +136,12 @@ static excuse_t may_lose(void)
     }
     const bool has_crash = plan_has(TRP_FAULT_CRASH, TRP_FAULT_CRASH, UINT32_MAX) ||
                            plan_has(TRP_FAULT_LOSS, TRP_FAULT_LOSS, UINT32_MAX) ||
- plan_has(TRP_FAULT_REPLACE, TRP_FAULT_REPLACE, UINT32_MAX) || plan_has(TRP_FAULT_SWAP, TRP_FAULT_SWAP, UINT32_MAX);
+                           plan_has(TRP_FAULT_REPLACE, TRP_FAULT_REPLACE, UINT32_MAX) ||
+                           plan_has(TRP_FAULT_SWAP, TRP_FAULT_SWAP, UINT32_MAX);
     excuse_t excuse = excuse_either(record.may_down, excuse_if(has_crash, EXCUSE_CRASH));
-    excuse = excuse_either(excuse, excuse_if(plan_has(TRP_FAULT_BLACKOUT, TRP_FAULT_BLACKOUT, UINT32_MAX), EXCUSE_PARTITION));
+    excuse = excuse_either(
+        excuse,
+        excuse_if(plan_has(TRP_FAULT_BLACKOUT, TRP_FAULT_BLACKOUT, UINT32_MAX), EXCUSE_PARTITION));
     excuse = excuse_either(
         excuse, excuse_if(plan_has(TRP_FAULT_LATE, TRP_FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
     excuse = excuse_either(

@@ -18,7 +18,9 @@
 #include <unistd.h>
 
 #include "simulator/program/program.h"
+#include "simulator/record.h"
 #include "simulator/run.h"
+#include "simulator/scale.h"
 
 #define MAIN_CPU_S_MAX 60u   /* Of one run. */
 #define MAIN_TWICE_EVERY 16u /* Such a seed runs again with another heap, and is torn down. */
@@ -31,6 +33,7 @@ typedef struct options {
     uint64_t minutes;
     uint64_t jobs;
     uint64_t failures_max;
+    uint64_t scale;
     const char *plan;
     const char *plans_file;
     bool draws_programs;
@@ -272,6 +275,11 @@ static bool parse_option(int letter, const char *value)
         return parse_number(value, 1, MAIN_JOBS_MAX, &options.jobs);
     case 'x':
         return parse_number(value, 1, UINT32_MAX, &options.failures_max);
+    case 'n':
+        return parse_number(value, SCALE_NODES_MIN, TROUPE_SIM_NODES_MAX, &options.scale);
+    case 'S':
+        record.strict = value;
+        return tally_knows(value);
     case 'p':
         options.plan = value;
         return true;
@@ -295,7 +303,8 @@ static bool parse_options(int argc, char **argv)
         {"seed", 1, NULL, 's'},     {"from", 1, NULL, 'f'},  {"count", 1, NULL, 'c'},
         {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},  {"failures", 1, NULL, 'x'},
         {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'}, {"log", 0, NULL, 'l'},
-        {"programs", 0, NULL, 'g'}, {NULL, 0, NULL, 0}};
+        {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'}, {"strict", 1, NULL, 'S'},
+        {NULL, 0, NULL, 0}};
     if (getrandom(&options.first_seed, sizeof(options.first_seed), 0) < 0) {
         return false;
     }
@@ -307,7 +316,7 @@ static bool parse_options(int argc, char **argv)
         }
     }
     const bool has_plan = options.plan != NULL || options.plans_file != NULL;
-    if (options.count == 0 && (options.is_one || has_plan)) {
+    if (options.count == 0 && (options.is_one || has_plan || options.scale != 0)) {
         options.count = 1;
     } else if (options.count == 0 && options.minutes != 0) {
         options.count = UINT64_MAX;
@@ -320,6 +329,9 @@ int main(int argc, char **argv)
     if (!parse_options(argc, argv)) {
         (void)fprintf(stderr, "troupe-sim: wrong arguments; see scripts/sim --help\n");
         return MAIN_USAGE;
+    }
+    if (options.scale != 0) {
+        return !scale_run((uint32_t)options.scale, options.first_seed, options.is_verbose);
     }
     totals = share(sizeof(*totals));
     bool is_good = options.plan != NULL         ? try_text(options.plan)

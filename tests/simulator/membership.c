@@ -11,9 +11,9 @@
 #include "cluster/membership/voter_set.h"
 #include "testkit/world.h"
 
-#define MEMBERSHIP_LOSER_MS 35000u  /* For a member that was given up, to find out by itself. */
+#define MEMBERSHIP_LOSER_MS 35000u   /* For a member that was given up, to find out by itself. */
 #define MEMBERSHIP_REFOUND_MS 14000u /* cluster.refound_after_ms, by a clock that is fast. */
-#define MEMBERSHIP_VERDICT_MS 1500u /* For the votes to come in, or for a verdict to spread. */
+#define MEMBERSHIP_VERDICT_MS 1500u  /* For the votes to come in, or for a verdict to spread. */
 
 static bool keeps_all(void)
 {
@@ -88,7 +88,8 @@ static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
 {
     const plan_t *plan = record.plan;
     for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
-        const bool is_named = plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
+        const bool is_named =
+            plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
         const trp_world_host_t *host = trp_world_host_at(
             NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
                            : TRP_WORLD_FIRST_IP + i);
@@ -305,14 +306,16 @@ static const char *view_divergence(uint32_t index, uint32_t running)
     for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
         const life_t *life = record_find_life(members[i].uid);
         if (life != NULL && membership_may_linger(life)) {
-            record_check("convergence", true, EXCUSE_KEEP_ALL);
-            continue; /* It stays for a day. */
+            if (!members[i].is_unreachable) { /* It stays for a day. */
+                return "does not show a dead member as unreachable";
+            }
+            continue;
         }
         if (life == NULL || life->has_ended) {
             return "has a member that has ended";
         }
         if (members[i].state != TROUPE_MEMBER_UP || members[i].is_unreachable ||
-            members[i].is_suspected) {
+            members[i].is_suspected || members[i].is_unlinked) {
             return "has a member that is not up and reachable";
         }
         living++;

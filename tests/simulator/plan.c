@@ -173,6 +173,11 @@ static void draw_program_fault(trp_random_t *random, plan_t *plan, const trp_fau
     }
     fault.from = 1u << trp_plan_between(random, 0, plan->nodes - 1);
     fault.to = fault.kind < TRP_FAULT_PAUSE ? ((1u << plan->nodes) - 1) & ~fault.from : 0;
+    if (!is_fatal && trp_plan_one_in(random, 3)) {
+        fault = (trp_fault_t){
+            .kind = TRP_FAULT_BLACKOUT, .at_ms = fault.at_ms, .from = (1u << plan->nodes) - 1};
+        fault.duration_ms = trp_plan_between(random, PROGRAM_MILD_MS, PROGRAM_BLACKOUT_MS);
+    }
     plan->faults.items[plan->faults.len++] = fault;
 }
 

@@ -7,6 +7,7 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 record_t record;
@@ -56,7 +57,8 @@ bool record_check(const char *invariant, bool is_violated, excuse_t excuse)
     if (!record.is_over) {
         tally_note(&record.outcome->tally, invariant, is_violated, excuse);
     }
-    return is_violated && excuse == EXCUSE_NONE;
+    return is_violated && (excuse == EXCUSE_NONE ||
+                           (record.strict != NULL && strcmp(record.strict, invariant) == 0));
 }
 
 void record_finish(uint32_t incarnations)

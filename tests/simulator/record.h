@@ -93,6 +93,7 @@ typedef struct record {
     const plan_t *plan;
     outcome_t *outcome;
     troupe_sim_t *sim;
+    const char *strict; /* The invariant for which no excuse counts, or NULL. */
     bool is_verbose;
     bool is_quiet; /* The workload starts nothing new but publishes. */
     bool is_over;  /* Nothing is checked any more. */

@@ -203,7 +203,9 @@ static void run_judge_faults(void)
     }
     run_hinder(record_now(), excuse_either(severe, excuse_if(misled != 0, EXCUSE_DNS)));
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0) {
+        /* A balancer may happen to lead a node only to itself. */
+        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0 ||
+            record.plan->names == PLAN_NAMES_BALANCER) {
             record.hosts[i].blind_until_ms = record_now() + RECORD_RECOVERY_MS;
         }
     }
@@ -343,13 +345,13 @@ static void run_converge(void)
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
         const bool is_late = problem != NULL && record_now() > begin + RUN_CONVERGE_MS;
-        if (is_late && cloud_must_wait()) {
-            record_check("convergence", true, EXCUSE_OPERATOR);
-            return;
-        }
-        if (record_check("convergence", is_late, EXCUSE_NONE)) {
+        if (record_check("convergence", is_late,
+                         excuse_if(is_late && cloud_must_wait(), EXCUSE_OPERATOR))) {
             record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
                         problem);
+        }
+        if (is_late) {
+            return;
         }
     }
 }

@@ -52,27 +52,46 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_NOT_SAMPLED] = "only some seeds run this check",
 };
 
+static uint32_t tally_find(const char *invariant)
+{
+    uint32_t i = 0;
+    while (i < TALLY_INVARIANTS && strcmp(invariants[i], invariant) != 0) {
+        i++;
+    }
+    return i;
+}
+
+bool tally_knows(const char *invariant)
+{
+    return tally_find(invariant) < TALLY_INVARIANTS;
+}
+
 void tally_note(tally_t *tally, const char *invariant, bool is_violated, excuse_t excuse)
 {
-    for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
-        if (strcmp(invariants[i], invariant) == 0) {
-            tally->met[i] |= 1u << excuse;
-            tally->violated[i] |= (uint32_t)is_violated << excuse;
-            return;
-        }
+    const uint32_t i = tally_find(invariant);
+    if (i == TALLY_INVARIANTS) {
+        abort();
     }
-    abort();
+    tally->met[i] |= 1u << excuse;
+    tally->violated[i] |= (uint32_t)is_violated << excuse;
 }
 
 void tally_add(tally_sum_t *sum, const tally_t *tally)
 {
+    uint32_t any = 0;
+    const uint32_t membership = tally->violated[tally_find("split-brain")] |
+                                tally->violated[tally_find("second-cluster")] |
+                                tally->violated[tally_find("convergence")];
     for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
+        any |= tally->violated[i];
         for (uint32_t excuse = 0; excuse <= EXCUSE_LEN; excuse++) {
             const uint32_t mask = excuse < EXCUSE_LEN ? 1u << excuse : ~(1u << EXCUSE_NONE);
             sum->met[i][excuse] += (tally->met[i] & mask) != 0;
             sum->violated[i][excuse] += (tally->violated[i] & mask) != 0;
         }
     }
+    sum->excused += (any & ~(1u << EXCUSE_NONE)) != 0;
+    sum->excused_membership += (membership & ~(1u << EXCUSE_NONE)) != 0;
 }
 
 void tally_print(const tally_sum_t *sum)
@@ -93,4 +112,7 @@ void tally_print(const tally_sum_t *sum)
             }
         }
     }
+    printf("%" PRIu64 " seeds with any excuse, %" PRIu64
+           " of them for split-brain, second-cluster or convergence\n",
+           (uint64_t)sum->excused, (uint64_t)sum->excused_membership);
 }

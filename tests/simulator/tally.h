@@ -56,8 +56,11 @@ typedef struct tally {
 typedef struct tally_sum {
     _Atomic uint64_t met[TALLY_INVARIANTS][EXCUSE_LEN + 1];
     _Atomic uint64_t violated[TALLY_INVARIANTS][EXCUSE_LEN + 1];
+    _Atomic uint64_t excused;            /* For any invariant. */
+    _Atomic uint64_t excused_membership; /* For one about who is in which cluster. */
 } tally_sum_t;
 
+bool tally_knows(const char *invariant);
 void tally_note(tally_t *tally, const char *invariant, bool is_violated, excuse_t excuse);
 void tally_add(tally_sum_t *sum, const tally_t *tally);
 void tally_print(const tally_sum_t *sum);

@@ -28,15 +28,17 @@ for ((seed = 1; seed <= seeds; seed++)); do
 done
 
 readonly setup='seed=1 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 peers_file=0 store=0 program=0'
-for wrong in --seed=x --count=0 --jobs=1 --plans=/nonexistent --plan=nodes=3 "--plan=$setup crash@1+1:3/=0" \
+for wrong in --seed=x --count=0 --jobs=1 --scale=2 --strict=x --plans=/nonexistent --plan=nodes=3 "--plan=$setup crash@1+1:3/=0" \
     "--plan=$setup flood@1+1:0/=0"; do
     status=0
     "$program" "$wrong" >/dev/null 2>&1 || status=$?
     [ "$status" = 2 ] || { echo "FAILED: $wrong ends with $status" && exit 1; }
 done
 
-# With two of three seeds lost, the third cannot found a cluster. The report keeps only the faults that matter.
-report=$("$program" --plan "$setup loss@0+0:0/=0 pause@900+100:2/=0 loss@0+0:1/=0") && exit 1
+# With two of three seeds lost, the third cannot found a cluster. That is excused, unless the run is strict. The report
+# keeps only the faults that matter.
+"$program" --plan "$setup loss@0+0:0/=0 loss@0+0:1/=0" | grep '^1 seeds with any excuse, 1 of them'
+report=$("$program" --strict convergence --plan "$setup loss@0+0:0/=0 pause@900+100:2/=0 loss@0+0:1/=0") && exit 1
 grep 'FAILED convergence' <<<"$report"
 grep -F "3 to 2 faults: scripts/sim --plan '$setup loss@0+0:0/=0 loss@0+0:1/=0'" <<<"$report"
 

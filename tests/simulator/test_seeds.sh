@@ -20,4 +20,12 @@ fi
 
 "$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
 "$program" --programs --from "${TROUPE_SIM_SEED:-1}" --count "$((2 * seeds))"
+"$program" --scale 12 --seed "${TROUPE_SIM_SEED:-1}"
 "$program" --plans "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt" --count "$schedules"
+
+# The seeds found a cluster beside a majority that is out of sight. The two merge, and no durable entity has two
+# owners meanwhile.
+report=$("$program" --count "$schedules" --plan "seed=1 nodes=7 seeds=3 strategy=1 form_quorum=2 \
+dispatchers=1 names=0 peers_file=1 store=1 partition@8000+50000:012/3456=0")
+grep -E "^  the other cluster had no seed, and was out of sight +$schedules +$schedules$" <<<"$report"
+grep -E "^fence +$schedules +0 +0$" <<<"$report"

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <troupe/publish.h>
+
 #include "base/random.h"
 #include "load.troupe.h"
 #include "simulator/membership.h"
@@ -37,7 +39,8 @@ typedef struct note {
     uint32_t kind;
     uint32_t sender; /* Its life. */
     uint64_t stamp;  /* Counts all that the sender sends. */
-    uint64_t number; /* TELL: counts the tells to this receiver. ASK: the request. An entry: 1 after the last fault. */
+    uint64_t
+        number; /* TELL: counts the tells to this receiver. ASK: the request. An entry: 1 after the last fault. */
     uint64_t sent_ms;
 } note_t;
 
@@ -252,7 +255,7 @@ static void worker_publish(troupe_actor_t *self, worker_t *worker, uint64_t topi
 /* One at a time, to the topic that every worker subscribes to. */
 static void worker_confirm(troupe_actor_t *self, worker_t *worker)
 {
-    const troupe_confirm_options_t options = {.size = sizeof(options)};
+    const troupe_confirm_options_t options = {.size = sizeof(options), .wants_report = 1};
     troupe_body_t *body = NULL;
     if (worker->confirming.stamp != 0) {
         return;
@@ -346,9 +349,10 @@ static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t 
     }
 }
 
-/* A success says that no member was missed. */
-static void worker_on_published(worker_t *worker, const troupe_published_t *published)
+/* A success names every member that it has missed. */
+static void worker_on_published(worker_t *worker, const troupe_publish_report_t *report)
 {
+    const troupe_published_t *published = &report->published;
     const life_t *life = worker->life;
     uint64_t members = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
@@ -356,9 +360,12 @@ static void worker_on_published(worker_t *worker, const troupe_published_t *publ
         members += opinion->is_up && !opinion->is_down && are_well(life, record.lives[i]) &&
                    opinion->up_ms + WORKLOAD_KNOWN_MS < worker->confirming.sent_ms;
     }
-    if (record_check("no-loss", published->error == TROUPE_OK && published->subscribers < members,
+    if (record_check("no-loss",
+                     published->error == TROUPE_OK &&
+                         published->subscribers + report->missed_len < members,
                      EXCUSE_NONE)) {
-        record_fail("no-loss", "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members",
+        record_fail("no-loss",
+                    "a publish of node %u is confirmed by %" PRIu64 " of %" PRIu64 " members",
                     life->host, published->subscribers, members);
     }
     worker->confirming.stamp = 0;

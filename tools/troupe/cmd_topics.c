@@ -189,6 +189,10 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
         printf("taken by %.0f subscribers on %.0f nodes\n", subscribers->valuedouble,
                nodes->valuedouble);
     }
+    const char *warning = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(reply, "warning"));
+    if (warning != NULL && !args->is_json) {
+        tool_complain("%s", warning);
+    }
     return !is_confirmed || subscribers->valuedouble > 0 ? TOOL_OK : TOOL_FAILED;
 }
 

@@ -54,6 +54,9 @@ typedef struct trp_cluster_timings {
     uint32_t tombstone_ms;     /* 3,600,000 */
     uint32_t late_ms;          /* 250: a step later than this was starved. */
     uint32_t remove_after_ms;  /* 86,400,000: with keep-all, unreachable for so long means down. */
+    /* 15,000: all seeds have waited together, and set the last views aside. */
+    uint32_t refound_after_ms;
+    uint32_t blackout_ms; /* Ten times stable_after: a node that hears nobody does not judge. */
 } trp_cluster_timings_t;
 
 typedef struct trp_cluster_options {
@@ -61,12 +64,15 @@ typedef struct trp_cluster_options {
     uint64_t random_seed;
     const char *address; /* What others dial. */
     const char *name;    /* May be NULL. */
+    const char *key;     /* The public key of its links. May be NULL. */
     const char *const *roles;
     size_t roles_len;
     const char *const *seeds; /* The first may form a cluster alone if it is this node. */
     size_t seeds_len;
     const char *const *peers; /* Addresses known from an earlier run: asked before one is formed. */
     size_t peers_len;
+    uint64_t peers_mark; /* trp_cluster_core_mark of that run. 0: not known. */
+    bool is_strict;      /* A last view is never set aside without an operator. */
     bool is_rejoin; /* Without seeds, it waits for its old cluster to call before it founds one. */
     const trp_last_view_t *last_view; /* Of the incarnation before; may be NULL. */
     bool saves_promise;               /* The driver acts on TRP_OUTPUT_PROMISE. */
@@ -124,6 +130,10 @@ void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, 
 /* Whoever was dialled at `address` turned out to be `uid`, which may be this node itself. */
 void trp_cluster_core_peer_alias(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
                                  const char *address);
+/* A handshake, which may yet fail, has shown that `uid` is a member of that cluster. `address` is the one that was
+ * dialled, or NULL if the member has called. */
+void trp_cluster_core_member_seen(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
+                                  uint64_t cluster, const char *address);
 /* The link of `uid` refuses this incarnation, since it was declared down there. */
 void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 /* The link has refused `uid`, because it was removed here. */
@@ -143,6 +153,8 @@ void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *c
  * who is first now may form the cluster. */
 void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                             size_t len);
+/* Says whether the name service denies that the name of a listed seed exists. */
+void trp_cluster_core_seed_unnamed(trp_cluster_core_t *core, const char *address, bool is_unnamed);
 /* Leaves; TRP_OUTPUT_STOP_SELF follows. */
 void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now);
 /* Stops at once, with a good-bye to all: nobody has to wait for this node any more. */
@@ -173,6 +185,10 @@ const trp_member_t *trp_cluster_core_find(const trp_cluster_core_t *core, uint64
 /* 0 when there is none. */
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core);
+/* The id of its cluster. 0: it has none. */
+uint64_t trp_cluster_core_id(const trp_cluster_core_t *core);
+/* What a later process keeps with the addresses of the members, so that these recognize it (membership/marks.h). */
+uint64_t trp_cluster_core_mark(const trp_cluster_core_t *core);
 /* Whether somebody is looked for at the address: a contact, or a member that isn't down. */
 bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address);
 /* 0: this process keeps up well, up to TRP_HEALTH_MAX: it is starved. */

@@ -15,17 +15,20 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
+#include "cluster/gossip/missing_links.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
 #include "cluster/membership/join.h"
 #include "cluster/membership/keep_all.h"
+#include "cluster/membership/marks.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_propose.h"
 #include "cluster/membership/voter_set.h"
 
 /* Of stable_after: long enough to find the members unreachable, and to judge the split. */
 #define CORE_STALE_FACTOR 8u
+#define CORE_BLACKOUT_FACTOR 10u /* Of stable_after, by default. */
 
 /* ---- life ------------------------------------------------------------------------------------- */
 
@@ -51,6 +54,9 @@ static void core_fill_timings(const trp_cluster_timings_t *in, trp_timings_t *ou
     out->tombstone = core_time(in->tombstone_ms, 3600 * 1000);
     out->late = core_time(in->late_ms, 250);
     out->remove_after = core_time(in->remove_after_ms, 24 * 3600 * 1000);
+    out->refound_after = core_time(in->refound_after_ms, 15000);
+    out->blackout = in->blackout_ms != 0 ? trp_clock_from_ms(in->blackout_ms)
+                                         : CORE_BLACKOUT_FACTOR * out->stable_after;
 }
 
 /* The options' identity as a view; roles past the bound make it invalid. */
@@ -62,6 +68,7 @@ static void core_identity(const trp_cluster_options_t *options, trp_identity_vie
     view->quorum_len = options->quorum_len;
     view->address = trp_view_from_string(options->address);
     view->name = trp_view_from_string(options->name == NULL ? "" : options->name);
+    view->key = trp_view_from_string(options->key == NULL ? "" : options->key);
     view->roles_len = options->roles_len;
     for (size_t i = 0; i < options->roles_len && i < TRP_ROLES_MAX; i++) {
         view->roles[i] = trp_view_from_string(options->roles[i]);
@@ -94,8 +101,10 @@ static troupe_err_t core_recall(trp_cluster_core_t *core, const trp_last_view_t 
 {
     core->join.last_view = trp_memdup(view, sizeof(*view));
     core->join.promise = view->promise;
+    core->join.old_len = view->unlisted;
     troupe_err_t err = core->join.last_view != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     for (size_t i = 0; i < view->len && err == TROUPE_OK; i++) {
+        core->join.old_len += view->members[i].is_gone ? 0 : 1;
         if (!view->members[i].is_self) {
             err = trp_contacts_add(core, view->members[i].address, TRP_CONTACT_MET);
         }
@@ -125,6 +134,13 @@ static void core_init(trp_cluster_core_t *core, const trp_cluster_options_t *opt
     core->join.started_at = now;
     core->join.wall_offset_ms = options->wall_ms - now / TRP_NS_PER_MS;
     core->join.seek_at = now;
+    core->join.complete_since = TRP_CLOCK_NEVER;
+    core->join.recheck_at = TRP_CLOCK_NEVER;
+    core->join.is_strict = options->is_strict;
+    core->join.peers_mark = options->peers_mark;
+    core->join.trusts_peers =
+        options->peers_mark == 0 && (options->peers_len > 0 || options->last_view != NULL);
+    core->links_at = TRP_CLOCK_NEVER;
     trp_members_init(&core->members,
                      options->members_max == 0 ? TRP_MEMBERS_MAX : options->members_max);
     trp_detector_init(core);
@@ -186,6 +202,7 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p)
     }
     trp_contacts_fini(core);
     trp_free(core->join.last_view);
+    trp_uids_fini(&core->join.callers);
     trp_uids_fini(&core->keep_all.larger_side);
     trp_split_brain_fini(core);
     trp_detector_fini(core);
@@ -277,6 +294,7 @@ static void core_member_tick(trp_cluster_core_t *core)
 {
     trp_detector_tick(core);
     trp_suspicion_tick(core);
+    trp_missing_links_tick(core);
     trp_propose_tick(core);
     if (core->strategy == TRP_QUORUM_KEEP_ALL) {
         trp_keep_all_tick(core);
@@ -341,6 +359,7 @@ void trp_cluster_core_peer_connected(trp_cluster_core_t *core, uint64_t now, uin
     } else if (!trp_core_fence(core, uid)) {
         trp_join_on_connected(core, uid, address);
         trp_detector_on_connected(core, uid);
+        trp_missing_links_on_change(core, uid);
     }
     core_end(core);
 }
@@ -354,6 +373,7 @@ void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, 
         trp_uids_remove(&core->connected, uid);
         trp_join_on_disconnected(core, uid);
         trp_detector_on_disconnected(core, uid);
+        trp_missing_links_on_change(core, uid);
     }
     core_end(core);
 }
@@ -370,6 +390,15 @@ void trp_cluster_core_peer_alias(trp_cluster_core_t *core, uint64_t now, uint64_
         trp_join_on_alias(core, uid, address);
     }
     core_end(core);
+}
+
+void trp_cluster_core_member_seen(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
+                                  uint64_t cluster, const char *address)
+{
+    if (core->phase == TRP_PHASE_SEEKING && core_begin(core, now)) {
+        trp_join_on_member_seen(core, uid, cluster, address);
+        core_end(core);
+    }
 }
 
 void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
@@ -441,6 +470,14 @@ void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *
         core->join.seek_at = core->time.now;
     }
     core_end(core);
+}
+
+void trp_cluster_core_seed_unnamed(trp_cluster_core_t *core, const char *address, bool is_unnamed)
+{
+    trp_contact_t *contact = trp_contacts_find(core, address);
+    if (contact != NULL) {
+        contact->is_unnamed = is_unnamed;
+    }
 }
 
 void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now)
@@ -563,6 +600,16 @@ bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address)
     return is_called || trp_members_find_address(&core->members, address, 0) != NULL;
 }
 
+uint64_t trp_cluster_core_id(const trp_cluster_core_t *core)
+{
+    return core->phase == TRP_PHASE_MEMBER ? core->cluster : 0;
+}
+
+uint64_t trp_cluster_core_mark(const trp_cluster_core_t *core)
+{
+    return trp_marks_own(core);
+}
+
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core)
 {
     return core->leader;
@@ -649,5 +696,6 @@ void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *m
     ret_view->is_self = member == core->self;
     ret_view->is_suspected = member->reach == TRP_SUSPECT;
     ret_view->is_unreachable = member->reach == TRP_UNREACHABLE;
+    ret_view->is_unlinked = member->link != TRP_MEMBER_LINKED;
     trp_identity_describe(member->identity, ret_view);
 }

@@ -13,6 +13,7 @@
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/join.h"
 #include "cluster/membership/keep_all.h"
+#include "cluster/membership/marks.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_set.h"
 
@@ -163,6 +164,11 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
 static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                               trp_unpack_t items)
 {
+    if ((wire->type == TRP_WIRE_SEEK || wire->type == TRP_WIRE_ANNOUNCE) &&
+        trp_marks_are_foreign(core, from, items)) {
+        trp_cluster_merge_note_other(core, from, wire->cluster);
+        return true;
+    }
     switch (wire->type) {
     case TRP_WIRE_SEEK:
         trp_join_on_seek(core, from, wire, items);
@@ -202,8 +208,7 @@ static void dispatch_heard(trp_cluster_core_t *core, uint64_t from)
 {
     trp_member_t *member = trp_members_find(&core->members, from);
     if (member != NULL) {
-        member->heard_at = core->time.now;
-        core->detector.heard_at = core->time.now;
+        trp_detector_on_heard(core, member);
     }
 }
 

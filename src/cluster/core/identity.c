@@ -26,7 +26,8 @@ bool trp_identity_is_valid(const trp_identity_view_t *view)
         return false;
     }
     if (!identity_text_is_valid(view->address, TRP_ADDRESS_SIZE_MAX) ||
-        !identity_text_is_valid(view->name, TRP_NAME_SIZE_MAX)) {
+        !identity_text_is_valid(view->name, TRP_NAME_SIZE_MAX) ||
+        !identity_text_is_valid(view->key, TRP_KEY_SIZE_MAX)) {
         return false;
     }
     for (size_t i = 0; i < view->roles_len; i++) {
@@ -40,7 +41,7 @@ bool trp_identity_is_valid(const trp_identity_view_t *view)
 
 static size_t identity_text_size(const trp_identity_view_t *view)
 {
-    size_t size = view->address.size + 1 + view->name.size + 1;
+    size_t size = view->address.size + 1 + view->name.size + 1 + view->key.size + 1;
     for (size_t i = 0; i < view->roles_len; i++) {
         size += view->roles[i].size + 1;
     }
@@ -75,6 +76,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
     char *cursor = identity->text;
     identity->address = identity_put(&cursor, view->address);
     identity->name = identity_put(&cursor, view->name);
+    identity->key = identity_put(&cursor, view->key);
     for (size_t i = 0; i < view->roles_len; i++) {
         identity->roles[i] = identity_put(&cursor, view->roles[i]);
     }
@@ -89,6 +91,7 @@ void trp_identity_view(const trp_identity_t *identity, trp_identity_view_t *ret_
     ret_view->quorum_len = identity->quorum_len;
     ret_view->address = trp_view_from_string(identity->address);
     ret_view->name = trp_view_from_string(identity->name);
+    ret_view->key = trp_view_from_string(identity->key);
     ret_view->roles_len = identity->roles_len;
     for (size_t i = 0; i < identity->roles_len; i++) {
         ret_view->roles[i] = trp_view_from_string(identity->roles[i]);

@@ -28,6 +28,8 @@ typedef struct trp_identity {
     uint64_t uid;
     const char *address; /* These point into `text`. */
     const char *name;
+    const char
+        *key; /* The public key with which it started; "": not known. Only a hint for dialling. */
     const char *roles[TRP_ROLES_MAX];
     char text[];
 } trp_identity_t;
@@ -37,6 +39,7 @@ typedef struct trp_identity_view {
     uint64_t uid;
     trp_view_t address;
     trp_view_t name;
+    trp_view_t key;
     trp_view_t roles[TRP_ROLES_MAX];
     size_t roles_len;
     uint32_t strategy;

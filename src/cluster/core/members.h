@@ -25,6 +25,13 @@ typedef enum trp_member_reach {
     TRP_UNREACHABLE = 2,
 } trp_member_reach_t;
 
+/* What this node's own link to a member is good for. */
+typedef enum trp_member_link {
+    TRP_MEMBER_LINKED = 0, /* It has a session, or had one a moment ago. */
+    TRP_MEMBER_UNLINKED = 1,
+    TRP_MEMBER_ABSENT = 2, /* With keep-all: unreachable for so long that nothing waits for it. */
+} trp_member_link_t;
+
 #define TRP_FLAG_GONE 1u        /* The process has stopped for certain: it is on no side. */
 #define TRP_FLAG_READY 2u       /* May become up. */
 #define TRP_FLAG_UNREACHABLE 4u /* On the wire only: the sender can't reach the member. */
@@ -48,9 +55,12 @@ typedef struct trp_member {
     bool owes_welcome;  /* It asked to join before there was a connection to answer on. */
     bool acked;         /* It holds the present proposal. */
     bool indirect_only; /* Its last probe was answered only through others. */
-    uint64_t heard_at;  /* When it last sent anything. */
-    uint64_t probe_at;  /* In a small cluster: when its next probe is due. */
-    uint64_t dial_at;   /* When a connection may be asked for again. */
+    bool was_closed;    /* Its last session ended while the network worked, as after a crash. */
+    trp_member_link_t link;
+    uint64_t unlinked_since; /* 0: it had a session at the last look. */
+    uint64_t heard_at;       /* When it last sent anything. */
+    uint64_t probe_at;       /* In a small cluster: when its next probe is due. */
+    uint64_t dial_at;        /* When a connection may be asked for again. */
     uint64_t exit_at; /* When an exiting member is taken for gone, and one that is down cut off. */
 
     /* Probes that fail although the member lives. */

@@ -20,7 +20,9 @@
 typedef enum trp_output_kind {
     TRP_OUTPUT_SEND = 1,   /* `data` to the connected node `uid`, on its control lane. */
     TRP_OUTPUT_CONNECT,    /* Dial `address`, unless that is under way or done; `uid` is the member
-                              that is there, 0: whoever answers. */
+                              that is there, 0: whoever answers. `who` may be that member. */
+    TRP_OUTPUT_RECHECK,    /* Dial `address` once more, to see whom it leads to now. */
+    TRP_OUTPUT_LINK,       /* The trp_member_link_t of `who` is now `count`. */
     TRP_OUTPUT_HANGUP,     /* Stop dialling `address`: nobody is looked for there any more. */
     TRP_OUTPUT_DISCONNECT, /* `uid` is gone for good: close its link and stop dialling. Told again
                               when it is removed. */
@@ -54,6 +56,8 @@ typedef enum trp_cluster_note {
     TRP_NOTE_REPLACED,      /* `uid` was started anew at its address. */
     TRP_NOTE_SEED_IS_SELF,  /* A seed under another name is this node itself. */
     TRP_NOTE_FULL,          /* The member table is full: `uid` was not let in. */
+    TRP_NOTE_UNLINKED,      /* `uid` is reachable through others, but has long had no session. */
+    TRP_NOTE_REFOUNDED,     /* This node founds a cluster because all seeds have waited. */
     TRP_NOTE_TWO_MEMBERS,   /* The cluster has two members, so one crash can stop it. */
 } trp_cluster_note_t;
 
@@ -73,7 +77,7 @@ typedef struct trp_output {
     bool unreachable;
     uint8_t *data; /* Owned, of SEND. */
     size_t size;
-    char *address; /* Owned, of CONNECT and HANGUP. */
+    char *address; /* Owned, of CONNECT, RECHECK and HANGUP. */
 } trp_output_t;
 
 typedef struct trp_outputs {

@@ -86,7 +86,9 @@ typedef struct trp_detector {
     size_t relays_len; /* Active ones. */
     uint64_t next_probe_at;
     uint64_t next_seq;
-    uint64_t heard_at; /* When any member last sent anything. */
+    uint64_t heard_at;    /* When any member last sent anything. */
+    uint64_t failed_at;   /* When the last probe that failed was begun. */
+    uint64_t hears_since; /* When that ended a long silence of all members; 0: never. */
     uint32_t health;
     uint64_t recovers_at; /* No answer betters the health before. */
     uint64_t *order;      /* Uids in random order, gone through from `order_next`. */
@@ -136,6 +138,11 @@ typedef struct trp_contact {
     trp_contact_origin_t origin;
     bool is_first; /* Of the seeds: may form a cluster if it is this node. */
     bool is_self;
+    bool is_alias;   /* The node that was found there advertises another address. */
+    bool is_unnamed; /* The name service says that it does not exist. */
+    /* An alias of this node counts as one until then, wherever else it leads. */
+    uint64_t self_until;
+    uint64_t mark;        /* Of its address. */
     uint64_t since;       /* When it was first heard of, in the core's time. */
     uint64_t promised_by; /* The uid that last answered, if the answer was a promise; else 0. */
     uint64_t answered_at; /* When it last answered, in the core's time; 0: never. */
@@ -165,7 +172,18 @@ typedef struct trp_join {
     uint64_t promised_until; /* Raw. */
     uint64_t withdrawn_raw;  /* Raw time of the last SEEK that asked for no promise. */
     uint64_t dial_at;        /* As a member: when to look for lost seeds. */
-    uint64_t welcome_until;  /* Until then the whole picture must have come. */
+    uint64_t peers_mark;     /* Of the cluster that the known peers belonged to. */
+    bool trusts_peers;       /* It knows peers, but not their cluster. */
+    bool is_strict;
+    trp_uids_t callers;      /* The connected nodes that seek a cluster here. */
+    uint64_t old_len;        /* The largest cluster that this node or a caller remembers. */
+    uint64_t complete_since; /* All seeds have waited with this node since; NEVER: they do not. */
+    uint64_t member_uid;     /* A member that was reached, though no session came of it, */
+    uint64_t member_until;   /* and until when that keeps this node from founding. */
+    uint64_t recheck_at;     /* When the next alias is dialled again. */
+    uint64_t recheck_interval;
+    size_t recheck_next;
+    uint64_t welcome_until; /* Until then the whole picture must have come. */
 } trp_join_t;
 
 typedef struct trp_split {
@@ -219,7 +237,8 @@ struct trp_cluster_core {
     trp_split_t split;
     trp_keep_all_t keep_all;
 
-    bool leaving; /* Asked to leave. */
+    uint64_t links_at; /* When to look for members without a session; NEVER: all have one. */
+    bool leaving;      /* Asked to leave. */
     uint64_t leave_until;
     uint64_t finish_at; /* Settled out: when to stop; NEVER otherwise. */
 

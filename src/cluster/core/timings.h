@@ -25,6 +25,8 @@ typedef struct trp_timings {
     uint64_t tombstone;
     uint64_t late;
     uint64_t remove_after;
+    uint64_t refound_after;
+    uint64_t blackout;
 } trp_timings_t;
 
 #endif

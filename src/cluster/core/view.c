@@ -143,11 +143,13 @@ bool trp_view_is_connected(const trp_cluster_core_t *core, uint64_t uid)
 
 void trp_view_connect(trp_cluster_core_t *core, const char *address, uint64_t uid)
 {
+    const trp_member_t *member = trp_members_find(&core->members, uid);
     trp_output_t output = {.kind = TRP_OUTPUT_CONNECT, .uid = uid, .address = trp_strdup(address)};
     if (output.address == NULL) {
         core->stats.out_of_memory++;
         return;
     }
+    output.who = member != NULL ? trp_identity_ref(member->identity) : NULL;
     trp_outputs_push(&core->outputs, &output);
 }
 
@@ -225,6 +227,7 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
         return NULL;
     }
     member->heard_at = core->time.now;
+    core->links_at = core->links_at == TRP_CLOCK_NEVER ? core->time.now : core->links_at;
     member->probe_at = core->time.now + 2 * core->timings.probe_interval; /* Time to connect. */
     core->detector.order_len = 0; /* A new round with it: in a large cluster, one takes minutes. */
     member->is_settled = trp_uids_has(&core->settle.settled, member->uid);

@@ -336,6 +336,7 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
     } else if (trp_view_is_connected(core, member->uid)) {
         detector_add_health(core, 1);
     }
+    detector->failed_at = probe->started_at;
     detector_count_failure(core, member);
     /* Between two members, only the suspect hears of the suspicion, and can then refute it. */
     bool tells = detector->heard_at >= probe->started_at || core->totals.live_len == 2;
@@ -407,6 +408,30 @@ uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
 }
 
 /* ---- answers ---------------------------------------------------------------------------------- */
+
+bool trp_detector_is_deaf(const trp_cluster_core_t *core)
+{
+    const uint64_t silence = core->time.now - core->detector.heard_at;
+    return silence >= core->timings.stable_after &&
+           core->detector.failed_at + core->timings.probe_interval > core->detector.heard_at;
+}
+
+/* When a blackout ends, the link's back-off would find the other members too late. */
+void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member)
+{
+    if (core->detector.heard_at != 0 && trp_detector_is_deaf(core) &&
+        core->totals.reachable_len < core->members.len) {
+        core->detector.hears_since = core->time.now;
+        for (size_t i = 0; i < core->members.len; i++) {
+            trp_member_t *other = core->members.items[i];
+            if (trp_member_is_live(other) && !trp_view_is_connected(core, other->uid)) {
+                trp_view_reach_out(core, other);
+            }
+        }
+    }
+    member->heard_at = core->time.now;
+    core->detector.heard_at = core->time.now;
+}
 
 void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {

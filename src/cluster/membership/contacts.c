@@ -137,6 +137,9 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
     contact->address = copy;
     contact->origin = origin;
     contact->since = core->time.now;
+    for (const char *at = address; *at != '\0'; at++) {
+        contact->mark = trp_mix64(contact->mark ^ (uint8_t)*at);
+    }
     contact->is_first = join->contacts_len == 0 && origin == TRP_CONTACT_TOLD;
     contact->is_self = strcmp(address, core->self->identity->address) == 0;
     join->contacts_len++;

@@ -16,18 +16,30 @@
 #define FOUNDING_TIME_UNIT_MS 16u
 #define FOUNDING_TIME_MASK ((UINT64_C(1) << 38) - 1)
 #define FOUNDING_RANDOM_BITS 22u
+#define FOUNDING_SEEDS_MIN                                                                         \
+    3u /* So many seeds may found a cluster, however large the last one was. */
 /* With keep-all, clusters of one name are one cluster, and merge as soon as their members meet. */
 #define FOUNDING_KEEP_ALL_ID 1u
+
+static uint64_t founding_countdown(const trp_cluster_core_t *core)
+{
+    uint64_t wall_ms = core->join.wall_offset_ms + core->time.raw / TRP_NS_PER_MS;
+    return ~(wall_ms / FOUNDING_TIME_UNIT_MS) & FOUNDING_TIME_MASK;
+}
+
+int64_t trp_founding_age_ms(const trp_cluster_core_t *core, uint64_t cluster)
+{
+    return ((int64_t)(cluster >> FOUNDING_RANDOM_BITS) - (int64_t)founding_countdown(core)) *
+           FOUNDING_TIME_UNIT_MS;
+}
 
 uint64_t trp_founding_cluster_id(trp_cluster_core_t *core)
 {
     if (core->strategy == TRP_QUORUM_KEEP_ALL) {
         return FOUNDING_KEEP_ALL_ID;
     }
-    uint64_t wall_ms = core->join.wall_offset_ms + core->time.raw / TRP_NS_PER_MS;
-    uint64_t countdown = ~(wall_ms / FOUNDING_TIME_UNIT_MS) & FOUNDING_TIME_MASK;
     uint64_t random = trp_random_below(&core->random, UINT64_C(1) << FOUNDING_RANDOM_BITS);
-    return countdown << FOUNDING_RANDOM_BITS | random | 2;
+    return founding_countdown(core) << FOUNDING_RANDOM_BITS | random | 2;
 }
 
 /* ---- the last view ---------------------------------------------------------------------------- */
@@ -86,6 +98,9 @@ static bool founding_last_view_allows(const trp_cluster_core_t *core)
     if (view == NULL) {
         return true;
     }
+    if (view->unlisted >= view->len) { /* Even all that are listed are no majority. */
+        return false;
+    }
     for (size_t i = 0; i < view->len; i++) {
         bool is_present = founding_is_present(core, &view->members[i]);
         present_len += is_present ? 1 : 0;
@@ -115,10 +130,12 @@ static bool founding_holds_promise(const trp_cluster_core_t *core, const trp_con
 typedef struct founding_seeds {
     const trp_contact_t *first; /* May be this node, or NULL. */
     bool has_self;
-    bool has_refusal; /* One refuses this node's key or version, and may be of its cluster. */
+    bool is_self_named; /* The name service does not deny that this node's seed exists. */
+    bool has_refusal;   /* One refuses this node's key or version, and may be of its cluster. */
     uint32_t len;
     uint32_t seeking_len;
     uint32_t promised_len;
+    uint32_t unnamed_len; /* Do not answer, and their names do not exist. */
 } founding_seeds_t;
 
 static bool founding_is_counted(const trp_join_t *join, size_t index)
@@ -142,12 +159,14 @@ static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
         }
         seeds.first = contact->is_first ? contact : seeds.first;
         seeds.has_self = seeds.has_self || contact->is_self;
+        seeds.is_self_named = seeds.is_self_named || (contact->is_self && !contact->is_unnamed);
         if (contact->is_self || founding_is_counted(&core->join, i)) {
             continue;
         }
         bool is_seeking = contact->uid != 0 && trp_contact_is_seeking(core, contact);
         seeds.len++;
         seeds.seeking_len += is_seeking ? 1 : 0;
+        seeds.unnamed_len += !is_seeking && contact->is_unnamed ? 1 : 0;
         seeds.promised_len += is_seeking && founding_holds_promise(core, contact) ? 1 : 0;
         seeds.has_refusal = seeds.has_refusal || contact->error == TROUPE_EAUTH ||
                             contact->error == TROUPE_EVERSION;
@@ -155,15 +174,74 @@ static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
     return seeds;
 }
 
+/* ---- replaced machines ------------------------------------------------------------------------ */
+
+/* A cluster that lives on has none of the seeds if all of them wait here. With fewer than three, that could be so by
+ * chance, and most of the old cluster must wait too. A first seed that remembers nothing only stops waiting for seeds
+ * that no longer exist. */
+static bool founding_is_complete(const trp_cluster_core_t *core)
+{
+    const trp_join_t *join = &core->join;
+    const founding_seeds_t seeds = founding_count_seeds(core);
+    if (join->is_strict || !seeds.is_self_named ||
+        seeds.seeking_len + seeds.unnamed_len < seeds.len) {
+        return false;
+    }
+    if (seeds.seeking_len + 1 >= FOUNDING_SEEDS_MIN) {
+        return true;
+    }
+    return join->old_len > 0 ? (join->callers.len + 1) * 2 > join->old_len
+                             : seeds.unnamed_len > 0 && seeds.first != NULL && seeds.first->is_self;
+}
+
+void trp_founding_watch_seeds(trp_cluster_core_t *core)
+{
+    if (!founding_is_complete(core)) {
+        core->join.complete_since = TRP_CLOCK_NEVER;
+    } else if (core->join.complete_since == TRP_CLOCK_NEVER) {
+        core->join.complete_since = core->time.now;
+    }
+}
+
+trp_founding_right_t trp_founding_right(const trp_cluster_core_t *core)
+{
+    if (core->join.is_forced) {
+        return TRP_FOUNDING_OPERATOR;
+    }
+    return core->time.now >= trp_clock_add(core->join.complete_since, core->timings.refound_after)
+               ? TRP_FOUNDING_WAITED
+               : TRP_FOUNDING_ORDINARY;
+}
+
+static trp_founding_right_t founding_right_of(const trp_cluster_core_t *core,
+                                              const trp_wire_t *seek)
+{
+    if (seek->to != 1 || (seek->from == 1 && core->join.is_strict)) {
+        return TRP_FOUNDING_ORDINARY;
+    }
+    return seek->from == 1 ? TRP_FOUNDING_WAITED : TRP_FOUNDING_OPERATOR;
+}
+
+static bool founding_knows_member(const trp_cluster_core_t *core)
+{
+    return core->time.now < core->join.member_until;
+}
+
 /* Why this node is no candidate. NULL: it is one. */
 static const char *founding_ineligible(const trp_cluster_core_t *core)
 {
-    if (core->join.is_forced) {
+    if (!core->join.is_forced && founding_knows_member(core)) {
+        return "a member of a running cluster answers, but the two have no link yet";
+    }
+    if (trp_founding_right(core) != TRP_FOUNDING_ORDINARY) {
         return NULL;
     }
     if (!founding_last_view_allows(core)) {
-        return "this node lost a split, and the members that it cannot reach may still be a "
-               "cluster; if they are gone for good, run `troupe found`";
+        return core->join.complete_since != TRP_CLOCK_NEVER
+                   ? "this node lost a split; the seeds found a cluster after "
+                     "cluster.refound_after_ms"
+                   : "this node lost a split, and the members that it cannot reach may still be a "
+                     "cluster; if they are gone for good, start all seeds, or run `troupe found`";
     }
     founding_seeds_t seeds = founding_count_seeds(core);
     bool is_majority = (seeds.seeking_len + 1) * 2 > seeds.len + 1;
@@ -189,17 +267,17 @@ static const char *founding_ineligible(const trp_cluster_core_t *core)
 /* ---- promises --------------------------------------------------------------------------------- */
 
 /* A candidate that is cut off may have used the promise. A node that lost a split therefore stays
- * bound by it, unless an operator decides otherwise. */
-static bool founding_is_bound(const trp_cluster_core_t *core, bool is_forced)
+ * bound by it, for as long as its last view counts. */
+static bool founding_is_bound(const trp_cluster_core_t *core, trp_founding_right_t right)
 {
     const trp_join_t *join = &core->join;
-    return join->promise.uid != 0 &&
-           (core->time.raw < join->promised_until || (join->last_view != NULL && !is_forced));
+    return join->promise.uid != 0 && (core->time.raw < join->promised_until ||
+                                      (join->last_view != NULL && right == TRP_FOUNDING_ORDINARY));
 }
 
 static bool founding_has_promised(const trp_cluster_core_t *core)
 {
-    return founding_is_bound(core, core->join.is_forced);
+    return founding_is_bound(core, trp_founding_right(core));
 }
 
 bool trp_founding_ask_or_withdraw(trp_cluster_core_t *core)
@@ -211,12 +289,12 @@ bool trp_founding_ask_or_withdraw(trp_cluster_core_t *core)
     return true;
 }
 
-/* An operator's choice goes first, and then the lower address. */
+/* The stronger right goes first, and then the lower address. */
 static bool founding_goes_before(const trp_cluster_core_t *core, uint64_t uid, const char *address,
-                                 bool is_seeker_forced)
+                                 trp_founding_right_t right)
 {
-    if (core->join.is_forced != is_seeker_forced) {
-        return core->join.is_forced;
+    if (trp_founding_right(core) != right) {
+        return trp_founding_right(core) > right;
     }
     int order = strcmp(core->self->identity->address, address);
     return order != 0 ? order < 0 : core->self->uid < uid;
@@ -253,17 +331,18 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
                           const trp_wire_t *seek)
 {
     trp_join_t *join = &core->join;
-    bool is_forced = seek->to == 1;
+    const trp_founding_right_t right = founding_right_of(core, seek);
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     trp_item_copy_address(seeker, address);
     if (join->promise.uid != 0 && founding_is_released(core, seeker->uid, address, seek)) {
         join->promise.uid = 0;
         founding_save_promise(core);
     }
-    if (seek->code != 1 || (!is_forced && !founding_last_view_allows(core)) ||
+    if (seek->code != 1 || (right == TRP_FOUNDING_ORDINARY && !founding_last_view_allows(core)) ||
+        (right != TRP_FOUNDING_OPERATOR && founding_knows_member(core)) ||
         (founding_ineligible(core) == NULL &&
-         founding_goes_before(core, seeker->uid, address, is_forced)) ||
-        (founding_is_bound(core, is_forced) && join->promise.uid != seeker->uid)) {
+         founding_goes_before(core, seeker->uid, address, right)) ||
+        (founding_is_bound(core, right) && join->promise.uid != seeker->uid)) {
         return false;
     }
     /* Each request repeats the output, which is lost if memory is short. */
@@ -276,7 +355,7 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
     }
     join->promised_until = core->time.raw + core->timings.seek_interval * FOUNDING_PROMISE_FACTOR;
     /* An operator's choice does not wait for a disk that hangs. */
-    return is_forced || !founding_awaits_save(join);
+    return right == TRP_FOUNDING_OPERATOR || !founding_awaits_save(join);
 }
 
 static const char *founding_unpromised(const trp_cluster_core_t *core)
@@ -335,5 +414,8 @@ const char *trp_founding_obstacle(const trp_cluster_core_t *core)
     if (obstacle != NULL) {
         return obstacle;
     }
-    return founding_count_seeds(core).promised_len + 1 >= quorum ? NULL : too_few;
+    const founding_seeds_t seeds = founding_count_seeds(core);
+    const bool has_all_named = trp_founding_right(core) == TRP_FOUNDING_WAITED &&
+                               seeds.unnamed_len > 0 && seeds.promised_len == seeds.seeking_len;
+    return seeds.promised_len + 1 >= quorum || has_all_named ? NULL : too_few;
 }

@@ -7,8 +7,11 @@
  *  - It is the first of its own seeds.
  *  - The first seed is silent, and more than half of the seeds answer, this node among them.
  *  - The first seed is silent, and the node's last view allows a new cluster.
+ *  - It is a seed, and all seeds whose names exist have waited with it for `refound_after`. They are at least three,
+ *    or the waiting nodes outnumber half of the old cluster.
  *  - An operator said so.
- * A node whose last view does not allow a new cluster is no candidate, and agrees to no other.
+ * In the first three cases, every node's last view must allow a new cluster. Except in the last, a node that has
+ * reached a member is no candidate, and agrees to no other.
  *
  * A candidate founds the cluster when all of these hold:
  *  - It has waited for `form_wait`, so that members of a running cluster can find it first.
@@ -31,6 +34,17 @@
 
 #include "cluster/core/state.h"
 
+/* On what a candidate's claim rests. A higher right goes first. */
+typedef enum trp_founding_right {
+    TRP_FOUNDING_ORDINARY,
+    TRP_FOUNDING_WAITED,
+    TRP_FOUNDING_OPERATOR,
+} trp_founding_right_t;
+
+/* Notes since when all seeds wait. Call this in each step of a node that seeks. */
+void trp_founding_watch_seeds(trp_cluster_core_t *core);
+trp_founding_right_t trp_founding_right(const trp_cluster_core_t *core);
+
 /* Why this node cannot found a cluster now, as a static sentence for operators. NULL: it can. */
 const char *trp_founding_obstacle(const trp_cluster_core_t *core);
 
@@ -45,6 +59,9 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
 
 /* The id of a cluster that is founded now. An older cluster has a higher id. */
 uint64_t trp_founding_cluster_id(trp_cluster_core_t *core);
+
+/* How long ago the cluster of that id was founded, by its founder's clock and this node's. */
+int64_t trp_founding_age_ms(const trp_cluster_core_t *core, uint64_t cluster);
 
 /* Writes the settled members, for the next incarnation. */
 void trp_founding_remember(const trp_cluster_core_t *core, trp_last_view_t *ret_view);

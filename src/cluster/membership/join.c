@@ -8,29 +8,79 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
+#include "cluster/membership/marks.h"
 #include "cluster/membership/voter_set.h"
 
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
 /* A node that waits says so after the first time, and then at intervals that double up to the second. */
 #define JOIN_NOTE_FIRST_MS 10000
 #define JOIN_NOTE_INTERVAL_MAX_MS 300000
+/* Aliases are dialled again, one at a time, at intervals that double up to a bound for seekers and one for members. */
+#define JOIN_RECHECK_FIRST_MS 200
+#define JOIN_RECHECK_SEEKER_MS 2000
+#define JOIN_RECHECK_MEMBER_MS 20000
+#define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for so long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
 static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
 
+/* ---- aliases ---------------------------------------------------------------------------------- */
+
+static void join_set_alias(trp_cluster_core_t *core, trp_contact_t *contact)
+{
+    contact->is_alias = true;
+    if (core->join.recheck_at == TRP_CLOCK_NEVER) {
+        core->join.recheck_interval = trp_clock_from_ms(JOIN_RECHECK_FIRST_MS);
+        core->join.recheck_at = core->time.now + core->join.recheck_interval;
+    }
+}
+
+/* A seed that is not a node's own address may be a balancer, or a name that has moved on. */
+static void join_recheck(trp_cluster_core_t *core)
+{
+    trp_join_t *join = &core->join;
+    join->recheck_at = TRP_CLOCK_NEVER;
+    for (size_t i = 0; i < join->contacts_len; i++) {
+        const size_t at = (join->recheck_next + i) % join->contacts_len;
+        const trp_contact_t *contact = &join->contacts[at];
+        if (!contact->is_alias || !trp_contact_is_seed(contact)) {
+            continue;
+        }
+        trp_output_t output = {.kind = TRP_OUTPUT_RECHECK, .address = trp_strdup(contact->address)};
+        if (output.address != NULL) {
+            trp_outputs_push(&core->outputs, &output);
+        }
+        const uint64_t max = trp_clock_from_ms(
+            core->phase == TRP_PHASE_SEEKING ? JOIN_RECHECK_SEEKER_MS : JOIN_RECHECK_MEMBER_MS);
+        join->recheck_interval = trp_min(join->recheck_interval * 3 / 2, max);
+        join->recheck_at = core->time.now + join->recheck_interval;
+        join->recheck_next = at + 1;
+        return;
+    }
+}
+
 void trp_join_on_self(trp_cluster_core_t *core, const char *address)
 {
     trp_contact_t *contact = trp_contacts_find(core, address);
-    if (contact == NULL || contact->is_self) {
+    if (contact == NULL || (contact->is_self && !contact->is_alias)) {
+        return;
+    }
+    join_set_alias(core, contact);
+    contact->self_until = core->time.now + trp_clock_from_ms(JOIN_SELF_MS);
+    if (contact->is_self) {
         return;
     }
     contact->is_self = true;
+    contact->uid = 0;
+    contact->alias_of = 0;
     /* The name may stand for other nodes too, which the list of seeds shows a moment later. */
     core->join.started_at = core->time.now;
     trp_view_note(core, TRP_NOTE_SEED_IS_SELF, core->self->uid, 0);
@@ -46,6 +96,7 @@ static void join_enter(trp_cluster_core_t *core, uint64_t cluster)
         core->settle.epoch = 1; /* Of the empty voter set, which never changes. */
     }
     trp_view_enter(core);
+    trp_uids_clear(&core->join.callers);
     core->join.dial_at = core->time.now + core->timings.dial_interval;
     core->join.welcome_until = core->time.now + trp_clock_from_ms(JOIN_WELCOME_WAIT_MS);
     core->detector.next_probe_at = core->time.now + core->timings.probe_interval / 2;
@@ -59,6 +110,9 @@ static void join_form(trp_cluster_core_t *core)
         core->join.seek_at = core->time.now + core->timings.seek_interval;
         return;
     }
+    if (trp_founding_right(core) == TRP_FOUNDING_WAITED) {
+        trp_view_note(core, TRP_NOTE_REFOUNDED, 0, core->join.callers.len + 1);
+    }
     join_enter(core, trp_founding_cluster_id(core));
     if (has_voters && core->members_min <= 1 && (core->self->flags & TRP_FLAG_READY) != 0) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_UP);
@@ -67,12 +121,15 @@ static void join_form(trp_cluster_core_t *core)
 
 static void join_call(trp_cluster_core_t *core, uint64_t uid)
 {
+    const trp_founding_right_t right = trp_founding_right(core);
     /* The raw time of the question comes back in the answer: its age is measured by one clock. */
     trp_wire_t wire = {.type = TRP_WIRE_SEEK,
                        .seq = core->time.raw,
+                       .epoch = core->join.last_view != NULL ? core->join.old_len : 0,
                        .code = trp_founding_ask_or_withdraw(core) ? 1 : 0,
-                       .to = core->join.is_forced ? 1 : 0};
-    (void)trp_gossip_send_self(core, uid, &wire);
+                       .from = right == TRP_FOUNDING_WAITED ? 1 : 0,
+                       .to = right != TRP_FOUNDING_ORDINARY ? 1 : 0};
+    trp_marks_send(core, uid, &wire);
 }
 
 static void join_note_waiting(trp_cluster_core_t *core)
@@ -89,6 +146,7 @@ static void join_note_waiting(trp_cluster_core_t *core)
 static void join_seek(trp_cluster_core_t *core)
 {
     trp_join_t *join = &core->join;
+    trp_founding_watch_seeds(core);
     if (trp_founding_obstacle(core) == NULL) {
         join_form(core);
         return;
@@ -152,6 +210,9 @@ static void join_look_for_seeds(trp_cluster_core_t *core)
 
 void trp_join_tick(trp_cluster_core_t *core)
 {
+    if (core->time.now >= core->join.recheck_at) {
+        join_recheck(core);
+    }
     if (core->phase == TRP_PHASE_SEEKING) {
         join_seek(core);
         return;
@@ -178,43 +239,54 @@ static bool join_has_lost(const trp_cluster_core_t *core)
 uint64_t trp_join_wakeup(const trp_cluster_core_t *core)
 {
     if (core->phase == TRP_PHASE_SEEKING) {
-        return core->join.seek_at;
+        return trp_min(core->join.seek_at, core->join.recheck_at);
     }
     uint64_t next = join_has_lost(core) ? core->join.dial_at : TRP_CLOCK_NEVER;
     if (core->settle.epoch == 0 && core->join.welcome_until < next) {
         next = core->join.welcome_until;
     }
-    return next;
+    return trp_min(next, core->join.recheck_at);
 }
 
 /* ---- inputs ----------------------------------------------------------------------------------- */
 
-/* The contact through which a node was found; one more for a node that found us, since it must be asked
- * before a cluster is formed. NULL: no room. */
-static trp_contact_t *join_contact_of(trp_cluster_core_t *core, uint64_t uid, const char *address)
+/* A seeker keeps each node that it meets under the node's own address, since it must be asked before a cluster is
+ * founded, and an alias may lead elsewhere next time. */
+static void join_link_contacts(trp_cluster_core_t *core, uint64_t uid, const char *address)
 {
-    trp_contact_t *contact = trp_contacts_find(core, address);
+    if (core->phase == TRP_PHASE_SEEKING &&
+        trp_contacts_add(core, address, TRP_CONTACT_MET) != TROUPE_OK) {
+        core->stats.out_of_memory++;
+    }
     for (size_t i = 0; i < core->join.contacts_len; i++) {
-        if (core->join.contacts[i].alias_of == uid) {
-            core->join.contacts[i].uid = uid;
-            contact = contact == NULL ? &core->join.contacts[i] : contact;
+        trp_contact_t *contact = &core->join.contacts[i];
+        const bool is_own = strcmp(contact->address, address) == 0;
+        if (is_own || contact->alias_of == uid) {
+            contact->uid = uid;
+            contact->is_self = contact->is_self && !(is_own && contact->is_alias);
+            contact->is_alias = !is_own;
+            trp_contacts_set_result(core, contact->address, TROUPE_OK, NULL);
         }
     }
-    if (contact == NULL && core->phase == TRP_PHASE_SEEKING) {
-        if (trp_contacts_add(core, address, TRP_CONTACT_MET) != TROUPE_OK) {
-            core->stats.out_of_memory++;
-        }
-        contact = trp_contacts_find(core, address);
+}
+
+void trp_join_on_member_seen(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster,
+                             const char *address)
+{
+    const trp_contact_t *contact = address != NULL ? trp_contacts_find(core, address) : NULL;
+    const bool is_own = address == NULL || cluster == core->join.peers_mark ||
+                        (contact != NULL && contact->origin != TRP_CONTACT_MET);
+    if (is_own && !trp_view_is_connected(core, uid)) {
+        core->join.member_uid = uid;
+        core->join.member_until = core->time.now + 2 * core->timings.seed_timeout;
     }
-    return contact;
 }
 
 void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *address)
 {
-    trp_contact_t *contact = join_contact_of(core, uid, address);
-    if (contact != NULL) {
-        contact->uid = uid;
-        trp_contacts_set_result(core, contact->address, TROUPE_OK, NULL);
+    join_link_contacts(core, uid, address);
+    if (uid == core->join.member_uid) { /* Its welcome follows, unless it is about to stop. */
+        core->join.member_until = core->time.now + core->timings.form_wait;
     }
     if (core->phase == TRP_PHASE_SEEKING) {
         join_call(core, uid);
@@ -231,16 +303,26 @@ void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *addre
     if (contact == NULL) {
         return;
     }
-    contact->alias_of = uid;
-    trp_contacts_set_result(core, address, TROUPE_OK, NULL);
-    if (trp_view_is_connected(core, uid)) {
-        contact->uid = uid;
+    if (core->phase == TRP_PHASE_MEMBER && contact->is_alias && trp_view_is_connected(core, uid) &&
+        trp_members_find(&core->members, uid) == NULL) {
+        trp_cluster_merge_announce(core, uid);
     }
+    if (contact->is_self && (!contact->is_alias || core->time.now < contact->self_until)) {
+        return;
+    }
+    if (contact->uid != uid) {
+        join_set_alias(core, contact); /* Until the node's own address turns out to be this one. */
+    }
+    contact->is_self = false;
+    contact->alias_of = uid;
+    contact->uid = trp_view_is_connected(core, uid) ? uid : 0;
+    trp_contacts_set_result(core, address, TROUPE_OK, NULL);
 }
 
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 {
     trp_contact_t *contact = trp_contacts_find_uid(core, uid);
+    trp_uids_remove(&core->join.callers, uid);
     while (contact != NULL) {
         contact->uid = 0;
         contact = trp_contacts_find_uid(core, uid);
@@ -283,6 +365,10 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
         }
         return;
     }
+    if (trp_view_is_connected(core, from) && trp_uids_add(&core->join.callers, from) != TROUPE_OK) {
+        core->stats.out_of_memory++;
+    }
+    core->join.old_len = trp_max(core->join.old_len, wire->epoch);
     trp_wire_t answer = {.type = TRP_WIRE_ANSWER,
                          .seq = wire->seq,
                          .code = trp_founding_promise(core, &seeker, wire) ? 1 : 0};
@@ -445,16 +531,52 @@ static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 /* Giving way to a stronger cluster. */
 
 #define CLUSTER_MERGE_NOTE_INTERVAL_MS 10000
+#define CLUSTER_MERGE_NEW_MS 600000      /* A cluster counts as newly founded for so long. */
+#define CLUSTER_MERGE_HEAD_START_MS 2000 /* One that is less far ahead was not serving yet. */
 
 static uint64_t cluster_merge_strength(const trp_cluster_core_t *core)
 {
     return core->totals.live_settled_len;
 }
 
+/* A node that has lost most of its cluster, or was stalled, may be all that is left of one that has ended. */
+static uint64_t cluster_merge_standing(const trp_cluster_core_t *core)
+{
+    const int64_t age_ms = trp_founding_age_ms(core, core->cluster);
+    const bool is_new = age_ms > -CLUSTER_MERGE_NEW_MS && age_ms < CLUSTER_MERGE_NEW_MS;
+    const bool is_serving = cluster_merge_strength(core) * 2 > core->settle.settled.len &&
+                            core->time.now >= core->time.stale_until;
+    return (is_new ? TRP_WIRE_ANNOUNCE_NEW : 0) | (is_serving ? TRP_WIRE_ANNOUNCE_SERVING : 0);
+}
+
+/* Whether the first cluster was newly founded while the second was serving. */
+static bool cluster_merge_is_later(uint64_t standing, uint64_t other, int64_t later_by_ms)
+{
+    return (standing & TRP_WIRE_ANNOUNCE_NEW) != 0 && (other & TRP_WIRE_ANNOUNCE_SERVING) != 0 &&
+           ((other & TRP_WIRE_ANNOUNCE_NEW) == 0 || later_by_ms > CLUSTER_MERGE_HEAD_START_MS);
+}
+
+static bool cluster_merge_is_weaker(const trp_cluster_core_t *core, const trp_wire_t *other)
+{
+    const uint64_t standing = cluster_merge_standing(core);
+    const uint64_t strength = cluster_merge_strength(core);
+    const int64_t later_by_ms =
+        trp_founding_age_ms(core, other->cluster) - trp_founding_age_ms(core, core->cluster);
+    if (cluster_merge_is_later(standing, other->code, later_by_ms)) {
+        return true;
+    }
+    if (cluster_merge_is_later(other->code, standing, -later_by_ms)) {
+        return false;
+    }
+    return strength != other->to ? strength < other->to : core->cluster < other->cluster;
+}
+
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)
 {
-    trp_wire_t wire = {.type = TRP_WIRE_ANNOUNCE, .to = cluster_merge_strength(core)};
-    (void)trp_gossip_send_self(core, to, &wire);
+    trp_wire_t wire = {.type = TRP_WIRE_ANNOUNCE,
+                       .code = cluster_merge_standing(core),
+                       .to = cluster_merge_strength(core)};
+    trp_marks_send(core, to, &wire);
 }
 
 void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster)
@@ -485,9 +607,7 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
         core->stats.malformed++;
         return;
     }
-    uint64_t strength = cluster_merge_strength(core);
-    bool is_weaker = strength != wire->to ? strength < wire->to : core->cluster < wire->cluster;
-    if (is_weaker) {
+    if (cluster_merge_is_weaker(core, wire)) {
         /* A newcomer may only seem weak, and its whole cluster would give way with it. */
         if (trp_voters_are_known(core)) {
             cluster_merge_yield(core);

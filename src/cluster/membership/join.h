@@ -22,6 +22,9 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
 /* Whoever was dialled at `address` is `uid`, whatever address it calls its own. */
 void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *address);
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
+/* See trp_cluster_core_member_seen. */
+void trp_join_on_member_seen(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster,
+                             const char *address);
 /* The contact at `address` is this node under another name. */
 void trp_join_on_self(trp_cluster_core_t *core, const char *address);
 
@@ -37,8 +40,8 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 /* ---- two clusters meet ----------------------------------------------------------------------- */
 
 /* When members of two clusters of one name meet, those of the weaker cluster stop, start anew and
- * join the other. A cluster's strength is the number of its reachable settled members. In a tie the
- * lower id gives way, which is the cluster that was founded later. */
+ * join the other. A newly founded cluster is weaker than one that was serving. Otherwise the number of reachable
+ * settled members counts. In a tie the lower id gives way, which is the cluster that was founded later. */
 
 /* Tells a node that there is a cluster here. */
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to);

@@ -11,15 +11,17 @@
 #include "base/memory.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
+#include "cluster/gossip/detector.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/voter_set.h"
 
 #define SPLIT_BRAIN_UNSTABLE_FACTOR                                                                \
     4 /* Without a quiet moment it is decided after so many stable_after. */
-#define SPLIT_BRAIN_POLL_MS 1000  /* Time for votes to come in. */
-#define SPLIT_BRAIN_RETRY_MS 500  /* Between polls that did not suffice. */
-#define SPLIT_BRAIN_VOTE_MS 5000  /* A vote binds for so long. */
-#define SPLIT_BRAIN_HEARD_MS 1500 /* Who was heard so lately isn't unreachable to us. */
+#define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Of stable_after: for all to connect after a blackout. */
+#define SPLIT_BRAIN_POLL_MS 1000       /* Time for votes to come in. */
+#define SPLIT_BRAIN_RETRY_MS 500       /* Between polls that did not suffice. */
+#define SPLIT_BRAIN_VOTE_MS 5000       /* A vote binds for so long. */
+#define SPLIT_BRAIN_HEARD_MS 1500      /* Who was heard so lately isn't unreachable to us. */
 #define SPLIT_BRAIN_PAIR_MS 10000 /* Two members for so long are no cluster that is starting. */
 
 void trp_split_brain_init(trp_cluster_core_t *core)
@@ -331,9 +333,37 @@ static void split_brain_judge_newcomer(trp_cluster_core_t *core)
     split_brain_give_up(core);
 }
 
+/* If nobody is heard, the whole network may be out, and then no side would win. Members that have closed their
+ * connections show that it is not. So does a goodbye as the last word: the rest of this side has lost already. */
+static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
+{
+    const uint64_t now = core->time.now;
+    const uint64_t hears_since = core->detector.hears_since;
+    const bool is_reconnecting =
+        hears_since != 0 &&
+        now < hears_since + SPLIT_BRAIN_RECONNECT_FACTOR * core->timings.stable_after;
+    if (now >= core->split.first_since + core->timings.blackout ||
+        !(is_reconnecting || trp_detector_is_deaf(core))) {
+        return false;
+    }
+    bool has_silent = false;
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if ((member->flags & TRP_FLAG_GONE) != 0 && member->heard_at == core->detector.heard_at) {
+            return false;
+        }
+        has_silent = has_silent || (split_brain_is_target(member) && !member->was_closed);
+    }
+    return has_silent;
+}
+
 static void split_brain_judge(trp_cluster_core_t *core)
 {
     bool wins = false;
+    if (split_brain_may_be_blackout(core)) {
+        core->split.retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
+        return;
+    }
     if (!trp_uids_has(&core->settle.settled, core->self->uid)) {
         split_brain_judge_newcomer(core);
         return;

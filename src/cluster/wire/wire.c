@@ -95,7 +95,8 @@ static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t ext
 static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
 {
     bool has_strategy = item->identity.strategy != 0;
-    item_put_status(pack, item, has_strategy ? 5 : 3);
+    bool has_key = has_strategy && item->identity.key.size > 0;
+    item_put_status(pack, item, has_key ? 6 : has_strategy ? 5 : 3);
     trp_pack_text(pack, item->identity.address);
     trp_pack_text(pack, item->identity.name);
     trp_pack_array(pack, item->identity.roles_len);
@@ -105,6 +106,9 @@ static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
     if (has_strategy) {
         trp_pack_u64(pack, item->identity.strategy);
         trp_pack_u64(pack, item->identity.quorum_len);
+    }
+    if (has_key) {
+        trp_pack_text(pack, item->identity.key);
     }
 }
 
@@ -215,6 +219,9 @@ static bool item_take_identity(trp_unpack_t *fields, trp_identity_view_t *identi
     if (trp_unpack_has_more(fields)) {
         identity->strategy = trp_unpack_u32(fields);
         identity->quorum_len = trp_unpack_u32(fields);
+    }
+    if (trp_unpack_has_more(fields)) {
+        identity->key = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
     }
     return !roles.is_bad && trp_identity_is_valid(identity);
 }

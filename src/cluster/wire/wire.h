@@ -43,12 +43,14 @@ typedef enum trp_wire_type {
     TRP_WIRE_VECTOR = 8, /* from, to: first and last uid; VERSION items: all there is in between. */
     TRP_WIRE_RECORDS = 9, /* MEMBER and STATUS items that the other lacks, UID items: wanted. */
     TRP_WIRE_SET = 10,    /* The settled set: epoch, digest: its hash, from: place, to: length. */
-    TRP_WIRE_SEEK = 11,   /* One MEMBER item: the seeker. code: 1 when it asks for a promise,
- to: 1 when an operator told it to. */
+    TRP_WIRE_SEEK =
+        11, /* One MEMBER item: the seeker; UID items: marks. code: 1 when it asks for a promise,
+                             to: 1 when last views do not count, from: 1 when no operator said so,
+                             epoch: the size of the cluster that it remembers. */
     TRP_WIRE_ANSWER =
         12, /* From one without a cluster. code: 1 when it promises not to form one. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
-                               to: its strength, see membership/join.h. */
+                               to: its strength, code: TRP_WIRE_ANNOUNCE_... UID items: marks. */
     TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. to: the members that it knows. */
     TRP_WIRE_FENCED = 15,   /* The receiver is no member any more. */
     TRP_WIRE_BYE = 16,      /* The sender stops now. */
@@ -63,11 +65,15 @@ typedef enum trp_wire_type {
 /* The code of a PING that also stands for the receiver's next probe of the sender. */
 #define TRP_WIRE_PING_PAIRED 1
 
+/* Bits in the code of an ANNOUNCE. */
+#define TRP_WIRE_ANNOUNCE_NEW 1u     /* The sender's cluster was founded in the last minutes. */
+#define TRP_WIRE_ANNOUNCE_SERVING 2u /* The sender reaches most of its cluster. */
+
 #define TRP_WIRE_TYPE_LAST TRP_WIRE_YIELD
 
 typedef enum trp_item_kind {
     TRP_ITEM_STATUS = 1,   /* uid, state, incarnation, up number, flags */
-    TRP_ITEM_MEMBER = 2,   /* the same and address, name, [role...], strategy, quorum */
+    TRP_ITEM_MEMBER = 2,   /* the same and address, name, [role...], strategy, quorum, key */
     TRP_ITEM_SUSPECT = 3,  /* uid, incarnation, by */
     TRP_ITEM_PROPOSED = 4, /* epoch, ballot, proposer, base, result, [added...], [removed...] */
     TRP_ITEM_SETTLED = 5,  /* the same */

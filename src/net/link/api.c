@@ -22,7 +22,7 @@
 /* ---- commands -------------------------------------------------------------------------------- */
 
 static troupe_err_t api_command(trp_link_t *link, trp_command_kind_t kind, const char *address,
-                                uint64_t uid)
+                                uint64_t uid, const char *key)
 {
     trp_command_t *command = trp_calloc(1, sizeof(*command));
     if (command == NULL) {
@@ -31,12 +31,19 @@ static troupe_err_t api_command(trp_link_t *link, trp_command_kind_t kind, const
     command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
     command->kind = kind;
     command->uid = uid;
+    (void)trp_text_copy(command->key.text, sizeof(command->key.text), key);
     (void)trp_text_copy(command->address, sizeof(command->address), address);
     trp_work_queue_push(&link->work_queue, &command->item);
     return TROUPE_OK;
 }
 
 troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid)
+{
+    return trp_link_dial_with_key(link, address, uid, "");
+}
+
+troupe_err_t trp_link_dial_with_key(trp_link_t *link, const char *address, uint64_t uid,
+                                    const char *key)
 {
     if (address == NULL || !trp_router_is_address(address) || uid == link->options.uid) {
         return TROUPE_EINVAL;
@@ -50,17 +57,29 @@ troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid)
         }
         trp_peer_unref(&peer);
     }
-    return api_command(link, TRP_COMMAND_DIAL, address, uid);
+    return api_command(link, TRP_COMMAND_DIAL, address, uid, key);
 }
 
 void trp_link_hangup(trp_link_t *link, const char *address)
 {
-    (void)api_command(link, TRP_COMMAND_HANGUP, address, 0);
+    (void)api_command(link, TRP_COMMAND_HANGUP, address, 0, "");
 }
 
 void trp_link_redial(trp_link_t *link, const char *address)
 {
-    (void)api_command(link, TRP_COMMAND_REDIAL, address, 0);
+    (void)api_command(link, TRP_COMMAND_REDIAL, address, 0, "");
+}
+
+void trp_link_recheck(trp_link_t *link, const char *address)
+{
+    (void)api_command(link, TRP_COMMAND_RECHECK, address, 0, "");
+}
+
+void trp_link_set_member(trp_link_t *link, uint64_t cluster)
+{
+    if (atomic_load_explicit(&link->member, memory_order_relaxed) != cluster) {
+        atomic_store_explicit(&link->member, cluster, memory_order_relaxed);
+    }
 }
 
 /* Gives a command to the link thread and waits for it. If that times out, the link thread frees the command. */

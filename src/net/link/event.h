@@ -32,12 +32,15 @@ typedef enum trp_link_event_kind {
     TRP_LINK_EVENT_STALLED, /* It takes nothing any more; once an episode. */
     TRP_LINK_EVENT_RESUMED,
     TRP_LINK_EVENT_DIALLED, /* Whoever was dialled at `address` is `uid`, maybe this node itself. */
+    /* While this node has no cluster: a handshake shows that `uid` is a member of `cluster`. Without `address`, it called. */
+    TRP_LINK_EVENT_MEMBER,
 } trp_link_event_kind_t;
 
 typedef struct trp_link_event {
     trp_link_event_kind_t kind;
     troupe_err_t reason;
-    uint64_t uid;    /* 0 when not known. */
+    uint64_t uid; /* 0 when not known. */
+    uint64_t cluster;
     bool by_us;      /* REFUSED: we refused them. */
     bool is_repeat;  /* LOST, UP: a session that stood is replaced, or a STALLED lane is retried. */
     uint64_t missed; /* Events before it that were not told: no memory, or too many refusals. */

@@ -30,6 +30,7 @@ static const char *const event_names[] = {
     [TRP_LINK_EVENT_STALLED] = "link.stalled",
     [TRP_LINK_EVENT_RESUMED] = "link.resumed",
     [TRP_LINK_EVENT_DIALLED] = "link.dialled",
+    [TRP_LINK_EVENT_MEMBER] = "link.member",
 };
 
 /* ---- to dispatchers: a copy of the event for each listener ---------------------------------- */
@@ -286,6 +287,15 @@ void trp_events_dialled(trp_link_t *link, const char *address, uint64_t uid)
     trp_link_event_t event = {.kind = TRP_LINK_EVENT_DIALLED, .uid = uid};
     (void)trp_text_copy(event.address, sizeof(event.address), address);
     event_emit(link, &event);
+}
+
+void trp_events_member(trp_link_t *link, const char *address, uint64_t uid, uint64_t cluster)
+{
+    trp_link_event_t event = {.kind = TRP_LINK_EVENT_MEMBER, .uid = uid, .cluster = cluster};
+    (void)trp_text_copy(event.address, sizeof(event.address), address);
+    if (atomic_load_explicit(&link->member, memory_order_relaxed) == 0 && !event_is_flood(link)) {
+        event_emit(link, &event);
+    }
 }
 
 void trp_events_refused(trp_link_t *link, const trp_hello_t *hello, troupe_err_t reason,

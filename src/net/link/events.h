@@ -41,6 +41,7 @@ void trp_events_refused_by(trp_link_t *link, const char *address, const trp_refu
 
 /* It is known now who listens at an address that was dialled. */
 void trp_events_dialled(trp_link_t *link, const char *address, uint64_t uid);
+void trp_events_member(trp_link_t *link, const char *address, uint64_t uid, uint64_t cluster);
 
 /* We refuse a peer. */
 void trp_events_refused(trp_link_t *link, const trp_hello_t *hello, troupe_err_t reason,

@@ -52,6 +52,8 @@ struct trp_socket {
     int fd;           /* Of its TCP connection, which ZeroMQ may have closed since; -1: none yet. */
     uint32_t steps;   /* Of making its connection that are done. */
     uint32_t replies; /* Messages that came back on it. */
+    uint64_t progress; /* Of a data lane: what the peer had taken at the last check, */
+    uint64_t used_ns;  /* and when that last changed. */
     uint8_t lane;
 };
 
@@ -163,6 +165,7 @@ typedef enum trp_command_kind {
     TRP_COMMAND_DIAL,
     TRP_COMMAND_HANGUP,
     TRP_COMMAND_REDIAL,
+    TRP_COMMAND_RECHECK,
     TRP_COMMAND_COUNT, /* In flight; the caller waits. */
     TRP_COMMAND_KEYS,  /* The caller waits, too. */
 } trp_command_kind_t;
@@ -172,6 +175,7 @@ typedef struct trp_command {
     trp_command_kind_t kind;
     uint64_t uid;
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    trp_link_key_t key;  /* Of DIAL. */
     trp_key_set_t *keys; /* Of KEYS; the link thread takes them. */
     troupe_err_t result;
     uint64_t user; /* Answer of COUNT. */

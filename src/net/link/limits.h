@@ -86,6 +86,8 @@
 #define TRP_LINK_DEAD_MAX 1024u     /* Uids remembered as gone for good. */
 #define TRP_LINK_INBOUND_MAX 16384u /* Connections of peers that are told apart. */
 #define TRP_LINK_ANSWERS_MAX 4u     /* Attempts at a time to dial one peer back. */
+/* Attempts at a time to reach peers that are known by uid. Many handshakes at once would all time out on a busy host. */
+#define TRP_LINK_ATTEMPTS_MAX 8u
 
 /* ---- credit and queues ----------------------------------------------------------------------- */
 
@@ -102,6 +104,8 @@
 #define TRP_LINK_NEAR_US 1000u
 /* Bytes a stalled peer's queue may hold; more is dropped as "link queue full". */
 #define TRP_LINK_QUEUE_SIZE_MAX (16u * 1024u * 1024u)
+/* Of the node's ceiling for message memory: the queues of all peers together. */
+#define TRP_LINK_QUEUES_SHARE(ceiling) ((ceiling) / 2u)
 /* Bytes that may wait beyond that, of what a peer's actors wait for and nobody says twice: 10 million ends of
  * actors that they watch. No more than bulk bodies may take. */
 #define TRP_LINK_NEWS_QUEUE_MAX (512u * 1024u * 1024u)
@@ -153,6 +157,8 @@
 #define TRP_LINK_PING_SPARED_MAX 4096u
 /* A lane may be silent for so long (peer/silence.h). It is checked once a second, so the third check finds it. */
 #define TRP_LINK_SILENT_MS 2500u
+#define TRP_LINK_IDLE_LANE_MS                                                                      \
+    20000u /* A data lane that has carried nothing for so long is closed. */
 #define TRP_LINK_BACKOFF_MIN_MS 50u
 #define TRP_LINK_BACKOFF_MAX_MS 5000u
 /* Attempts to reach a peer that was lost and that no room above has asked for: one to four minutes. */

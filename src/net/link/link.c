@@ -78,6 +78,8 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     link->window = options->window != 0 ? options->window : TRP_LINK_WINDOW;
     link->queue_max =
         options->queue_size_max != 0 ? options->queue_size_max : TRP_LINK_QUEUE_SIZE_MAX;
+    link->queued_max =
+        link->runtime != NULL ? TRP_LINK_QUEUES_SHARE(link->runtime->options.ceiling) : UINT64_MAX;
     link->park_mark = LINK_PARK_SHARE * link->window;
     link->park_low = LINK_LOW_SHARE * link->window;
     uint32_t stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_LINK_STALL_MS;

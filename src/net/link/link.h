@@ -103,11 +103,21 @@ const char *trp_link_bound(const trp_link_t *link);
  * whoever answers. Dialling twice is dialling once. EINVAL, EFULL, ENOMEM. */
 troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid);
 
+/* The same, with the public key that the peer is said to have, or "". It is tried first, if it is allowed. */
+troupe_err_t trp_link_dial_with_key(trp_link_t *link, const char *address, uint64_t uid,
+                                    const char *key);
+
 /* Stops dialling that address. A session that stands is kept. */
 void trp_link_hangup(trp_link_t *link, const char *address);
 
 /* Dials that address anew, without the back-off; a failure that was told isn't told again. */
 void trp_link_redial(trp_link_t *link, const char *address);
+
+/* Dials that address once more, for a DIALLED event. A session that stands with the node there is left alone. */
+void trp_link_recheck(trp_link_t *link, const char *address);
+
+/* From now on, handshakes say that this node is a member of that cluster; 0: of none. */
+void trp_link_set_member(trp_link_t *link, uint64_t cluster);
 
 /* Ends an incarnation for good: its session is closed, it is not let in again, and what waits for it
  * is dropped as `node unreachable`. */

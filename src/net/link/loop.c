@@ -77,13 +77,14 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
 {
     switch (command->kind) {
     case TRP_COMMAND_DIAL:
-        trp_dials_add(link, command->address, command->uid);
+        trp_dials_add(link, command->address, command->uid, &command->key);
         break;
     case TRP_COMMAND_HANGUP:
         trp_dials_remove(link, command->address);
         break;
     case TRP_COMMAND_REDIAL:
-        trp_dials_renew(link, command->address);
+    case TRP_COMMAND_RECHECK:
+        trp_dials_renew(link, command->address, command->kind == TRP_COMMAND_RECHECK);
         break;
     case TRP_COMMAND_COUNT:
         /* Later: frames may be behind it, which are older than any that could be taken now. */

@@ -85,7 +85,8 @@ struct trp_link {
     bool has_curve;
     uint64_t window;
     uint64_t queue_max;
-    uint64_t park_mark; /* Outstanding bytes that park, and at which they go on. */
+    uint64_t queued_max; /* The share of the ceiling that all queues together may take. */
+    uint64_t park_mark;  /* Outstanding bytes that park, and at which they go on. */
     uint64_t park_low;
     uint64_t stall_ns;
     uint64_t silent_ns;
@@ -106,6 +107,9 @@ struct trp_link {
     trp_space_wait_t room;   /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
+    _Atomic uint64_t member; /* The id of this node's cluster, or 0. Relaxed: it orders nothing. */
+    _Atomic uint64_t
+        queued_size; /* The sum of the peers' `queued_size`. The link thread writes, relaxed. */
     _Atomic uint64_t held_size;    /* Mail held back behind bulk bodies, all dispatchers. */
     trp_shared_counters_t balance; /* Received and taken: the answers for blocking callers. */
     trp_objects_t objects;
@@ -141,6 +145,10 @@ struct trp_link {
     trp_timer_t names_timer;
     trp_list_t dials;
     uint32_t dials_len;
+    trp_list_t dials_waiting; /* Dials of peers that wait for a place in `attempts`. */
+    trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
+    trp_timer_t pace_timer;
+    uint64_t charged_size; /* Of `queued_size`, what counts against the ceiling. */
     trp_table_t ins;
     trp_list_t ins_order;
     trp_list_t transmit; /* Peers with something to send. */

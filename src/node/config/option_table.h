@@ -114,6 +114,13 @@
       "A leaving node that was not let go by then goes all the same.")                             \
     X("cluster.form_quorum", U32, node.form_quorum, "1", 1, 64, "",                                \
       "Seeds, the founder among them, that must agree before a cluster is founded.")               \
+    X("cluster.refound_after_ms", U32, node.refound_after_ms, "15000", 100, TRP_OPTION_MS_MAX, "", \
+      "How long all seeds wait together before they found a cluster, whatever they remember.")     \
+    X("cluster.strict_founding", BOOL, node.strict_founding, "false", 0, 1, "",                    \
+      "After a lost split, wait for most of the old members or for `troupe found`.")               \
+    X("cluster.blackout_ms", U32, node.blackout_ms, "0", 0, TRP_OPTION_MS_MAX, "",                 \
+      "How long a node that hears no member waits before it judges a split; 0: ten times "         \
+      "cluster.stable_after_ms.")                                                                  \
     X("cluster.split_brain", ENUM, node.split_policy, "keep-majority", 0, 0,                       \
       "keep-majority|static-quorum|keep-oldest|down-all|keep-all",                                 \
       "Which sides of a split go on.")                                                             \

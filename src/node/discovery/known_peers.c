@@ -25,13 +25,14 @@
     1000u /* Between two writes: membership may change a lot in a moment. */
 #define KNOWN_PEERS_TIMER_KEY 1u
 #define KNOWN_PEERS_LOST "# lost-split "
+#define KNOWN_PEERS_MARK "\n# cluster "
 #define KNOWN_PEERS_UID_LEN 16u /* Hexadecimal digits, as in the log. */
 
 static const char known_peers_head[] =
     "# Addresses of members that this node knew, the newest first. It writes this file anew.\n";
 
 _Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
-                       (TRP_LAST_VIEW_MAX + 3) *
+                       (TRP_LAST_VIEW_MAX + 4) *
                            (sizeof(KNOWN_PEERS_LOST "member ") + TROUPE_MEMBER_ADDRESS_SIZE) <=
                    TRP_KNOWN_PEERS_FILE_SIZE_MAX,
                "what is written can be read");
@@ -154,6 +155,8 @@ static const char *known_peers_take(trp_known_peers_t *peers, trp_text_file_t *f
 {
     const char *problem = NULL;
     uint32_t line = 0;
+    const char *mark = strstr(file->text, KNOWN_PEERS_MARK);
+    peers->mark = mark != NULL ? strtoull(mark + strlen(KNOWN_PEERS_MARK), NULL, 16) : 0;
     for (const char *at = strstr(file->text, KNOWN_PEERS_LOST); at != NULL;
          at = strstr(at + 1, KNOWN_PEERS_LOST)) {
         if (at == file->text || at[-1] == '\n' || at[-1] == '\r') {
@@ -197,6 +200,10 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
     size_t size = trp_text_copy(text, sizeof(text), known_peers_head);
     for (size_t i = 0; i < peers->len; i++) {
         size += trp_text_format(text + size, sizeof(text) - size, "%s\n", peers->addresses[i]);
+    }
+    if (peers->mark != 0) {
+        size += trp_text_format(text + size, sizeof(text) - size, "%s%016llx\n",
+                                &KNOWN_PEERS_MARK[1], (unsigned long long)peers->mark);
     }
     size += known_peers_put_last(&peers->last_view, text + size, sizeof(text) - size);
     troupe_err_t err = trp_file_replace(path, text, size);

@@ -10,6 +10,7 @@
  * return. The file also holds the last view of a node that lost a split, in lines that release 0.1.0
  * skips as comments:
  *
+ *     # cluster 0c0ffee00c0ffee0             the mark of the cluster, which the file always has
  *     # lost-split member 10.0.0.1:7000      or "self" or "gone" in place of "member"
  *     # lost-split unlisted 36               further members, in a large cluster
  *     # lost-split promise 00c0ffee00c0ffee 10.0.0.2:7000      the founder that this node agreed to
@@ -42,6 +43,7 @@ typedef struct trp_node trp_node_t;
 typedef struct trp_known_peers {
     char addresses[TRP_KNOWN_PEERS_MAX][TROUPE_MEMBER_ADDRESS_SIZE]; /* The newest first. */
     size_t len;
+    uint64_t mark; /* Of the cluster that they belonged to (trp_cluster_mark); 0: not known. */
     trp_last_view_t last_view;
     bool is_changed; /* Since it was written. */
 } trp_known_peers_t;

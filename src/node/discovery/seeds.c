@@ -31,7 +31,10 @@ typedef struct seeds_list {
     trp_arena_t *arena;
     const char *items[TRP_SEEDS_MAX];
     size_t len;
+    uint64_t unnamed; /* A bit for each item whose name does not exist. */
 } seeds_list_t;
+
+_Static_assert(TRP_SEEDS_MAX <= 64, "a seed is a bit of a word");
 
 /* ---- gathering ----------------------------------------------------------------------------------- */
 
@@ -183,10 +186,19 @@ static troupe_err_t seeds_add_expanded(seeds_list_t *list, seeds_table_t *table,
                                        uint64_t deadline_ns)
 {
     trp_address_list_t found;
-    bool is_many = seeds_has_name(text) && strcmp(text, trp_link_address(table->node->link)) != 0 &&
-                   trp_link_names_list(&table->names, text, deadline_ns, &found) == TROUPE_OK &&
-                   seeds_sort(&found);
-    return is_many ? seeds_add_answer(list, &found) : seeds_add(list, text);
+    const bool has_answer =
+        seeds_has_name(text) &&
+        trp_link_names_list(&table->names, text, deadline_ns, &found) == TROUPE_OK;
+    if (has_answer && strcmp(text, trp_link_address(table->node->link)) != 0 &&
+        seeds_sort(&found)) {
+        return seeds_add_answer(list, &found);
+    }
+    const size_t at = list->len;
+    troupe_err_t err = seeds_add(list, text);
+    if (list->len > at && has_answer && found.is_denied) {
+        list->unnamed |= UINT64_C(1) << at;
+    }
+    return err;
 }
 
 /* ENOTREADY before the first lookup has ended: a list without it could found a cluster too soon. */
@@ -227,7 +239,7 @@ static troupe_err_t seeds_refresh_run(void *context)
     }
     trp_link_names_collect(&table->names, trp_clock_now());
     if (err == TROUPE_OK && list.len > 0) {
-        err = table->take(table->node, &(troupe_string_list_t){list.items, list.len});
+        err = table->take(table->node, &(troupe_string_list_t){list.items, list.len}, list.unnamed);
     }
     trp_arena_fini(&arena);
     return err;

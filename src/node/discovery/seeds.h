@@ -36,8 +36,10 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena
 /* True if there is a file to read or a name to look up. Any thread. */
 bool trp_seeds_may_change(const trp_settings_t *settings);
 
-/* Takes the list as it is now, which has at least one seed. On a thread of the offload pool. */
-typedef troupe_err_t (*trp_seeds_fn)(trp_node_t *node, const troupe_string_list_t *seeds);
+/* Takes the list as it is now, which has at least one seed. `unnamed` has a bit for each seed whose name does not
+ * exist. On a thread of the offload pool. */
+typedef troupe_err_t (*trp_seeds_fn)(trp_node_t *node, const troupe_string_list_t *seeds,
+                                     uint64_t unnamed);
 
 /* Spawns the actor that refreshes the list. Not on a dispatcher. */
 troupe_err_t trp_seeds_seek(trp_node_t *node, trp_seeds_fn take);

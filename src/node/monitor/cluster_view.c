@@ -117,7 +117,8 @@ static void view_ask(trp_monitor_t *monitor, const troupe_member_t *member, uint
 {
     static const char question = VIEW_QUESTION;
     char release[TRP_LINK_RELEASE_SIZE];
-    if (member->is_self || member->is_unreachable || member->state >= TROUPE_MEMBER_DOWN ||
+    if (member->is_self || member->is_unreachable || member->is_unlinked ||
+        member->state >= TROUPE_MEMBER_DOWN ||
         strcmp(trp_node_release(monitor->node, member->uid, release), TRP_LINK_FIRST_RELEASE) ==
             0) {
         return;
@@ -178,7 +179,10 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
     trp_json_text(json, "address", member->address);
     trp_json_text(json, "name", member->name);
     trp_json_text(json, "version", trp_node_release(monitor->node, member->uid, release));
-    trp_json_text(json, "state", member->is_unreachable ? "unreachable" : state);
+    trp_json_text(json, "state",
+                  member->is_unreachable ? "unreachable"
+                  : member->is_unlinked  ? "unlinked"
+                                         : state);
     trp_json_bool(json, "self", member->is_self);
     view_write_report(monitor, json, member, reserve);
     trp_json_object_end(json);

@@ -78,6 +78,7 @@ static troupe_err_t metrics_members(trp_prometheus_t *writer, trp_node_t *node)
     troupe_member_t *members = NULL;
     size_t len = 0;
     uint64_t unreachable = 0;
+    uint64_t unlinked = 0;
     troupe_err_t err = trp_node_cluster_members(node->cluster, &members, &len);
     if (err != TROUPE_OK) {
         return err;
@@ -92,10 +93,13 @@ static troupe_err_t metrics_members(trp_prometheus_t *writer, trp_node_t *node)
                            troupe_member_state_name((troupe_member_state_t)members[i].state),
                            TRP_PROMETHEUS_VALUES(1));
         unreachable += members[i].is_unreachable && members[i].state < TROUPE_MEMBER_DOWN ? 1 : 0;
+        unlinked += members[i].is_unlinked && !members[i].is_unreachable ? 1 : 0;
     }
     trp_prometheus_table_end(writer);
     trp_prometheus_single(writer, "troupe_members_unreachable", "Members that do not answer.",
                           unreachable);
+    trp_prometheus_single(writer, "troupe_members_unlinked",
+                          "Members that answer others, but have no link to this node.", unlinked);
     trp_free(members);
     return TROUPE_OK;
 }

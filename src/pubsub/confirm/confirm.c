@@ -50,26 +50,47 @@ static void confirm_free(trp_confirm_t *confirm)
     shard->confirm_len--;
     trp_body_unref(confirm->body);
     trp_pending_acks_fini(&confirm->awaited);
+    trp_free(confirm->missed);
     trp_free(confirm);
+}
+
+static void confirm_report(const trp_confirm_t *confirm, bool is_late,
+                           troupe_publish_report_t *report)
+{
+    const trp_pending_acks_t *awaited = &confirm->awaited;
+    troupe_published_t *published = &report->published;
+    *published = (troupe_published_t){confirm->tag, awaited->taken, trp_pending_acks_nodes(awaited),
+                                      TROUPE_OK};
+    for (uint32_t i = 0; is_late && i < awaited->len; i++) {
+        const trp_pending_acks_node_t *node = &awaited->nodes[i];
+        if (node->uid != 0 && node->is_asked && node->given < node->owed) {
+            trp_missing_name(report, node->uid);
+        }
+    }
+    const bool has_unlinked =
+        trp_missing_name_all(&confirm->shard->pubsub->missing, report) || confirm->has_unlinked;
+    if ((is_late && !confirm->is_waiting) || confirm->is_lost) {
+        published->error = TROUPE_ETIMEOUT;
+    } else if (has_unlinked || (confirm->has_missing && published->subscribers == 0)) {
+        published->error = TROUPE_EUNREACHABLE;
+    } else if (published->subscribers == 0) {
+        published->error = TROUPE_ENOSUBSCRIBER;
+    }
 }
 
 static void confirm_finish(trp_confirm_t *confirm, bool is_late)
 {
     trp_dispatcher_t *d = confirm->shard->d;
-    troupe_published_t published = {.tag = confirm->tag, .subscribers = confirm->awaited.taken};
-    published.nodes = trp_pending_acks_nodes(&confirm->awaited);
-    published.error = TROUPE_OK;
-    if ((is_late && !confirm->is_waiting) || confirm->is_lost) {
-        published.error = TROUPE_ETIMEOUT;
-    } else if (published.subscribers == 0) {
-        published.error = TROUPE_ENOSUBSCRIBER;
-    }
+    troupe_publish_report_t report =
+        confirm->missed != NULL ? *confirm->missed : (troupe_publish_report_t){0};
+    const size_t size = confirm->wants_report ? sizeof(report) : sizeof(report.published);
+    confirm_report(confirm, is_late, &report);
     uint64_t actor = confirm->actor;
     uint64_t reply_to = confirm->reply_to;
     confirm_free(confirm);
     if (trp_cell_find(d, actor) != NULL) {
         trp_letter_spec_t spec = {trp_dispatcher_ref(d, reply_to), 0, TROUPE_TYPE_PUBLISHED,
-                                  &published, sizeof(published)};
+                                  &report, size};
         troupe_err_t err = trp_send(d, &spec);
         (void)err; /* At the ceiling it is counted as shed. */
     }
@@ -267,6 +288,7 @@ static troupe_err_t confirm_create(trp_pubsub_shard_t *shard, const troupe_actor
     confirm->actor = self->id;
     confirm->reply_to = shard->reply_to != 0 ? shard->reply_to : self->id;
     confirm->tag = options->tag;
+    confirm->wants_report = options->wants_report != 0;
     confirm->to_groups = options->to_groups;
     confirm->choice.routing = options->routing;
     confirm->choice.key = options->key;
@@ -522,17 +544,26 @@ static void confirm_words(const trp_confirm_t *confirm, trp_routing_words_t *ret
     ret_words->token |= (uint64_t)confirm->key << 32;
 }
 
+/* What is sent to a missing member waits in the link's queue, or is counted as dropped. */
+static void confirm_await(trp_confirm_t *confirm, uint64_t node, uint32_t answers, bool is_sent)
+{
+    if (node != 0 && trp_missing_kind(&confirm->shard->pubsub->missing, node) != TRP_MISSING_NONE) {
+        confirm->has_missing = true;
+    } else if (is_sent) {
+        trp_pending_acks_expect(&confirm->awaited, node, answers);
+    } else {
+        confirm->is_lost = true;
+    }
+}
+
 static void confirm_send_plain(trp_confirm_t *confirm, trp_route_cache_topic_t *topic,
                                const trp_publication_t *what, const trp_routing_words_t *words)
 {
     trp_pubsub_shard_t *shard = confirm->shard;
     const trp_snapshot_t *targets = topic->targets;
     for (uint32_t i = 0; i < targets->node_len; i++) {
-        if (trp_publish_remote(shard, topic, targets->nodes[i], what, words)) {
-            trp_pending_acks_expect(&confirm->awaited, targets->nodes[i], TRP_PENDING_ACKS_PARTS);
-        } else {
-            confirm->is_lost = true;
-        }
+        confirm_await(confirm, targets->nodes[i], TRP_PENDING_ACKS_PARTS,
+                      trp_publish_remote(shard, topic, targets->nodes[i], what, words));
     }
     for (uint32_t i = 0; i < targets->cache_len; i++) {
         if (targets->caches[i] == shard->d->index) {
@@ -549,11 +580,8 @@ static void confirm_send_member(trp_confirm_t *confirm, trp_route_cache_topic_t 
                                 const trp_target_member_t *member, const trp_publication_t *what,
                                 const trp_routing_words_t *words)
 {
-    if (trp_group_send(confirm->shard, topic, member, what, words)) {
-        trp_pending_acks_expect(&confirm->awaited, member->node, 1);
-    } else {
-        confirm->is_lost = true;
-    }
+    confirm_await(confirm, member->node, 1,
+                  trp_group_send(confirm->shard, topic, member, what, words));
 }
 
 /* A node had no member of a group left, so another gets the job. A publish that may wait for its only group is sent
@@ -595,6 +623,22 @@ static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t 
     }
 }
 
+/* A member that is missing now may have its link again when the answer is given. ENOMEM. */
+static troupe_err_t confirm_note_missing(trp_confirm_t *confirm)
+{
+    trp_missing_t *missing = &confirm->shard->pubsub->missing;
+    if (confirm->missed == NULL && !trp_missing_has_any(missing)) {
+        return TROUPE_OK;
+    }
+    trp_free(confirm->missed); /* Of an earlier try, which has found nobody. */
+    confirm->missed = trp_calloc(1, sizeof(*confirm->missed));
+    if (confirm->missed == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    confirm->has_unlinked = trp_missing_name_all(missing, confirm->missed);
+    return TROUPE_OK;
+}
+
 /* Sends it; TROUPE_ENOMEM when what is awaited can't be kept. */
 static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
@@ -603,7 +647,8 @@ static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t
     uint32_t len = topic->targets->node_len + topic->targets->group_len;
     trp_publication_t what = {confirm->actor, 0, NULL, body, (uint32_t)body->size, body->type, 0};
     trp_routing_words_t words;
-    troupe_err_t err = trp_pending_acks_begin(&confirm->awaited, len);
+    troupe_err_t err = confirm_note_missing(confirm);
+    err = err == TROUPE_OK ? trp_pending_acks_begin(&confirm->awaited, len) : err;
     if (err == TROUPE_OK && confirm->may_wait) {
         err = confirm_depart(confirm, topic);
     }

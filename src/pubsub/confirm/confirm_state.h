@@ -31,11 +31,15 @@ struct trp_confirm {
     uint32_t resends; /* After a node had declined it. */
     trp_choice_t choice;
     bool to_groups;
-    bool may_wait;        /* For subscribers; others wait for their turn only. */
-    bool is_waiting;      /* In its topic's list of those. */
-    bool is_sending;      /* Answers that come meanwhile don't end it. */
+    bool may_wait;   /* For subscribers; others wait for their turn only. */
+    bool is_waiting; /* In its topic's list of those. */
+    bool is_sending; /* Answers that come meanwhile don't end it. */
+    bool wants_report;
+    bool has_missing;     /* It went to a missing member, whose answer is not waited for. */
+    bool has_unlinked;    /* When it was sent. */
     bool is_lost;         /* Some part could not be sent. */
     trp_node_link_t link; /* In one of the topic's lists, or in none. */
+    troupe_publish_report_t *missed; /* The members that were missing when it was sent, or NULL. */
     trp_alarm_t alarm;
     uint64_t version;    /* Of the targets that it was sent to last. */
     uint64_t retry_at;   /* Not before this to the same targets again. */
@@ -48,7 +52,8 @@ struct trp_confirm {
 /* Whether nobody was there so far. For those who were and did not take it, it is counted as dropped. */
 static inline bool trp_confirm_found_nobody(const trp_confirm_t *confirm)
 {
-    return confirm->awaited.taken == 0 && confirm->awaited.missed == 0 && !confirm->is_lost;
+    return confirm->awaited.taken == 0 && confirm->awaited.missed == 0 && !confirm->is_lost &&
+           !confirm->has_missing;
 }
 
 /* ---- sending (confirm.c) ------------------------------------------------------------------ */

@@ -99,7 +99,8 @@ static trp_candidate_t ownership_choose(const trp_history_owner_t *history_owner
             .is_reachable = i < owners->reachable_len,
         };
         if (trp_candidate_beats(&next, &best) &&
-            trp_map_find(&history_owner->leavers, node) == NULL) {
+            trp_map_find(&history_owner->leavers, node) == NULL &&
+            trp_missing_kind(&history_owner->pubsub->missing, node) != TRP_MISSING_ABSENT) {
             best = next;
         }
     }
@@ -121,7 +122,8 @@ troupe_err_t trp_ownership_best(trp_history_owner_t *history_owner, trp_view_t t
     return err;
 }
 
-/* A claim holds while its node is unreachable: it may come back, and has gone on numbering. */
+/* A claim holds while its node is unreachable: it may come back, and has gone on numbering. With keep-all that
+ * could last a day, so an absent node is no candidate at all. */
 bool trp_candidate_beats(const trp_candidate_t *one, const trp_candidate_t *other)
 {
     if (one->has_claim != other->has_claim) {

@@ -59,6 +59,7 @@ typedef struct trp_registry_peer {
     bool is_sweeping; /* A full transfer is running: stale entries go at its end. */
     bool is_heard;    /* Something of it has come: it knows this node. */
     bool is_synced;   /* Has been told everything once. */
+    bool is_relinked; /* It was missing (pubsub/missing.h), and is until it is synced again. */
 } trp_registry_peer_t;
 
 typedef struct trp_registry_counts {

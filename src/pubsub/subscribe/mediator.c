@@ -315,6 +315,30 @@ static void mediator_reachable(trp_mediator_t *mediator, uint64_t uid, bool is_r
     (void)err; /* Groups may then still choose it; what is sent to it is counted. */
 }
 
+static void mediator_missing(trp_mediator_t *mediator, uint64_t uid, trp_missing_kind_t kind)
+{
+    troupe_err_t err = trp_missing_set(&mediator->pubsub->missing, uid, kind);
+    TRP_LOG(err != TROUPE_OK ? mediator->pubsub->options.log : NULL, TROUPE_LOG_PUBSUB,
+            TROUPE_LOG_ERROR, "pubsub.node_lost", "node=%llx error=%s", (unsigned long long)uid,
+            troupe_err_name(err));
+}
+
+static void mediator_link(trp_mediator_t *mediator, uint64_t uid, trp_node_change_t change)
+{
+    trp_registry_peer_t *peer = trp_registry_peer(&mediator->registry, uid);
+    if (peer == NULL) {
+        return;
+    }
+    peer->is_relinked = change == TRP_NODE_LINKED;
+    if (peer->is_relinked) {
+        peer->is_synced = false;
+        trp_registry_on_session(&mediator->registry, uid, mediator->d->now);
+    } else {
+        mediator_missing(mediator, uid,
+                         change == TRP_NODE_ABSENT ? TRP_MISSING_ABSENT : TRP_MISSING_UNLINKED);
+    }
+}
+
 void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
@@ -330,6 +354,12 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size)
     case TRP_NODE_GONE:
         trp_registry_remove_node(&mediator->registry, message.uid);
         mediator_reachable(mediator, message.uid, true);
+        mediator_missing(mediator, message.uid, TRP_MISSING_NONE);
+        break;
+    case TRP_NODE_LINKED:
+    case TRP_NODE_UNLINKED:
+    case TRP_NODE_ABSENT:
+        mediator_link(mediator, message.uid, (trp_node_change_t)message.what);
         break;
     case TRP_NODE_REACHABLE:
     case TRP_NODE_UNREACHABLE:
@@ -346,8 +376,13 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
         return;
     }
     /* While somebody joins, others may know of it a moment sooner than it of them: they say it again. */
-    bool is_known = trp_registry_peer(&mediator->registry, uid) != NULL;
+    trp_registry_peer_t *peer = trp_registry_peer(&mediator->registry, uid);
+    const bool is_known = peer != NULL;
     troupe_err_t err = trp_registry_receive(&mediator->registry, uid, bytes, d->now);
+    if (is_known && peer->is_relinked && peer->is_synced) {
+        peer->is_relinked = false;
+        mediator_missing(mediator, uid, TRP_MISSING_NONE);
+    }
     if (err != TROUPE_OK) {
         TRP_LOG_LIMITED(mediator->pubsub->options.log, &mediator->refused_limit, d->now,
                         TROUPE_LOG_PUBSUB, is_known ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG,

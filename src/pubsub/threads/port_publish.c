@@ -377,7 +377,9 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
 {
     options = TRP_SIZED_READ_OPTIONAL(options);
     port_publish_t publish = {.handle = topic};
-    troupe_published_t published = {0, 0, 0, TROUPE_OK};
+    troupe_publish_report_t report = {0};
+    const size_t answer_size =
+        options != NULL && options->wants_report != 0 ? sizeof(report) : sizeof(report.published);
     troupe_err_t err = options != NULL ? trp_port_get(port, &publish.publisher) : TROUPE_EINVAL;
     troupe_letter_t *letter = NULL;
     if (err == TROUPE_OK) {
@@ -400,15 +402,15 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
         }
         err = err == TROUPE_OK ? trp_port_ask(port, &ask) : err;
     }
-    published.error = (uint32_t)(letter != NULL ? TROUPE_EPROTOCOL : err);
+    report.published.error = (uint32_t)(letter != NULL ? TROUPE_EPROTOCOL : err);
     if (letter != NULL && letter->view.type.id == TROUPE_TYPE_PUBLISHED.id) {
-        memcpy(&published, letter->view.body, sizeof(published));
+        memcpy(&report, letter->view.body, answer_size);
     }
     troupe_letter_free(&letter);
     if (ret_published != NULL) {
-        *ret_published = published;
+        memcpy(ret_published, &report, answer_size);
     }
-    return (troupe_err_t)published.error;
+    return (troupe_err_t)report.published.error;
 }
 
 static troupe_err_t port_append_start(troupe_actor_t *self, uint64_t ask_id, void *context)

@@ -39,6 +39,9 @@ static uint32_t step_digit(const trp_fault_t *step, uint32_t digit)
 bool step_is_valid(const trp_fault_t *step)
 {
     bool is_valid = __builtin_popcount(step->from) == 1;
+    if (step->kind == TRP_FAULT_BLACKOUT) {
+        return step->from == (1u << PROGRAM_NODES) - 1 && step->duration_ms <= PROGRAM_BLACKOUT_MS;
+    }
     if (step->kind < PLAN_READER) {
         return is_valid && (step->kind <= TRP_FAULT_PAUSE || step->kind == TRP_FAULT_LOSS);
     }
@@ -147,7 +150,7 @@ static void step_start(const plan_t *plan, uint32_t index)
 static bool fault_is_fatal(const trp_fault_t *fault)
 {
     return fault->kind == TRP_FAULT_LOSS ||
-           (fault->kind < PLAN_READER && fault->duration_ms > PROGRAM_MILD_MS);
+           (fault->kind <= TRP_FAULT_PAUSE && fault->duration_ms > PROGRAM_MILD_MS);
 }
 
 static void fault_begin(const trp_fault_t *fault)
@@ -217,7 +220,8 @@ void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome)
                                           .seed = plan->seed,
                                           .nodes = plan->nodes,
                                           .configure = program_configure};
-    record = (record_t){.plan = plan, .outcome = outcome, .is_verbose = is_verbose};
+    record = (record_t){
+        .plan = plan, .outcome = outcome, .strict = record.strict, .is_verbose = is_verbose};
     MUST(troupe_sim_create(&options, &record.sim));
     MUST(troupe_sim_start_all(record.sim));
     troupe_sim_sleep(record.sim, 1000); /* Until each node sees the others as up. */

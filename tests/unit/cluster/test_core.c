@@ -64,6 +64,8 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
         case TRP_OUTPUT_DISCONNECT:
         case TRP_OUTPUT_DOWNED:
         case TRP_OUTPUT_LOST:
+        case TRP_OUTPUT_RECHECK:
+        case TRP_OUTPUT_LINK:
         case TRP_OUTPUT_PROMISE:
             break;
         }

@@ -151,11 +151,38 @@ static void a_proxy_without_a_backend_does_not_refuse_the_key(void)
     proxy_end(&proxy);
 }
 
+static void a_named_key_is_tried_first_but_only_if_it_is_allowed(void)
+{
+    static proxy_t proxy;
+    pair_end_t a, b, wary;
+    make_keys();
+    proxy_open(&proxy);
+    open_with(&a, UID_A, 0, KEYS_LEN);
+    pair_prepare(&b, UID_B);
+    use_keys(&b, KEYS_LEN - 1, KEYS_LEN);
+    b.options.advertise = proxy.address;
+    REQUIRE_OK(pair_start(&b));
+    atomic_store(&proxy.target_port, proxy_port_of(trp_link_bound(b.link)));
+    const char *key = all[KEYS_LEN - 1].public_key.text;
+    CHECK_OK(trp_link_dial_with_key(a.link, proxy.address, UID_B, key));
+    CHECK_EVENTUALLY(pair_is_up(&a, UID_B), PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&proxy.accepted), 1);
+    open_with(&wary, UID_A + 1, 1, KEYS_LEN - 1);
+    CHECK_OK(trp_link_dial_with_key(wary.link, proxy.address, UID_B, key));
+    CHECK_EVENTUALLY(pair_events(&wary, TRP_LINK_EVENT_FAILED) >= 1, PAIR_WAIT_MS);
+    CHECK_FALSE(pair_is_up(&wary, UID_B));
+    trp_link_destroy(&wary.link);
+    trp_link_destroy(&a.link);
+    trp_link_destroy(&b.link);
+    proxy_end(&proxy);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_key_is_added_and_revoked),
     CHECK_CASE(no_message_is_lost_while_both_nodes_change_their_keys),
     CHECK_CASE(a_node_with_a_new_key_is_reached_with_that_key_only),
     CHECK_CASE(another_allowed_key_cannot_take_over_an_incarnation),
+    CHECK_CASE(a_named_key_is_tried_first_but_only_if_it_is_allowed),
     CHECK_CASE(a_proxy_without_a_backend_does_not_refuse_the_key),
 };
 

@@ -5,8 +5,10 @@
 
 #include "net/link/peer/credit.h"
 
+#include "actor/api/memory.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "net/link/events.h"
 #include "net/link/peer/session.h"
 #include "net/link/send/outbox.h"
@@ -155,6 +157,28 @@ void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
+/* ---- the ceiling ----------------------------------------------------------------------------- */
+
+void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
+{
+    const uint64_t size =
+        trp_peer_state(peer) == TRP_LINK_DEAD ? 0 : atomic_load(&peer->outstanding);
+    if (size == peer->queued_size || link->budget.depot == NULL) {
+        return;
+    }
+    const uint64_t all =
+        atomic_load_explicit(&link->queued_size, memory_order_relaxed) + size - peer->queued_size;
+    const uint64_t due = trp_min(all, link->queued_max);
+    peer->queued_size = size;
+    atomic_store_explicit(&link->queued_size, all, memory_order_relaxed);
+    if (due < link->charged_size) {
+        trp_depot_discharge(link->budget.depot, link->charged_size - due);
+    } else if (!trp_depot_charge(link->budget.depot, due - link->charged_size, true)) {
+        return; /* The node sheds messages already. */
+    }
+    link->charged_size = due;
+}
+
 /* ---- pings ----------------------------------------------------------------------------------- */
 
 static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t mark)
@@ -180,6 +204,22 @@ static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_pe
     return trp_silence_check(&peer->silence, samples, link->now, link->silent_ns);
 }
 
+/* An idle lane costs descriptors, and a keepalive probe each second. The next message opens it again. */
+static void credit_close_if_idle(trp_link_t *link, trp_peer_t *peer, uint8_t lane)
+{
+    trp_socket_t *socket = &peer->session.conn->lanes[lane];
+    const trp_lane_sample_t *sample = &peer->silence.lanes[lane].last;
+    if (socket->dealer == NULL || sample->is_awaited || sample->progress != socket->progress ||
+        socket->used_ns == 0 || (lane == TRP_LANE_BULK && peer->bulk_out.first != NULL)) {
+        socket->progress = sample->progress;
+        socket->used_ns = link->now;
+    } else if (peer->reopens_lanes &&
+               link->now - socket->used_ns >= trp_clock_from_ms(TRP_LINK_IDLE_LANE_MS)) {
+        trp_socket_close(link, socket);
+        socket->fd = -1;
+    }
+}
+
 /* Ends the session if a lane is silent or misused. Returns whether it still stands. */
 static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
 {
@@ -201,6 +241,7 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
     }
     /* The data lanes are not watched, but what comes back on them must not pile up. */
     for (uint8_t data = TRP_LANE_ORDINARY; data < TRP_LANE_LEN && peer->session.is_up; data++) {
+        credit_close_if_idle(link, peer, data);
         (void)trp_outbound_on_reply(link, &peer->session.conn->lanes[data]);
     }
     return peer->session.is_up;
@@ -222,6 +263,7 @@ static bool credit_needs_ping(const trp_link_t *link, trp_peer_t *peer)
 static void credit_on_ping_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
+    trp_credit_count_queue(link, peer);
     if (!credit_check_lanes(link, peer)) {
         return;
     }
@@ -325,6 +367,7 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
     if (!peer->session.is_up) {
+        trp_credit_count_queue(link, peer);
         /* Nobody waits longer for a session than for credit. */
         credit_set_stalled(peer, true);
         trp_credit_unpark(link, peer);
@@ -422,6 +465,9 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
     if (ack->released > session->released) {
         credit_grant(link, peer, ack->released);
     }
+    if (peer->queued_size > atomic_load_explicit(&peer->outstanding, memory_order_relaxed)) {
+        trp_credit_count_queue(link, peer);
+    }
     trp_credit_unpark(link, peer);
     trp_transmit_add(link, peer);
     return TROUPE_OK;
@@ -468,6 +514,7 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
 
 void trp_credit_bury(trp_link_t *link, trp_peer_t *peer)
 {
+    trp_credit_count_queue(link, peer);
     trp_timer_cancel(link, &peer->stall_timer);
     credit_set_stalled(peer, true);
     trp_credit_unpark(link, peer);

@@ -92,6 +92,21 @@ void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer);
 /* Fewer whole bodies may wait now. */
 void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
 
+/* ---- the ceiling ----------------------------------------------------------------------------- */
+
+/* Counts the peer's queue against the node's ceiling: once a second, and for each frame while the peer takes none. */
+void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer);
+
+/* A stalled peer holds no more than is left for all others, so dead peers never use up the queues' share of the ceiling.
+ * Any thread. */
+static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *peer)
+{
+    return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) &&
+           atomic_load(&peer->outstanding) +
+                   atomic_load_explicit(&link->queued_size, memory_order_relaxed) >=
+               link->queued_max;
+}
+
 /* ---- parked senders -------------------------------------------------------------------------- */
 
 /* The outstanding bytes at which senders are parked. Any thread. */

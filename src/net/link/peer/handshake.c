@@ -79,6 +79,8 @@ troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn)
         .uid = link->options.uid,
         .expect = conn->expect,
         .capabilities = TRP_LINK_CAPS,
+        .member = atomic_load_explicit(&link->member, memory_order_relaxed),
+        .is_recheck = conn->dial != NULL && conn->dial->is_recheck,
         .cluster = trp_view_from_string(link->cluster),
         .name = trp_view_from_string(link->name),
         .release = trp_view_from_string(troupe_version_text()),
@@ -126,15 +128,34 @@ troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_s
     return err;
 }
 
+static void handshake_reply(trp_link_t *link, trp_view_t routing_id, const trp_refusal_t *refusal)
+{
+    if (handshake_begin(link, TRP_FRAME_REFUSE, TRP_LANE_CONTROL) == TROUPE_OK &&
+        trp_hello_put_refusal(refusal, &link->scratch) == TROUPE_OK) {
+        trp_router_reply(link, routing_id, link->scratch.data, link->scratch.size);
+    }
+}
+
 static void handshake_refuse(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason,
                              const char *text)
 {
-    trp_refusal_t refusal = {reason, link->options.uid, trp_view_from_string(text)};
+    trp_refusal_t refusal = {reason, link->options.uid, trp_view_from_string(text), 0};
     refusal.text.size =
         refusal.text.size < TRP_LINK_TEXT_SIZE_MAX ? refusal.text.size : TRP_LINK_TEXT_SIZE_MAX;
-    if (handshake_begin(link, TRP_FRAME_REFUSE, TRP_LANE_CONTROL) == TROUPE_OK &&
-        trp_hello_put_refusal(&refusal, &link->scratch) == TROUPE_OK) {
-        trp_router_reply(link, routing_id, link->scratch.data, link->scratch.size);
+    handshake_reply(link, routing_id, &refusal);
+}
+
+/* If one of two nodes is a member, the other learns that at once: it must not found a cluster, even if the dial-back
+ * fails. */
+static void handshake_tell_member(trp_link_t *link, const trp_sender_t *sender,
+                                  const trp_hello_t *hello)
+{
+    const trp_refusal_t notice = {TROUPE_EAGAIN, link->options.uid, trp_view_from_string(""),
+                                  atomic_load_explicit(&link->member, memory_order_relaxed)};
+    if (hello->member != 0) {
+        trp_events_member(link, "", hello->uid, hello->member);
+    } else if (notice.member != 0 && (hello->capabilities & TRP_LINK_CAP_MEMBER) != 0) {
+        handshake_reply(link, sender->routing_id, &notice);
     }
 }
 
@@ -237,6 +258,7 @@ static void handshake_self(trp_link_t *link, const trp_hello_t *hello)
 {
     trp_outbound_t *conn = trp_outbound_find(link, hello->pair.nonce);
     if (conn != NULL && conn->dial != NULL) {
+        conn->dial->key = conn->server_key;
         trp_events_dialled(link, conn->dial->address, link->options.uid);
         trp_dial_hang_up(link, conn->dial);
     }
@@ -376,6 +398,14 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
         trp_peer_unref(&peer);
         return;
     }
+    if (hello->is_recheck != 0 && peer->session.is_up) {
+        handshake_refuse(link, sender->routing_id, TROUPE_EEXIST, "a session stands already");
+        trp_peer_unref(&peer);
+        return;
+    }
+    if (hello->pair.echo == 0) {
+        handshake_tell_member(link, sender, hello);
+    }
     if (!peer->session.is_up) {
         trp_link_peer_table_describe(&link->registry, peer, hello);
         trp_peer_set_capabilities(peer, hello->capabilities);
@@ -454,6 +484,10 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
     }
     trp_in_t *control = trp_inbound_find_nonce(link, pair.nonce);
     trp_outbound_t *conn = trp_outbound_find(link, pair.echo);
+    if (control == NULL && conn == NULL && lane != TRP_LANE_CONTROL) {
+        /* A balancer has given another node's lane to this one. */
+        trp_handshake_dismiss(link, sender->routing_id, TROUPE_EUNREACHABLE);
+    }
     if (control == NULL || conn == NULL || !trp_inbound_is_same_user(control, sender)) {
         return;
     }
@@ -463,12 +497,12 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
         return;
     }
     trp_in_t *in = trp_inbound_find(link, sender->routing_id);
-    if (lane == TRP_LANE_CONTROL
-            ? in != control
-            : in != NULL || trp_inbound_find_lane(link, pair.nonce, lane) != NULL) {
+    if (lane == TRP_LANE_CONTROL ? in != control : in != NULL) {
         return;
     }
     if (lane != TRP_LANE_CONTROL) {
+        trp_inbound_drop_lane(link, pair.nonce,
+                              lane); /* The peer has closed it while it was idle. */
         troupe_err_t err = trp_inbound_add(link, sender, lane, control->peer, pair.nonce, &in);
         if (err != TROUPE_OK) {
             /* What is sent on it would be nobody's, and the peer wait for ever. */
@@ -505,6 +539,22 @@ static void handshake_dismissed(trp_link_t *link, trp_outbound_t *conn,
     trp_session_end(link, conn->peer, refusal->reason, text);
 }
 
+/* The answer to a recheck: the address leads to a node that has a session with this one. */
+static void handshake_rechecked(trp_link_t *link, trp_outbound_t *conn, uint64_t uid)
+{
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
+    const bool is_up = peer != NULL && peer->session.is_up;
+    trp_dial_t *dial = conn->dial;
+    if (is_up) {
+        trp_dial_settle(link, dial, peer);
+    }
+    trp_outbound_abandon(link, conn);
+    if (!is_up) {
+        trp_dial_later(link, dial);
+    }
+    trp_peer_unref(&peer);
+}
+
 void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t frame)
 {
     trp_frame_header_t header;
@@ -514,6 +564,10 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
             link->zone,
             trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE),
             &refusal) != TROUPE_OK) {
+        return;
+    }
+    if (refusal.member != 0) {
+        trp_events_member(link, conn->address, refusal.uid, refusal.member);
         return;
     }
     if (conn->is_session) {
@@ -527,6 +581,10 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
             trp_events_dialled(link, dial->address, link->options.uid);
             trp_dial_hang_up(link, dial);
         }
+        return;
+    }
+    if (refusal.reason == TROUPE_EEXIST && dial != NULL && expect == 0) {
+        handshake_rechecked(link, conn, refusal.uid);
         return;
     }
     trp_events_refused_by(link, conn->address, &refusal);

@@ -44,16 +44,19 @@ typedef struct trp_timer {
 
 /* The wish for a session with an address. */
 typedef struct trp_dial {
-    trp_node_link_t link; /* In the link's list; not when it is a peer's own. */
+    trp_node_link_t link; /* In the link's `dials`; a peer's own only while in `dials_waiting`. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     uint64_t expect;      /* The incarnation looked for; 0: any. */
     trp_peer_t *peer;     /* Whom it led to; the peer dials for itself then. Reference. */
     trp_outbound_t *conn; /* The attempt that is on. */
     trp_backoff_t backoff;
     trp_timer_t retry;
+    trp_link_key_t key;   /* That a member named, or that the address last had; "": none. */
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
     uint32_t keys_failed; /* One after the other. */
     bool is_wanted;
+    bool is_urgent;   /* It was asked for again while it waited for its turn. */
+    bool is_recheck;  /* See trp_link_recheck. */
     bool is_hung_up;  /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
     bool is_logged;   /* Its failure needs no further line in the log. */
     const char *told; /* The static text of the last FAILED event; NULL after any other result. */
@@ -141,6 +144,8 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
+    bool reopens_lanes;   /* TRP_LINK_CAP_REOPEN. */
+    uint64_t queued_size; /* `outstanding`, as it was last counted against the ceiling. */
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
@@ -187,6 +192,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
 /* What it said in its HELLO; see wire/hello.h. */
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
+    peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
     atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);

@@ -113,7 +113,8 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     trp_peer_t *peer = out->peer;
     bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
                         send_is_bulk(outbox, what);
-    if (is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, what)) {
+    if (is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, what) ||
+        (!what->is_system && trp_credit_is_over_share(outbox->link, peer))) {
         atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
         *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
         return false;

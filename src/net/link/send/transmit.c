@@ -252,6 +252,9 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
         trp_credit_unpark(link, peer); /* No ack will come for it. */
     } else {
         transmit_queue(peer, frame);
+        if (!peer->session.is_up || !trp_credit_has(&peer->session)) {
+            trp_credit_count_queue(link, peer);
+        }
         trp_transmit_add(link, peer);
     }
     trp_peer_unref(&peer);

@@ -102,7 +102,7 @@ static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
     return NULL;
 }
 
-/* The key to try next: the one that is pinned to the address; else first the one last seen there, and then
+/* The key to try next: the one that is pinned to the address; else first the one last seen there, or named by the cluster, and then
  * in turn all that are anybody's, as a node may have moved. */
 static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *address,
                                            trp_dial_t *dial)
@@ -110,6 +110,11 @@ static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *a
     const trp_key_entry_t *known = curve_known(link, address);
     if (known != NULL && (known->is_pinned || dial == NULL || dial->keys_failed == 0)) {
         return known;
+    }
+    for (size_t i = 0; dial != NULL && dial->keys_failed == 0 && i < link->keys->len; i++) {
+        if (strcmp(link->keys->allowed[i].key.text, dial->key.text) == 0) {
+            return &link->keys->allowed[i];
+        }
     }
     return curve_free(link, dial != NULL ? dial->key_turn++ : 0);
 }

@@ -19,7 +19,7 @@ trp_in_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id)
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_in_t, entry) : NULL;
 }
 
-trp_in_t *trp_inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
+static trp_in_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
         trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
@@ -32,7 +32,7 @@ trp_in_t *trp_inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 
 trp_in_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
 {
-    return trp_inbound_find_lane(link, nonce, TRP_LANE_CONTROL);
+    return inbound_find_lane(link, nonce, TRP_LANE_CONTROL);
 }
 
 bool trp_inbound_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
@@ -113,6 +113,14 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
     trp_list_push_back(&link->ins_order, &in->link);
     *ret_in = in;
     return TROUPE_OK;
+}
+
+void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
+{
+    trp_in_t *in = inbound_find_lane(link, nonce, lane);
+    if (in != NULL) {
+        inbound_drop(link, in);
+    }
 }
 
 void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)

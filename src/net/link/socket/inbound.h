@@ -16,9 +16,10 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
                              trp_peer_t *peer, uint64_t nonce, trp_in_t **ret_in);
 
 trp_in_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id);
-/* The lane's connection that belongs to the control connection with that nonce, and that one itself. There is one
- * for each lane, or one peer could have all connections. */
-trp_in_t *trp_inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane);
+/* Forgets the lane's connection that belongs to the control connection with that nonce. There is one for each lane, or
+ * one peer could have all connections. */
+void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane);
+/* The control connection with that nonce. */
 trp_in_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce);
 
 /* Whether a session has that id whose control connection has another nonce. */

@@ -97,6 +97,7 @@ static void names_take(trp_link_names_t *names, names_entry_t *name,
 {
     name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
     name->known.problem = result->problem;
+    name->known.is_denied = result->is_denied;
     if (result->problem != NULL) {
         names_warn(names, name, result->problem);
         return;
@@ -128,6 +129,7 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
         names_take(names, name, &lookup.found);
     } else if (is_busy && names->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
         name->known.problem = TRP_LINK_NAMES_SILENT;
+        name->known.is_denied = false;
         names_warn(names, name, name->known.problem);
     }
     return is_busy ? TROUPE_OK : err;

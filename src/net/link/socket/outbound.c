@@ -14,6 +14,7 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
@@ -23,9 +24,16 @@
 /* Each step of a handshake takes more round trips than all steps before it, but not this many times more. */
 #define OUTBOUND_STEP_FACTOR 3u
 #define OUTBOUND_RENEW_MS 1000u /* A redial leaves a younger TCP connect alone. */
+/* An attempt gives up its place among TRP_LINK_ATTEMPTS_MAX after so long in one step: the name server or the address is
+ * silent, or the peer is far. */
+#define OUTBOUND_PACE_LOOKUP_MS 20u
+#define OUTBOUND_PACE_CONNECT_MS 250u
+#define OUTBOUND_PACE_HANDSHAKE_MS 1000u
+#define OUTBOUND_PACE_POLL_MS 20u
 
 static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text);
 static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key);
+static void dial_on_pace(trp_link_t *link, void *owner);
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
@@ -57,6 +65,8 @@ void trp_outbound_init(trp_link_t *link, uint64_t seed)
 {
     trp_link_names_init(&link->names, seed, outbound_warn_of_name, link);
     trp_timer_init(&link->names_timer, outbound_on_names_timer, NULL);
+    trp_timer_init(&link->pace_timer, dial_on_pace, NULL);
+    trp_list_init(&link->dials_waiting);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -236,6 +246,9 @@ void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn)
         return;
     }
     conn->is_closed = true;
+    for (uint32_t i = 0; i < TRP_LINK_ATTEMPTS_MAX; i++) {
+        link->attempts[i] = link->attempts[i] == conn ? NULL : link->attempts[i];
+    }
     trp_timer_cancel(link, &conn->deadline);
     for (uint32_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         trp_socket_close(link, &conn->lanes[lane]);
@@ -457,6 +470,7 @@ void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint
 {
     (void)link;
     memset(dial, 0, sizeof(*dial));
+    trp_list_link_init(&dial->link);
     (void)trp_text_copy(dial->address, sizeof(dial->address), address);
     dial->expect = expect;
     dial->is_wanted = true;
@@ -487,6 +501,61 @@ static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
     trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
 }
 
+/* A free place for an attempt of a peer's own dial, or NULL. */
+static trp_outbound_t **dial_find_place(trp_link_t *link)
+{
+    static const uint32_t hold_ms[] = {[TRP_OUTBOUND_LOOKUP] = OUTBOUND_PACE_LOOKUP_MS,
+                                       [TRP_OUTBOUND_CONNECT] = OUTBOUND_PACE_CONNECT_MS,
+                                       [TRP_OUTBOUND_HANDSHAKE] = OUTBOUND_PACE_HANDSHAKE_MS};
+    for (uint32_t i = 0; i < TRP_LINK_ATTEMPTS_MAX; i++) {
+        const trp_outbound_t *conn = link->attempts[i];
+        if (conn == NULL || conn->is_session ||
+            link->now - conn->begun_ns >= trp_clock_from_ms(hold_ms[conn->step])) {
+            return &link->attempts[i];
+        }
+    }
+    return NULL;
+}
+
+/* Peers that have failed go last, so that dead members delay no live one. Otherwise the order is random, so that nodes which know the same members do not all dial the same one. */
+static void dial_on_pace(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    while (!trp_list_is_empty(&link->dials_waiting) && dial_find_place(link) != NULL) {
+        trp_dial_t *next = NULL;
+        uint64_t best = 0;
+        TRP_LIST_FOREACH (at, &link->dials_waiting) {
+            trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+            uint64_t rank = (uint64_t)(dial->failing_ns == 0) << 33 |
+                            (uint64_t)dial->is_urgent << 32 |
+                            (uint32_t)trp_random_next(&link->random);
+            next = rank >= best ? dial : next;
+            best = rank >= best ? rank : best;
+        }
+        TRP_ASSERT(next != NULL);
+        trp_list_unlink(&next->link);
+        next->is_urgent = false;
+        if (trp_outbound_count_answers(link, dial_owner(next)) > 0) {
+            trp_dial_later(link, next); /* The peer was first. */
+        } else {
+            trp_dial_start(link, next);
+        }
+    }
+    if (!trp_list_is_empty(&link->dials_waiting)) {
+        trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
+    }
+}
+
+static void dial_wait(trp_link_t *link, trp_dial_t *dial)
+{
+    if (!trp_list_is_linked(&dial->link)) {
+        trp_list_push_back(&link->dials_waiting, &dial->link);
+    }
+    if (!trp_timer_is_set(&link->pace_timer)) {
+        trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
+    }
+}
+
 /* `key` is the one that the peer is known to have, or NULL. */
 static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
 {
@@ -498,10 +567,18 @@ static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
         return;
     }
     trp_timer_cancel(link, &dial->retry);
+    trp_outbound_t **place = dial->expect != 0 ? dial_find_place(link) : NULL;
+    if (dial->expect != 0 && key == NULL && (place == NULL || trp_list_is_linked(&dial->link))) {
+        dial_wait(link, dial);
+        return;
+    }
     trp_outbound_plan_t plan = {
         .address = dial->address, .dial = dial, .expect = dial->expect, .server_key = key};
     troupe_err_t err = trp_outbound_open(link, &plan, &dial->conn);
     if (err == TROUPE_OK) {
+        if (place != NULL) {
+            *place = dial->conn;
+        }
         return;
     }
     dial_failed(link, dial, err, trp_socket_problem(err));
@@ -538,6 +615,9 @@ static void dial_drop(trp_link_t *link, trp_dial_t *dial)
 void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
 {
     dial->is_wanted = false;
+    if (dial->expect != 0) {
+        trp_list_unlink(&dial->link);
+    }
     trp_timer_cancel(link, &dial->retry);
     dial_drop(link, dial);
 }
@@ -563,7 +643,9 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
     dial->told = NULL;
     dial->failing_ns = 0;
     dial->is_logged = false;
+    (void)trp_text_copy(dial->key.text, sizeof(dial->key.text), peer->user_id);
     if (dial == &peer->dial) {
+        trp_list_unlink(&dial->link);
         return;
     }
     peer->dial.is_hung_up = false;
@@ -600,7 +682,8 @@ static trp_dial_t *dials_find(trp_link_t *link, const char *address)
 }
 
 /* A peer that is known by uid dials for itself. */
-static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid)
+static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid,
+                           const trp_link_key_t *key)
 {
     trp_peer_t *peer = NULL;
     if (trp_link_peer_table_want(&link->registry, link, uid, &peer) != TROUPE_OK) {
@@ -609,16 +692,22 @@ static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid)
     trp_session_prepare(link, peer);
     if (!peer->session.is_up) {
         trp_session_set_address(link, peer, trp_view_from_string(address));
+        if (link->has_curve && peer->dial.key.text[0] == '\0' &&
+            trp_curve_is_allowed(link, key->text)) {
+            peer->dial.key = *key;
+            trp_curve_learn(link, key->text, address);
+        }
         peer->dial.is_hung_up = false;
+        peer->dial.is_urgent = trp_list_is_linked(&peer->dial.link);
         trp_dial_start(link, &peer->dial);
     }
     trp_peer_unref(&peer);
 }
 
-void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid)
+void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid, const trp_link_key_t *key)
 {
     if (uid != 0) {
-        dials_add_peer(link, address, uid);
+        dials_add_peer(link, address, uid, key);
         return;
     }
     if (dials_find(link, address) != NULL || strcmp(address, link->advertise) == 0) {
@@ -676,12 +765,12 @@ void trp_dials_remove(trp_link_t *link, const char *address)
 
 /* What was told of it, and which key is next, are kept. So is an attempt that has reached somebody: with a distant
  * peer it takes longer than the time between two redials. */
-void trp_dials_renew(trp_link_t *link, const char *address)
+void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
 {
     trp_dial_t *dial = dials_find(link, address);
     dials_hangup_peers(link, address);
     if (dial == NULL) {
-        trp_dials_add(link, address, 0);
+        trp_dials_add(link, address, 0, NULL);
         return;
     }
     if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT &&
@@ -691,6 +780,7 @@ void trp_dials_renew(trp_link_t *link, const char *address)
     trp_peer_unref(&dial->peer);
     trp_backoff_reset(&dial->backoff);
     dial->is_wanted = true;
+    dial->is_recheck = is_recheck;
     dial->expect = 0;
     trp_dial_start(link, dial);
 }

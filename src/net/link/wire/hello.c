@@ -57,7 +57,7 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
 {
     TRP_ASSERT(hello->section_len <= TRP_LINK_SECTIONS_MAX);
     trp_pack_t writer = {.out = out};
-    trp_pack_map(&writer, HELLO_PAIR_KEYS + 10u);
+    trp_pack_map(&writer, HELLO_PAIR_KEYS + 10u + (hello->member != 0) + (hello->is_recheck != 0));
     hello_put_uint(&writer, "v", hello->version);
     hello_put_uint(&writer, "min", hello->version_min);
     hello_put_uint(&writer, "uid", hello->uid);
@@ -67,6 +67,12 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
     hello_put_string(&writer, "name", hello->name);
     hello_put_string(&writer, "release", hello->release);
     hello_put_string(&writer, "addr", hello->address);
+    if (hello->member != 0) {
+        hello_put_uint(&writer, "member", hello->member);
+    }
+    if (hello->is_recheck != 0) {
+        hello_put_uint(&writer, "recheck", hello->is_recheck);
+    }
     hello_put_pair_keys(&writer, &hello->pair);
     hello_put_sections(&writer, hello);
     return writer.err;
@@ -83,10 +89,13 @@ troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out)
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out)
 {
     trp_pack_t writer = {.out = out};
-    trp_pack_map(&writer, 3);
+    trp_pack_map(&writer, refusal->member != 0 ? 4 : 3);
     hello_put_uint(&writer, "reason", (uint64_t)refusal->reason);
     hello_put_uint(&writer, "uid", refusal->uid);
     hello_put_string(&writer, "text", refusal->text);
+    if (refusal->member != 0) {
+        hello_put_uint(&writer, "member", refusal->member);
+    }
     return writer.err;
 }
 
@@ -174,6 +183,8 @@ troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t
         {"uid", &hello.uid, NULL, 0},
         {"expect", &hello.expect, NULL, 0},
         {"caps", &hello.capabilities, NULL, 0},
+        {"member", &hello.member, NULL, 0},
+        {"recheck", &hello.is_recheck, NULL, 0},
         {"cluster", NULL, &hello.cluster, TRP_LINK_CLUSTER_SIZE_MAX},
         {"name", NULL, &hello.name, TRP_LINK_NAME_SIZE_MAX},
         {"release", NULL, &hello.release, TRP_LINK_NAME_SIZE_MAX},
@@ -210,10 +221,11 @@ troupe_err_t trp_hello_get_refusal(trp_unpack_zone_t *zone, trp_view_t body,
                                    trp_refusal_t *ret_refusal)
 {
     uint64_t reason = 0;
-    trp_refusal_t refusal = {TROUPE_EREFUSED, 0, {NULL, 0}};
+    trp_refusal_t refusal = {.reason = TROUPE_EREFUSED};
     const hello_slot_t slots[] = {
         {"reason", &reason, NULL, 0},
         {"uid", &refusal.uid, NULL, 0},
+        {"member", &refusal.member, NULL, 0},
         {"text", NULL, &refusal.text, TRP_LINK_TEXT_SIZE_MAX},
     };
     troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL);

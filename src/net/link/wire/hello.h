@@ -33,13 +33,16 @@
 #define TRP_LINK_CAP_ENTITIES UINT64_C(256)     /* Takes part in the placement of entities. */
 #define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Takes credit, and publishes that never wait. */
 #define TRP_LINK_CAP_REQUESTS UINT64_C(1024)    /* Takes deadlines, headers, and a wish to leave. */
-#define TRP_LINK_CAP_DRAIN UINT64_C(2048) /* Answers FLUSH, and takes declined confirmations. */
-#define TRP_LINK_CAP_RUNS UINT64_C(16384) /* Takes runs, and chunks of 1 MiB. */
+#define TRP_LINK_CAP_DRAIN UINT64_C(2048)  /* Answers FLUSH, and takes declined confirmations. */
+#define TRP_LINK_CAP_MEMBER UINT64_C(4096) /* Takes the notice that the dialled node is a member. */
+#define TRP_LINK_CAP_REOPEN UINT64_C(8192) /* Takes a new connection for a data lane. */
+#define TRP_LINK_CAP_RUNS UINT64_C(16384)  /* Takes runs, and chunks of 1 MiB. */
 #define TRP_LINK_CAPS                                                                              \
-    (TRP_LINK_CAP_RUNS | TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK |          \
-     TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS |                        \
-     TRP_LINK_CAP_TRAILERS | TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES |                          \
-     TRP_LINK_CAP_LARGE_CHUNKS | TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS)
+    (TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS |        \
+     TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS | TRP_LINK_CAP_TRAILERS |                      \
+     TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES | TRP_LINK_CAP_LARGE_CHUNKS |                      \
+     TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS | TRP_LINK_CAP_MEMBER | TRP_LINK_CAP_REOPEN |    \
+     TRP_LINK_CAP_RUNS)
 
 typedef struct trp_hello_section {
     trp_view_t name;
@@ -63,6 +66,8 @@ typedef struct trp_hello {
     uint64_t uid;
     uint64_t expect; /* The uid that the sender looks for; 0: anyone. */
     uint64_t capabilities;
+    uint64_t member;     /* The id of the sender's cluster; 0: it has none. */
+    uint64_t is_recheck; /* 1: the sender only asks who is there, if the two have a session. */
     trp_view_t cluster;
     trp_view_t name;
     trp_view_t release; /* Of the library, for people. Release 0.1.0 sends none. */
@@ -76,6 +81,8 @@ typedef struct trp_refusal {
     troupe_err_t reason;
     uint64_t uid; /* Of the node that refuses; 0: it doesn't say. */
     trp_view_t text;
+    /* Not 0: no refusal, but the notice that the node is a member of that cluster. */
+    uint64_t member;
 } trp_refusal_t;
 
 /* Add the encoding to the buffer. ENOMEM, ETOOBIG. */

@@ -43,7 +43,9 @@ static void cluster_marks(trp_json_t *json, const trp_node_t *node, const troupe
 
 static void cluster_member(trp_json_t *json, const trp_node_t *node, const troupe_member_t *member)
 {
-    const char *reachable = member->is_suspected ? "suspected" : "yes";
+    const char *reachable = member->is_unlinked    ? "unlinked"
+                            : member->is_suspected ? "suspected"
+                                                   : "yes";
     char release[TRP_LINK_RELEASE_SIZE];
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "address", member->address);

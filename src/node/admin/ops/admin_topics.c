@@ -12,6 +12,7 @@
 #include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/text.h"
 #include "node/admin/admin_frame.h"
 #include "node/admin/ops/admin_ops.h"
 
@@ -223,12 +224,27 @@ static bool topics_is_deserted(const void *session)
     return trp_admin_is_deserted(session);
 }
 
+#define TOPICS_MISSED_SIZE 512u
+
+static const char *topics_name_missed(troupe_node_t *node, const troupe_publish_report_t *report,
+                                      char text[TOPICS_MISSED_SIZE])
+{
+    size_t size = trp_text_format(text, TOPICS_MISSED_SIZE, "taken by %llu, but it may have missed",
+                                  (unsigned long long)report->published.subscribers);
+    for (size_t i = 0; i < report->missed_len && size + 1 < TOPICS_MISSED_SIZE; i++) {
+        troupe_member_t member = {.address = "a former member"};
+        (void)!troupe_cluster_member(node, report->missed[i], &member);
+        size += trp_text_format(text + size, TOPICS_MISSED_SIZE - size, "%s %s", i > 0 ? "," : "",
+                                member.address);
+    }
+    return text;
+}
+
 /* Begins the answer, unless it fails. */
 static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                               const topics_message_t *what)
+                               const topics_message_t *what, troupe_publish_report_t *report)
 {
     troupe_node_t *node = &session->node->base;
-    troupe_published_t published = {0, 0, 0, TROUPE_OK};
     troupe_topic_t topic = {0, 0, 0};
     uint64_t len = 0;
     troupe_err_t err =
@@ -238,17 +254,23 @@ static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_req
         options.timeout_ms = request->timeout_ms;
         options.wait_ms = request->wait_ms;
         options.to_groups = request->to_groups;
+        options.wants_report = 1;
         session->port->cancel = (trp_wait_cancel_t){topics_is_deserted, session};
         err = troupe_port_publish_confirmed(session->port, topic, &options, what->message.type,
-                                            what->message.body, what->message.size, &published);
+                                            what->message.body, what->message.size,
+                                            &report->published);
     } else if (err == TROUPE_OK) {
         err = topics_publish(session, request, topic, what, &len);
     }
     troupe_topic_close(node, &topic);
     trp_admin_reply_begin(session);
     if (request->confirm) {
-        trp_json_u64(&session->json, "subscribers", published.subscribers);
-        trp_json_u64(&session->json, "nodes", published.nodes);
+        trp_json_u64(&session->json, "subscribers", report->published.subscribers);
+        trp_json_u64(&session->json, "nodes", report->published.nodes);
+        if (report->missed_len > 0) {
+            char text[TOPICS_MISSED_SIZE];
+            trp_json_text(&session->json, "warning", topics_name_missed(node, report, text));
+        }
     } else if (request->is_lines) {
         trp_json_u64(&session->json, "lines", len);
     }
@@ -315,6 +337,7 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
 {
     topics_message_t what;
     troupe_err_t failure = TROUPE_OK;
+    troupe_publish_report_t report = {0};
     troupe_node_t *node = &session->node->base;
     troupe_err_t err = topics_read(session, request, &what);
     if (err == TROUPE_OK) {
@@ -342,10 +365,14 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
     if (err == TROUPE_OK) {
         what.message.body = session->parts.data;
         what.message.size = session->parts.size;
-        err = request->op == TRP_ADMIN_PUB ? topics_pub(session, request, &what)
+        err = request->op == TRP_ADMIN_PUB ? topics_pub(session, request, &what, &report)
                                            : topics_request(session, request, &what, &failure);
     }
     trp_buf_fini(&session->parts);
+    if (err != TROUPE_OK && report.missed_len > 0) {
+        char text[TOPICS_MISSED_SIZE];
+        return trp_admin_refuse(session, err, topics_name_missed(node, &report, text));
+    }
     if (failure != TROUPE_OK) {
         return trp_admin_refuse(
             session, failure,
