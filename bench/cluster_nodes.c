@@ -4,7 +4,9 @@
 /* Clusters of real processes on loopback, with default options. */
 
 #include <dirent.h>
+#include <pthread.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,10 +14,14 @@
 #include "clock.h"
 #include "cluster_cases.h"
 #include "cluster_worker.h"
+#include "node.h"
 #include "say.h"
 #include "worker.h"
 
 #define FLEET_MESH_LEN 60
+#define FLEET_KEYS_LEN 100
+#define FLEET_BUSY_LEN 40
+#define FLEET_BUSY_LOOPS 2
 #define FLEET_SMALL_LEN 3
 #define FLEET_SETTLE_NS (6 * BENCH_NS_PER_S) /* For gossip to come to rest. */
 #define FLEET_IDLE_NS (30 * BENCH_NS_PER_S)  /* The longest period of any idle traffic. */
@@ -26,6 +32,7 @@ typedef struct fleet {
     bench_worker_t workers[BENCH_CLUSTER_NODES_MAX];
     bench_cluster_status_t statuses[BENCH_CLUSTER_NODES_MAX];
     bench_cluster_order_t order;
+    char secret_keys[BENCH_CLUSTER_NODES_MAX][TROUPE_KEY_SIZE];
 } fleet_t;
 
 /* Gives the order to the nodes from `first` up to `end`, so that they carry it out at the same time. */
@@ -34,6 +41,7 @@ static bool fleet_order(fleet_t *fleet, uint32_t tag, size_t first, size_t end)
     bool ok = true;
     for (size_t i = first; ok && i < end; i++) {
         fleet->order.index = i;
+        memcpy(fleet->order.secret_key, fleet->secret_keys[i], TROUPE_KEY_SIZE);
         ok = bench_worker_send(fleet->workers[i].fd, tag, &fleet->order, sizeof(fleet->order));
     }
     for (size_t i = first; ok && i < end; i++) {
@@ -43,8 +51,8 @@ static bool fleet_order(fleet_t *fleet, uint32_t tag, size_t first, size_t end)
     return ok;
 }
 
-/* The first node founds the cluster, and all others join at once. Call fleet_kill, also on failure. */
-static bool fleet_start(fleet_t *fleet, const bench_context_t *context, size_t len)
+/* Starts all processes, and the first node, which founds the cluster. Call fleet_kill, also on failure. */
+static bool fleet_found(fleet_t *fleet, const bench_context_t *context, size_t len, bool has_keys)
 {
     memset(fleet, 0, sizeof(*fleet));
     fleet->order.nodes = len;
@@ -53,13 +61,33 @@ static bool fleet_start(fleet_t *fleet, const bench_context_t *context, size_t l
         if (!bench_worker_start(BENCH_CLUSTER_KIND, &fleet->workers[fleet->len])) {
             return false;
         }
+        fleet->workers[fleet->len].patience_ms = BENCH_CLUSTER_PATIENCE_MS;
     }
-    if (!fleet_order(fleet, BENCH_CLUSTER_START, 0, 1)) {
-        return false;
+    /* A newcomer tries the allowed keys on its seed in turn. The seed's is in the middle, which is the mean case. */
+    for (size_t i = 0; i < len && has_keys; i++) {
+        bench_must(troupe_key_generate(fleet->order.public_keys[(i + len / 2) % len],
+                                       fleet->secret_keys[i]),
+                   "key");
     }
+    return fleet_order(fleet, BENCH_CLUSTER_START, 0, 1);
+}
+
+/* All other nodes join at once. */
+static bool fleet_join(fleet_t *fleet)
+{
     memcpy(fleet->order.seed, fleet->statuses[0].address, sizeof(fleet->order.seed));
-    return fleet_order(fleet, BENCH_CLUSTER_START, 1, len) &&
-           fleet_order(fleet, BENCH_CLUSTER_READY, 0, len);
+    return fleet_order(fleet, BENCH_CLUSTER_START, 1, fleet->len) &&
+           fleet_order(fleet, BENCH_CLUSTER_READY, 0, fleet->len);
+}
+
+static bool fleet_start(fleet_t *fleet, const bench_context_t *context, size_t len)
+{
+    return fleet_found(fleet, context, len, false) && fleet_join(fleet);
+}
+
+static size_t fleet_len(const bench_context_t *context, size_t by_default)
+{
+    return context->options->mesh_nodes > 0 ? (size_t)context->options->mesh_nodes : by_default;
 }
 
 static void fleet_kill(fleet_t *fleet)
@@ -89,8 +117,7 @@ static bool fleet_report(bench_context_t *context, const char *name, const char 
 
 bool bench_cluster_mesh(bench_context_t *context)
 {
-    const size_t len =
-        context->options->mesh_nodes > 0 ? (size_t)context->options->mesh_nodes : FLEET_MESH_LEN;
+    const size_t len = fleet_len(context, FLEET_MESH_LEN);
     bench_sample_t delivered = {.has_value = true};
     bench_sample_t unreachable = {.has_value = true};
     bench_sample_t lines = {.has_value = true};
@@ -109,6 +136,119 @@ bool bench_cluster_mesh(bench_context_t *context)
     return ok && fleet_report(context, "mesh-delivered", "messages", len, &delivered, 1) &&
            fleet_report(context, "mesh-unreachable", "events", len, &unreachable, 1) &&
            fleet_report(context, "mesh-log-lines", "lines", len, &lines, 1);
+}
+
+/* ---- keys ------------------------------------------------------------------------------------- */
+
+static bool fleet_report_one(bench_context_t *context, const char *name, const char *unit,
+                             size_t nodes, double value)
+{
+    const bench_sample_t sample = {.has_value = true, .value = value};
+    return fleet_report(context, name, unit, nodes, &sample, 1);
+}
+
+static double fleet_seconds_since(uint64_t begin_ns)
+{
+    return (double)(bench_clock_now() - begin_ns) / (double)BENCH_NS_PER_S;
+}
+
+/* The counters of the whole host, and the descriptors of the first node. */
+typedef struct fleet_usage {
+    double opened;
+    double established; /* On loopback, both ends count. */
+    double packets;
+    double descriptors;
+} fleet_usage_t;
+
+static bool fleet_read_usage(const fleet_t *fleet, uint64_t after_ns, fleet_usage_t *ret_usage)
+{
+    char line[1024];
+    double tcp[11] = {0}; /* The first columns of the second line that begins with "Tcp:". */
+    bench_clock_sleep_until(bench_clock_now() + after_ns);
+    FILE *file = fopen("/proc/net/snmp", "re");
+    while (file != NULL && fgets(line, sizeof(line), file) != NULL) {
+        char *at = line + strlen("Tcp:");
+        for (size_t i = 0; i < sizeof(tcp) / sizeof(tcp[0]) && strncmp(line, "Tcp:", 4) == 0; i++) {
+            tcp[i] = strtod(at, &at);
+        }
+    }
+    (void)snprintf(line, sizeof(line), "/proc/%d/fd", (int)fleet->workers[0].pid);
+    DIR *fds = file != NULL && fclose(file) == 0 ? opendir(line) : NULL;
+    if (fds == NULL) {
+        bench_complain("/proc can't be read");
+        return false;
+    }
+    *ret_usage = (fleet_usage_t){tcp[4], tcp[8], tcp[10], 0};
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread reads this directory stream. */
+    while (readdir(fds) != NULL) {
+        ret_usage->descriptors++;
+    }
+    (void)closedir(fds);
+    return true;
+}
+
+bool bench_cluster_keys(bench_context_t *context)
+{
+    const size_t len = fleet_len(context, FLEET_KEYS_LEN);
+    const double peers = (double)len - 1;
+    fleet_usage_t alone = {0};
+    fleet_usage_t calm = {0};
+    fleet_usage_t later = {0};
+    fleet_t fleet;
+    bool ok = fleet_found(&fleet, context, len, true) && fleet_read_usage(&fleet, 0, &alone);
+    const uint64_t begin = bench_clock_now();
+    ok = ok && fleet_join(&fleet) &&
+         fleet_report_one(context, "keys-start", "s", len, fleet_seconds_since(begin)) &&
+         fleet_read_usage(&fleet, FLEET_IDLE_NS, &calm);
+    const uint64_t calm_ns = bench_clock_now();
+    ok = ok && fleet_read_usage(&fleet, FLEET_IDLE_NS, &later);
+    const double packets = (later.packets - calm.packets) / fleet_seconds_since(calm_ns);
+    fleet_kill(&fleet);
+    return ok &&
+           fleet_report_one(context, "keys-connections", "x kept", len,
+                            2 * (later.opened - alone.opened) /
+                                (later.established - alone.established)) &&
+           fleet_report_one(context, "keys-descriptors", "per peer", len,
+                            (later.descriptors - alone.descriptors) / peers) &&
+           fleet_report_one(context, "keys-packets", "per s", len, packets / peers / (double)len);
+}
+
+/* ---- busy ------------------------------------------------------------------------------------- */
+
+static void *fleet_spin(void *is_over)
+{
+    while (!atomic_load_explicit((_Atomic bool *)is_over, memory_order_relaxed)) {
+    }
+    return NULL;
+}
+
+bool bench_cluster_busy(bench_context_t *context)
+{
+    const size_t len = fleet_len(context, FLEET_BUSY_LEN);
+    pthread_t loops[FLEET_BUSY_LOOPS];
+    size_t loops_len = 0;
+    _Atomic bool is_over = false; /* Relaxed: it orders nothing. */
+    double downed = 0;
+    fleet_t fleet;
+    bool ok = fleet_found(&fleet, context, len, true);
+    while (ok && loops_len < FLEET_BUSY_LOOPS) {
+        ok = pthread_create(&loops[loops_len], NULL, fleet_spin, &is_over) == 0;
+        loops_len += ok ? 1 : 0;
+    }
+    const uint64_t begin = bench_clock_now();
+    ok = ok && fleet_join(&fleet) &&
+         fleet_report_one(context, "busy-start", "s", len, fleet_seconds_since(begin));
+    bench_clock_sleep_until(bench_clock_now() + (ok ? FLEET_SETTLE_NS : 0));
+    ok = ok && fleet_order(&fleet, BENCH_CLUSTER_READY, 0, len);
+    atomic_store_explicit(&is_over, true, memory_order_relaxed);
+    for (size_t i = 0; i < loops_len; i++) {
+        (void)pthread_join(loops[i], NULL);
+    }
+    for (size_t i = 0; i < len; i++) {
+        downed += (double)fleet.statuses[i].downed;
+    }
+    fleet_kill(&fleet);
+    return ok && fleet_report_one(context, "busy-downed", "nodes", len, downed);
 }
 
 /* ---- idle ------------------------------------------------------------------------------------- */

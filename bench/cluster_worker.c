@@ -18,7 +18,6 @@
 #include "settings.h"
 #include "worker.h"
 
-#define MEMBER_PATIENCE_NS (40 * BENCH_NS_PER_S)
 #define MEMBER_POLL_NS (100 * BENCH_NS_PER_MS)
 #define MEMBER_TIMER_KEY 1
 
@@ -31,6 +30,7 @@ typedef struct member {
     /* Relaxed: counters that the main thread reads. */
     _Atomic uint64_t received;
     _Atomic uint64_t log_lines;
+    _Atomic uint64_t downed;
     _Atomic uint64_t unreachable;
     _Atomic uint64_t unreachable_ns;
 } member_t;
@@ -55,6 +55,9 @@ static void member_on_log(const troupe_log_record_t *record, void *user)
 {
     bench_node_on_log(record, NULL);
     member_count(&((member_t *)user)->log_lines);
+    if (strcmp(record->event, "cluster.downed") == 0) {
+        member_count(&((member_t *)user)->downed);
+    }
 }
 
 /* ---- the actor -------------------------------------------------------------------------------- */
@@ -122,7 +125,15 @@ static bool member_start(member_t *member, const bench_cluster_order_t *order)
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     const char *seeds[] = {member->setup.seed};
     const member_actor_t args = {.member = member};
+    const char *keys[BENCH_CLUSTER_NODES_MAX];
     member->setup = *order;
+    if (order->secret_key[0] != '\0') {
+        for (size_t i = 0; i < order->nodes; i++) {
+            keys[i] = order->public_keys[i];
+        }
+        options.secret_key = order->secret_key;
+        options.allowed_keys = (troupe_string_list_t){keys, order->nodes};
+    }
     options.cluster_name = "bench";
     options.bind = "127.0.0.1:0";
     options.seeds.items = seeds;
@@ -158,7 +169,7 @@ static bool member_has_detected(member_t *member)
 
 static bool member_await(member_t *member, bool (*is_done)(member_t *member))
 {
-    const uint64_t deadline = bench_clock_now() + MEMBER_PATIENCE_NS;
+    const uint64_t deadline = bench_clock_now() + BENCH_CLUSTER_PATIENCE_MS * BENCH_NS_PER_MS;
     while (!is_done(member) && bench_clock_now() < deadline) {
         bench_clock_sleep_until(bench_clock_now() + MEMBER_POLL_NS);
     }
@@ -193,6 +204,7 @@ static bool member_answer(const member_t *member, int fd, uint32_t tag)
     bench_cluster_status_t status = {
         .received = member_read(&member->received),
         .log_lines = member_read(&member->log_lines),
+        .downed = member_read(&member->downed),
         .unreachable = member_read(&member->unreachable),
         .unreachable_ns = member_read(&member->unreachable_ns),
     };

@@ -12,11 +12,13 @@
 #include <stdint.h>
 
 #include <troupe/cluster.h>
+#include <troupe/node.h>
 
 #define BENCH_CLUSTER_KIND "cluster"
-#define BENCH_CLUSTER_NODES_MAX 64
-#define BENCH_CLUSTER_MESSAGES 20   /* That each node publishes, */
-#define BENCH_CLUSTER_PERIOD_MS 500 /* one in each period. */
+#define BENCH_CLUSTER_NODES_MAX 128
+#define BENCH_CLUSTER_PATIENCE_MS 80000 /* Of a node that waits for something. */
+#define BENCH_CLUSTER_MESSAGES 20       /* That each node publishes, */
+#define BENCH_CLUSTER_PERIOD_MS 500     /* one in each period. */
 
 /* The tags of orders. Each is answered with the same tag and a bench_cluster_status_t. */
 enum {
@@ -32,11 +34,14 @@ typedef struct bench_cluster_order {
     uint64_t nodes;
     uint64_t dispatchers;
     char seed[TROUPE_MEMBER_ADDRESS_SIZE]; /* Empty: found a cluster. */
+    char secret_key[TROUPE_KEY_SIZE];      /* Empty: no keys. */
+    char public_keys[BENCH_CLUSTER_NODES_MAX][TROUPE_KEY_SIZE];
 } bench_cluster_order_t;
 
 typedef struct bench_cluster_status {
     uint64_t received; /* From other nodes, each in its order. */
     uint64_t log_lines;
+    uint64_t downed;
     uint64_t unreachable;
     uint64_t unreachable_ns; /* When that last happened. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
