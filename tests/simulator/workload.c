@@ -345,7 +345,8 @@ static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t 
     } else if (note->kind == NOTE_ASK) {
         request_serve(note->number);
         const note_t reply = worker_note(worker, NOTE_REPLY, note->number);
-        MUST(troupe_reply(self, worker->note_type, &reply, sizeof(reply)));
+        const troupe_err_t err = troupe_reply(self, worker->note_type, &reply, sizeof(reply));
+        MUST(err == TROUPE_ESTOPPED && worker->life->has_ended ? TROUPE_OK : err);
     }
 }
 

@@ -334,7 +334,8 @@ static void split_brain_judge_newcomer(trp_cluster_core_t *core)
 }
 
 /* If nobody is heard, the whole network may be out, and then no side would win. Members that have closed their
- * connections show that it is not. So does a goodbye as the last word: the rest of this side has lost already. */
+ * connections show that it is not. So does a goodbye as the last word: the rest of this side has lost already.
+ * While the settled set is changing, others may count by another set than the lease of entities does here, and win. */
 static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
 {
     const uint64_t now = core->time.now;
@@ -342,7 +343,7 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
     const bool is_reconnecting =
         hears_since != 0 &&
         now < hears_since + SPLIT_BRAIN_RECONNECT_FACTOR * core->timings.stable_after;
-    if (now >= core->split.first_since + core->timings.blackout ||
+    if (now >= core->split.first_since + core->timings.blackout || core->settle.has_proposal ||
         !(is_reconnecting || trp_detector_is_deaf(core))) {
         return false;
     }
@@ -350,6 +351,9 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if ((member->flags & TRP_FLAG_GONE) != 0 && member->heard_at == core->detector.heard_at) {
+            return false;
+        }
+        if (member->state >= TROUPE_MEMBER_DOWN && member->is_settled) {
             return false;
         }
         has_silent = has_silent || (split_brain_is_target(member) && !member->was_closed);

@@ -136,8 +136,11 @@ void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint
     if (!peer->is_reachable || now < peer->want_until) {
         return;
     }
-    registry->next_nonce = registry->next_nonce == UINT32_MAX ? 1 : registry->next_nonce + 1;
-    peer->want_nonce = registry->next_nonce;
+    /* A want that has timed out keeps its nonce, because a distant or busy peer answers every want too late. */
+    if (peer->want_until == 0) {
+        registry->next_nonce = registry->next_nonce == UINT32_MAX ? 1 : registry->next_nonce + 1;
+        peer->want_nonce = registry->next_nonce;
+    }
     trp_registry_want_again(registry, peer, now);
 }
 

@@ -86,7 +86,8 @@ static void reply(const void *data, size_t size, int flags)
 static void refuse_now(void)
 {
     const trp_frame_header_t header = {.kind = TRP_FRAME_REFUSE, .lane = TRP_LANE_CONTROL};
-    const trp_refusal_t refusal = {TROUPE_EUNREACHABLE, UID_B, trp_view_from_string("no"), 0};
+    const trp_refusal_t refusal = {
+        .reason = TROUPE_EUNREACHABLE, .uid = UID_B, .text = trp_view_from_string("no")};
     uint8_t head[TRP_WIRE_FRAME_SIZE];
     trp_buf_t frame;
     trp_buf_init(&frame, TRP_LINK_HELLO_SIZE_MAX);

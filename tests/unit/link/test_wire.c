@@ -271,14 +271,16 @@ static void pairs_and_refusals_are_read_as_written(void)
     CHECK_OK(trp_hello_put_pair(&first, &buf));
     CHECK_ERR(trp_hello_get_pair(NULL, trp_buf_view(&buf), &read_pair), TROUPE_EPROTOCOL);
     trp_buf_clear(&buf);
-    const trp_refusal_t refusal = {TROUPE_ECLUSTER, 9, trp_view_from_string("no"), 0};
+    const trp_refusal_t refusal = {
+        .reason = TROUPE_ECLUSTER, .uid = 9, .text = trp_view_from_string("no")};
     trp_refusal_t read;
     CHECK_OK(trp_hello_put_refusal(&refusal, &buf));
     CHECK_OK(trp_hello_get_refusal(NULL, trp_buf_view(&buf), &read));
     CHECK_EQ_U64(read.reason, TROUPE_ECLUSTER);
     CHECK_EQ_U64(read.uid, 9);
     trp_buf_clear(&buf);
-    const trp_refusal_t odd = {TROUPE_ENOMEM, 9, trp_view_from_string("?"), 0};
+    const trp_refusal_t odd = {
+        .reason = TROUPE_ENOMEM, .uid = 9, .text = trp_view_from_string("?")};
     CHECK_OK(trp_hello_put_refusal(&odd, &buf));
     CHECK_OK(trp_hello_get_refusal(NULL, trp_buf_view(&buf), &read));
     CHECK_EQ_U64(read.reason, TROUPE_EREFUSED);

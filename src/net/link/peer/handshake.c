@@ -139,7 +139,11 @@ static void handshake_reply(trp_link_t *link, trp_view_t routing_id, const trp_r
 static void handshake_refuse(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason,
                              const char *text)
 {
-    trp_refusal_t refusal = {reason, link->options.uid, trp_view_from_string(text), 0};
+    trp_refusal_t refusal = {
+        .reason = reason,
+        .uid = link->options.uid,
+        .text = trp_view_from_string(text),
+        .address = trp_view_from_string(reason == TROUPE_ENODE ? link->advertise : "")};
     refusal.text.size =
         refusal.text.size < TRP_LINK_TEXT_SIZE_MAX ? refusal.text.size : TRP_LINK_TEXT_SIZE_MAX;
     handshake_reply(link, routing_id, &refusal);
@@ -150,8 +154,11 @@ static void handshake_refuse(trp_link_t *link, trp_view_t routing_id, troupe_err
 static void handshake_tell_member(trp_link_t *link, const trp_sender_t *sender,
                                   const trp_hello_t *hello)
 {
-    const trp_refusal_t notice = {TROUPE_EAGAIN, link->options.uid, trp_view_from_string(""),
-                                  atomic_load_explicit(&link->member, memory_order_relaxed)};
+    const trp_refusal_t notice = {.reason = TROUPE_EAGAIN,
+                                  .uid = link->options.uid,
+                                  .text = trp_view_from_string(""),
+                                  .member =
+                                      atomic_load_explicit(&link->member, memory_order_relaxed)};
     if (hello->member != 0) {
         trp_events_member(link, "", hello->uid, hello->member);
     } else if (notice.member != 0 && (hello->capabilities & TRP_LINK_CAP_MEMBER) != 0) {
@@ -592,8 +599,11 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
         dial->told = NULL;
         trp_dial_note_failure(link, dial, refusal.reason, refusal.text);
     }
+    /* A stale name may lead to a node that has another address. The one that was looked for may then live. */
+    const bool is_there =
+        refusal.address.size == 0 || trp_view_equal_string(refusal.address, conn->address);
     trp_outbound_abandon(link, conn);
-    if (refusal.reason == TROUPE_ENODE && expect != 0 && refusal.uid != expect) {
+    if (refusal.reason == TROUPE_ENODE && expect != 0 && refusal.uid != expect && is_there) {
         handshake_lost_incarnation(link, expect);
     } else if (dial != NULL) {
         trp_dial_later(link, dial);

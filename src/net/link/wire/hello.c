@@ -89,12 +89,15 @@ troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out)
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out)
 {
     trp_pack_t writer = {.out = out};
-    trp_pack_map(&writer, refusal->member != 0 ? 4 : 3);
+    trp_pack_map(&writer, 3u + (refusal->member != 0) + (refusal->address.size > 0));
     hello_put_uint(&writer, "reason", (uint64_t)refusal->reason);
     hello_put_uint(&writer, "uid", refusal->uid);
     hello_put_string(&writer, "text", refusal->text);
     if (refusal->member != 0) {
         hello_put_uint(&writer, "member", refusal->member);
+    }
+    if (refusal->address.size > 0) {
+        hello_put_string(&writer, "addr", refusal->address);
     }
     return writer.err;
 }
@@ -226,6 +229,7 @@ troupe_err_t trp_hello_get_refusal(trp_unpack_zone_t *zone, trp_view_t body,
         {"reason", &reason, NULL, 0},
         {"uid", &refusal.uid, NULL, 0},
         {"member", &refusal.member, NULL, 0},
+        {"addr", NULL, &refusal.address, TRP_LINK_ADDRESS_SIZE_MAX},
         {"text", NULL, &refusal.text, TRP_LINK_TEXT_SIZE_MAX},
     };
     troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL);

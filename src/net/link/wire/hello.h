@@ -83,6 +83,7 @@ typedef struct trp_refusal {
     trp_view_t text;
     /* Not 0: no refusal, but the notice that the node is a member of that cluster. */
     uint64_t member;
+    trp_view_t address; /* With ENODE: what the node advertises. Releases before 0.3 do not say. */
 } trp_refusal_t;
 
 /* Add the encoding to the buffer. ENOMEM, ETOOBIG. */
