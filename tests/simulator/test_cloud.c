@@ -10,6 +10,7 @@
 
 #include "support/check.h"
 
+#define LARGE_SIZE 300000u
 #define CEILING (UINT64_C(24) << 20)
 
 static troupe_sim_t *sim;
@@ -155,9 +156,9 @@ static void configure_keep_all(uint32_t index, troupe_node_options_t *options, v
     options->memory_size_max = CEILING;
 }
 
-static void the_queues_of_dead_members_share_half_of_the_ceiling(void)
+static void check_queues_of_dead_members(size_t size)
 {
-    static const char body[60000];
+    static const char body[LARGE_SIZE];
     const troupe_sim_options_t options = {
         .size = sizeof(options), .seed = 1, .nodes = 5, .configure = configure_keep_all};
     troupe_stats_t stats = {.size = sizeof(stats)};
@@ -172,20 +173,27 @@ static void the_queues_of_dead_members_share_half_of_the_ceiling(void)
         REQUIRE_OK(troupe_sim_crash(sim, i));
     }
     troupe_sim_sleep(sim, 10000);
-    for (uint32_t i = 0; i < 3 * CEILING / sizeof(body); i++) {
+    for (uint32_t i = 0; i < 3 * CEILING / size; i++) {
         (void)!troupe_probe_tell(probes[0], troupe_probe_ref(probes[2 + i % 3]), TROUPE_TYPE_BLOB,
-                                 body, sizeof(body));
+                                 body, size);
         troupe_sim_sleep(sim, 20);
     }
     troupe_sim_sleep(sim, 2000);
     REQUIRE_OK(troupe_node_stats(troupe_sim_node(sim, 0), 1000, &stats));
     CHECK_GE_U64(stats.pool_bytes, CEILING / 4);
     CHECK_LE_U64(stats.pool_bytes, CEILING * 3 / 4);
-    CHECK_GE_U64(stats.user.dropped[TROUPE_DROP_LINK_QUEUE_FULL] * sizeof(body), CEILING * 5 / 2);
-    REQUIRE_OK(troupe_probe_tell(probes[0], troupe_probe_ref(probes[1]), TROUPE_TYPE_BLOB, body,
-                                 sizeof(body)));
+    CHECK_LE_U64(stats.user.in_flight * size, CEILING / 2);
+    CHECK_GE_U64(stats.user.dropped[TROUPE_DROP_LINK_QUEUE_FULL] * size, CEILING);
+    REQUIRE_OK(
+        troupe_probe_tell(probes[0], troupe_probe_ref(probes[1]), TROUPE_TYPE_BLOB, body, size));
     CHECK_OK(troupe_probe_expect(probes[1], 100, NULL));
     troupe_sim_destroy(&sim);
+}
+
+static void the_queues_of_dead_members_share_half_of_the_ceiling(void)
+{
+    check_queues_of_dead_members(60000);
+    check_queues_of_dead_members(LARGE_SIZE);
 }
 
 static const check_case_t cases[] = {

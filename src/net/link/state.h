@@ -108,8 +108,8 @@ struct trp_link {
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t member; /* The id of this node's cluster, or 0. Relaxed: it orders nothing. */
-    _Atomic uint64_t
-        queued_size; /* The sum of the peers' `queued_size`. The link thread writes, relaxed. */
+    /* The sum of the peers' `queued_size` and `queued_bulk_size`. The link thread writes, relaxed. */
+    _Atomic uint64_t queued_size;
     _Atomic uint64_t held_size;    /* Mail held back behind bulk bodies, all dispatchers. */
     trp_shared_counters_t balance; /* Received and taken: the answers for blocking callers. */
     trp_objects_t objects;
@@ -148,7 +148,8 @@ struct trp_link {
     trp_list_t dials_waiting; /* Dials of peers that wait for a place in `attempts`. */
     trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
     trp_timer_t pace_timer;
-    uint64_t charged_size; /* Of `queued_size`, what counts against the ceiling. */
+    uint64_t frames_size;  /* The sum of the peers' `queued_size`, */
+    uint64_t charged_size; /* and what of it counts against the ceiling. */
     trp_table_t ins;
     trp_list_t ins_order;
     trp_list_t transmit; /* Peers with something to send. */

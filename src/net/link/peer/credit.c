@@ -159,18 +159,26 @@ void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer)
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 
+/* Large bodies are in the pools, and so count against the ceiling already. */
 void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
 {
-    const uint64_t size =
-        trp_peer_state(peer) == TRP_LINK_DEAD ? 0 : atomic_load(&peer->outstanding);
-    if (size == peer->queued_size || link->budget.depot == NULL) {
+    const bool is_dead = trp_peer_state(peer) == TRP_LINK_DEAD;
+    const bool is_away = !peer->session.is_up && peer->dial.failing_ns != 0 &&
+                         link->now - peer->dial.failing_ns >= link->stall_ns;
+    const uint64_t size = is_dead ? 0 : atomic_load(&peer->outstanding);
+    const uint64_t bulk_size = is_away && !is_dead ? atomic_load(&peer->bulk_outstanding) : 0;
+    atomic_store_explicit(&peer->is_away, is_away, memory_order_relaxed);
+    if ((size == peer->queued_size && bulk_size == peer->queued_bulk_size) ||
+        link->budget.depot == NULL) {
         return;
     }
-    const uint64_t all =
-        atomic_load_explicit(&link->queued_size, memory_order_relaxed) + size - peer->queued_size;
-    const uint64_t due = trp_min(all, link->queued_max);
+    link->frames_size += size - peer->queued_size;
+    atomic_fetch_add_explicit(&link->queued_size,
+                              size + bulk_size - peer->queued_size - peer->queued_bulk_size,
+                              memory_order_relaxed);
     peer->queued_size = size;
-    atomic_store_explicit(&link->queued_size, all, memory_order_relaxed);
+    peer->queued_bulk_size = bulk_size;
+    const uint64_t due = trp_min(link->frames_size, link->queued_max);
     if (due < link->charged_size) {
         trp_depot_discharge(link->budget.depot, link->charged_size - due);
     } else if (!trp_depot_charge(link->budget.depot, due - link->charged_size, true)) {

@@ -97,12 +97,14 @@ void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
 /* Counts the peer's queue against the node's ceiling: once a second, and for each frame while the peer takes none. */
 void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer);
 
-/* A stalled peer holds no more than is left for all others, so dead peers never use up the queues' share of the ceiling.
- * Any thread. */
+/* A peer that is stalled, or has long had no session, holds no more than is left for all others. So dead peers never use
+ * up the queues' share of the ceiling. Any thread. */
 static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *peer)
 {
-    return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) &&
-           atomic_load(&peer->outstanding) +
+    const bool is_away = atomic_load_explicit(&peer->is_away, memory_order_relaxed) &&
+                         trp_peer_state(peer) != TRP_LINK_UP;
+    return (is_away || atomic_load(&peer->is_stalled[TRP_PARK_FRAMES])) &&
+           atomic_load(&peer->outstanding) + (is_away ? atomic_load(&peer->bulk_outstanding) : 0) +
                    atomic_load_explicit(&link->queued_size, memory_order_relaxed) >=
                link->queued_max;
 }

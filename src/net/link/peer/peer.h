@@ -144,8 +144,11 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
-    bool reopens_lanes;   /* TRP_LINK_CAP_REOPEN. */
-    uint64_t queued_size; /* `outstanding`, as it was last counted against the ceiling. */
+    bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
+    uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
+    uint64_t queued_bulk_size; /* The same of `bulk_outstanding`, while it is away. */
+    _Atomic bool
+        is_away; /* Dialling it has failed for the time of a stall. Relaxed: it orders nothing. */
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
