@@ -297,7 +297,7 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
 static void start(void)
 {
     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
-    options.seed = 7;
+    options.seed = 8;
     options.nodes = 3;
     options.configure = configure;
     is_over = false;
