@@ -44,6 +44,7 @@ void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
             trp_runtime_retire(runtime, NULL);
         }
         trp_throttles_fini(&trp_runtime_core(runtime)->throttles);
+        trp_link_wait_fini(&trp_runtime_core(runtime)->link_wait);
         trp_depot_fini(runtime->depot);
         trp_free(runtime);
     }

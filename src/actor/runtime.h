@@ -24,6 +24,7 @@
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
 #include "actor/scheduler/groups.h"
+#include "actor/threads/link_wait.h"
 #include "base/log.h"
 #include "base/view.h"
 
@@ -43,6 +44,8 @@ typedef struct trp_runtime_core {
     trp_depot_t depot;
     trp_names_t names;
     trp_throttles_t throttles;
+    trp_link_wait_t link_wait;
+    trp_poll_t *_Atomic shared_poll; /* See trp_dispatcher_share_poll. */
     trp_event_hub_t *events;
     trp_offload_t *offload;
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];

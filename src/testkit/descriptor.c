@@ -21,6 +21,14 @@ typedef struct descriptor_table {
     size_t capacity;
 } descriptor_table_t;
 
+typedef struct descriptor_watch {
+    trp_node_link_t link;       /* In the descriptor's `watches`. */
+    trp_node_link_t ready_link; /* In the epoll's `ready`. */
+    trp_descriptor_t *descriptor;
+    trp_descriptor_t *epoll;
+    struct epoll_event event;
+} descriptor_watch_t;
+
 /* Its address is also the key of the fibers that poll several descriptors. */
 static descriptor_table_t descriptor_table;
 
@@ -34,26 +42,36 @@ trp_descriptor_t *trp_descriptor_open(trp_descriptor_kind_t kind)
     trp_descriptor_t *descriptor = trp_world_alloc(sizeof(*descriptor));
     descriptor->fd = DESCRIPTOR_FIRST + (int)table->len;
     descriptor->kind = kind;
+    trp_list_init(&descriptor->watches);
     trp_list_init(&descriptor->ready);
     table->items = trp_world_grow(table->items, table->len, &table->capacity);
     table->items[table->len++] = descriptor;
     return descriptor;
 }
 
-static void descriptor_unwatch(trp_descriptor_t *descriptor)
+/* `epoll` NULL: by all. Returns whether there was a watch. */
+static bool descriptor_unwatch(trp_descriptor_t *descriptor, const trp_descriptor_t *epoll)
 {
-    trp_list_unlink(&descriptor->link);
-    descriptor->epoll = NULL;
+    bool was_watched = false;
+    TRP_LIST_FOREACH_SAFE (at, &descriptor->watches) {
+        descriptor_watch_t *watch = TRP_CONTAINER_OF(at, descriptor_watch_t, link);
+        if (epoll == NULL || watch->epoll == epoll) {
+            trp_list_remove(at);
+            trp_list_unlink(&watch->ready_link);
+            trp_free(watch);
+            was_watched = true;
+        }
+    }
+    return was_watched;
 }
 
 void trp_descriptor_close(trp_descriptor_t *descriptor)
 {
-    descriptor_unwatch(descriptor);
+    (void)descriptor_unwatch(descriptor, NULL);
     descriptor_table.items[descriptor->fd - DESCRIPTOR_FIRST] = NULL;
     for (size_t i = 0; descriptor->kind == TRP_DESCRIPTOR_EPOLL && i < descriptor_table.len; i++) {
-        trp_descriptor_t *watched = descriptor_table.items[i];
-        if (watched != NULL && watched->epoll == descriptor) {
-            descriptor_unwatch(watched);
+        if (descriptor_table.items[i] != NULL) {
+            (void)descriptor_unwatch(descriptor_table.items[i], descriptor);
         }
     }
     trp_free(descriptor);
@@ -77,10 +95,27 @@ trp_descriptor_t *trp_descriptor_find(int fd)
 void trp_descriptors_close(void)
 {
     for (size_t i = 0; i < descriptor_table.len; i++) {
+        if (descriptor_table.items[i] != NULL) {
+            (void)descriptor_unwatch(descriptor_table.items[i], NULL);
+        }
+    }
+    for (size_t i = 0; i < descriptor_table.len; i++) {
         trp_free(descriptor_table.items[i]);
     }
     trp_free(descriptor_table.items);
     descriptor_table = (descriptor_table_t){0};
+}
+
+/* Returns whether it has woken a sleeper. */
+static bool descriptor_tell(descriptor_watch_t *watch)
+{
+    const bool has_sleeper = watch->epoll->has_sleeper;
+    if (!trp_list_is_linked(&watch->ready_link)) {
+        trp_list_push_back(&watch->epoll->ready, &watch->ready_link);
+    }
+    watch->epoll->has_sleeper = false;
+    trp_fiber_wake(watch->epoll);
+    return has_sleeper;
 }
 
 void trp_descriptor_signal(trp_descriptor_t *descriptor, uint64_t count)
@@ -89,11 +124,11 @@ void trp_descriptor_signal(trp_descriptor_t *descriptor, uint64_t count)
     if (descriptor->count == 0) {
         return;
     }
-    if (descriptor->epoll != NULL) {
-        if (!trp_list_is_linked(&descriptor->link)) {
-            trp_list_push_back(&descriptor->epoll->ready, &descriptor->link);
+    TRP_LIST_FOREACH (at, &descriptor->watches) {
+        descriptor_watch_t *watch = TRP_CONTAINER_OF(at, descriptor_watch_t, link);
+        if (descriptor_tell(watch) && (watch->event.events & EPOLLEXCLUSIVE) != 0) {
+            break;
         }
-        trp_fiber_wake(descriptor->epoll);
     }
     trp_fiber_wake(descriptor);
     trp_fiber_wake(&descriptor_table);
@@ -164,14 +199,23 @@ int trp_fake_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *
     if (descriptor->kind != TRP_DESCRIPTOR_EVENT) {
         return trp_fail_with(EPERM);
     }
-    if (descriptor->epoll != (operation == EPOLL_CTL_ADD ? NULL : epoll)) {
-        return trp_fail_with(operation == EPOLL_CTL_ADD ? EEXIST : ENOENT);
+    TRP_LIST_FOREACH (at, &descriptor->watches) {
+        if (operation == EPOLL_CTL_ADD &&
+            TRP_CONTAINER_OF(at, descriptor_watch_t, link)->epoll == epoll) {
+            return trp_fail_with(EEXIST);
+        }
     }
-    descriptor_unwatch(descriptor);
+    if (operation != EPOLL_CTL_ADD && !descriptor_unwatch(descriptor, epoll)) {
+        return trp_fail_with(ENOENT);
+    }
     if (operation != EPOLL_CTL_DEL) {
-        descriptor->epoll = epoll;
-        descriptor->event = *event;
-        trp_descriptor_signal(descriptor, 0);
+        descriptor_watch_t *watch = trp_world_alloc(sizeof(*watch));
+        *watch = (descriptor_watch_t){.descriptor = descriptor, .epoll = epoll, .event = *event};
+        trp_list_push_back(&descriptor->watches, &watch->link);
+        if (descriptor->count > 0) {
+            (void)descriptor_tell(watch);
+            trp_fiber_wake(&descriptor_table);
+        }
     }
     return 0;
 }
@@ -183,12 +227,12 @@ static int descriptor_collect(trp_descriptor_t *epoll, struct epoll_event *ret_e
     trp_list_init(&still_ready);
     while (len < capacity && !trp_list_is_empty(&epoll->ready)) {
         trp_node_link_t *at = trp_list_pop_front(&epoll->ready);
-        trp_descriptor_t *descriptor = TRP_CONTAINER_OF(at, trp_descriptor_t, link);
-        if (descriptor->count == 0 || (descriptor->event.events & EPOLLIN) == 0) {
+        const descriptor_watch_t *watch = TRP_CONTAINER_OF(at, descriptor_watch_t, ready_link);
+        if (watch->descriptor->count == 0 || (watch->event.events & EPOLLIN) == 0) {
             continue;
         }
-        ret_events[len++] = (struct epoll_event){EPOLLIN, descriptor->event.data};
-        if ((descriptor->event.events & EPOLLET) == 0) {
+        ret_events[len++] = (struct epoll_event){EPOLLIN, watch->event.data};
+        if ((watch->event.events & EPOLLET) == 0) {
             trp_list_push_back(&still_ready, at);
         }
     }
@@ -210,7 +254,9 @@ int trp_fake_epoll_wait(int epoll_fd, struct epoll_event *ret_events, int capaci
         if (len > 0 || !may_wait) {
             return len;
         }
+        epoll->has_sleeper = true;
         may_wait = trp_fiber_wait(epoll, deadline);
+        epoll->has_sleeper = false;
     }
 }
 
@@ -219,7 +265,7 @@ int trp_fake_epoll_wait(int epoll_fd, struct epoll_event *ret_events, int capaci
 static bool descriptor_is_readable(trp_descriptor_t *descriptor)
 {
     TRP_LIST_FOREACH (at, &descriptor->ready) {
-        if (TRP_CONTAINER_OF(at, trp_descriptor_t, link)->count > 0) {
+        if (TRP_CONTAINER_OF(at, descriptor_watch_t, ready_link)->descriptor->count > 0) {
             return true;
         }
     }

@@ -24,10 +24,9 @@ typedef struct trp_descriptor {
     trp_descriptor_kind_t kind;
     uint64_t count; /* EVENT: it is readable unless this is 0. */
 
-    struct trp_descriptor *epoll; /* The one that watches it, or NULL. */
-    struct epoll_event event;
-    trp_node_link_t link; /* In the `ready` list of that epoll. */
-    trp_list_t ready;     /* EPOLL: watched descriptors that may be readable. */
+    trp_list_t watches; /* By the epolls that watch it, in their order. */
+    trp_list_t ready;   /* EPOLL: watches of descriptors that may be readable. */
+    bool has_sleeper;   /* EPOLL: one that has not been woken yet. */
 
     uint16_t port; /* SOCKET: the local port. */
     void *owner;   /* SOCKET: the end of a connection, or NULL. FILE: the file. */

@@ -176,6 +176,25 @@ troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint
 troupe_err_t trp_dispatcher_poll_set(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);
 void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll);
 
+/* Adds the descriptor to a dispatcher's set with EPOLLEXCLUSIVE, or removes it. The dispatcher looks at it only when it
+ * would sleep, and then first. A runtime has one such descriptor, whose `poll` outlives the dispatchers. Any thread. */
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll,
+                               bool is_added);
+
+/* ---- borrowing ------------------------------------------------------------------------------- */
+
+/* An application thread may stand in for a dispatcher that sleeps, to save waking it. Until it gives the dispatcher
+ * back, it has the owner's rights, but runs no task and no actor of the program. NULL: the dispatcher has work. */
+trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index);
+/* The same, but also NULL within a burst of sends, which the dispatcher would batch. */
+trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t index);
+/* Sends what was written, and wakes the dispatcher if work is left. */
+void trp_dispatcher_give_back(trp_dispatcher_t *d);
+/* Runs the tasks with that function that are next in the channel from that channel set. */
+void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn);
+/* Runs an actor of the library, as long as it is next. */
+void trp_dispatcher_run_only(trp_dispatcher_t *d, uint64_t actor);
+
 /* ---- parking --------------------------------------------------------------------------------- */
 
 /* The actors that wait for space in a channel, a link or another queue. */

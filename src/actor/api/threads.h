@@ -23,6 +23,7 @@ typedef struct trp_handle {
     void (*destroy)(struct trp_handle *handle);
     _Atomic uint32_t refs;
     _Atomic bool is_closed;
+    _Atomic uint8_t link_tries; /* Not 0: its mail comes from other nodes (link_wait.h). */
 } trp_handle_t;
 
 /* The one reference is given away by trp_handle_close. */
@@ -221,6 +222,14 @@ static inline void trp_waker_wake(trp_waker_t *waker)
         trp_waker_write(waker);
     }
 }
+
+/* Reads the link's socket. With a borrowed dispatcher, also delivers that one's frames. */
+typedef void (*trp_link_read_fn)(void *context, trp_dispatcher_t *borrowed);
+
+/* Returns the epoll set on which a waiting thread sleeps, or -1. It calls `read` for an event with a pointer. */
+int trp_runtime_open_link_wait(trp_runtime_t *runtime, trp_link_read_fn read, void *context);
+/* Returns when `read` is no longer called. */
+void trp_runtime_close_link_wait(trp_runtime_t *runtime);
 
 /* ---- channel sets ---------------------------------------------------------------------------- */
 

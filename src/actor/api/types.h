@@ -42,6 +42,7 @@ typedef struct trp_types {
     pthread_mutex_t mutex;
     trp_table_t by_name;
     _Atomic uint32_t len; /* Ids below are valid. */
+    _Atomic bool has_objects;
     trp_type_rule_t rules[TROUPE_TYPES_MAX];
     trp_type_t *types[TROUPE_TYPES_MAX];
 } trp_types_t;

@@ -127,6 +127,8 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type)
     if (type->encode == NULL) {
         types->rules[id].size_min = (uint32_t)type->fixed_size;
         types->rules[id].len = (uint32_t)(type->size_max - type->fixed_size) + 1;
+    } else {
+        atomic_store(&types->has_objects, true);
     }
     /* Release: pairs with the acquire in trp_types_at. */
     atomic_store_explicit(&types->len, id + 1, memory_order_release);

@@ -365,6 +365,8 @@ static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 
 static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
+    TRP_ASSERT_DEBUG(trp_core(d)->borrower_here == NULL ||
+                     (cell->flags & TRP_CELL_UNPAUSABLE) != 0);
     cell->flags |= TRP_CELL_RUNNING;
     d->current = cell;
     d->turn_base = trp_balance_of(d, TRP_USER)->taken;
@@ -608,7 +610,7 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
     /* An inbox, which is never paused, moves its mail in batches. */
     const uint32_t by_mailbox = TRP_CELL_TIMED | TRP_CELL_ENTITY | TRP_CELL_UNPAUSABLE;
     if (may_run && run->len >= LOOK_LEN && trp_mailbox_is_plain(cell) && trp_spot_is_free(cell) &&
-        (cell->flags & by_mailbox) == 0) {
+        (cell->flags & by_mailbox) == 0 && trp_core(d)->borrower_here == NULL) {
         return run_take(d, cell, *run);
     }
     const trp_message_run_t all = *run;

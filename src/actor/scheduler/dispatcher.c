@@ -56,6 +56,14 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
     trp_core(d)->polls--;
 }
 
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll,
+                               bool is_added)
+{
+    atomic_store(&trp_runtime_core(runtime)->shared_poll, poll);
+    (void)!poll_control(runtime->dispatchers[index], poll, EPOLLIN | EPOLLET | EPOLLEXCLUSIVE,
+                        is_added ? EPOLL_CTL_ADD : EPOLL_CTL_DEL);
+}
+
 /* ---- parking --------------------------------------------------------------------------------- */
 
 void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)

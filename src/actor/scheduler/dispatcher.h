@@ -71,11 +71,17 @@ typedef struct trp_dispatcher_core {
     int epoll_fd;
     uint32_t polls;     /* Descriptors in the epoll set besides the waker's. */
     uint64_t poll_next; /* When to look at them while busy. */
+    /* Whoever holds it has the dispatcher. Its own thread lets go of it only to sleep. */
+    pthread_mutex_t owner;
+    uint64_t sleeps_until;
+    troupe_actor_t *const *borrower_here; /* The borrower's trp_here; NULL: it is not borrowed. */
+    _Atomic uint64_t sent_at;             /* By the last borrower. */
+    bool is_sending;
     trp_flow_control_t flow;
     trp_mailbox_depths_t gauges;
     trp_injector_t injector;
     pthread_t thread;
-    _Atomic bool has_thread; /* Other threads ask whether they are this one. */
+    bool has_thread;
     uint32_t hooks_attached;
     _Atomic bool must_end;
     /* While the dispatcher sleeps, twice the time that it has worked. Otherwise 1 plus twice the time from which it

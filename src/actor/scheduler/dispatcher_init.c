@@ -72,6 +72,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     core->channel_set.index = index;
     core->channel_set.waker.fd = -1;
     core->epoll_fd = -1;
+    (void)pthread_mutex_init(&core->owner, NULL);
     d->uid = runtime->uid;
     d->index = index;
     d->throughput = runtime->options.throughput;
@@ -117,6 +118,7 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
     if (core->epoll_fd >= 0) {
         (void)close(core->epoll_fd);
     }
+    (void)pthread_mutex_destroy(&core->owner);
     trp_early_mail_fini(d);
     trp_watch_fini(d);
     while (core->reserve != NULL) {

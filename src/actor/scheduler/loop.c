@@ -5,6 +5,7 @@
 
 #include "actor/scheduler/dispatcher.h"
 
+#include <string.h>
 #include <sys/epoll.h>
 
 #include "actor/delivery/deliver.h"
@@ -24,6 +25,8 @@
 #define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
 #define POLL_WARM_SIZE 448u
 #define EVENTS_LEN 64
+#define BORROW_GAP_NS 3000u /* A thread that sends again sooner is in a burst. */
+#define BORROW_TURNS 16u
 
 /* ---- alarms ---------------------------------------------------------------------------------- */
 
@@ -69,15 +72,26 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     struct epoll_event events[EVENTS_LEN];
     if (timeout_ms != 0) {
         work_clock_toggle(d);
+        core->sleeps_until = core->wheel_next;
+        pthread_mutex_unlock(&core->owner);
     }
     int len = epoll_wait(core->epoll_fd, events, EVENTS_LEN, timeout_ms);
     if (timeout_ms != 0) {
+        pthread_mutex_lock(&core->owner);
         atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
         core->slices.looked = d->now;
         work_clock_toggle(d);
     }
     d->ready_len = len;
+    trp_poll_t *shared = atomic_load(&trp_runtime_core(d->runtime)->shared_poll);
+    for (int i = 0; shared != NULL && i < len; i++) {
+        if (events[i].data.ptr ==
+            shared) { /* Others wait for it, so no callback comes before it. */
+            events[i].data.ptr = NULL;
+            shared->fn(d, shared, events[i].events);
+        }
+    }
     for (int i = 0; i < len; i++) {
         trp_poll_t *poll = events[i].data.ptr;
         poll_warm(i + 1 < len ? events[i + 1].data.ptr : NULL);
@@ -455,6 +469,7 @@ void trp_dispatcher_run(trp_dispatcher_t *d)
     trp_dispatcher_core_t *core = trp_core(d);
     /* The system's has no processor of its own: it would spin on that of one that has work. */
     const bool may_spin = d->index != trp_runtime_system_index(d->runtime);
+    pthread_mutex_lock(&core->owner);
     d->now = trp_clock_now();
     work_clock_toggle(d);
     while (!atomic_load_explicit(&core->must_end, memory_order_acquire)) {
@@ -467,6 +482,7 @@ void trp_dispatcher_run(trp_dispatcher_t *d)
         core->is_warm = false;
         dispatcher_sleep(d);
     }
+    pthread_mutex_unlock(&core->owner);
 }
 
 bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
@@ -474,6 +490,9 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
 {
     trp_time_slices_t *slices = &trp_core(d)->slices;
     bool is_over = false;
+    if (trp_core(d)->borrower_here != NULL) {
+        return false;
+    }
     if (*end_ns == 0) {
         trp_time_slice_look(slices);
         *end_ns = slices->looked + budget_ns;
@@ -487,4 +506,112 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
     }
     trp_time_slice_look(slices);
     return !is_over && slices->looked < *end_ns;
+}
+
+/* ---- borrowing ------------------------------------------------------------------------------- */
+
+/* The flag is taken as by a waker, so that nobody else wakes the dispatcher meanwhile. With an empty injector, all that
+ * the thread has sent before is done. */
+static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    _Atomic bool *is_sleeping = &core->channel_set.waker.is_sleeping;
+    if (!atomic_load_explicit(is_sleeping, memory_order_relaxed)) {
+        return false;
+    }
+    const uint64_t now = trp_clock_now();
+    if ((is_sending &&
+         now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
+        pthread_mutex_trylock(&core->owner) != 0) {
+        return false;
+    }
+    if (!trp_injector_is_empty(&core->injector) || !atomic_exchange(is_sleeping, false)) {
+        pthread_mutex_unlock(&core->owner);
+        return false;
+    }
+    d->now = core->slices.looked = now > d->now ? now : d->now;
+    core->is_sending = is_sending;
+    core->is_in_task = true;
+    core->borrower_here = trp_here;
+    trp_here = &d->current;
+    return true;
+}
+
+/* A borrower counts as a thread that posts, which the end of the runtime waits for. */
+static trp_dispatcher_t *borrow(trp_runtime_t *runtime, uint32_t index, bool is_sending)
+{
+    _Atomic uint32_t *posting = &trp_runtime_core(runtime)->posting;
+    if (*trp_here != NULL || trp_tsan_is_marked()) {
+        return NULL;
+    }
+    atomic_fetch_add(posting, 1);
+    if (atomic_load(&runtime->is_running) && borrow_take(runtime->dispatchers[index], is_sending)) {
+        return runtime->dispatchers[index];
+    }
+    atomic_fetch_sub(posting, 1);
+    return NULL;
+}
+
+trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index)
+{
+    return borrow(runtime, index, false);
+}
+
+trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t index)
+{
+    return borrow(runtime, index, true);
+}
+
+void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_channel_t *channel =
+        __atomic_load_n(&trp_runtime_core(d->runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
+    while (core->task_first == NULL && !dispatcher_is_behind(d) && trp_channel_poll(channel) > 0) {
+        trp_message_t *message = trp_channel_peek(channel, 0);
+        if (message == NULL || (message->flags & TRP_MESSAGE_SYSTEM) == 0 ||
+            message->type != TRP_SYSTEM_TASK ||
+            memcmp(trp_message_extension(message), &fn, sizeof(fn)) != 0) {
+            return;
+        }
+        core->is_in_task = false; /* It is the only task that can run. */
+        (void)channel_drain(d, channel, from, 1);
+        core->is_in_task = true;
+    }
+}
+
+void trp_dispatcher_run_only(trp_dispatcher_t *d, uint64_t actor)
+{
+    for (uint32_t i = 0; i < BORROW_TURNS && d->run_first != NULL && d->run_first->id == actor &&
+                         d->run_first->urgent == NULL;
+         i++) {
+        trp_activation_run(d);
+    }
+}
+
+void trp_dispatcher_give_back(trp_dispatcher_t *d)
+{
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
+    trp_waker_t *waker = &core->channel_set.waker;
+    dispatcher_publish(d);
+    trp_channel_set_settle(&core->channel_set);
+    bool must_wake =
+        runtime->remote.flush != NULL && runtime->remote.flush(runtime->remote.context, d);
+    trp_here = core->borrower_here;
+    core->borrower_here = NULL;
+    core->is_in_task = false;
+    if (core->is_sending) {
+        atomic_store_explicit(&core->sent_at, trp_clock_now(), memory_order_relaxed);
+    }
+    atomic_store_explicit(&waker->is_sleeping, true, memory_order_relaxed);
+    atomic_thread_fence(memory_order_seq_cst); /* As in dispatcher_sleep. */
+    must_wake = must_wake || dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
+                core->channel_set.dirty_len > 0 || core->wheel_next < core->sleeps_until;
+    core->sleeps_until = must_wake ? 0 : core->sleeps_until;
+    pthread_mutex_unlock(&core->owner);
+    if (must_wake) {
+        trp_waker_wake(waker);
+    }
+    atomic_fetch_sub(&trp_runtime_core(runtime)->posting, 1);
 }

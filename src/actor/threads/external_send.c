@@ -15,8 +15,7 @@ _Static_assert(TRP_INJECTOR_WAYS >= TRP_DISPATCHERS_MAX, "there is a way to each
 bool trp_external_is_inside(const trp_runtime_t *runtime)
 {
     for (uint32_t i = 0; i < runtime->len; i++) {
-        if (trp_core(runtime->dispatchers[i])->has_thread &&
-            pthread_equal(pthread_self(), trp_core(runtime->dispatchers[i])->thread)) {
+        if (trp_here == &runtime->dispatchers[i]->current) { /* Its thread, or its borrower. */
             return true;
         }
     }
@@ -202,7 +201,11 @@ static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
         err = remote->reserve(remote->context, letter->to.node, letter->size, letter->deadline_ns,
                               &order.place);
     }
-    if (err == TROUPE_OK) {
+    trp_dispatcher_t *d = err == TROUPE_OK ? trp_dispatcher_borrow_to_send(runtime, index) : NULL;
+    if (d != NULL) {
+        remote_task(d, &order, sizeof(order));
+        trp_dispatcher_give_back(d);
+    } else if (err == TROUPE_OK) {
         trp_task_t task = {remote_task, remote_abandon, &order, sizeof(order)};
         err = trp_runtime_post_task(runtime, index, &task);
     }

@@ -19,6 +19,7 @@ void trp_handle_init(trp_handle_t *handle, void (*destroy)(trp_handle_t *handle)
     handle->destroy = destroy;
     atomic_init(&handle->refs, 1);
     atomic_init(&handle->is_closed, false);
+    atomic_init(&handle->link_tries, 0);
 }
 
 void trp_handle_ref(trp_handle_t *handle)

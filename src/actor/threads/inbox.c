@@ -41,6 +41,7 @@ struct troupe_inbox {
     trp_handle_t handle;      /* All users together hold a reference. */
     bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
+    bool waits_on_link; /* One of its readers does, and not on `fd`. */
     int fd;
     trp_runtime_t *runtime; /* A reference, as long as there are users. */
     troupe_ref_t ref;
@@ -90,6 +91,9 @@ static void inbox_unlock(troupe_inbox_t *inbox)
         inbox->is_signaled = is_readable;
         (void)!(is_readable ? write(inbox->fd, &count, sizeof(count))
                             : read(inbox->fd, &count, sizeof(count)));
+        if (is_readable && inbox->waits_on_link) {
+            trp_waker_wake(&trp_runtime_core(inbox->runtime)->link_wait.waker);
+        }
     }
     if (TRP_UNLIKELY(inbox->is_stopped)) {
         inbox_count_shared(inbox, TRP_SHARED_TAKEN,
@@ -351,6 +355,26 @@ uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
+/* With the mutex held, which it releases meanwhile. */
+static void inbox_sleep(troupe_inbox_t *inbox, int timeout_ms)
+{
+    trp_link_wait_t *wait = &trp_runtime_core(inbox->runtime)->link_wait;
+    struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
+    if (!trp_link_wait_begin(wait, &inbox->handle)) {
+        inbox_unlock(inbox);
+        (void)poll(&poll_fd, 1, timeout_ms);
+        pthread_mutex_lock(&inbox->queue.mutex);
+        return;
+    }
+    inbox->waits_on_link = true;
+    trp_link_wait_arm(wait);
+    inbox_unlock(inbox);
+    trp_link_wait_sleep(inbox->runtime, &inbox->handle, inbox->ref.id, timeout_ms);
+    pthread_mutex_lock(&inbox->queue.mutex);
+    inbox->waits_on_link = false;
+    trp_link_wait_end(wait);
+}
+
 /* With the mutex held, which it releases if it fails. Sets the deadline at the first wait. */
 static TRP_NOINLINE troupe_err_t inbox_wait(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                             uint64_t *deadline_ns)
@@ -367,11 +391,8 @@ static TRP_NOINLINE troupe_err_t inbox_wait(troupe_inbox_t *inbox, uint32_t time
         return TROUPE_ETIMEOUT;
     }
     inbox->users++;
-    inbox_unlock(inbox);
-    const uint64_t wait_ms = (*deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
-    (void)poll(&poll_fd, 1, wait_ms > INT32_MAX ? INT32_MAX : (int)wait_ms);
-    pthread_mutex_lock(&inbox->queue.mutex);
+    inbox_sleep(inbox,
+                (int)trp_min((*deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS, INT32_MAX));
     if (inbox_is_closed(inbox)) {
         inbox_leave(inbox);
         return TROUPE_ESTOPPED;
@@ -458,6 +479,9 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         trp_runtime_t *runtime = inbox->runtime;
         err = inbox_take(inbox, ret_letters, len_max, len, &skipped);
         trp_runtime_ref_letters(runtime, (uint32_t)*len + (skipped != NULL ? 1 : 0));
+        if (*len > 0) {
+            trp_link_wait_note(&inbox->handle, ret_letters[0]->message);
+        }
         inbox->queue.reader = pthread_self();
         trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, (int64_t)*len};
         inbox_unlock(inbox);
@@ -512,6 +536,9 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
         if (i < INBOX_PREFETCH) {
             trp_letter_prefetch(batch.messages[i]);
         }
+    }
+    if (copied > 0) {
+        trp_link_wait_note(&inbox->handle, batch.messages[0]);
     }
     inbox->users++;
     queue->batches++;

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/tsan.h"
 
 /* What the thread and the dispatcher share. Either may leave first. */
@@ -18,6 +19,7 @@ typedef struct ask_wait {
     troupe_err_t err;
     trp_latch_t latch;
     uint64_t ask_id;
+    trp_link_wait_t *link_wait; /* Not NULL: the thread may sleep there, and not at the latch. */
 } ask_wait_t;
 
 static void asker_unref(ask_wait_t *asker)
@@ -40,6 +42,9 @@ static void asker_settle(ask_wait_t *asker, troupe_err_t err)
     }
     pthread_mutex_unlock(&asker->mutex);
     trp_latch_open(&asker->latch);
+    if (asker->link_wait != NULL) {
+        trp_waker_wake(&asker->link_wait->waker);
+    }
     asker_unref(asker);
 }
 
@@ -56,6 +61,7 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
     }
     trp_runtime_ref_letters(d->runtime, 1);
     trp_letter_init(letter, d->runtime, d->message);
+    trp_link_wait_note(ask->handle, d->message);
     d->fate = TRP_FATE_KEPT;
     ask->replies[ask->replies_len++] = letter;
     return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;
@@ -150,6 +156,21 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
+/* Most answers come soon. The others are waited for at the latch. */
+static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
+                               const trp_thread_ask_t *ask)
+{
+    const uint64_t end_ns = trp_min(trp_clock_now() + TRP_HANDLE_LOOK_NS, ask->deadline_ns);
+    while (atomic_load_explicit(&ask->handle->link_tries, memory_order_relaxed) > 0) {
+        trp_link_wait_arm(asker->link_wait);
+        if (trp_latch_is_set(&asker->latch) || trp_clock_now() + TRP_NS_PER_MS >= end_ns) {
+            return;
+        }
+        trp_link_wait_sleep(runtime, ask->handle, ask->actor,
+                            (int)trp_max(trp_clock_left_ms(end_ns), 1) - 1);
+    }
+}
+
 /* Returns the error for an ask that is not settled by then. */
 static troupe_err_t asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
@@ -185,11 +206,27 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     asker->ask = ask;
     asker->err = TROUPE_ETIMEOUT;
     const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
-    troupe_err_t err = trp_runtime_post_task(runtime, trp_id_dispatcher(ask->actor), &task);
+    trp_link_wait_t *link_wait = &trp_runtime_core(runtime)->link_wait;
+    const bool is_remote = ask->replies_max > 0 && trp_link_wait_begin(link_wait, ask->handle);
+    asker->link_wait = is_remote ? link_wait : NULL;
+    trp_dispatcher_t *d =
+        is_remote ? trp_dispatcher_borrow_to_send(runtime, trp_id_dispatcher(ask->actor)) : NULL;
+    troupe_err_t err = TROUPE_OK;
+    trp_handle_ref(ask->handle);
+    if (d != NULL) {
+        asker_on_task(d, &asker, sizeof(asker));
+        trp_dispatcher_give_back(d);
+    } else {
+        err = trp_runtime_post_task(runtime, trp_id_dispatcher(ask->actor), &task);
+    }
+    if (is_remote && err == TROUPE_OK) {
+        asker_wait_on_link(runtime, asker, ask);
+    }
+    if (is_remote) {
+        trp_link_wait_end(link_wait);
+    }
     if (err == TROUPE_OK) {
-        trp_handle_ref(ask->handle);
         troupe_err_t unsettled = asker_wait(asker, ask);
-        trp_handle_unref(ask->handle);
         pthread_mutex_lock(&asker->mutex);
         asker->err = asker->ask != NULL ? unsettled : asker->err;
         asker->ask = NULL;
@@ -198,6 +235,7 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     } else {
         atomic_store(&asker->refs, 1);
     }
+    trp_handle_unref(ask->handle);
     asker_unref(asker);
     return err;
 }

@@ -148,6 +148,20 @@ typedef struct trp_received {
     trp_frame_index_t index;  /* Of a frame for several dispatchers. */
 } trp_received_t;
 
+/* See shared_read.c. */
+typedef struct trp_shared_read {
+    trp_poll_t poll;    /* Of the ROUTER. */
+    int wait_fd;        /* The epoll set of a waiting application thread, or -1. */
+    uint32_t index;     /* The dispatcher that reads. */
+    uint32_t misses;    /* Reads since its last frame. */
+    uint32_t candidate; /* The dispatcher that had the last `streak` frames. */
+    uint32_t streak;
+    uint64_t sleeps_until; /* The link thread. */
+    bool is_open;
+    bool is_blind;   /* The link thread's own set lacks the descriptor. */
+    bool is_telling; /* The link thread uses its channel set without the lock. */
+} trp_shared_read_t;
+
 /* ---- events ---------------------------------------------------------------------------------- */
 
 /* An event on its way to a listener's dispatcher. */

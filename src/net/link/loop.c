@@ -199,6 +199,7 @@ static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_m
     if (timeout_ms == 0) {
         return epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, 0);
     }
+    link->shared_read.sleeps_until = link->now + trp_clock_from_ms((uint64_t)timeout_ms);
     trp_thread_lock_end(&link->thread_lock);
     int len = epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, timeout_ms);
     trp_thread_lock_begin(&link->thread_lock);
@@ -222,6 +223,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 static int loop_timeout_ms(trp_link_t *link)
 {
     int max_ms = link->task_retry.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
+    max_ms = link->shared_read.is_blind ? 1 : max_ms;
     int wait_ms = trp_clock_poll_ms(trp_wheel_next(&link->wheel));
     return wait_ms < 0 || wait_ms > max_ms ? max_ms : wait_ms;
 }
@@ -260,9 +262,11 @@ static void loop_tell(trp_link_t *link)
 {
     (void)trp_task_retry_run(&link->task_retry);
     if (link->channel_set.dirty_len > 0) {
+        link->shared_read.is_telling = true;
         trp_thread_lock_end(&link->thread_lock);
         (void)trp_channel_set_flush(&link->channel_set);
         trp_thread_lock_begin(&link->thread_lock);
+        link->shared_read.is_telling = false;
     }
 }
 
@@ -273,7 +277,7 @@ static bool loop_round(trp_link_t *link)
         link->externals.visit(link->externals.externals);
     }
     bool has_done = trp_loop_take(link);
-    has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) || has_done;
+    has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) > 0 || has_done;
     has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
@@ -418,6 +422,7 @@ void *trp_loop_main(void *argument)
     uint32_t busy = 0;
     trp_tsan_hide(true); /* See trp_zmq_isolate. */
     trp_thread_lock_begin(&link->thread_lock);
+    trp_shared_read_open(link);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {
         if (!loop_round(link)) {
             loop_sleep(link);
@@ -427,6 +432,7 @@ void *trp_loop_main(void *argument)
             busy = 0;
         }
     }
+    trp_shared_read_close(link);
     loop_finish(link);
     trp_thread_lock_end(&link->thread_lock);
     trp_tsan_hide(false);

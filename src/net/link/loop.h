@@ -25,4 +25,10 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
 /* Counts what waits for peers, in all places but the hand-over: after trp_loop_take. The link thread, or while there is none. */
 void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
 
+/* Lets dispatchers and waiting threads read the ROUTER too, and ends that. The link thread. */
+void trp_shared_read_open(trp_link_t *link);
+void trp_shared_read_close(trp_link_t *link);
+/* A frame of the ordinary lane has come for that dispatcher. With the thread lock. */
+void trp_shared_read_note(trp_link_t *link, uint32_t index);
+
 #endif

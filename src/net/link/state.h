@@ -131,6 +131,7 @@ struct trp_link {
     trp_listener_fd_t listener_fd;
     trp_watch_t waker_watch, router_watch, listener_watch, zap_watch;
     int epoll_fd;
+    trp_shared_read_t shared_read;
     bool is_ending;        /* It says good-bye: no session begins any more. */
     uint64_t monitor_next; /* For monitors' names. */
     uint64_t now;

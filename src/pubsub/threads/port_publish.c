@@ -128,6 +128,32 @@ static inline troupe_err_t port_await_room(trp_port_publisher_t *publisher, uint
     return TROUPE_ESTOPPED;
 }
 
+/* With the mutex held, which it releases. The first record of a buffer makes the actor drain it; if the actor is still
+ * to come, its init does. Unless it floods, the thread does that itself in place of a sleeping dispatcher. */
+static TRP_NOINLINE troupe_err_t port_write_first(trp_port_publisher_t *publisher,
+                                                  const port_publish_t *publish)
+{
+    uint64_t actor = trp_port_actor(publisher);
+    trp_dispatcher_t *d =
+        actor != 0 && !publisher->is_flooded
+            ? trp_dispatcher_borrow_to_send(publisher->runtime, trp_id_dispatcher(actor))
+            : NULL;
+    const troupe_err_t err = actor == 0 || d != NULL
+                                 ? TROUPE_OK
+                                 : trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor),
+                                                    trp_port_on_records, &actor, sizeof(actor));
+    if (err == TROUPE_OK) {
+        publisher->begun++;
+        port_append(publisher, publish, true);
+    }
+    pthread_mutex_unlock(&publisher->mutex);
+    if (d != NULL) {
+        trp_port_on_records(d, &actor, sizeof(actor));
+        trp_dispatcher_give_back(d);
+    }
+    return err;
+}
+
 /* A trp_attempt_fn. Credit is spent only when there is room, since the attempt may be repeated. */
 static troupe_err_t port_write(void *context, uint64_t deadline_ns)
 {
@@ -149,15 +175,10 @@ static troupe_err_t port_write(void *context, uint64_t deadline_ns)
     }
     const bool is_first = err == TROUPE_OK && publisher->filling->size == 0;
     if (TRP_UNLIKELY(is_first)) {
-        const uint64_t actor =
-            trp_port_actor(publisher); /* If it is still to come, its init drains. */
-        err = actor == 0 ? TROUPE_OK
-                         : trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor),
-                                            trp_port_on_records, &actor, sizeof(actor));
-        publisher->begun += err == TROUPE_OK ? 1 : 0;
+        return port_write_first(publisher, publish);
     }
     if (TRP_LIKELY(err == TROUPE_OK)) {
-        port_append(publisher, publish, is_new || is_first);
+        port_append(publisher, publish, is_new);
     }
     pthread_mutex_unlock(&publisher->mutex);
     return err;

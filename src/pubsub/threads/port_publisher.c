@@ -14,6 +14,7 @@
 #include "base/tsan.h"
 #include "pubsub/publish/publish.h"
 
+#define PORT_FLOOD_SIZE 1024u
 #define PORT_LOOK_MAX_NS                                                                           \
     (16 * TRP_NS_PER_MS) /* The looks for room begin at 1 ms, and double up to this. */
 
@@ -143,6 +144,7 @@ static void port_drain(trp_dispatcher_t *d, troupe_actor_t *self, trp_port_publi
     pthread_mutex_lock(&publisher->mutex);
     trp_port_buffer_t *buffer = publisher->filling;
     uint64_t number = publisher->begun;
+    publisher->is_flooded = buffer->weight >= PORT_FLOOD_SIZE;
     publisher->filling = &publisher->buffers[buffer == publisher->buffers ? 1 : 0];
     publisher->filling->size = 0;
     publisher->filling->weight = 0;

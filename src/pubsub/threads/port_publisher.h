@@ -72,6 +72,7 @@ typedef struct trp_port_publisher {
     trp_port_buffer_t *filling;
     uint64_t begun; /* Buffers that have had a record. */
     uint64_t done;
+    bool is_flooded;       /* The last buffer had many bytes. */
     bool is_over;          /* Closed or stopped. */
     troupe_topic_t handle; /* That `name` is of; generation 0: none. */
     size_t name_size;      /* Of the last record's topic. */

@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/tsan.h"
+#include "net/link/loop.h"
 #include "net/link/peer/credit.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/receive/frame_scan.h"
@@ -34,6 +35,11 @@ static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
         }
         received_give_back(received);
     }
+}
+
+void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d)
+{
+    trp_dispatcher_take_tasks(d, link->channel_set.index, deliver_on_frame);
 }
 
 /* ---- bulk bodies on a dispatcher ------------------------------------------------------------- */
@@ -265,6 +271,9 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
                               link->runtime->len);
     }
     link->received_out++;
+    if (lane == TRP_LANE_ORDINARY) {
+        trp_shared_read_note(link, received->first);
+    }
     dispatch_put(link, mask, tasks, lane == TRP_LANE_CONTROL && scan->has_publishes);
     return TROUPE_OK;
 }

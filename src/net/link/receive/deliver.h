@@ -38,6 +38,9 @@ void trp_frame_deliver(trp_outbox_t *outbox, trp_received_t *received);
  * subscribers left after the scan. */
 void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received);
 
+/* Delivers the frames that are next for a dispatcher that the caller has borrowed. */
+void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d);
+
 /* What a dispatcher gets of a bulk body. */
 typedef struct trp_deliver_bulk {
     trp_peer_t *peer; /* Reference. */

@@ -398,7 +398,7 @@ static size_t receive_cost(receive_parts_t *parts)
     return RECEIVE_COST_MIN + zmq_msg_size(&parts->frame) + zmq_msg_size(&parts->bytes);
 }
 
-bool trp_receive_run(trp_link_t *link, size_t budget)
+size_t trp_receive_run(trp_link_t *link, size_t budget)
 {
     size_t taken = 0;
     while (taken < budget) {
@@ -417,8 +417,8 @@ bool trp_receive_run(trp_link_t *link, size_t budget)
         (void)zmq_msg_close(&parts.frame);
         (void)zmq_msg_close(&parts.bytes);
         if (!is_there) {
-            return taken > 0;
+            break;
         }
     }
-    return true;
+    return taken;
 }

@@ -10,8 +10,8 @@
 
 #include "net/link/state.h"
 
-/* Takes about `budget` bytes of messages. True when there were some. */
-bool trp_receive_run(trp_link_t *link, size_t budget);
+/* Takes about `budget` bytes of messages, and returns them. Below the budget, the socket is empty. */
+size_t trp_receive_run(trp_link_t *link, size_t budget);
 
 /* Gives a message of a service to its handler. EFULL, ENOMEM: it can't be kept for the handler's
  * dispatcher, and the session must end, as services repair only what was lost with one. */

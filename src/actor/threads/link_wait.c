@@ -1,0 +1,114 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/threads/link_wait.h"
+
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "actor/runtime.h"
+
+/* Reads that may bring a thread nothing before it leaves the socket to others. */
+#define LINK_WAIT_TRIES 8u
+
+void trp_link_wait_init(trp_link_wait_t *wait)
+{
+    (void)pthread_mutex_init(&wait->mutex, NULL);
+    wait->waker.fd = -1;
+    wait->epoll_fd = -1;
+}
+
+void trp_link_wait_fini(trp_link_wait_t *wait)
+{
+    if (wait->epoll_fd >= 0) {
+        (void)close(wait->epoll_fd);
+    }
+    trp_waker_fini(&wait->waker);
+    (void)pthread_mutex_destroy(&wait->mutex);
+}
+
+int trp_runtime_open_link_wait(trp_runtime_t *runtime, trp_link_read_fn read, void *context)
+{
+    trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
+    if (wait->epoll_fd >= 0 || (wait->epoll_fd = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
+        trp_waker_init(&wait->waker) != TROUPE_OK ||
+        epoll_ctl(wait->epoll_fd, EPOLL_CTL_ADD, wait->waker.fd, &event) != 0) {
+        return -1;
+    }
+    pthread_mutex_lock(&wait->mutex);
+    wait->read = read;
+    wait->context = context;
+    pthread_mutex_unlock(&wait->mutex);
+    atomic_store(&wait->is_open, true);
+    return wait->epoll_fd;
+}
+
+void trp_runtime_close_link_wait(trp_runtime_t *runtime)
+{
+    trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
+    atomic_store(&wait->is_open, false);
+    pthread_mutex_lock(&wait->mutex);
+    wait->read = NULL;
+    pthread_mutex_unlock(&wait->mutex);
+}
+
+void trp_link_wait_note(trp_handle_t *handle, const trp_message_t *message)
+{
+    atomic_store_explicit(&handle->link_tries,
+                          (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? LINK_WAIT_TRIES : 0,
+                          memory_order_relaxed);
+}
+
+bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle)
+{
+    return atomic_load_explicit(&handle->link_tries, memory_order_relaxed) > 0 &&
+           *trp_here == NULL && atomic_load(&wait->is_open) &&
+           !atomic_exchange(&wait->is_taken, true);
+}
+
+void trp_link_wait_arm(trp_link_wait_t *wait)
+{
+    atomic_store_explicit(&wait->waker.is_sleeping, true, memory_order_relaxed);
+    atomic_thread_fence(memory_order_seq_cst); /* Pairs with the fence in trp_waker_wake. */
+}
+
+/* Objects are decoded on their receiver's own thread, as type.h promises. */
+static void link_wait_read(trp_runtime_t *runtime, trp_link_wait_t *wait, uint64_t actor)
+{
+    trp_dispatcher_t *d = atomic_load(&runtime->types.has_objects)
+                              ? NULL
+                              : trp_dispatcher_borrow(runtime, trp_id_dispatcher(actor));
+    pthread_mutex_lock(&wait->mutex);
+    if (wait->read != NULL) {
+        wait->read(wait->context, d);
+    }
+    pthread_mutex_unlock(&wait->mutex);
+    if (d != NULL) {
+        trp_dispatcher_run_only(d, actor);
+        trp_dispatcher_give_back(d);
+    }
+}
+
+void trp_link_wait_sleep(trp_runtime_t *runtime, trp_handle_t *handle, uint64_t actor,
+                         int timeout_ms)
+{
+    trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
+    struct epoll_event events[2];
+    const int len = epoll_wait(wait->epoll_fd, events, 2, timeout_ms);
+    atomic_store_explicit(&wait->waker.is_sleeping, false, memory_order_relaxed);
+    for (int i = 0; i < len; i++) {
+        if (events[i].data.ptr != NULL) {
+            const uint8_t tries = atomic_load_explicit(&handle->link_tries, memory_order_relaxed);
+            atomic_store_explicit(&handle->link_tries, tries > 0 ? tries - 1 : 0,
+                                  memory_order_relaxed);
+            link_wait_read(runtime, wait, actor);
+        }
+    }
+}
+
+void trp_link_wait_end(trp_link_wait_t *wait)
+{
+    atomic_store_explicit(&wait->waker.is_sleeping, false, memory_order_relaxed);
+    atomic_store(&wait->is_taken, false);
+}

@@ -1,0 +1,43 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A thread that waits for mail from another node reads the link's socket meanwhile, and delivers to its own inbox. That
+ * saves the wake-ups of the link thread and of a dispatcher. One thread of a node does so at a time. The link's side is
+ * net/link/shared_read.c.
+ *
+ * Thread rule: any thread that holds a reference to the runtime. */
+
+#ifndef TROUPE_ACTOR_THREADS_LINK_WAIT_H
+#define TROUPE_ACTOR_THREADS_LINK_WAIT_H
+
+#include <pthread.h>
+
+#include "actor/api/threads.h"
+
+typedef struct trp_link_wait {
+    trp_waker_t waker;     /* Of the thread that waits. */
+    pthread_mutex_t mutex; /* Held while `read` is called or changed. */
+    trp_link_read_fn read; /* NULL: there is no link now. */
+    void *context;
+    int epoll_fd;
+    _Atomic bool is_open;
+    _Atomic bool is_taken;
+} trp_link_wait_t;
+
+void trp_link_wait_init(trp_link_wait_t *wait);
+void trp_link_wait_fini(trp_link_wait_t *wait);
+
+/* False: the thread is to wait in the usual way. */
+bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle);
+/* From here on, trp_waker_wake ends the next sleep. The caller then checks once more whether it has to sleep. */
+void trp_link_wait_arm(trp_link_wait_t *wait);
+/* Sleeps until the waker, the timeout or a frame. `actor` is the library's, and gets its mail at once if its dispatcher
+ * sleeps. */
+void trp_link_wait_sleep(trp_runtime_t *runtime, trp_handle_t *handle, uint64_t actor,
+                         int timeout_ms);
+void trp_link_wait_end(trp_link_wait_t *wait);
+
+/* Notes a message that the handle's thread has got. */
+void trp_link_wait_note(trp_handle_t *handle, const trp_message_t *message);
+
+#endif

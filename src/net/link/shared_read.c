@@ -1,0 +1,144 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Whoever waits for a frame reads it, which saves waking the link thread first.
+ *
+ * The ROUTER's descriptor is in up to three epoll sets, each time with EPOLLEXCLUSIVE: that of a waiting application
+ * thread, that of the dispatcher which has had the last frames, and the link thread's. The kernel wakes the first on
+ * which somebody sleeps. So if the others are busy or hang, the link thread reads. A reader holds the thread lock, and
+ * wakes the link thread for whatever it leaves undone. */
+
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "net/link/loop.h"
+#include "net/link/receive/deliver.h"
+#include "net/link/receive/receive.h"
+#include "net/link/send/transmit.h"
+#include "net/link/socket/outbound.h"
+
+#define READ_NOBODY UINT32_MAX
+#define READ_STREAK 8u      /* Frames in a row that make a dispatcher the reader. */
+#define READ_MISSES_MAX 32u /* Reads without a frame for it, after which it is that no longer. */
+#define READ_BUDGET ((size_t)256 * 1024)
+#define READ_SLACK_NS (2 * TRP_NS_PER_MS) /* By which a timer of the link may be late. */
+
+/* The link thread may have looked at the socket just before, so its flag for sleeping says nothing. */
+static void read_wake_link(const trp_link_t *link)
+{
+    const uint64_t one = 1;
+    (void)!write(link->work_queue.waker->fd, &one, sizeof(one));
+}
+
+/* With the thread lock. The kernel tries the sets in the order in which they got the descriptor. A set that cannot have
+ * it does without, but for the link thread's: that one then looks every millisecond, and tries again. */
+static void read_arrange(trp_link_t *link, uint32_t index)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    struct epoll_event event = {EPOLLIN | EPOLLEXCLUSIVE, {.ptr = &link->router_watch}};
+    if (read->index != READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, read->index, &read->poll, false);
+    }
+    (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, read->poll.fd, NULL);
+    if (index != READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, index, &read->poll, true);
+    }
+    read->is_blind = epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, read->poll.fd, &event) != 0;
+    read->index = index;
+    read->misses = 0;
+}
+
+void trp_shared_read_note(trp_link_t *link, uint32_t index)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    read->streak = index == read->candidate ? read->streak + 1 : 0;
+    read->candidate = index;
+    if (read->is_open &&
+        (read->is_blind || (index != read->index && read->streak >= READ_STREAK))) {
+        read_arrange(link, index);
+    }
+    read->misses = index == read->index ? 0 : read->misses;
+}
+
+/* Returns whether something is left for the link thread. */
+static bool read_round(trp_link_t *link)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    link->now = trp_clock_now();
+    if (read->index != READ_NOBODY && ++read->misses > READ_MISSES_MAX) {
+        read_arrange(link, READ_NOBODY);
+    }
+    const bool has_more = trp_receive_run(link, READ_BUDGET) >= READ_BUDGET;
+    (void)trp_transmit_run(link);
+    (void)trp_outbound_read_sent(link);
+    if (trp_channel_set_flush(&link->channel_set) || has_more || read->is_blind ||
+        link->task_retry.len > 0 || !trp_list_is_empty(&link->transmit) ||
+        !trp_list_is_empty(&link->unread) || !trp_list_is_empty(&link->graveyard) ||
+        trp_clock_add(trp_wheel_next(&link->wheel), READ_SLACK_NS) < read->sleeps_until) {
+        read->sleeps_until = 0;
+        return true;
+    }
+    return false;
+}
+
+/* `borrowed` may be NULL. */
+static void read_now(void *context, trp_dispatcher_t *borrowed)
+{
+    trp_link_t *link = context;
+    bool must_wake = true;
+    if (trp_thread_lock_try(&link->thread_lock)) {
+        if (!link->shared_read.is_open) {
+            must_wake = false;
+        } else if (!link->shared_read.is_telling) {
+            must_wake = read_round(link);
+        }
+        trp_thread_lock_end(&link->thread_lock);
+    }
+    if (must_wake) {
+        read_wake_link(link);
+    }
+    if (borrowed != NULL) {
+        trp_deliver_on_borrowed(link, borrowed);
+    }
+}
+
+static void read_on_poll(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)d;
+    (void)events;
+    read_now(TRP_CONTAINER_OF(poll, trp_link_t, shared_read.poll), NULL);
+}
+
+void trp_shared_read_open(trp_link_t *link)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    struct epoll_event event = {EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, {.ptr = read}};
+    size_t size = sizeof(read->poll.fd);
+    read->index = READ_NOBODY;
+    read->poll.fn = read_on_poll;
+    if (!link->has_channel_set || trp_tsan_is_marked() ||
+        zmq_getsockopt(link->router, ZMQ_FD, &read->poll.fd, &size) != 0) {
+        return;
+    }
+    read->is_open = true;
+    read->wait_fd = trp_runtime_open_link_wait(link->runtime, read_now, link);
+    if (read->wait_fd >= 0) {
+        (void)epoll_ctl(read->wait_fd, EPOLL_CTL_ADD, read->poll.fd, &event);
+    }
+    read_arrange(link, READ_NOBODY);
+}
+
+void trp_shared_read_close(trp_link_t *link)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    if (!read->is_open) {
+        return;
+    }
+    read->is_open = false;
+    trp_runtime_close_link_wait(link->runtime);
+    if (read->wait_fd >= 0) {
+        (void)epoll_ctl(read->wait_fd, EPOLL_CTL_DEL, read->poll.fd, NULL);
+    }
+    read_arrange(link, READ_NOBODY);
+}
