@@ -36,6 +36,7 @@ NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/u
 MISSING = {
     "troupe": "its program is not built",
     "0.1.0": "release 0.1.0 is not built; that needs the git history",
+    "0.2.0": "release 0.2.0 is not built; that needs the git history",
     "zenoh": "Zenoh is not installed; set ZENOH_PREFIX",
     "nats": "libnats or nats-server is not installed",
     "zeromq": "its program is not built",
@@ -142,7 +143,15 @@ def is_listening(port: int) -> bool:
 
 
 def program_path(folder: str, system: str) -> str:
-    return os.path.join(folder, f"troupe-peer-{system}")
+    return os.path.abspath(os.path.join(folder, f"troupe-peer-{system}"))
+
+
+def write_certificates(folder: str) -> None:
+    new = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj"]
+    for words in (["/CN=ca", "-keyout", "ca.key", "-out", "ca.pem"],
+                  ["/CN=peer", "-keyout", "key.pem", "-out", "cert.pem", "-CA", "ca.pem", "-CAkey", "ca.key",
+                   "-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]):
+        subprocess.run([*new, *words], cwd=folder, check=True, capture_output=True)
 
 
 @contextlib.contextmanager
@@ -150,9 +159,13 @@ def started(folder: str, system: str, flags: list[str]) -> Iterator[Streams]:
     """The processes of one run."""
     ports = free_ports()
     with contextlib.ExitStack() as stack:
+        work = stack.enter_context(tempfile.TemporaryDirectory())
+        if system == "zenoh" and "encrypted" in flags:
+            write_certificates(work)
+
         def start(*words: str, stderr: int | None = None) -> subprocess.Popen[bytes]:
             process = stack.enter_context(
-                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=stderr))
+                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=stderr, cwd=work))
             stack.callback(process.kill)
             return process
 
@@ -201,11 +214,6 @@ def load_threads(streams: Streams) -> Results:
     return flood(streams[0], 32, 2, warm_up_s=4)  # Pools grow for some seconds, and their mallocs are not per message.
 
 
-def load_large(streams: Streams) -> Results:
-    streams[0].connect()
-    return flood(streams[0], 1 << 20, 1.5)
-
-
 def load_new_names(streams: Streams) -> Results:
     streams[0].connect_patterns()
     return flood(streams[0], 32, 1.5)
@@ -227,6 +235,30 @@ def load_chain(streams: Streams) -> Results:
 def load_paced(streams: Streams) -> Results:
     streams[0].connect()
     return paced(streams[0], 50_000, 2)
+
+
+def load_flood(streams: Streams, size: int) -> Results:
+    streams[0].connect(32)
+    return flood(streams[0], size, 1.5)
+
+
+def load_round_trip(streams: Streams) -> Results:
+    """Each request follows the last reply at once, since no system keeps up with the rate."""
+    stream = Stream(streams[0].publisher, streams[0].publisher, 0)
+    stream.connect()
+    stream.send(32, 10_000_000, 10_000, is_timed=True)
+    time.sleep(1)
+    lost = stream.finish()
+    return {"p50-us": stream.subscriber.command("latency", 0)["p50_ns"] / 1e3, "lost": lost}
+
+
+def run_one_node(folder: str, system: str, load: str) -> Results:
+    program = os.path.join(folder, f"troupe-node-peer-{system}")
+    run = subprocess.run([program, load], stdout=subprocess.PIPE, timeout=PATIENCE_S, check=False)
+    if run.returncode != 0:
+        raise RunError(f"{program} has failed")
+    results: Results = json.loads(run.stdout)
+    return results
 
 
 def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int) -> Results:
@@ -254,7 +286,7 @@ def load_names_once(streams: Streams) -> Results:
 @dataclasses.dataclass
 class Case:
     summary: str
-    load: Callable[[Streams], Results]
+    load: Callable[[Streams], Results] | None  # None: one_node.c runs the load that the flag names.
     troupe: list[str]  # Troupe's flags.
     peers: dict[str, list[str]]  # Each peer's flags.
 
@@ -268,12 +300,26 @@ CASES = {
     "beside-overload": Case("a quiet topic beside an overloaded subscriber",
                             functools.partial(load_neighbour, size=1024, rate=20_000, work_ns=1_000_000),
                             [], {"nats": ["at-once"]}),
-    "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": []}),
+    "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": [], "0.2.0": []}),
     "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
-    "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [], {"0.1.0": [], "zenoh": []}),
-    "large": Case("a flood of 1 MiB bodies", load_large, [], {"zeromq": [], "tcp": []}),
+    "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [],
+                   {"0.1.0": [], "zenoh": [], "tcp": []}),
+    "many-topics": Case("a flood of 32 B to 16 topics in turn", functools.partial(load_flood, size=32),
+                        ["many-topics"], {"0.2.0": ["many-topics"]}),
+    "encrypted": Case("an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024), ["encrypted"],
+                      {"zenoh": ["encrypted"]}),
+    "large": Case("a flood of 1 MiB bodies", functools.partial(load_flood, size=1 << 20), [],
+                  {"zeromq": [], "tcp": []}),
     "latency": Case("one-way latency at 50,000 msg/s", load_paced, ["from-call"],
-                    {"zenoh": ["from-call"], "tcp": ["from-call"]}),
+                    {"zeromq": ["from-call"], "zenoh": ["from-call"], "tcp": ["from-call"]}),
+    "thread-latency": Case("the same between two plain threads", load_paced, ["from-call", "threads"],
+                           {"zeromq": ["from-call"]}),
+    "round-trip": Case("request and reply between two plain threads", load_round_trip, ["from-call", "round-trip"],
+                       {"zeromq": ["from-call", "round-trip"]}),
+    "stress": Case("one node: five pairs publish across dispatchers", None, ["stress"], {"0.1.0": []}),
+    "ping-pong": Case("one node: two actors of one dispatcher tell each other", None, ["ping-pong"], {"0.1.0": []}),
+    "asks": Case("one node: asks in turn on one dispatcher", None, ["asks"], {"0.1.0": []}),
+    "clients": Case("one node: 20,000 clients of 16 servers", None, ["clients"], {"0.1.0": []}),
     "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
                       {"nats": ["patterns"]}),
     "names-once": Case("10 M names that are used once", load_names_once, ["patterns"], {}),
@@ -296,6 +342,9 @@ def measure(folder: str, case: Case, rounds: int) -> dict[str, list[Results]]:
     for _ in range(rounds):
         for system, flags in systems.items():
             try:
+                if case.load is None:
+                    runs[system].append(run_one_node(folder, system, case.troupe[0]))
+                    continue
                 with started(folder, system, flags) as streams:
                     runs[system].append(case.load(streams))
             except RunError as error:
@@ -324,7 +373,7 @@ def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, o
                 "median": statistics.median(values), "min": min(values), "max": max(values),
                 "baseline": median(runs[peer], metric) if peer in runs else None,
                 "ratio": ratio(own, runs[peer], metric) if peer in runs else None,
-                "lost": sum(results["lost"] for results in own),
+                "lost": sum(results.get("lost", 0) for results in own),
                 "allocs_per_msg": median(own, "mallocs/msg") if "mallocs/msg" in own[0] else None,
                 "skipped": None if peer in (*runs, "none") else MISSING[peer],
             }
@@ -381,7 +430,7 @@ def main() -> int:
             print(f"peers {name}: {error}", file=sys.stderr)
             has_failed = True
             continue
-        has_failed |= any(results["lost"] for results in runs["troupe"])
+        has_failed |= any(results.get("lost") for results in runs["troupe"])
         rows += json_rows(name, runs)
         if not arguments.json:
             print_table(name, runs)

@@ -29,7 +29,7 @@
 #include "clock.h"
 #include "histogram.h"
 
-#define HARNESS_WARM_UPS_PER_S 10 /* The first tenth of a second is not timed. */
+#define HARNESS_WARM_UP_SHARE 20 /* The first twentieth of the messages is not timed. */
 
 enum { WORD_STREAM, WORD_SIZE, WORD_RATE, WORD_COUNT, WORD_WORK_NS, WORD_IS_TIMED, WORD_LEN };
 
@@ -218,7 +218,7 @@ static void harness_source_start(peer_source_t *source, const uint64_t *words)
                                  .work_ns = words[WORD_WORK_NS]};
     source->rate = words[WORD_RATE];
     source->untimed_len =
-        words[WORD_IS_TIMED] != 0 ? source->rate / HARNESS_WARM_UPS_PER_S : UINT64_MAX;
+        words[WORD_IS_TIMED] != 0 ? words[WORD_COUNT] / HARNESS_WARM_UP_SHARE : UINT64_MAX;
     source->end = harness_read(&source->sent) + words[WORD_COUNT];
     /* Starting the thread, or telling the actor, publishes these. */
     atomic_store_explicit(&source->should_stop, false, memory_order_relaxed);

@@ -8,9 +8,12 @@
  *     relay-out    floods also come from a plain thread, through the publishing actor
  *     relay-in     the subscriber forwards to an actor on the other dispatcher
  *     priority     stream 0 is a priority topic
+ *     round-trip   a thread asks an inbox, and the publisher's own sink takes the replies
+ *     many-topics  a flood goes to 16 topics in turn
+ *     encrypted    the link has keys
  *     patterns     every message has a new name, and the subscriber has patterns
  *
- * With PEER_RELEASE_0_1 the file builds against release 0.1.0, which has neither `threads` nor `priority`. */
+ * With PEER_OLD_RELEASE the file builds against an older release, without `threads`, `round-trip` and `priority`. */
 
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +24,10 @@
 #include "harness.h"
 
 #define TRANSPORT_WAIT_MS 20000
+#define TRANSPORT_TOPICS 16u
+/* A pair from ZeroMQ's manual. */
+#define TRANSPORT_PUBLIC_KEY "rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7"
+#define TRANSPORT_SECRET_KEY "JTKVSB%%)wK0E.X)V>+}o?pNmC{O&4W4b!Ni{Lh6"
 /* A flooding actor publishes this much in one receive, and then tells itself to continue. */
 #define TRANSPORT_BURST_LEN 256u
 #define TRANSPORT_BURST_SIZE (256u << 10)
@@ -28,6 +35,7 @@
 typedef struct transport_stream {
     troupe_topic_t topic;
     troupe_port_t *port;
+    troupe_inbox_t *inbox;
     troupe_ref_t actor; /* The publisher, or the actor that the subscriber forwards to. */
     peer_source_t *flood;
 } transport_stream_t;
@@ -35,6 +43,8 @@ typedef struct transport_stream {
 static troupe_node_t *transport_node;
 static troupe_type_t transport_small, transport_large;
 static transport_stream_t transport_streams[PEER_STREAMS];
+static troupe_topic_t transport_many[TRANSPORT_TOPICS];
+static bool transport_has_many, transport_is_round_trip;
 static bool transport_has_patterns, transport_has_threads, transport_is_from_call;
 
 static void transport_check(troupe_err_t err, const char *what)
@@ -86,6 +96,9 @@ static troupe_err_t publisher_flood(troupe_actor_t *self, transport_stream_t *st
             char name[PEER_NAME_SIZE];
             const size_t name_size = peer_new_name(source->head.sequence, name);
             err = troupe_publish_name(self, name, name_size, type, source->body, size);
+        } else if (transport_has_many) {
+            err = troupe_publish(self, transport_many[source->head.sequence % TRANSPORT_TOPICS],
+                                 type, source->body, size);
         } else {
             err = troupe_publish(self, stream->topic, type, source->body, size);
         }
@@ -120,7 +133,19 @@ bool peer_transport_publish(peer_source_t *source)
 {
     const transport_stream_t *stream = &transport_streams[source->head.stream];
     const size_t size = source->head.size;
-#ifndef PEER_RELEASE_0_1
+#ifndef PEER_OLD_RELEASE
+    if (transport_is_round_trip) {
+        troupe_letter_t *reply = NULL;
+        size_t len = 1;
+        if (troupe_inbox_request(stream->inbox, peer_stream_topic(source->head.stream), NULL,
+                                 transport_type(size), source->body, size, TRANSPORT_WAIT_MS,
+                                 &reply, &len) != TROUPE_OK) {
+            return false;
+        }
+        peer_sink_take(troupe_letter_message(reply)->body, troupe_letter_message(reply)->size);
+        troupe_letter_free(&reply);
+        return true;
+    }
     if (transport_has_threads) {
         return troupe_port_publish(stream->port, peer_stream_topic(source->head.stream),
                                    transport_type(size), source->body, size,
@@ -152,6 +177,10 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
     troupe_err_t err = transport_actor_init(self, state, args);
     const transport_stream_t *stream = *(transport_stream_t **)state;
     options.no_ack = true;
+    for (uint32_t i = 0; transport_has_many && stream == transport_streams && i < TRANSPORT_TOPICS;
+         i++) {
+        transport_check(troupe_subscribe(self, transport_many[i], &options), "subscribing");
+    }
     if (!transport_has_patterns || stream != &transport_streams[0]) {
         return troupe_subscribe(self, stream->topic, &options);
     }
@@ -191,18 +220,21 @@ static const troupe_behavior_t relay_behavior = {.size = sizeof(troupe_behavior_
 static const troupe_behavior_t sink_behavior = {
     .size = sizeof(troupe_behavior_t), .name = "sink", .receive = sink_receive};
 
-#ifndef PEER_RELEASE_0_1
+#ifndef PEER_OLD_RELEASE
 static bool inbox_take(const troupe_letter_t *letter, void *context)
 {
     const troupe_message_t *message = troupe_letter_message(letter);
-    (void)context;
+    if (transport_is_round_trip) {
+        return troupe_inbox_reply(context, message->sender, message->type, message->body,
+                                  message->size, TRANSPORT_WAIT_MS) == TROUPE_OK;
+    }
     peer_sink_take(message->body, message->size);
     return true;
 }
 
 static void *inbox_run(void *inbox)
 {
-    while (troupe_inbox_run(inbox, TRANSPORT_WAIT_MS, inbox_take, NULL) == TROUPE_ETIMEOUT) {
+    while (troupe_inbox_run(inbox, TRANSPORT_WAIT_MS, inbox_take, inbox) == TROUPE_ETIMEOUT) {
     }
     return NULL;
 }
@@ -211,7 +243,7 @@ static void *inbox_run(void *inbox)
 static void transport_subscribe(uint32_t index)
 {
     transport_stream_t *stream = &transport_streams[index];
-#ifndef PEER_RELEASE_0_1
+#ifndef PEER_OLD_RELEASE
     if (transport_has_threads) {
         troupe_inbox_t *inbox;
         transport_check(troupe_inbox_open(transport_node, NULL, &inbox), "opening an inbox");
@@ -242,6 +274,11 @@ static void transport_start_node(const peer_setup_t *setup)
     }
     options.cluster_name = "peers";
     options.bind = addresses[setup->is_publisher];
+    if (peer_has_flag("encrypted")) {
+        static const char *const allowed = TRANSPORT_PUBLIC_KEY;
+        options.secret_key = TRANSPORT_SECRET_KEY;
+        options.allowed_keys = (troupe_string_list_t){&allowed, 1};
+    }
     if (setup->is_publisher) {
         options.seeds = (troupe_string_list_t){&seed, 1};
     }
@@ -258,14 +295,22 @@ static void transport_start_node(const peer_setup_t *setup)
 void peer_transport_open(const peer_setup_t *setup)
 {
     transport_has_patterns = peer_has_flag("patterns");
-    transport_has_threads = peer_has_flag("threads");
+    transport_is_round_trip = peer_has_flag("round-trip");
+    transport_has_many = peer_has_flag("many-topics");
+    transport_has_threads = peer_has_flag("threads") || transport_is_round_trip;
     transport_is_from_call = peer_has_flag("from-call");
     transport_start_node(setup);
+    for (uint32_t i = 0; transport_has_many && i < TRANSPORT_TOPICS; i++) {
+        const char name[] = {'m', (char)('a' + i)};
+        transport_check(
+            troupe_topic_open(transport_node, name, sizeof(name), NULL, &transport_many[i]),
+            "opening a topic");
+    }
     for (uint32_t i = 0; i < PEER_STREAMS; i++) {
         transport_stream_t *stream = &transport_streams[i];
         troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
         const char *name = peer_stream_topic(i);
-#ifndef PEER_RELEASE_0_1
+#ifndef PEER_OLD_RELEASE
         options.priority = i == 0 && peer_has_flag("priority");
 #endif
         transport_check(
@@ -274,6 +319,8 @@ void peer_transport_open(const peer_setup_t *setup)
         if (setup->is_publisher) {
             stream->actor = transport_spawn(&publisher_behavior, stream, i);
             transport_check(troupe_port_open(transport_node, &stream->port), "opening a port");
+            transport_check(troupe_inbox_open(transport_node, NULL, &stream->inbox),
+                            "opening an inbox");
         } else {
             transport_subscribe(i);
         }

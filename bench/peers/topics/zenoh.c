@@ -2,7 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Zenoh as a transport: two peers over TCP, without scouting, gossip or shared memory. A publisher blocks when the
- * connection is congested, and a subscriber is a callback on Zenoh's own thread, which is its fastest way. */
+ * connection is congested, and a subscriber is a callback on Zenoh's own thread, which is its fastest way.
+ *
+ *     encrypted    TLS, with ca.pem, cert.pem and key.pem of the working directory */
 
 #include <stdio.h>
 
@@ -44,8 +46,12 @@ static void transport_open_session(const peer_setup_t *setup)
         {"scouting/gossip/enabled", "false"},
         {"scouting/delay", "0"},
         {"transport/shared_memory/enabled", "false"},
+        {"transport/link/tls/root_ca_certificate", "'ca.pem'"},
+        {"transport/link/tls/listen_certificate", "'cert.pem'"},
+        {"transport/link/tls/listen_private_key", "'key.pem'"},
     };
-    (void)snprintf(endpoint, sizeof(endpoint), "['tcp/127.0.0.1:%u']", setup->ports[0]);
+    (void)snprintf(endpoint, sizeof(endpoint), "['%s/127.0.0.1:%u']",
+                   peer_has_flag("encrypted") ? "tls" : "tcp", setup->ports[0]);
     peer_require(z_config_default(&config) == Z_OK, "z_config_default");
     for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
         peer_require(zc_config_insert_json5(z_config_loan_mut(&config), settings[i][0],
