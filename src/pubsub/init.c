@@ -68,6 +68,7 @@ static void pubsub_detach(void *context, trp_dispatcher_t *d)
     trp_route_cache_fini(&shard->cache);
     trp_map_fini(&shard->rotations);
     trp_free(shard->scratch);
+    trp_free(shard->used_once);
     trp_free(shard);
 }
 

@@ -301,6 +301,48 @@ static void pubsub_hooks_delivered(void *context, trp_dispatcher_t *d, uint32_t 
     }
 }
 
+/* ---- names that are used once ---------------------------------------------------------------- */
+
+static uint32_t pubsub_hooks_place_once(void *context, uint8_t space, trp_view_t name,
+                                        uint32_t *ret_index)
+{
+    trp_pubsub_t *pubsub = context;
+    trp_only_place_t place;
+    if (space != TRP_SPACE_TOPIC ||
+        !trp_directory_only_place(&pubsub->directory, name, true, &place)) {
+        return 0;
+    }
+    *ret_index = place.cache;
+    return place.pattern;
+}
+
+/* The id may be another pattern's by now. */
+static uint64_t pubsub_hooks_direct_once(void *context, trp_dispatcher_t *d, uint32_t pattern,
+                                         trp_view_t name)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const uint64_t *value = shard != NULL ? trp_map_find(&shard->cache.patterns, pattern) : NULL;
+    trp_subscribers_t *list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
+    const trp_subscriber_t *only =
+        list != NULL && list->len == 1 ? trp_subscribers_items(list) : NULL;
+    return only != NULL && (only->tagged & TRP_SUBSCRIBER_DIRECT) != 0 &&
+                   trp_pattern_matches(trp_atom_view(trp_subscriber_subscription(only)->name), name)
+               ? only->actor
+               : 0;
+}
+
+static uint32_t pubsub_hooks_resolve_once(void *context, trp_dispatcher_t *d, trp_view_t name)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic = NULL;
+    return shard != NULL && trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, name, &topic) ==
+                                TROUPE_OK
+               ? topic->id
+               : 0;
+}
+
 /* ---- control --------------------------------------------------------------------------------- */
 
 static void pubsub_hooks_on_answer(trp_pubsub_t *pubsub, trp_dispatcher_t *d, uint64_t uid,
@@ -357,6 +399,9 @@ troupe_err_t trp_pubsub_hooks_register(trp_pubsub_t *pubsub)
         .unwanted = pubsub_hooks_unwanted,
         .direct = pubsub_hooks_direct,
         .delivered = pubsub_hooks_delivered,
+        .place_once = pubsub_hooks_place_once,
+        .direct_once = pubsub_hooks_direct_once,
+        .resolve_once = pubsub_hooks_resolve_once,
         .keep = pubsub_hooks_keep,
     };
     if (pubsub->link == NULL) {

@@ -75,6 +75,7 @@ struct trp_pubsub_shard {
     trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */
     uint64_t *scratch;   /* For a publish to many groups. */
     uint32_t scratch_len;
+    uint16_t *used_once; /* Fingerprints of names that were published without an id; or NULL. */
     /* Set around a call for a plain thread: the ask that gets the call's acknowledgement, instead of the actor. */
     uint64_t reply_to;
     trp_top_keys_t busiest; /* Topics, as generation << 32 | id. */

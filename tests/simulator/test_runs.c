@@ -1,8 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Like messages in a row cross a link as one envelope, and behave as if each had come alone. */
+/* Like messages in a row cross a link as one envelope, and behave as if each had come alone. A name that is
+ * used once crosses it without being interned. */
 
+#include <stdio.h>
 #include <string.h>
 
 #include <troupe/troupe.h>
@@ -18,6 +20,8 @@ typedef enum habit { HABIT_READ, HABIT_STASH, HABIT_FORWARD, HABIT_STOP, HABIT_F
 typedef struct receiver {
     habit_t habit;
     bool subscribes;
+    const char *pattern;
+    bool with_topic;
     troupe_ref_t ref;
     troupe_ref_t next;
     uint32_t calls;
@@ -30,6 +34,8 @@ static struct {
     troupe_ref_t to; /* None: it publishes. */
     troupe_type_t type;
     size_t size;
+    uint32_t uses;     /* Not 0: it publishes so often to each of many names. */
+    uint64_t names[2]; /* Interned on each node in the end. */
 } sender;
 
 static void fill(uint8_t *body, uint32_t number)
@@ -54,7 +60,13 @@ static troupe_err_t sender_init(troupe_actor_t *self, void *state, const void *a
     (void)args;
     sender.ref = troupe_self(self);
     for (uint32_t i = 0; i < SENT; i++) {
+        char name[16];
         fill(body, i);
+        if (sender.uses > 0) {
+            const int size = snprintf(name, sizeof(name), "once.%u", i / sender.uses);
+            CHECK_OK(troupe_publish_name(self, name, (size_t)size, sender.type, body, sender.size));
+            continue;
+        }
         CHECK_OK(troupe_ref_is_none(sender.to)
                      ? troupe_publish(self, topic, sender.type, body, sender.size)
                      : troupe_tell(self, sender.to, sender.type, body, sender.size));
@@ -64,8 +76,13 @@ static troupe_err_t sender_init(troupe_actor_t *self, void *state, const void *a
 
 static troupe_err_t receiver_init(troupe_actor_t *self, void *state, const void *args)
 {
-    const troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
     receiver_t *receiver = *(receiver_t **)state = *(receiver_t *const *)args;
+    const troupe_subscribe_options_t options = {
+        .size = sizeof(options), .no_ack = true, .with_topic = receiver->with_topic};
+    if (receiver->pattern != NULL) {
+        return troupe_subscribe_pattern(self, receiver->pattern, strlen(receiver->pattern),
+                                        &options);
+    }
     return receiver->subscribes ? troupe_subscribe(self, topic_of(self), &options) : TROUPE_OK;
 }
 
@@ -114,6 +131,7 @@ static void start(size_t size)
     sender.to = troupe_ref_none();
     sender.type = TROUPE_TYPE_BYTES;
     sender.size = size;
+    sender.uses = 0;
 }
 
 static void spawn(receiver_t *receiver, uint32_t dispatcher)
@@ -142,6 +160,11 @@ static uint64_t send_all(void)
     REQUIRE_OK(troupe_node_stats(troupe_sim_node(sim, 1), 5000, &stats));
     for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
         dropped += stats.user.dropped[i];
+    }
+    for (uint32_t i = 0; i < 2; i++) {
+        troupe_pubsub_stats_t pubsub = {.size = sizeof(pubsub)};
+        REQUIRE_OK(troupe_pubsub_stats(troupe_sim_node(sim, i), &pubsub));
+        sender.names[i] = pubsub.names;
     }
     CHECK_EQ_U64(stats.user.in_flight, 0);
     CHECK_EQ_U64(stats.user.made + stats.user.received,
@@ -207,11 +230,52 @@ static void each_message_of_a_run_without_a_receiver_is_counted(void)
     CHECK_EQ_U64(send_all(), SENT);
 }
 
+static void a_name_is_interned_at_its_second_use(void)
+{
+    for (uint32_t uses = 1; uses <= 3; uses++) {
+        receiver_t receiver = {.pattern = "once.*"};
+        start(32);
+        spawn(&receiver, 1);
+        sender.uses = uses;
+        CHECK_EQ_U64(send_all(), 0);
+        CHECK_EQ_U64(receiver.received, SENT);
+        CHECK_EQ_U64(sender.names[0] >= SENT / uses, uses > 1);
+        CHECK_EQ_U64(sender.names[1] >= SENT / uses, uses > 1);
+    }
+}
+
+static void a_name_that_is_used_once_reaches_any_subscribers(void)
+{
+    for (uint32_t kind = 0; kind < 4; kind++) {
+        receiver_t first = {.pattern = "once.*", .with_topic = kind == 0};
+        receiver_t second = {.pattern = kind == 0 ? "other.*" : kind == 1 ? "once.*" : "once.>"};
+        start(32);
+        spawn(&first, 1);
+        spawn(&second, kind == 3 ? 2 : 1);
+        sender.uses = 1;
+        CHECK_EQ_U64(send_all(), 0);
+        CHECK_EQ_U64(first.received, SENT);
+        CHECK_EQ_U64(second.received, kind > 0 ? SENT : 0);
+    }
+}
+
+static void names_that_are_used_once_are_counted_when_their_subscriber_stops(void)
+{
+    receiver_t receiver = {.habit = HABIT_STOP, .pattern = "once.*"};
+    start(32);
+    spawn(&receiver, 1);
+    sender.uses = 1;
+    CHECK_EQ_U64(send_all(), SENT - 50);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(bodies_of_any_size_arrive_whole_and_in_order),
     CHECK_CASE(a_receiver_may_stash_forward_or_fail_within_a_run),
     CHECK_CASE(the_rest_of_a_run_is_counted_when_its_receivers_stop),
     CHECK_CASE(each_message_of_a_run_without_a_receiver_is_counted),
+    CHECK_CASE(a_name_is_interned_at_its_second_use),
+    CHECK_CASE(a_name_that_is_used_once_reaches_any_subscribers),
+    CHECK_CASE(names_that_are_used_once_are_counted_when_their_subscriber_stops),
 };
 
 CHECK_MAIN("simulator.runs", cases)

@@ -73,6 +73,8 @@
 /* The two highest are for publishes on the control lane (send/priority.h). */
 #define TRP_LINK_PRIORITY_TOPIC (TRP_LINK_NAMES_MAX - 2u)
 #define TRP_LINK_PRIORITY_GROUP (TRP_LINK_NAMES_MAX - 1u)
+/* The one before is for names that are used once. */
+#define TRP_LINK_ONCE_TOPIC (TRP_LINK_NAMES_MAX - 3u)
 /* Descriptions of a peer's types that are kept until the program registers these. */
 #define TRP_LINK_DESCRIPTIONS_MAX (1024u * 1024u)
 /* Descriptions of a peer's types that are compared with this node's, which the link thread does: 1 KiB for each type. */

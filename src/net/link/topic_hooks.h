@@ -78,6 +78,10 @@ typedef struct trp_link_brief {
  * peer not simply there with room. On d's thread. */
 bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_brief_t *brief);
 
+/* The same for a name that has no id: `topic` and `generation` are ignored. */
+bool trp_link_publish_once(trp_dispatcher_t *d, uint64_t uid, const trp_link_name_t *name,
+                           const trp_link_brief_t *brief);
+
 /* A publish that has come. Borrowed for the call. */
 typedef struct trp_link_topic_in {
     uint64_t uid;   /* The node it came from. */
@@ -125,6 +129,13 @@ typedef struct trp_link_topic_hooks {
     uint64_t (*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
     /* That subscriber has got `len` more than the one publish that `direct` expects. May be NULL. */
     void (*delivered)(void *context, trp_dispatcher_t *d, uint32_t topic, uint32_t len);
+    /* For a name that is used once: the id of the only pattern that wants it, if that has plain subscribers on one
+     * dispatcher and no others. 0: the name is to be defined. On the link thread. May be NULL, with the next two. */
+    uint32_t (*place_once)(void *context, uint8_t space, trp_view_t name, uint32_t *ret_index);
+    /* As `direct`, for that pattern. */
+    uint64_t (*direct_once)(void *context, trp_dispatcher_t *d, uint32_t pattern, trp_view_t name);
+    /* The id of such a name, valid while the caller runs no actor. 0: none can be had. On d's thread. */
+    uint32_t (*resolve_once)(void *context, trp_dispatcher_t *d, trp_view_t name);
     /* A publish to the topic waits for a large body, so its id must stay valid beyond `undefine`. On a
      * dispatcher's thread. May be NULL. */
     void (*keep)(void *context, uint32_t topic);

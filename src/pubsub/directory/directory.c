@@ -256,6 +256,47 @@ troupe_err_t trp_directory_resolve_id(trp_directory_t *directory, uint8_t cache,
     return err;
 }
 
+typedef struct directory_only {
+    trp_only_place_t place;
+    bool is_here;
+    bool is_found;
+    bool has_more;
+} directory_only_t;
+
+static void directory_only_matched(void *context, void *value)
+{
+    directory_only_t *only = context;
+    const trp_pattern_t *pattern = value;
+    for (uint32_t i = 0; i < pattern->places.len; i++) {
+        const trp_place_t *place = &pattern->places.items[i];
+        if (only->is_here && place->node != 0) {
+            continue;
+        }
+        only->has_more = only->has_more || place->group != NULL ||
+                         (place->node == 0) != only->is_here ||
+                         (only->is_found && (only->is_here || place->node != only->place.node));
+        only->is_found = true;
+        only->place =
+            (trp_only_place_t){only->is_here ? pattern->name->id : 0, place->cache, place->node};
+    }
+}
+
+bool trp_directory_only_place(trp_directory_t *directory, trp_view_t name, bool is_here,
+                              trp_only_place_t *ret_place)
+{
+    directory_only_t only = {.is_here = is_here};
+    const trp_atom_t *atom = NULL;
+    if (trp_intern_find(directory->names, TRP_SPACE_TOPIC, name, &atom) != TROUPE_ENOENT) {
+        trp_intern_unref(directory->names, &atom);
+        return false;
+    }
+    pthread_mutex_lock(&directory->lock);
+    trp_trie_match(&directory->trie, name, directory_only_matched, &only);
+    pthread_mutex_unlock(&directory->lock);
+    *ret_place = only.place;
+    return only.is_found && !only.has_more;
+}
+
 void trp_directory_forgotten(trp_directory_t *directory, uint8_t cache, uint32_t id,
                              uint32_t generation)
 {

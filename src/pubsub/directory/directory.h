@@ -50,6 +50,16 @@ troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, tr
 /* By id; generation 0: whichever has the id now. TROUPE_ENOENT when it is gone. */
 troupe_err_t trp_directory_resolve_id(trp_directory_t *directory, uint8_t cache, uint32_t id,
                                       uint32_t generation, trp_resolved_t *ret_resolved);
+typedef struct trp_only_place {
+    uint32_t pattern; /* Of a place on this node. */
+    uint8_t cache;
+    uint64_t node;
+} trp_only_place_t;
+
+/* Routes a topic without interning it. True if it has no record, and only plain subscribers of patterns want it: those
+ * of one other node, or with `is_here`, where other nodes do not count, those of one pattern on one dispatcher. */
+bool trp_directory_only_place(trp_directory_t *directory, trp_view_t name, bool is_here,
+                              trp_only_place_t *ret_place);
 /* The route cache has dropped the topic. */
 void trp_directory_forgotten(trp_directory_t *directory, uint8_t cache, uint32_t id,
                              uint32_t generation);

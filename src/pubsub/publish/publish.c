@@ -7,8 +7,11 @@
 
 #include "actor/api/stats.h"
 #include "base/assert.h"
+#include "base/memory.h"
 #include "net/link/send/plain.h"
 #include "pubsub/publish/fanout.h"
+
+#define PUBLISH_ONCE_LEN 65536u
 
 /* ---- to everybody ---------------------------------------------------------------------------- */
 
@@ -203,6 +206,35 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
                                          : publish_near(self, topic, type, body, size);
 }
 
+/* A name that only patterns of one other node want travels inline, and is interned at its second use. False: nothing
+ * was sent. */
+static TRP_NOINLINE bool publish_once(trp_pubsub_shard_t *shard, trp_view_t name,
+                                      const trp_link_brief_t *brief)
+{
+    trp_dispatcher_t *d = shard->d;
+    trp_only_place_t place;
+    if (trp_is_throttled(d->runtime) || trp_send_is_closed(d) ||
+        name.size - 1 >= TRP_ATOM_SIZE_MAX) {
+        return false;
+    }
+    const uint64_t hash = trp_intern_hash(&shard->pubsub->names, TRP_SPACE_TOPIC, name);
+    const uint16_t fingerprint = (uint16_t)(hash >> 48) | 1u;
+    if ((shard->used_once != NULL && shard->used_once[hash % PUBLISH_ONCE_LEN] == fingerprint) ||
+        !trp_directory_only_place(&shard->pubsub->directory, name, false, &place)) {
+        return false;
+    }
+    if (shard->used_once == NULL) {
+        shard->used_once = trp_calloc(PUBLISH_ONCE_LEN, sizeof(*shard->used_once));
+    }
+    const trp_link_name_t once = {.space = TRP_SPACE_TOPIC, .bytes = name};
+    if (shard->used_once == NULL || !trp_link_publish_once(d, place.node, &once, brief)) {
+        return false;
+    }
+    shard->used_once[hash % PUBLISH_ONCE_LEN] = fingerprint;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    return true;
+}
+
 troupe_err_t troupe_publish_name(troupe_actor_t *self, const void *name, size_t name_size,
                                  troupe_type_t type, const void *body, size_t size)
 {
@@ -219,6 +251,11 @@ troupe_err_t troupe_publish_name(troupe_actor_t *self, const void *name, size_t 
     trp_view_t bytes = trp_view_make(name, name_size);
     trp_route_cache_topic_t *topic = trp_route_cache_find(&shard->cache, TRP_SPACE_TOPIC, bytes);
     if (TRP_UNLIKELY(topic == NULL)) {
+        const trp_link_brief_t brief = {0, 0, self->id, body, (uint32_t)size, type.id};
+        if (trp_types_fits(shard->d->types, type, size) && (body != NULL || size == 0) &&
+            publish_once(shard, bytes, &brief)) {
+            return TROUPE_OK;
+        }
         troupe_err_t err = trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, bytes, &topic);
         if (err != TROUPE_OK) {
             return err;

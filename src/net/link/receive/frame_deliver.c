@@ -167,6 +167,26 @@ static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, c
     return true;
 }
 
+static TRP_NOINLINE void deliver_once(deliver_state_t *delivery, const uint8_t *at, trp_view_t body)
+{
+    const trp_link_topic_hooks_t *hooks = &delivery->outbox->link->topics;
+    const uint64_t target = trp_load_le64(at + 8);
+    const trp_view_t name = trp_frame_scan_name(at - trp_frame_scan_once_distance(target));
+    trp_dispatcher_t *d = delivery->d;
+    const uint64_t id =
+        hooks->direct_once(hooks->context, d, trp_frame_scan_placed_topic(target), name);
+    troupe_actor_t *cell = id != 0 ? trp_cell_find(d, id) : NULL;
+    if (cell == NULL || !trp_mailbox_is_plain(cell) || !deliver_is_plain(delivery, at, body.size) ||
+        !deliver_publish(delivery, at, cell, body)) {
+        trp_envelope_t envelope = {.size = (uint32_t)body.size,
+                                   .kind = TRP_ENVELOPE_PLACED,
+                                   .type = trp_load_le16(at + 6),
+                                   .target = hooks->resolve_once(hooks->context, d, name),
+                                   .sender = trp_load_le64(at + 16)};
+        deliver_envelope(delivery, &envelope, body);
+    }
+}
+
 /* ---- runs ------------------------------------------------------------------------------------ */
 
 /* The next messages of a run of tells or of placed publishes. Returns their number. */
@@ -238,14 +258,19 @@ static TRP_ALWAYS_INLINE void deliver_one(deliver_state_t *delivery, const uint8
         if (trp_id_dispatcher(trp_load_le64(at + 8)) != delivery->d->index) {
             return;
         }
-        if (TRP_UNLIKELY(!deliver_is_plain(delivery, at, body.size)) ||
-            !(kind == TRP_ENVELOPE_USER
-                  ? deliver_tell(delivery, at, body)
-                  : deliver_publish(delivery, at, deliver_subscriber(delivery, at), body))) {
+        if (kind == TRP_ENVELOPE_PLACED &&
+            TRP_UNLIKELY(trp_frame_scan_once_distance(trp_load_le64(at + 8)) != 0)) {
+            deliver_once(delivery, at, body);
+        } else if (TRP_UNLIKELY(!deliver_is_plain(delivery, at, body.size)) ||
+                   !(kind == TRP_ENVELOPE_USER
+                         ? deliver_tell(delivery, at, body)
+                         : deliver_publish(delivery, at, deliver_subscriber(delivery, at), body))) {
             deliver_other(delivery, at);
         }
     } else if ((kind & TRP_ENVELOPE_RUN) != 0) {
         deliver_run(delivery, at);
+        return;
+    } else if (kind == TRP_ENVELOPE_NAME) {
         return;
     } else {
         deliver_other(delivery, at);

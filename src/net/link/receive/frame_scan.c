@@ -166,6 +166,51 @@ static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
     frame_scan_type(scan, at);
 }
 
+/* The publish of a name that is used once. The name is defined only if no single pattern takes it. */
+static troupe_err_t frame_scan_once(trp_frame_scan_t *scan, uint8_t *at)
+{
+    const trp_link_topic_hooks_t *hooks = scan->numbers->hooks;
+    const uint8_t *definition = scan->once;
+    const uint32_t size = trp_load_le32(definition);
+    const uint8_t space = definition[TRP_WIRE_ENVELOPE_SIZE + TRP_WIRE_NAME_DEFINITION_SIZE - 1];
+    uint32_t index = 0;
+    scan->once = NULL;
+    const uint32_t pattern =
+        hooks->place_once != NULL && at[5] == 0 &&
+                at == definition + trp_wire_envelope_size(0, size)
+            ? hooks->place_once(hooks->context, space, trp_frame_scan_name(definition), &index)
+            : 0;
+    if (pattern == 0) {
+        troupe_err_t err =
+            trp_ids_in_define_name(scan->numbers, TRP_LINK_ONCE_TOPIC,
+                                   trp_view_make(definition + TRP_WIRE_ENVELOPE_SIZE, size));
+        frame_scan_topic(scan, at);
+        return err;
+    }
+    scan->numbered++;
+    scan->has_publishes = true;
+    at[4] = TRP_ENVELOPE_PLACED;
+    trp_store_le64(at + 8, trp_frame_scan_place(pattern, index) | (uint64_t)(at - definition)
+                                                                      << 32);
+    frame_scan_set(scan->mask, index);
+    frame_scan_type(scan, at);
+    return TROUPE_OK;
+}
+
+/* A generation of 0 says that the name is used once. */
+static troupe_err_t frame_scan_name(trp_frame_scan_t *scan, const uint8_t *at, trp_view_t body)
+{
+    const uint64_t number = trp_load_le64(at + 8);
+    scan->placed[number % TRP_FRAME_SCAN_PLACED_LEN].to = 0; /* It may mean another topic now. */
+    if (number == TRP_LINK_ONCE_TOPIC && at[5] == 0 && body.size > TRP_WIRE_NAME_DEFINITION_SIZE &&
+        body.size <= TRP_WIRE_NAME_DEFINITION_SIZE + TRP_LINK_TOPIC_NAME_SIZE_MAX &&
+        trp_load_le32(body.data) == 0) {
+        scan->once = at;
+        return TROUPE_OK;
+    }
+    return trp_ids_in_define_name(scan->numbers, number, body);
+}
+
 /* An envelope of a newer node's. All kinds that come after NAME are numbered. */
 static void frame_scan_newer(trp_frame_scan_t *scan, uint8_t *at)
 {
@@ -244,16 +289,16 @@ static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_
         frame_scan_message(scan, at, at[4] == TRP_ENVELOPE_USER);
         return TROUPE_OK;
     case TRP_ENVELOPE_TOPIC:
+        if (scan->once != NULL && trp_load_le64(at + 8) == TRP_LINK_ONCE_TOPIC) {
+            return frame_scan_once(scan, at);
+        }
         frame_scan_topic(scan, at);
         return TROUPE_OK;
     case TRP_ENVELOPE_TYPE:
         return trp_ids_in_define_type(scan->numbers, trp_load_le16(at + 6),
                                       trp_view_make(body, size));
     case TRP_ENVELOPE_NAME:
-        /* The number may mean another topic now. */
-        scan->placed[trp_load_le64(at + 8) % TRP_FRAME_SCAN_PLACED_LEN].to = 0;
-        return trp_ids_in_define_name(scan->numbers, trp_load_le64(at + 8),
-                                      trp_view_make(body, size));
+        return frame_scan_name(scan, at, trp_view_make(body, size));
     case 0:
         return TROUPE_EPROTOCOL;
     default:

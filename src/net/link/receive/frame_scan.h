@@ -39,6 +39,8 @@ typedef struct trp_frame_scan {
     uint32_t callers; /* Answers for callers, who have none. */
     bool has_publishes;
     bool has_standins;
+    const uint8_t
+        *once; /* The definition of a name that is used once, until its publish has come. */
     /* Topics that were placed, by the low bits of their numbers. */
     struct {
         uint64_t from; /* The target as the peer has it, */
@@ -63,6 +65,20 @@ static inline uint64_t trp_frame_scan_place(uint32_t topic, uint32_t dispatcher)
 static inline uint32_t trp_frame_scan_placed_topic(uint64_t target)
 {
     return (uint32_t)target;
+}
+
+/* A placed publish whose name is used once has a pattern in place of its topic. The bytes between the two say how far
+ * before it the name's definition begins. Of other publishes they are 0. */
+static inline uint32_t trp_frame_scan_once_distance(uint64_t target)
+{
+    return (uint32_t)(target >> 32) & 0xffffffu;
+}
+
+/* `at` is a definition that the scan has checked. */
+static inline trp_view_t trp_frame_scan_name(const uint8_t *at)
+{
+    return trp_view_make(at + TRP_WIRE_ENVELOPE_SIZE + TRP_WIRE_NAME_DEFINITION_SIZE,
+                         trp_load_le32(at) - TRP_WIRE_NAME_DEFINITION_SIZE);
 }
 
 /* Whether a message is an answer for a caller (actor/api/hooks.h): a reply, or the news that there is

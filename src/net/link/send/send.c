@@ -588,3 +588,27 @@ bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_br
     trp_plain_write(outbox, out, &plain, brief->data);
     return true;
 }
+
+bool trp_link_publish_once(trp_dispatcher_t *d, uint64_t uid, const trp_link_name_t *name,
+                           const trp_link_brief_t *brief)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    if (out == NULL || trp_peer_state(out->peer) != TRP_LINK_UP ||
+        !atomic_load_explicit(&out->peer->takes_runs, memory_order_relaxed) ||
+        trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES) ||
+        brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
+        name->bytes.size > TRP_LINK_TOPIC_NAME_SIZE_MAX || trp_outbox_open(outbox, out) == NULL) {
+        return false;
+    }
+    trp_envelope_t envelope = {.kind = TRP_ENVELOPE_TOPIC,
+                               .type = brief->type,
+                               .target = TRP_LINK_ONCE_TOPIC,
+                               .sender = brief->sender};
+    uint8_t *at = out->frame->data + out->frame->size;
+    at += trp_ids_out_type(outbox, out, out->types, at, brief->type);
+    at += trp_ids_out_define(at, TRP_LINK_ONCE_TOPIC, name);
+    send_finish(outbox, out, at, &envelope, trp_view_make(brief->data, brief->size));
+    return true;
+}

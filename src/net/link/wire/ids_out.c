@@ -65,7 +65,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
 /* The generation that the peer knows under the id; NULL without memory or out of bounds. */
 static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
 {
-    if (id >= TRP_LINK_PRIORITY_TOPIC) {
+    if (id >= TRP_LINK_ONCE_TOPIC) {
         return NULL;
     }
     uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
