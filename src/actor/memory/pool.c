@@ -4,6 +4,7 @@
 #include "actor/memory/pool.h"
 
 #include "base/assert.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/spin_lock.h"
 
@@ -56,6 +57,9 @@ troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling)
 {
     *depot = (trp_depot_t){.ceiling = ceiling};
     trp_mutex_init_brief(&depot->mutex);
+    for (uint32_t i = 0; i < TRP_TRAYS; i++) {
+        trp_mutex_init_brief(&depot->trays[i].mutex);
+    }
     return TROUPE_OK;
 }
 
@@ -79,6 +83,9 @@ void trp_depot_fini(trp_depot_t *depot)
         depot->regions = region->next;
         trp_free(region->bytes);
         trp_free(region);
+    }
+    for (uint32_t i = 0; i < TRP_TRAYS; i++) {
+        (void)pthread_mutex_destroy(&depot->trays[i].mutex);
     }
     (void)pthread_mutex_destroy(&depot->mutex);
 }
@@ -258,14 +265,14 @@ static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazi
     pthread_mutex_unlock(&depot->mutex);
 }
 
-static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system,
-                           void **ret_blocks, uint32_t len)
+/* ---- threads without a pool ------------------------------------------------------------------ */
+
+#define TRAY_FEW 4u /* More blocks at a time go to the depot and come from it. */
+
+/* Charges nothing, as the next discharges nothing. */
+static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void **ret_blocks,
+                                  uint32_t len)
 {
-    TRP_ASSERT(class_index < TRP_POOL_CLASSES);
-    size_t block = trp_pool_block_size(class_index);
-    if (!trp_depot_charge(depot, len * block, is_system)) {
-        return 0;
-    }
     trp_depot_class_t *class = &depot->classes[class_index];
     uint32_t taken = 0;
     pthread_mutex_lock(&depot->mutex);
@@ -280,6 +287,73 @@ static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_sys
         }
     }
     pthread_mutex_unlock(&depot->mutex);
+    return taken;
+}
+
+/* With the mutex held. Into a magazine if there is one: a dispatcher that gathers loose blocks misses the cache for
+ * each. */
+static void depot_put_block(trp_depot_class_t *class, void *block)
+{
+    if (class->full == NULL || class->full->len == class->full->capacity) {
+        if (class->empty == NULL) {
+            *(void **)block = class->loose;
+            class->loose = block;
+            return;
+        }
+        magazines_push(&class->full, magazines_pop(&class->empty));
+    }
+    class->full->items[class->full->len++] = block;
+}
+
+static trp_tray_t *tray_lock(trp_depot_t *depot)
+{
+    trp_tray_t *tray = &depot->trays[trp_hash_u64((uint64_t)pthread_self()) % TRP_TRAYS];
+    pthread_mutex_lock(&tray->mutex);
+    return tray;
+}
+
+static uint32_t tray_take(trp_depot_t *depot, uint32_t class_index, void **ret_blocks, uint32_t len)
+{
+    trp_tray_t *tray = tray_lock(depot);
+    uint32_t *left = &tray->lens[class_index];
+    uint32_t taken = 0;
+    if (*left < len) {
+        *left += depot_take_blocks(depot, class_index, tray->blocks[class_index] + *left,
+                                   TRP_TRAY_LEN / 2);
+    }
+    while (*left > 0 && taken < len) {
+        ret_blocks[taken++] = tray->blocks[class_index][--*left];
+    }
+    pthread_mutex_unlock(&tray->mutex);
+    return taken;
+}
+
+/* With the tray's mutex held. */
+static void tray_put(trp_depot_t *depot, trp_tray_t *tray, trp_block_t block)
+{
+    uint32_t *len = &tray->lens[block.class_index];
+    if (*len == TRP_TRAY_LEN) {
+        pthread_mutex_lock(&depot->mutex);
+        while (*len > TRP_TRAY_LEN / 2) {
+            depot_put_block(&depot->classes[block.class_index],
+                            tray->blocks[block.class_index][--*len]);
+        }
+        pthread_mutex_unlock(&depot->mutex);
+    }
+    tray->blocks[block.class_index][(*len)++] = block.memory;
+}
+
+static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system,
+                           void **ret_blocks, uint32_t len)
+{
+    TRP_ASSERT(class_index < TRP_POOL_CLASSES);
+    size_t block = trp_pool_block_size(class_index);
+    if (!trp_depot_charge(depot, len * block, is_system)) {
+        return 0;
+    }
+    const uint32_t taken = class_index < TRP_TRAY_CLASSES && len <= TRAY_FEW
+                               ? tray_take(depot, class_index, ret_blocks, len)
+                               : depot_take_blocks(depot, class_index, ret_blocks, len);
     if (taken < len) {
         trp_depot_discharge(depot, (len - taken) * block);
     }
@@ -302,33 +376,29 @@ uint32_t trp_depot_take_many(trp_depot_t *depot, uint32_t class_index, void **re
 void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
 {
     TRP_ASSERT(class_index < TRP_POOL_CLASSES);
-    trp_depot_class_t *class = &depot->classes[class_index];
-    pthread_mutex_lock(&depot->mutex);
-    *(void **)block = class->loose;
-    class->loose = block;
-    pthread_mutex_unlock(&depot->mutex);
-    trp_depot_discharge(depot, trp_pool_block_size(class_index));
+    trp_depot_put_many(depot, &(trp_block_t){block, class_index}, 1);
 }
 
-/* The blocks go into magazines if there are any: a dispatcher that gathers loose ones misses the cache for each. */
 void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t len)
 {
     size_t size = 0;
-    pthread_mutex_lock(&depot->mutex);
-    for (size_t i = 0; i < len; i++) {
-        trp_depot_class_t *class = &depot->classes[blocks[i].class_index];
-        size += trp_pool_block_size(blocks[i].class_index);
-        if (class->full == NULL || class->full->len == class->full->capacity) {
-            if (class->empty == NULL) {
-                *(void **)blocks[i].memory = class->loose;
-                class->loose = blocks[i].memory;
-                continue;
-            }
-            magazines_push(&class->full, magazines_pop(&class->empty));
+    size_t at = 0;
+    if (len > 0 && len <= TRAY_FEW && blocks[0].class_index < TRP_TRAY_CLASSES) {
+        trp_tray_t *tray = tray_lock(depot);
+        for (; at < len && blocks[at].class_index < TRP_TRAY_CLASSES; at++) {
+            size += trp_pool_block_size(blocks[at].class_index);
+            tray_put(depot, tray, blocks[at]);
         }
-        class->full->items[class->full->len++] = blocks[i].memory;
+        pthread_mutex_unlock(&tray->mutex);
     }
-    pthread_mutex_unlock(&depot->mutex);
+    if (at < len) {
+        pthread_mutex_lock(&depot->mutex);
+        for (; at < len; at++) {
+            size += trp_pool_block_size(blocks[at].class_index);
+            depot_put_block(&depot->classes[blocks[at].class_index], blocks[at].memory);
+        }
+        pthread_mutex_unlock(&depot->mutex);
+    }
     trp_depot_discharge(depot, size);
 }
 

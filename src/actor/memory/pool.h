@@ -55,6 +55,18 @@ typedef struct trp_region {
     size_t left; /* Bytes at its front that are no slab yet. */
 } trp_region_t;
 
+#define TRP_TRAYS 16u
+#define TRP_TRAY_CLASSES 3u
+#define TRP_TRAY_LEN 64u
+
+/* Free small blocks for the threads without a pool whose ids fall on this tray, so that they seldom take the depot's
+ * mutex. Like the depot's own, these blocks are not charged. */
+typedef struct trp_tray {
+    pthread_mutex_t mutex;
+    uint32_t lens[TRP_TRAY_CLASSES];
+    void *blocks[TRP_TRAY_CLASSES][TRP_TRAY_LEN];
+} trp_tray_t;
+
 struct trp_depot {
     pthread_mutex_t mutex;
     trp_depot_class_t classes[TRP_POOL_CLASSES];
@@ -65,6 +77,7 @@ struct trp_depot {
     _Atomic bool is_shedding;  /* The ceiling was reached and use is not down to 80 % yet. */
     _Atomic uint64_t episodes; /* Times that shedding began. */
     _Atomic size_t output;     /* Of `used`, what waits for clients of gateways; they bound it. */
+    trp_tray_t trays[TRP_TRAYS];
 };
 
 /* ---- depot ----------------------------------------------------------------------------------- */
