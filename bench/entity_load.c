@@ -54,15 +54,11 @@ static troupe_err_t receiver_apply(troupe_actor_t *self, void *state, const trou
     return TROUPE_OK;
 }
 
-static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
+/* Each state differs from the last, because SQLite writes no page for an update that changes nothing. */
+static void receiver_write(troupe_actor_t *self, const receiver_t *receiver)
 {
-    static const char event[BENCH_ENTITY_EVENT_SIZE];
-    receiver_t *receiver = state;
-    bench_message_t body;
-    memcpy(&body, message->body, sizeof(body));
-    receiver->lost += body.sequence != receiver->next;
-    receiver->next = body.sequence + 1;
+    char event[BENCH_ENTITY_EVENT_SIZE] = "";
+    memcpy(event, &receiver->next, sizeof(receiver->next));
     if (receiver->args.topic != NULL) {
         bench_must(troupe_entity_publish(self, receiver->args.topic, NULL,
                                          receiver->args.node->bytes, event, sizeof(event)),
@@ -71,9 +67,22 @@ static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
     if (receiver->args.saves) {
         bench_must(troupe_entity_save(self, receiver->args.node->bytes, event, sizeof(event)),
                    "save");
-    } else if (receiver->args.is_durable) {
+    } else {
         bench_must(troupe_entity_append(self, receiver->args.node->bytes, event, sizeof(event)),
                    "append");
+    }
+}
+
+static troupe_err_t receiver_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
+{
+    receiver_t *receiver = state;
+    bench_message_t body;
+    memcpy(&body, message->body, sizeof(body));
+    receiver->lost += body.sequence != receiver->next;
+    receiver->next = body.sequence + 1;
+    if (receiver->args.is_durable) {
+        receiver_write(self, receiver);
     }
     if (body.spare != 0) {
         const bench_order_t done = {.op = BENCH_OP_DONE, .lost = receiver->lost};
