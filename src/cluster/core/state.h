@@ -162,6 +162,7 @@ typedef struct trp_join {
     size_t contacts_len;
     uint64_t started_at;
     uint64_t seek_at;
+    uint32_t rounds_left;       /* Of calls, before the next one that includes every contact. */
     uint64_t note_at;           /* When to say next that this node still waits. */
     uint64_t wall_offset_ms;    /* Added to the raw time, it gives the time of day. */
     trp_last_view_t *last_view; /* Owned. NULL: the last incarnation lost no split. */

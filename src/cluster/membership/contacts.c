@@ -13,6 +13,7 @@
 #include "cluster/core/output.h"
 
 #define CONTACT_FRESH_FACTOR 4 /* An answer counts for so many seek intervals from the question. */
+#define CONTACTS_PER_ROUND 16u /* Calls, on average, of a node that is no candidate. */
 
 /* ---- questions -------------------------------------------------------------------------------- */
 
@@ -51,6 +52,21 @@ bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t 
 {
     uint64_t fresh = core->timings.seek_interval * CONTACT_FRESH_FACTOR;
     return contact->answered_at != 0 && core->time.raw - contact->asked_raw <= fresh;
+}
+
+uint32_t trp_contacts_rounds(const trp_cluster_core_t *core)
+{
+    const size_t len = core->join.contacts_len;
+    return len > 0 ? (uint32_t)((len - 1) / CONTACTS_PER_ROUND) + 1 : 1;
+}
+
+bool trp_contact_was_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    const uint64_t interval = core->timings.seek_interval;
+    const uint64_t skipped = (trp_contacts_rounds(core) - 1) * interval * 5 / 4;
+    return trp_contact_is_seeking(core, contact) ||
+           (contact->answered_at != 0 && !trp_contact_is_silent(core, contact) &&
+            core->time.raw - contact->asked_raw <= interval * CONTACT_FRESH_FACTOR + skipped);
 }
 
 bool trp_contact_is_seed(const trp_contact_t *contact)

@@ -34,6 +34,14 @@ void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, trou
 /* True if the contact has just answered that it has no cluster either. */
 bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
 
+/* A node that is no candidate calls the contacts other than seeds once in so many rounds. If all waiting nodes of a
+ * large cluster called each other in every round, their answers would come too late to count. */
+uint32_t trp_contacts_rounds(const trp_cluster_core_t *core);
+
+/* Like trp_contact_is_seeking, but allows for the rounds without a call. Such a contact is not silent, so a
+ * candidate still needs its fresh promise. */
+bool trp_contact_was_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
+
 /* Whether members look for it when it is gone. */
 bool trp_contact_is_seed(const trp_contact_t *contact);
 

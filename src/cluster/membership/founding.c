@@ -81,7 +81,7 @@ static bool founding_is_present(const trp_cluster_core_t *core, const trp_last_m
     for (size_t i = 0; i < core->join.contacts_len && !member->is_self; i++) {
         const trp_contact_t *contact = &core->join.contacts[i];
         if (strcmp(contact->address, member->address) == 0) {
-            return contact->is_self || trp_contact_is_seeking(core, contact);
+            return contact->is_self || trp_contact_was_seeking(core, contact);
         }
     }
     return member->is_self;

@@ -119,16 +119,21 @@ static void join_form(trp_cluster_core_t *core)
     }
 }
 
-static void join_call(trp_cluster_core_t *core, uint64_t uid)
+static trp_wire_t join_question(trp_cluster_core_t *core)
 {
     const trp_founding_right_t right = trp_founding_right(core);
     /* The raw time of the question comes back in the answer: its age is measured by one clock. */
-    trp_wire_t wire = {.type = TRP_WIRE_SEEK,
-                       .seq = core->time.raw,
-                       .epoch = core->join.last_view != NULL ? core->join.old_len : 0,
-                       .code = trp_founding_ask_or_withdraw(core) ? 1 : 0,
-                       .from = right == TRP_FOUNDING_WAITED ? 1 : 0,
-                       .to = right != TRP_FOUNDING_ORDINARY ? 1 : 0};
+    return (trp_wire_t){.type = TRP_WIRE_SEEK,
+                        .seq = core->time.raw,
+                        .epoch = core->join.last_view != NULL ? core->join.old_len : 0,
+                        .code = trp_founding_ask_or_withdraw(core) ? 1 : 0,
+                        .from = right == TRP_FOUNDING_WAITED ? 1 : 0,
+                        .to = right != TRP_FOUNDING_ORDINARY ? 1 : 0};
+}
+
+static void join_call(trp_cluster_core_t *core, uint64_t uid)
+{
+    const trp_wire_t wire = join_question(core);
     trp_marks_send(core, uid, &wire);
 }
 
@@ -157,13 +162,18 @@ static void join_seek(trp_cluster_core_t *core)
     uint64_t interval = core->timings.seek_interval;
     join->seek_at =
         core->time.now + interval * 3 / 4 + trp_random_below(&core->random, interval / 2);
+    /* A candidate needs fresh promises from all. A node that withdraws frees its givers at once. */
+    const trp_wire_t wire = join_question(core);
+    const bool calls_all = wire.code == 1 || join->rounds_left == 0;
+    join->rounds_left = (calls_all ? trp_contacts_rounds(core) : join->rounds_left) - 1;
     for (size_t i = 0; i < join->contacts_len; i++) {
         const trp_contact_t *contact = &join->contacts[i];
-        if (contact->is_self) {
+        if (contact->is_self ||
+            !(calls_all || trp_contact_is_seed(contact) || contact->promised_by != 0)) {
             continue;
         }
         if (contact->uid != 0) {
-            join_call(core, contact->uid);
+            trp_marks_send(core, contact->uid, &wire);
         } else {
             trp_view_connect(core, contact->address, 0);
         }

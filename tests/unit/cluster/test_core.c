@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/core.h"
 #include "cluster/core/uids.h"
 #include "cluster/gossip/suspicion.h"
@@ -462,6 +463,77 @@ static void contacts_that_are_silent_make_room_for_new_seeds(void)
     trp_cluster_core_destroy(&core);
 }
 
+typedef struct crowd {
+    uint64_t calls;
+    uint64_t gap_max; /* Between two calls at one contact. */
+    bool has_founded;
+} crowd_t;
+
+/* A node waits for 30 s among as many contacts as it can have. They have no cluster, and promise when asked. The first
+ * is the seed. If it is silent, the node has lost a split and remembers some of the others. */
+static crowd_t wait_in_a_crowd(bool is_seed_silent)
+{
+    static char texts[TRP_CONTACTS_MAX][16];
+    static trp_last_view_t view;
+    const char *peers[TRP_CONTACTS_MAX];
+    uint64_t called_at[TRP_CONTACTS_MAX];
+    trp_cluster_core_t *core = NULL;
+    crowd_t crowd = {0};
+    view.len = is_seed_silent ? TRP_LAST_VIEW_MAX : 0;
+    for (size_t i = 0; i < TRP_CONTACTS_MAX; i++) {
+        (void)snprintf(texts[i], sizeof(texts[i]), "peer%zu:1", i);
+        memcpy(view.members[i % TRP_LAST_VIEW_MAX].address, texts[i], sizeof(texts[i]));
+        peers[i] = texts[i];
+        called_at[i] = START;
+    }
+    const trp_cluster_options_t options = {.uid = SELF,
+                                           .address = "b:1",
+                                           .seeds = peers,
+                                           .seeds_len = 1,
+                                           .peers = peers,
+                                           .peers_len = TRP_CONTACTS_MAX,
+                                           .last_view = &view};
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    for (size_t i = is_seed_silent ? 1 : 0; i < TRP_CONTACTS_MAX; i++) {
+        trp_cluster_core_peer_connected(core, START, 1000 + i, peers[i]);
+    }
+    for (uint64_t now = START; now < START + 30000 * MS && !crowd.has_founded; now += 10 * MS) {
+        trp_output_t output;
+        trp_cluster_core_tick(core, now);
+        while (trp_cluster_core_next(core, &output)) {
+            trp_wire_t wire = {0};
+            trp_unpack_t items;
+            trp_unpack_zone_t *zone = NULL;
+            if (output.kind == TRP_OUTPUT_SEND) {
+                CHECK_OK(
+                    trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
+            }
+            if (wire.type == TRP_WIRE_SEEK) {
+                crowd.calls++;
+                crowd.gap_max = trp_max(crowd.gap_max, now - called_at[output.uid - 1000]);
+                called_at[output.uid - 1000] = now;
+                say(core, now, output.uid,
+                    (trp_wire_t){.type = TRP_WIRE_ANSWER, .seq = wire.seq, .code = wire.code},
+                    NULL);
+            }
+            trp_unpack_zone_destroy(&zone);
+            trp_output_fini(&output);
+        }
+        crowd.has_founded = trp_cluster_core_is_member(core);
+    }
+    trp_cluster_core_destroy(&core);
+    return crowd;
+}
+
+static void a_node_that_waits_in_a_crowd_makes_few_calls(void)
+{
+    const crowd_t crowd = wait_in_a_crowd(false);
+    CHECK(!crowd.has_founded);
+    CHECK_LE_U64(crowd.calls, 100 * 20);    /* In 100 rounds. */
+    CHECK_LE_U64(crowd.gap_max, 3100 * MS); /* No contact comes to count as silent. */
+    CHECK(wait_in_a_crowd(true).has_founded);
+}
+
 /* ---- the quorum that forms a cluster --------------------------------------------------------- */
 
 /* Whether node b forms a cluster within ten seconds when it needs three that agree: itself, node 7, which
@@ -611,6 +683,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_knows_peers_but_no_seeds_asks_them_and_then_forms),
     CHECK_CASE(who_is_struck_off_the_seeds_is_forgotten_once_silent),
     CHECK_CASE(contacts_that_are_silent_make_room_for_new_seeds),
+    CHECK_CASE(a_node_that_waits_in_a_crowd_makes_few_calls),
     CHECK_CASE(a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says),
     CHECK_CASE(the_public_view_shows_a_member),
     CHECK_CASE(suspicion_shortens_with_each_voice),
