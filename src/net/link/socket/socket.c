@@ -16,8 +16,9 @@
 #include "net/link/socket/curve.h"
 #include "net/link/socket/system.h"
 
-/* TCP keepalive finds a lane that dies while it is idle: after 1 s of silence and 3 probes, 1 s apart. The kernel does
- * that without waking a thread. ZeroMQ's own heartbeats stay off, because they can abort the process. */
+/* TCP keepalive finds a data lane that dies while it is idle: after 1 s of silence and 3 probes, 1 s apart. The kernel
+ * does that without waking a thread. The control lane has pings, and its silence is noticed sooner (peer/silence.h).
+ * ZeroMQ's own heartbeats stay off, because they can abort the process. */
 #define SOCKET_KEEPALIVE_S 1
 #define SOCKET_KEEPALIVE_PROBES 3
 /* ZeroMQ's context takes five, and aborts if one of them is missing. The first socket takes one more. */
@@ -127,15 +128,17 @@ static void socket_tune_any(void *socket, int64_t part_size_max)
     (void)zmq_setsockopt(socket, ZMQ_ZAP_DOMAIN, "troupe", strlen("troupe"));
 }
 
-static void socket_tune(void *dealer)
+static void socket_tune(void *dealer, uint8_t lane)
 {
     socket_tune_any(dealer, TRP_LINK_HELLO_SIZE_MAX);
     socket_set(dealer, ZMQ_SNDHWM, 0);         /* Our own bounds rule. */
     socket_set(dealer, ZMQ_RECONNECT_IVL, -1); /* A new connection needs a new handshake. */
     socket_set(dealer, ZMQ_HANDSHAKE_IVL, 0);  /* The link has its own deadlines. */
-    socket_set(dealer, ZMQ_TCP_KEEPALIVE_IDLE, SOCKET_KEEPALIVE_S);
-    socket_set(dealer, ZMQ_TCP_KEEPALIVE_INTVL, SOCKET_KEEPALIVE_S);
-    socket_set(dealer, ZMQ_TCP_KEEPALIVE_CNT, SOCKET_KEEPALIVE_PROBES);
+    if (lane != TRP_LANE_CONTROL) {
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_IDLE, SOCKET_KEEPALIVE_S);
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_INTVL, SOCKET_KEEPALIVE_S);
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_CNT, SOCKET_KEEPALIVE_PROBES);
+    }
 }
 
 static const int socket_events = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED |
@@ -149,7 +152,7 @@ static troupe_err_t socket_connect(trp_link_t *link, trp_socket_t *socket)
     const char *address = socket->conn->target;
     char endpoint[TRP_LINK_TARGET_SIZE + 16];
     (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", address);
-    socket_tune(socket->dealer);
+    socket_tune(socket->dealer, socket->lane);
     socket_set(socket->dealer, ZMQ_IPV6, strchr(address, '[') != NULL);
     troupe_err_t err = trp_curve_client(link, socket->dealer, socket->conn);
     if (err != TROUPE_OK) {
