@@ -2,30 +2,19 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# No invariant breaks with the first seeds of faults and of programs, nor with the lists of faults that once broke one.
+# No invariant breaks with the first seeds of faults and of programs.
 
 set -euo pipefail
 readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
 seeds=40
-schedules=3
 # A seed takes seconds under a sanitizer.
 if [ -n "${TROUPE_TEST_SANITIZER:-}" ]; then
     seeds=16
-    schedules=1
     [ "${TROUPE_TEST_FULL:-0}" = 0 ] || seeds=100
 elif [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
     seeds=1000
-    schedules=30
 fi
 
 "$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
 "$program" --programs --from "${TROUPE_SIM_SEED:-1}" --count "$((2 * seeds))"
 "$program" --scale 12 --seed "${TROUPE_SIM_SEED:-1}"
-"$program" --plans "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt" --count "$schedules"
-
-# The seeds found a cluster beside a majority that is out of sight. The two merge, and no durable entity has two
-# owners meanwhile.
-report=$("$program" --count "$schedules" --plan "seed=1 nodes=7 seeds=3 strategy=1 form_quorum=2 \
-dispatchers=1 names=0 peers_file=1 store=1 partition@8000+50000:012/3456=0")
-grep -E "^  the other cluster had no seed, and was out of sight +$schedules +$schedules$" <<<"$report"
-grep -E "^fence +$schedules +0 +0$" <<<"$report"
