@@ -316,20 +316,51 @@ static uint32_t pubsub_hooks_place_once(void *context, uint8_t space, trp_view_t
     return place.pattern;
 }
 
-/* The id may be another pattern's by now. */
-static uint64_t pubsub_hooks_direct_once(void *context, trp_dispatcher_t *d, uint32_t pattern,
-                                         trp_view_t name)
+/* The pattern's only subscriber, if it takes the name without policy or flow control. The id may be another pattern's
+ * by now. */
+static troupe_actor_t *pubsub_hooks_once_cell(trp_pubsub_shard_t *shard, uint32_t pattern,
+                                              trp_view_t name)
+{
+    const uint64_t *value = trp_map_find(&shard->cache.patterns, pattern);
+    trp_subscribers_t *list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
+    if (list == NULL || list->len != 1) {
+        return NULL;
+    }
+    const trp_subscription_t *only = trp_subscriber_subscription(trp_subscribers_items(list));
+    troupe_actor_t *cell = trp_cell_find(shard->d, only->actor);
+    return cell != NULL && trp_mailbox_is_plain(cell) && only->state == TRP_SUBSCRIPTION_ACTIVE &&
+                   only->slow == TROUPE_SLOW_MAILBOX &&
+                   trp_pattern_matches(trp_atom_view(only->name), name)
+               ? cell
+               : NULL;
+}
+
+static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_view_t name,
+                                      const trp_link_topic_in_t *in)
 {
     (void)context;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    const uint64_t *value = shard != NULL ? trp_map_find(&shard->cache.patterns, pattern) : NULL;
-    trp_subscribers_t *list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
-    const trp_subscriber_t *only =
-        list != NULL && list->len == 1 ? trp_subscribers_items(list) : NULL;
-    return only != NULL && (only->tagged & TRP_SUBSCRIBER_DIRECT) != 0 &&
-                   trp_pattern_matches(trp_atom_view(trp_subscriber_subscription(only)->name), name)
-               ? only->actor
-               : 0;
+    troupe_actor_t *cell = shard != NULL && in->body.size <= TRP_PUBLISH_INLINE_MAX
+                               ? pubsub_hooks_once_cell(shard, in->topic, name)
+                               : NULL;
+    if (cell == NULL) {
+        return false;
+    }
+    const trp_publication_t what = {.sender = in->sender.id,
+                                    .sender_node = in->sender.node,
+                                    .data = in->body.data,
+                                    .size = (uint32_t)in->body.size,
+                                    .type = in->type};
+    trp_balance_pass_many(d, 1);
+    trp_message_t *message =
+        trp_publish_cell(shard, &what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size);
+    if (message != NULL) {
+        trp_published_mark(message, 0, TRP_SPACE_TOPIC, name);
+        message->target = cell->id;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
+        trp_mailbox_append(d, cell, message);
+    }
+    return true;
 }
 
 static uint32_t pubsub_hooks_resolve_once(void *context, trp_dispatcher_t *d, trp_view_t name)
@@ -400,7 +431,7 @@ troupe_err_t trp_pubsub_hooks_register(trp_pubsub_t *pubsub)
         .direct = pubsub_hooks_direct,
         .delivered = pubsub_hooks_delivered,
         .place_once = pubsub_hooks_place_once,
-        .direct_once = pubsub_hooks_direct_once,
+        .deliver_once = pubsub_hooks_deliver_once,
         .resolve_once = pubsub_hooks_resolve_once,
         .keep = pubsub_hooks_keep,
     };

@@ -132,8 +132,9 @@ typedef struct trp_link_topic_hooks {
     /* For a name that is used once: the id of the only pattern that wants it, if that has plain subscribers on one
      * dispatcher and no others. 0: the name is to be defined. On the link thread. May be NULL, with the next two. */
     uint32_t (*place_once)(void *context, uint8_t space, trp_view_t name, uint32_t *ret_index);
-    /* As `direct`, for that pattern. */
-    uint64_t (*direct_once)(void *context, trp_dispatcher_t *d, uint32_t pattern, trp_view_t name);
+    /* Delivers it to that pattern, whose id is `in->topic`. False: it needs an id after all. On d's thread. */
+    bool (*deliver_once)(void *context, trp_dispatcher_t *d, trp_view_t name,
+                         const trp_link_topic_in_t *in);
     /* The id of such a name, valid while the caller runs no actor. 0: none can be had. On d's thread. */
     uint32_t (*resolve_once)(void *context, trp_dispatcher_t *d, trp_view_t name);
     /* A publish to the topic waits for a large body, so its id must stay valid beyond `undefine`. On a

@@ -83,6 +83,19 @@ static inline uint8_t *trp_published_name_at(trp_message_t *message)
     return (uint8_t *)trp_message_payload(message) + (is_shared ? sizeof(void *) : message->size);
 }
 
+/* `topic` is generation << 32 | id, or 0 for a name that has no id. It goes into the last extension word. */
+static inline void trp_published_mark(trp_message_t *message, uint64_t topic, uint8_t space,
+                                      trp_view_t name)
+{
+    uint8_t *at = trp_published_name_at(message);
+    message->flags |= TRP_MESSAGE_PUBLISHED;
+    ((uint64_t *)trp_message_payload(message))[-1] = topic;
+    trp_store_le16(at, (uint16_t)name.size);
+    at[2] = space;
+    memcpy(at + 3, name.data, name.size);
+    at[3 + name.size] = 0;
+}
+
 static inline trp_view_t trp_published_name(trp_message_t *message, trp_space_t *ret_space)
 {
     const uint8_t *at = trp_published_name_at(message);

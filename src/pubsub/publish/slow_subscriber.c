@@ -78,16 +78,11 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
                               const trp_subscription_t *subscription, trp_message_t *message)
 {
     uint64_t *end = trp_message_payload(message);
-    message->flags |= TRP_MESSAGE_PUBLISHED;
-    end[-1] = (uint64_t)topic->generation << 32 | topic->id;
+    trp_published_mark(message, (uint64_t)topic->generation << 32 | topic->id, topic->name->space,
+                       trp_atom_view(topic->name));
     if (subscription != NULL) {
         end[-2] = slow_subscriber_mark_of(shard->d, topic, subscription).subscription;
     }
-    uint8_t *name = trp_published_name_at(message);
-    trp_store_le16(name, topic->name->size);
-    name[2] = topic->name->space;
-    memcpy(name + 3, topic->name->bytes, topic->name->size);
-    name[3 + topic->name->size] = 0;
 }
 
 static bool slow_subscriber_is_marked(trp_message_t *message, const void *context)

@@ -173,11 +173,12 @@ static TRP_NOINLINE void deliver_once(deliver_state_t *delivery, const uint8_t *
     const uint64_t target = trp_load_le64(at + 8);
     const trp_view_t name = trp_frame_scan_name(at - trp_frame_scan_once_distance(target));
     trp_dispatcher_t *d = delivery->d;
-    const uint64_t id =
-        hooks->direct_once(hooks->context, d, trp_frame_scan_placed_topic(target), name);
-    troupe_actor_t *cell = id != 0 ? trp_cell_find(d, id) : NULL;
-    if (cell == NULL || !trp_mailbox_is_plain(cell) || !deliver_is_plain(delivery, at, body.size) ||
-        !deliver_publish(delivery, at, cell, body)) {
+    const trp_link_topic_in_t in = {.topic = trp_frame_scan_placed_topic(target),
+                                    .sender = {delivery->uid, trp_load_le64(at + 16)},
+                                    .type = trp_load_le16(at + 6),
+                                    .body = body};
+    if (!deliver_is_plain(delivery, at, body.size) ||
+        !hooks->deliver_once(hooks->context, d, name, &in)) {
         trp_envelope_t envelope = {.size = (uint32_t)body.size,
                                    .kind = TRP_ENVELOPE_PLACED,
                                    .type = trp_load_le16(at + 6),

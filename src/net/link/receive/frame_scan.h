@@ -39,8 +39,8 @@ typedef struct trp_frame_scan {
     uint32_t callers; /* Answers for callers, who have none. */
     bool has_publishes;
     bool has_standins;
-    const uint8_t
-        *once; /* The definition of a name that is used once, until its publish has come. */
+    /* The definition of a name that is used once, until its publish has come. */
+    const uint8_t *once;
     /* Topics that were placed, by the low bits of their numbers. */
     struct {
         uint64_t from; /* The target as the peer has it, */
