@@ -278,6 +278,7 @@ static bool loop_round(trp_link_t *link)
     }
     bool has_done = trp_loop_take(link);
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) > 0 || has_done;
+    trp_shared_read_choose(link);
     has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;

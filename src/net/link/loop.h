@@ -28,7 +28,7 @@ void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_sys
 /* Lets dispatchers and waiting threads read the ROUTER too, and ends that. The link thread. */
 void trp_shared_read_open(trp_link_t *link);
 void trp_shared_read_close(trp_link_t *link);
-/* A frame of the ordinary lane has come for that dispatcher. With the thread lock. */
-void trp_shared_read_note(trp_link_t *link, uint32_t index);
+/* After receiving: lets the dispatcher that has had the last frames read the next ones. */
+void trp_shared_read_choose(trp_link_t *link);
 
 #endif

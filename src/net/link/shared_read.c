@@ -47,18 +47,17 @@ static void read_arrange(trp_link_t *link, uint32_t index)
     read->is_blind = epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, read->poll.fd, &event) != 0;
     read->index = index;
     read->misses = 0;
+    read->streak = 0;
 }
 
-void trp_shared_read_note(trp_link_t *link, uint32_t index)
+void trp_shared_read_choose(trp_link_t *link)
 {
     trp_shared_read_t *read = &link->shared_read;
-    read->streak = index == read->candidate ? read->streak + 1 : 0;
-    read->candidate = index;
-    if (read->is_open &&
-        (read->is_blind || (index != read->index && read->streak >= READ_STREAK))) {
-        read_arrange(link, index);
+    if (read->is_open && read->candidate != read->index && read->streak >= READ_STREAK) {
+        read_arrange(link, read->candidate);
+    } else if (read->is_open && read->is_blind) {
+        read_arrange(link, read->index);
     }
-    read->misses = index == read->index ? 0 : read->misses;
 }
 
 /* Returns whether something is left for the link thread. */
@@ -70,6 +69,7 @@ static bool read_round(trp_link_t *link)
         read_arrange(link, READ_NOBODY);
     }
     const bool has_more = trp_receive_run(link, READ_BUDGET) >= READ_BUDGET;
+    trp_shared_read_choose(link);
     (void)trp_transmit_run(link);
     (void)trp_outbound_read_sent(link);
     if (trp_channel_set_flush(&link->channel_set) || has_more || read->is_blind ||

@@ -11,7 +11,6 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/tsan.h"
-#include "net/link/loop.h"
 #include "net/link/peer/credit.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/receive/frame_scan.h"
@@ -272,7 +271,10 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     }
     link->received_out++;
     if (lane == TRP_LANE_ORDINARY) {
-        trp_shared_read_note(link, received->first);
+        trp_shared_read_t *read = &link->shared_read;
+        read->streak = received->first == read->candidate ? read->streak + 1 : 0;
+        read->candidate = received->first;
+        read->misses = received->first == read->index ? 0 : read->misses;
     }
     dispatch_put(link, mask, tasks, lane == TRP_LANE_CONTROL && scan->has_publishes);
     return TROUPE_OK;
