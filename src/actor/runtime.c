@@ -5,6 +5,8 @@
 
 #include "actor/runtime.h"
 
+#include <unistd.h>
+
 #include "base/memory.h"
 #include "base/tsan.h"
 
@@ -34,6 +36,15 @@ void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
     }
 }
 
+static void runtime_link_wait_fini(trp_link_wait_t *wait)
+{
+    if (wait->epoll_fd >= 0) {
+        (void)close(wait->epoll_fd);
+    }
+    trp_waker_fini(&wait->waker);
+    (void)pthread_mutex_destroy(&wait->mutex);
+}
+
 void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
 {
     if (len > 1) { /* Relaxed: the reference that is dropped last orders these too. */
@@ -44,7 +55,7 @@ void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len)
             trp_runtime_retire(runtime, NULL);
         }
         trp_throttles_fini(&trp_runtime_core(runtime)->throttles);
-        trp_link_wait_fini(&trp_runtime_core(runtime)->link_wait);
+        runtime_link_wait_fini(&trp_runtime_core(runtime)->link_wait);
         trp_depot_fini(runtime->depot);
         trp_free(runtime);
     }

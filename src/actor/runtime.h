@@ -24,9 +24,19 @@
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
 #include "actor/scheduler/groups.h"
-#include "actor/threads/link_wait.h"
 #include "base/log.h"
 #include "base/view.h"
+
+/* See threads/link_wait.h. */
+typedef struct trp_link_wait {
+    trp_waker_t waker;     /* Of the thread that waits. */
+    pthread_mutex_t mutex; /* Held while `read` is called or changed. */
+    trp_link_read_fn read; /* NULL: there is no link now. */
+    void *context;
+    int epoll_fd;
+    _Atomic bool is_open;
+    _Atomic bool is_taken;
+} trp_link_wait_t;
 
 typedef struct trp_offload trp_offload_t;
 typedef struct trp_event_hub trp_event_hub_t;

@@ -157,7 +157,9 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     (void)pthread_mutex_init(&core->life_mutex, NULL);
     trp_cond_init(&core->life_changed);
     trp_throttles_init(&core->throttles, runtime);
-    trp_link_wait_init(&core->link_wait);
+    (void)pthread_mutex_init(&core->link_wait.mutex, NULL);
+    core->link_wait.waker.fd = -1;
+    core->link_wait.epoll_fd = -1;
     troupe_err_t err = groups_fill(runtime);
     if (err == TROUPE_OK) {
         err = shared_init(runtime);

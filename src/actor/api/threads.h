@@ -90,6 +90,10 @@ void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker);
 typedef struct trp_inbox_reader {
     troupe_ref_t inbox;
     int64_t unanswered; /* The messages of that read, less the throttled sends since. */
+    /* What is left of its turn at a throttle. Without turns, a thread that reads between its sends would get one send
+     * of each grant, and a thread that floods would get the rest. */
+    uint64_t turn_key;
+    uint32_t turn_left;
 } trp_inbox_reader_t;
 
 extern TRP_THREAD_LOCAL trp_inbox_reader_t trp_inbox_reader;

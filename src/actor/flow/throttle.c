@@ -25,6 +25,7 @@ typedef struct throttle {
     trp_credits_t credits;
     uint32_t threads;  /* That wait now. */
     uint32_t turns;    /* So many of them may send, whoever else uses the credit up first. */
+    uint32_t share;    /* Sends in one turn. */
     uint64_t openings; /* Times that turns were given. */
     bool has_told_of_replies;
     size_t pattern_size;
@@ -135,6 +136,8 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
     if (throttle->threads > 0) {
         int64_t left = trp_credits_left(&throttle->credits);
         throttle->turns = left > 0 ? (uint32_t)trp_min((uint64_t)left, throttle->threads) : 0;
+        throttle->share =
+            left > 0 ? (uint32_t)trp_min((uint64_t)left / throttle->turns, UINT32_MAX) : 0;
         throttle->openings++;
         pthread_cond_broadcast(&throttles->changed);
     }
@@ -330,8 +333,9 @@ bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *in
 /* The first throttle that the thread must wait for, or NULL. The thread stands for the inbox that it
  * has read last. To what waits for that inbox it may send for a while, but in the name of a
  * congested inbox only as much as it has read. */
-static throttle_t *throttle_find_closed(const throttle_matches_t *matches, uint64_t turn_key)
+static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
 {
+    const uint64_t turn_key = trp_inbox_reader.turn_left > 0 ? trp_inbox_reader.turn_key : 0;
     trp_wait_root_t root;
     for (uint32_t i = 0; i < matches->len; i++) {
         throttle_t *throttle = matches->items[i];
@@ -349,9 +353,8 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches, uint6
     return NULL;
 }
 
-/* Returns the throttle's key if the thread has got a turn, or else 0. It wakes at each sweep. */
-static uint64_t throttle_await(trp_throttles_t *throttles, throttle_t *throttle,
-                               uint64_t deadline_ns)
+/* The thread may get a turn. It wakes at each sweep. */
+static void throttle_await(trp_throttles_t *throttles, throttle_t *throttle, uint64_t deadline_ns)
 {
     const uint64_t key = throttle->news.key;
     const uint64_t openings = throttle->openings;
@@ -359,14 +362,14 @@ static uint64_t throttle_await(trp_throttles_t *throttles, throttle_t *throttle,
     (void)trp_cond_wait(&throttles->changed, &throttles->mutex, deadline_ns);
     throttle = throttle_find(throttles, key);
     if (throttle == NULL || throttle->threads == 0) {
-        return 0;
+        return;
     }
     throttle->threads--;
-    if (throttle->openings == openings || throttle->turns == 0) {
-        return 0;
+    if (throttle->openings != openings && throttle->turns > 0) {
+        throttle->turns--;
+        trp_inbox_reader.turn_key = key;
+        trp_inbox_reader.turn_left = throttle->share;
     }
-    throttle->turns--;
-    return key;
 }
 
 troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
@@ -375,9 +378,9 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     throttle_matches_t matches;
     throttle_t *closed = NULL;
     pthread_mutex_lock(&throttles->mutex);
-    for (uint64_t turn_key = 0;; turn_key = throttle_await(throttles, closed, deadline_ns)) {
+    for (;; throttle_await(throttles, closed, deadline_ns)) {
         throttle_match(throttles, to, sender, &matches);
-        closed = throttle_find_closed(&matches, turn_key);
+        closed = throttle_find_closed(&matches);
         if (closed != NULL && trp_inbox_reader.inbox.node == throttles->runtime->uid) {
             (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, closed->news.key);
         }
@@ -387,6 +390,10 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     }
     for (uint32_t i = 0; closed == NULL && i < matches.len; i++) {
         matches.items[i]->credits.spent++;
+        if (trp_inbox_reader.turn_left > 0 &&
+            trp_inbox_reader.turn_key == matches.items[i]->news.key) {
+            trp_inbox_reader.turn_left--;
+        }
     }
     trp_inbox_reader.unanswered -= closed == NULL && matches.len > 0 ? 1 : 0;
     troupe_err_t err = throttles->is_closed ? TROUPE_ESTOPPED : TROUPE_EFULL;
@@ -413,7 +420,7 @@ bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *t
     throttle_matches_t matches;
     pthread_mutex_lock(&throttles->mutex);
     throttle_match(throttles, to, sender, &matches);
-    bool is_open = throttle_find_closed(&matches, 0) == NULL;
+    bool is_open = throttle_find_closed(&matches) == NULL;
     pthread_mutex_unlock(&throttles->mutex);
     return is_open;
 }

@@ -19,6 +19,7 @@
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
+#include "actor/threads/link_wait.h"
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
@@ -483,7 +484,8 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
             trp_link_wait_note(&inbox->handle, ret_letters[0]->message);
         }
         inbox->queue.reader = pthread_self();
-        trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, (int64_t)*len};
+        trp_inbox_reader.inbox = inbox->ref;
+        trp_inbox_reader.unanswered = (int64_t)*len;
         inbox_unlock(inbox);
         if (TRP_UNLIKELY(skipped != NULL)) {
             trp_messages_free(runtime, skipped);
@@ -561,7 +563,8 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
             }
         }
         trp_letter_init(&letter, inbox->runtime, message);
-        trp_inbox_reader = (trp_inbox_reader_t){inbox->ref, 1};
+        trp_inbox_reader.inbox = inbox->ref;
+        trp_inbox_reader.unanswered = 1;
         goes_on = fn(&letter, context);
     }
     *len = batch.taken;

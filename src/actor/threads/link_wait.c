@@ -4,28 +4,9 @@
 #include "actor/threads/link_wait.h"
 
 #include <sys/epoll.h>
-#include <unistd.h>
-
-#include "actor/runtime.h"
 
 /* Reads that may bring a thread nothing before it leaves the socket to others. */
 #define LINK_WAIT_TRIES 8u
-
-void trp_link_wait_init(trp_link_wait_t *wait)
-{
-    (void)pthread_mutex_init(&wait->mutex, NULL);
-    wait->waker.fd = -1;
-    wait->epoll_fd = -1;
-}
-
-void trp_link_wait_fini(trp_link_wait_t *wait)
-{
-    if (wait->epoll_fd >= 0) {
-        (void)close(wait->epoll_fd);
-    }
-    trp_waker_fini(&wait->waker);
-    (void)pthread_mutex_destroy(&wait->mutex);
-}
 
 int trp_runtime_open_link_wait(trp_runtime_t *runtime, trp_link_read_fn read, void *context)
 {

@@ -10,22 +10,7 @@
 #ifndef TROUPE_ACTOR_THREADS_LINK_WAIT_H
 #define TROUPE_ACTOR_THREADS_LINK_WAIT_H
 
-#include <pthread.h>
-
-#include "actor/api/threads.h"
-
-typedef struct trp_link_wait {
-    trp_waker_t waker;     /* Of the thread that waits. */
-    pthread_mutex_t mutex; /* Held while `read` is called or changed. */
-    trp_link_read_fn read; /* NULL: there is no link now. */
-    void *context;
-    int epoll_fd;
-    _Atomic bool is_open;
-    _Atomic bool is_taken;
-} trp_link_wait_t;
-
-void trp_link_wait_init(trp_link_wait_t *wait);
-void trp_link_wait_fini(trp_link_wait_t *wait);
+#include "actor/runtime.h"
 
 /* False: the thread is to wait in the usual way. */
 bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle);

@@ -5,6 +5,7 @@
 
 #include "actor/api/send.h"
 #include "actor/threads/letter.h"
+#include "actor/threads/link_wait.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
