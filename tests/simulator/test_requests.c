@@ -303,7 +303,53 @@ static void headers_deadlines_and_late_failures_cross_a_forward(void)
     }
 }
 
+/* ---- an ask in the slot of an earlier request ------------------------------------------------ */
+
+static troupe_err_t count_result(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                 void *context)
+{
+    (void)self;
+    (void)state;
+    (void)context;
+    CHECK_OK(reply->error);
+    world.answered++;
+    return TROUPE_OK;
+}
+
+static troupe_err_t ask_after_survey(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                     void *context)
+{
+    (void)state;
+    (void)context;
+    return reply->error == TROUPE_OK ? TROUPE_OK
+                                     : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0,
+                                                  TIMEOUT_MS, count_result, NULL);
+}
+
+static troupe_err_t surveyor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    const troupe_request_options_t options = {.size = sizeof(options), .many = true};
+    return troupe_request(self, "jobs", &options, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
+                          ask_after_survey, NULL);
+}
+
+static void an_ask_after_a_request_for_many_answers_has_one_result(void)
+{
+    static const troupe_behavior_t surveyor = {
+        .size = sizeof(surveyor), .init = surveyor_init, .receive = relay_receive};
+    world = (world_t){.job_ms = 1};
+    start();
+    world.server = spawn(0, &server);
+    (void)spawn(0, &surveyor);
+    troupe_sim_sleep(world.sim, 3 * TIMEOUT_MS);
+    CHECK_EQ_U64(world.answered, 1);
+    troupe_sim_destroy(&world.sim);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(an_ask_after_a_request_for_many_answers_has_one_result),
     CHECK_CASE(at_ten_times_its_capacity_a_server_answers_half_of_it_in_time),
     CHECK_CASE(a_backlog_that_can_be_answered_in_time_loses_nothing),
     CHECK_CASE(headers_deadlines_and_late_failures_cross_a_forward),

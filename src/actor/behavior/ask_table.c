@@ -56,6 +56,7 @@ trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
     if (ask != NULL) {
         asks->len++;
         ask->is_answered = false;
+        ask->kind = TRP_ASK_PLAIN;
         ask->on_abandon = NULL;
         ask->later = 0;
         ask->copies = 0;
