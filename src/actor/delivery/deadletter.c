@@ -76,8 +76,9 @@ void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event)
     }
 }
 
-void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t target,
-                         troupe_ref_t sender, uint16_t type, const char *text)
+TRP_NOINLINE void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason,
+                                      troupe_ref_t target, troupe_ref_t sender, uint16_t type,
+                                      const char *text)
 {
     trp_balance_drop(d, TRP_USER, reason);
     if (trp_id_is_ask(sender.id)) {
@@ -120,7 +121,7 @@ void trp_drop_taken(troupe_actor_t *self, const troupe_message_t *message, troup
                         message->type.id, NULL);
 }
 
-void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
+TRP_NOINLINE void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
 {
     if (trp_system_abandon(d, message)) {
         return;

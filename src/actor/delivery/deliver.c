@@ -118,7 +118,7 @@ static void deliver_dead(trp_dispatcher_t *d, trp_message_t *message)
     trp_drop(d, message, was_alive ? TROUPE_DROP_STALE : TROUPE_DROP_NO_ACTOR);
 }
 
-void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
+TRP_NOINLINE void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
 {
     uint32_t slot = trp_id_slot(message->target);
     TRP_ASSERT_DEBUG(trp_id_dispatcher(message->target) == d->index);
@@ -308,8 +308,8 @@ static TRP_NOINLINE TRP_COLD trp_message_t *reserve_take(trp_dispatcher_t *d, si
     return message;
 }
 
-void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind, uint64_t sender,
-                     const void *body, size_t size)
+TRP_NOINLINE void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
+                                  uint64_t sender, const void *body, size_t size)
 {
     if (to.node != d->uid) {
         troupe_drop_t reason = trp_system_offer(d, to, kind, sender, (trp_view_t){body, size});

@@ -244,8 +244,8 @@ static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
     return is_oldest && !mailbox_has_reached(cell, 1);
 }
 
-troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
-                                const trp_arrival_t *arrival)
+TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                             trp_message_t *message, const trp_arrival_t *arrival)
 {
     if ((cell->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_DROP_STOPPED;
@@ -271,7 +271,8 @@ troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     return TROUPE_DROP_LEN;
 }
 
-void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+TRP_NOINLINE void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                             trp_message_t *message)
 {
     troupe_drop_t reason = trp_mailbox_offer(d, cell, message, NULL);
     if (reason != TROUPE_DROP_LEN) {

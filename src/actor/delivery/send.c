@@ -140,8 +140,8 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     return TROUPE_OK;
 }
 
-troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
-                               trp_deadline_t deadline)
+TRP_NOINLINE troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                                            trp_deadline_t deadline)
 {
     if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec) ||
                      trp_send_must_defer(d, spec->sender))) {
@@ -174,7 +174,7 @@ troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spe
 
 /* An over-size or unknown message is never made, but a sender that ignores the error is not to lose it
  * silently either: it is counted as made and dropped. */
-troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+TRP_NOINLINE troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
     err = err == TROUPE_OK && spec_lacks_body(spec) ? TROUPE_EINVAL : err;
@@ -186,8 +186,8 @@ troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
     return err;
 }
 
-troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
-                             trp_body_t *body)
+TRP_NOINLINE troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
+                                          trp_body_t *body)
 {
     bool is_deferred = trp_send_must_defer(d, sender);
     if (to.node != d->uid || is_deferred) {

@@ -96,7 +96,7 @@ static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_des
     }
 }
 
-void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender)
+TRP_NOINLINE void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender)
 {
     if (d->current != NULL && !trp_id_is_ask(sender)) {
         pause_spend(d, d->current, to,
