@@ -272,6 +272,8 @@ static void transport_start_node(const peer_setup_t *setup)
     for (size_t i = 0; i < 2; i++) {
         (void)snprintf(addresses[i], sizeof(addresses[i]), "127.0.0.1:%u", setup->ports[i]);
     }
+    peer_require(troupe_version_number() == TROUPE_VERSION_NUMBER,
+                 "the library is of another release");
     options.cluster_name = "peers";
     options.bind = addresses[setup->is_publisher];
     if (peer_has_flag("encrypted")) {
