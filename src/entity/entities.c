@@ -151,6 +151,7 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
     }
     runtime->entities = (trp_entity_hooks_t){.context = entities,
                                              .arrive = entities_arrive,
+                                             .prefetch = trp_shard_prefetch,
                                              .may_run = trp_lease_may_run,
                                              .ended = trp_instance_ended,
                                              .failed = trp_transaction_failed,

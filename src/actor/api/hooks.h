@@ -147,10 +147,14 @@ typedef struct trp_attach_port {
 
 /* ---- entities -------------------------------------------------------------------------------- */
 
+#define TRP_ENTITY_PREFETCH_MAX 16u
+
 typedef struct trp_entity_hooks {
     void *context; /* NULL: the node has no entity module. */
     /* Takes over a user message whose target has the slot TRP_SLOT_ENTITIES. May run inside any callback. */
     void (*arrive)(trp_dispatcher_t *d, trp_message_t *message);
+    /* Up to TRP_ENTITY_PREFETCH_MAX such messages arrive next. Changes nothing. */
+    void (*prefetch)(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len);
 
     /* For actors with TRP_CELL_ENTITY. */
 

@@ -177,6 +177,29 @@ static TRP_NOINLINE uint32_t channel_deliver_row(trp_dispatcher_t *d, trp_channe
     return at - first;
 }
 
+static bool channel_is_for_entity(const trp_message_t *message)
+{
+    return trp_id_slot(message->target) == TRP_SLOT_ENTITIES && message->flags == 0;
+}
+
+/* Lets the cache misses of a row of entities' mail overlap. Returns the place behind that row. */
+static TRP_NOINLINE uint32_t channel_prefetch_entities(trp_dispatcher_t *d, trp_channel_t *channel,
+                                                       uint32_t first, uint32_t end)
+{
+    trp_message_t *row[TRP_ENTITY_PREFETCH_MAX];
+    uint32_t len = 0;
+    for (; len < TRP_ENTITY_PREFETCH_MAX && first + len < end; len++) {
+        row[len] = trp_channel_peek(channel, first + len);
+        if (row[len] == NULL || !channel_is_for_entity(row[len])) {
+            break;
+        }
+    }
+    if (len > 1 && d->ext[TRP_EXT_ENTITY] != NULL) {
+        d->runtime->entities.prefetch(d, row, len);
+    }
+    return first + len;
+}
+
 static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
                           uint32_t len_max)
 {
@@ -193,6 +216,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     }
     uint64_t last = 0; /* The target of the last publish. */
     uint64_t refused = 0;
+    uint32_t prefetched = 0;
     for (uint32_t i = 0; i < len; i++) {
         trp_message_t *message = trp_channel_peek(channel, i);
         if (i + DRAIN_AHEAD < len) {
@@ -202,6 +226,9 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
             continue;
         }
         if ((message->flags & TRP_MESSAGE_TOPIC) == 0) {
+            if (TRP_UNLIKELY(channel_is_for_entity(message)) && i >= prefetched) {
+                prefetched = channel_prefetch_entities(d, channel, i, len);
+            }
             trp_deliver(d, message);
         } else {
             const bool is_row = message->target == last && last != refused;

@@ -305,14 +305,62 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
     }
 }
 
+/* NULL: this dispatcher takes no mail for that shard. */
+static inline trp_shard_t *shard_of(trp_kind_lane_t *lane, uint32_t number)
+{
+    trp_shard_t *shard =
+        TRP_LIKELY(lane != NULL && trp_lane_is_running(lane)) ? trp_lane_shard(lane, number) : NULL;
+    return shard != NULL && shard->tenure != 0 ? shard : NULL;
+}
+
+troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number,
+                               troupe_text_t key)
+{
+    trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
+    const trp_shard_t *shard = shard_of(lane, number);
+    const trp_entity_slot_t *slot = shard != NULL ? trp_instance_find(lane, key) : NULL;
+    if (slot == NULL || shard->tenure != trp_ticket_tenure(ticket) ||
+        !trp_lease_held(local, shard)) {
+        return NULL;
+    }
+    return trp_mailbox_is_plain(slot->entity->cell) ? slot->entity->cell : NULL;
+}
+
+/* Each pass starts the cache misses of the next: the envelope's end, the shard and the slot, the entity. */
+void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len)
+{
+    const trp_local_t *local = trp_local_of(d);
+    const trp_entity_slot_t *slots[TRP_ENTITY_PREFETCH_MAX];
+    uint32_t slots_len = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        __builtin_prefetch((const char *)messages[i] + TRP_CACHE_LINE);
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(messages[i]->target)].lane;
+        if (messages[i]->type == local->entities->local_type.id && lane != NULL &&
+            lane->table.len > 0) {
+            const trp_envelope_view_t envelope = trp_envelope_view(messages[i]);
+            const uint32_t hash =
+                (uint32_t)trp_hash_bytes(envelope.key.data, envelope.key.size, lane->seed);
+            slots[slots_len] =
+                trp_hash_table_at(&lane->table, &trp_entity_slot_kind, hash & lane->table.mask);
+            __builtin_prefetch(slots[slots_len++]);
+            trp_prefetch_some(trp_lane_shard(lane, envelope.trailer.shard));
+        }
+    }
+    for (uint32_t i = 0; i < slots_len; i++) {
+        if (slots[i]->entity != NULL) {
+            __builtin_prefetch(slots[i]->entity);
+            __builtin_prefetch((const char *)slots[i]->entity - slots[i]->record_at);
+        }
+    }
+}
+
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
-    trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
-    trp_shard_t *shard = TRP_LIKELY(lane != NULL && trp_lane_is_running(lane))
-                             ? trp_lane_shard(lane, envelope->trailer.shard)
-                             : NULL;
-    shard = shard != NULL && shard->tenure != 0 ? shard : NULL;
+    trp_shard_t *shard =
+        shard_of(local->kinds[trp_ticket_kind(ticket)].lane, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
         shard_begin_tenure(local,
                            shard); /* Mail waits at its senders, in case another node takes over. */

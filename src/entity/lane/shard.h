@@ -17,6 +17,13 @@ void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number);
 /* A task with a kind's index: opens and closes the shards of its lane, as the kind's sets say. */
 void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size);
 
+/* The running entity of a key, if the ticket is valid and its mailbox is plain. NULL: the mail needs trp_shard_take. */
+troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t number,
+                               troupe_text_t key);
+
+/* The hook `prefetch`. */
+void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len);
+
 /* Takes over an envelope with TRP_OP_DELIVER, and delivers or returns it. */
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope);
 

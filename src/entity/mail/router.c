@@ -338,13 +338,18 @@ static TRP_NOINLINE void router_send_later(trp_local_t *local, trp_envelope_view
     router_keep(local, &search->waiting, envelope);
 }
 
+troupe_ref_t trp_router_ticket(const trp_local_t *local, uint32_t kind, uint32_t shard)
+{
+    const trp_routes_t *routes = local->kinds[kind].routes;
+    return TRP_LIKELY(routes != NULL) ? routes->tickets[shard] : troupe_ref_none();
+}
+
 /* A caller would not learn that the node behind a forward is gone. So a call leaves for another node only when that
  * node has just returned a marker. */
 void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope)
 {
-    const trp_routes_t *routes = local->kinds[envelope->trailer.origin_kind].routes;
     const troupe_ref_t ticket =
-        TRP_LIKELY(routes != NULL) ? routes->tickets[envelope->trailer.shard] : troupe_ref_none();
+        trp_router_ticket(local, envelope->trailer.origin_kind, envelope->trailer.shard);
     if (ticket.node == local->d->uid ||
         (ticket.node != 0 && (envelope->trailer.flags & TRP_MAIL_CALL) == 0)) {
         router_send_to(local, envelope, ticket);

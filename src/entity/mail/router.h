@@ -23,6 +23,9 @@
 typedef void (*trp_call_forward_fn)(trp_dispatcher_t *d, const void *context,
                                     trp_message_t *request, troupe_ref_t front);
 
+/* The ticket with which a shard's mail leaves at once, or none. */
+troupe_ref_t trp_router_ticket(const trp_local_t *local, uint32_t kind, uint32_t shard);
+
 /* Takes over a local envelope, which is counted as made. Parks the running actor if much mail waits. */
 void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope);
 

@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
+#include "entity/lane/shard.h"
 #include "entity/state/transaction.h"
 
 static troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
@@ -43,6 +44,27 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
     return err;
 }
 
+/* A short message for a running entity of this dispatcher needs no envelope. False: nothing was sent. */
+static bool send_directly(trp_local_t *local, uint64_t sender, const troupe_entity_t *to,
+                          uint32_t shard, const trp_typed_body_t *body)
+{
+    trp_dispatcher_t *d = local->d;
+    const troupe_ref_t ticket = trp_router_ticket(local, to->kind->index, shard);
+    if (ticket.node != d->uid || trp_id_dispatcher(ticket.id) != d->index ||
+        trp_is_throttled(d->runtime) || body->type.id == local->entities->delete_type.id ||
+        !trp_short_fits(d, body->type, body->data, body->size)) {
+        return false;
+    }
+    troupe_actor_t *cell = trp_shard_find(local, ticket.id, shard, to->key);
+    if (cell != NULL) {
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
+        trp_mailbox_push(d, cell,
+                         trp_short_make(d, cell->id, sender, body->type, body->data, body->size));
+        trp_schedule(d, cell);
+    }
+    return cell != NULL;
+}
+
 static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_entity_t *to,
                             const trp_typed_body_t *body)
 {
@@ -59,6 +81,9 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     }
     const trp_trailer_t trailer = send_trailer(to, body->type);
     bool is_deferred = trp_cell_is_stateful(self);
+    if (!is_deferred && send_directly(local, sender, to, trailer.shard, body)) {
+        return TROUPE_OK;
+    }
     trp_message_t *message =
         trp_envelope_make(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer);
     if (TRP_UNLIKELY(message == NULL)) {
