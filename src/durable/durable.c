@@ -24,10 +24,11 @@ struct trp_durable {
 static void durable_on_outbox(trp_dispatcher_t *d, void *payload, size_t size)
 {
     troupe_node_t *node = d->runtime->node;
+    trp_entities_t *entities = d->runtime->entities.context;
     troupe_entity_t to = {.key = {payload, size}};
     troupe_type_t type;
     uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
-    if (atomic_load(&trp_entities_of(node)->phase) != TRP_ENTITIES_WITHDRAWN &&
+    if (atomic_load(&entities->phase) != TRP_ENTITIES_WITHDRAWN &&
         trp_durable_type(node, &type) == TROUPE_OK &&
         troupe_kind_open(node, TROUPE_DURABLE_KIND, &to.kind) == TROUPE_OK) {
         trp_entity_notify(d, &to, type, trp_durable_signal(TRP_DURABLE_OUTBOX, 0, bytes));
