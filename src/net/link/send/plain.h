@@ -22,10 +22,11 @@ static TRP_ALWAYS_INLINE trp_plain_t trp_plain_of_brief(const trp_link_brief_t *
 static TRP_ALWAYS_INLINE bool trp_plain_is_like_last(const trp_out_t *out, const trp_plain_t *plain)
 {
     const trp_plain_t *last = &out->run.last;
-    return plain->target == last->target && plain->sender == last->sender &&
-           plain->size == last->size && plain->kind_word == last->kind_word &&
-           plain->generation == last->generation && out->frame != NULL &&
-           out->frame->size == out->run.end;
+    /* With ==, gcc stores two fields and loads them as one word, which stalls the processor. */
+    const uint32_t difference = (plain->size ^ last->size) | (plain->kind_word ^ last->kind_word) |
+                                (plain->generation ^ last->generation);
+    return plain->target == last->target && plain->sender == last->sender && difference == 0 &&
+           out->frame != NULL && out->frame->size == out->run.end;
 }
 
 /* Adds the message to the run that ends the open frame, whose first message has passed all checks. False: there is no
