@@ -86,13 +86,22 @@ static inline bool trp_pool_has(const trp_pool_t *pool, uint32_t class_index)
     return pool->loaded[class_index].top != pool->loaded[class_index].begin;
 }
 
-/* Takes that block. */
+/* A message in a larger block has at least two cache lines. */
+static inline void trp_pool_prefetch(const void *block, uint32_t class_index)
+{
+    trp_prefetch_write(block);
+    if (class_index > 0) {
+        trp_prefetch_write((const char *)block + TRP_CACHE_LINE);
+    }
+}
+
+/* Takes the block that is at hand. */
 static inline void *trp_pool_pop(trp_pool_t *pool, uint32_t class_index)
 {
     trp_hand_t *hand = &pool->loaded[class_index];
     void **top = --hand->top;
     if (TRP_LIKELY(top >= hand->begin + TRP_POOL_PREFETCH)) {
-        trp_prefetch_write(*(top - TRP_POOL_PREFETCH));
+        trp_pool_prefetch(*(top - TRP_POOL_PREFETCH), class_index);
     }
     return *top;
 }

@@ -125,8 +125,9 @@ typedef struct trp_message_run {
     trp_origin_t origin;
 } trp_message_run_t;
 
-/* Delivers and counts as many as one turn allows, and returns their number. With `may_run`, an idle actor takes them at
- * once, and may be gone afterwards. 0: the mailbox needs a closer look, or memory is short. Outside callbacks. */
+/* Delivers and counts as many as one turn allows, and returns their number. An inbox, or with `may_run` an idle actor,
+ * may take them at once, and be gone afterwards. 0: the mailbox needs a closer look, or memory is short. Outside
+ * callbacks. */
 uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
                                  const trp_message_run_t *run, bool may_run);
 

@@ -360,9 +360,17 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
     trp_dispatcher_t *d = self->dispatcher;
     const trp_deadline_t deadline =
         trp_deadline_make(d->now + timeout_ms * TRP_NS_PER_MS, timeout_ms);
-    if (to.node == d->uid && !trp_cell_is_stateful(self) &&
-        size <= TRP_COPY_SHORT_MAX - sizeof(deadline) && trp_short_fits(d, type, body, size)) {
-        trp_message_t *question = trp_short_make(d, to.id, id, type, body, size);
+    trp_message_t *question =
+        to.node == d->uid && !trp_cell_is_stateful(self) && trp_short_fits(d, type, body, size)
+            ? trp_message_take(&d->pool, 0, size + sizeof(deadline), false)
+            : NULL;
+    if (question != NULL) {
+        trp_copy_short(question + 1, body, size);
+        question->target = to.id;
+        question->sender = id;
+        question->size = (uint32_t)size;
+        question->type = type.id;
+        trp_ask_table_set_question(&trp_core(d)->asks, question);
         trp_message_set_deadline(question, deadline);
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         return trp_send_made(d, question);

@@ -81,6 +81,7 @@ typedef struct trp_ask_table {
     size_t len;           /* In use. */
     size_t trail_len;
     trp_ask_t *trail[TRP_ASK_LATER]; /* Those made last; a ring. */
+    trp_ask_t *earlier; /* The newest ask is the later one of this, which may be NULL. */
 } trp_ask_table_t;
 
 void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher);
@@ -108,10 +109,19 @@ static inline void trp_ask_table_trail(trp_ask_table_t *asks, trp_ask_t *ask, co
     trp_ask_t **place = &asks->trail[asks->trail_len++ % TRP_ASK_LATER];
     trp_ask_t *earlier = *place;
     *place = ask;
+    asks->earlier = earlier;
     if (earlier != NULL && earlier->owner != NULL) {
         earlier->later = (trp_id_slot(ask->id) & (TRP_SLOT_ASK - 1)) + 1;
         earlier->later_owner = ask->owner;
         earlier->later_question = question;
+    }
+}
+
+/* Corrects where the question of the newest ask lies. */
+static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void *question)
+{
+    if (asks->earlier != NULL) {
+        asks->earlier->later_question = question;
     }
 }
 
@@ -123,7 +133,10 @@ static TRP_ALWAYS_INLINE void trp_ask_table_warm_later(trp_ask_table_t *asks, co
         __builtin_prefetch(later);
         __builtin_prefetch(&later->later);
         __builtin_prefetch(ask->later_owner);
-        trp_prefetch_some(ask->later_question);
+        if (ask->later_question != NULL) { /* Its deadline may lie in a second cache line. */
+            __builtin_prefetch(ask->later_question);
+            __builtin_prefetch((const char *)ask->later_question + TRP_CACHE_LINE);
+        }
     }
 }
 

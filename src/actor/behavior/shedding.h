@@ -20,6 +20,12 @@ typedef struct trp_shedding {
     bool has_skipped;   /* Since then. */
 } trp_shedding_t;
 
+/* Whether only expired requests are skipped. */
+static inline bool trp_shedding_is_off(const trp_shedding_t *shedding)
+{
+    return shedding->margin_ns == 0 && !shedding->has_skipped;
+}
+
 /* `has_more`: other messages wait behind the request. */
 bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint64_t now_ns,
                         bool has_more);

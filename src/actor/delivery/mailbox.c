@@ -260,7 +260,7 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
             trp_mailbox_note_drop(cell);
             return TROUPE_DROP_MAILBOX_FULL;
         }
-    } else if (!mailbox_has_reached(cell, FULL_END_DIVISOR)) {
+    } else if ((cell->flags & TRP_CELL_FULL) != 0 && !mailbox_has_reached(cell, FULL_END_DIVISOR)) {
         cell->flags &= ~(uint32_t)TRP_CELL_FULL;
     }
     trp_mailbox_push(d, cell, message);
@@ -274,6 +274,12 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
 TRP_NOINLINE void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell,
                                              trp_message_t *message)
 {
+    if ((cell->flags & TRP_CELL_SPECIAL) == TRP_CELL_CONGESTED &&
+        trp_congestion_admit(d, cell, message)) {
+        trp_mailbox_push(d, cell, message);
+        trp_schedule(d, cell);
+        return;
+    }
     troupe_drop_t reason = trp_mailbox_offer(d, cell, message, NULL);
     if (reason != TROUPE_DROP_LEN) {
         trp_drop(d, message, reason);

@@ -434,6 +434,19 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
            congestion_note(d, congestion, message, arrival, is_high);
 }
 
+bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
+{
+    trp_congestion_t *congestion = cell->extra->congestion;
+    if (cell->mail_len >= congestion->len_max || cell->mail_size >= congestion->size_max ||
+        congestion->is_counted || congestion->is_stalled ||
+        !trp_sources_is_empty(&congestion->sources) || congestion_is_inbox(cell) ||
+        cell->extra->bounds.stash_len > 0) {
+        return false;
+    }
+    congestion_exclude(d, congestion, congestion_weight(cell) + trp_message_weight(message));
+    return true;
+}
+
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);

@@ -26,6 +26,10 @@
 bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
                           const trp_arrival_t *arrival);
 
+/* A shortcut for a mailbox whose only special flag is TRP_CELL_CONGESTED. True: it is far from its
+ * bound and limits nobody, so the caller just appends the message. */
+bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message);
+
 /* An actor that is slow or congested has had its turn, or an inbox has queued a batch. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 

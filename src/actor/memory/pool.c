@@ -521,7 +521,7 @@ TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bo
     }
     hand_load(hand, full);
     for (uint32_t i = 1; i <= TRP_POOL_PREFETCH && i <= full->len; i++) {
-        trp_prefetch_write(full->items[full->len - i]);
+        trp_pool_prefetch(full->items[full->len - i], class_index);
     }
     return trp_pool_pop(pool, class_index);
 }

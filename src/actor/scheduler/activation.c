@@ -134,7 +134,8 @@ static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *ce
 {
     const trp_deadline_t deadline = trp_message_deadline(message);
     const uint64_t now = trp_dispatcher_now(d);
-    if (cell->extra == NULL && trp_deadline_left_ms(deadline, now) > 0) {
+    if ((cell->extra == NULL || trp_shedding_is_off(&cell->extra->shedding)) &&
+        trp_deadline_left_ms(deadline, now) > 0) {
         return false;
     }
     trp_extra_t *extra = trp_extra_get(cell);
@@ -399,7 +400,8 @@ static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
     } else if ((cell->flags & resumes_hold) == resumes_hold && cell->head != NULL) {
         trp_mailbox_promote_answers(d, cell);
     }
-    return activation_take_urgent(d, cell, may_run) && may_run;
+    const bool has_urgent = cell->urgent != NULL || (cell->flags & TRP_CELL_PENDING) != 0;
+    return (!has_urgent || activation_take_urgent(d, cell, may_run)) && may_run;
 }
 
 /* What goes before its mail. Returns how many messages go before a look at the clock; 0: none, since its turn
@@ -626,6 +628,11 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
     }
     if (queued > 0) {
         trp_schedule(d, cell);
+    }
+    /* An inbox runs no user code, so it passes its mail on while that is still in the cache. */
+    if (queued == RUN_QUEUE_LEN && d->run_first == cell && cell->extra != NULL &&
+        cell->extra->queue != NULL && cell->urgent == NULL) {
+        trp_activation_run(d);
     }
     return queued;
 }

@@ -511,12 +511,13 @@ typedef struct inbox_batch {
 
 static void inbox_batch_end(inbox_batch_t *batch)
 {
-    trp_message_t *done = NULL;
+    trp_block_t blocks[TRP_LETTER_BATCH];
     for (uint32_t i = 0; i < batch->taken; i++) {
-        batch->messages[i]->next = done;
-        done = batch->messages[i];
+        blocks[i] = trp_letter_release(batch->messages[i]);
     }
-    trp_messages_free(batch->inbox->runtime, done);
+    if (batch->taken > 0) {
+        trp_depot_put_many(batch->inbox->runtime->depot, blocks, batch->taken);
+    }
     pthread_mutex_lock(&batch->inbox->queue.mutex);
     batch->inbox->queue.batches--;
     inbox_leave(batch->inbox);

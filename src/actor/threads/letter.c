@@ -17,21 +17,13 @@ void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_messag
     letter->runtime = runtime;
 }
 
-static trp_block_t letter_release(trp_message_t *message)
-{
-    if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
-        trp_message_drop_body(message);
-    }
-    return (trp_block_t){message, message->shape & 15u};
-}
-
 void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first)
 {
     trp_block_t blocks[TRP_LETTER_BATCH];
     while (first != NULL) {
         size_t len = 0;
         for (; first != NULL && len < TRP_LETTER_BATCH; first = first->next) {
-            blocks[len++] = letter_release(first);
+            blocks[len++] = trp_letter_release(first);
         }
         trp_depot_put_many(runtime->depot, blocks, len);
     }
@@ -64,7 +56,7 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
                 break;
             }
             runtime = letter->runtime;
-            blocks[used++] = letter_release(letter->message);
+            blocks[used++] = trp_letter_release(letter->message);
             blocks[used++] = (trp_block_t){letter, 0};
             letters[at] = NULL;
         }

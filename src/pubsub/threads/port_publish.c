@@ -11,6 +11,7 @@
 #include "pubsub/publish/publish.h"
 #include "pubsub/threads/port_publisher.h"
 
+#define PORT_PREFETCH_SIZE 512u /* The dispatcher has read the buffer last. */
 #define PORT_CONFIRM_TIMEOUT_MS 5000u
 #define PORT_GRACE_MS 1000u /* Beyond a confirmation's own deadline, since that says more. */
 
@@ -58,8 +59,8 @@ static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_p
     return TROUPE_OK;
 }
 
-static void port_append(trp_port_publisher_t *publisher, const port_publish_t *publish,
-                        bool with_name)
+static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
+                                          const port_publish_t *publish, bool with_name)
 {
     trp_port_buffer_t *buffer = publisher->filling;
     const trp_port_extra_t *extra = publish->extra;
@@ -81,8 +82,11 @@ static void port_append(trp_port_publisher_t *publisher, const port_publish_t *p
         trp_copy(at, publish->body.data, publish->body.size);
         at += trp_port_pad(publish->body.size);
     }
-    trp_copy(at, publisher->name, record.name_size);
-    at += trp_port_pad(record.name_size);
+    if (with_name) {
+        trp_copy(at, publisher->name, record.name_size);
+        at += trp_port_pad(record.name_size);
+    }
+    trp_prefetch_write((const void *)((uintptr_t)at + PORT_PREFETCH_SIZE));
     buffer->size += (size_t)(at - begin);
     buffer->weight += (size_t)(at - begin);
 }
