@@ -10,6 +10,7 @@
 #include "testkit/store/store_client.h"
 
 #include "base/arena.h"
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -21,22 +22,30 @@
 #define CLIENT_LATENCY_NS_MIN (200 * TRP_NS_PER_US)
 #define CLIENT_LATENCY_NS_MAX (2 * TRP_NS_PER_MS)
 #define CLIENT_TIMEOUT_NS (3 * TRP_NS_PER_S)
+#define CLIENT_VISITS_MIN 2048u
 
-/* One part of an answer: a row and its query's index, or the arguments for a visitor. */
+/* One part of an answer: a row and its query's index. */
 typedef struct client_item client_item_t;
 struct client_item {
     client_item_t *next;
     size_t index;
     troupe_store_row_t row;
+};
+
+/* One part of the answer to a look, which has a thousand of them. */
+typedef struct client_visit {
     void (*visit)(void *context, uint64_t, uint64_t, uint64_t);
     uint64_t arguments[3];
-};
+} client_visit_t;
 
 typedef struct client_call {
     troupe_store_t *client;
     uint64_t applied_ns; /* Both count from the start of the call. */
     uint64_t answered_ns;
     const troupe_store_visitor_t *visitor;
+    client_visit_t *visits;
+    size_t visits_len;
+    size_t visits_capacity;
     trp_arena_t arena; /* Of the items. */
     client_item_t *items;
     client_item_t **items_end;
@@ -111,32 +120,35 @@ static troupe_store_row_t client_copy(trp_arena_t *arena, troupe_store_row_t row
     return row;
 }
 
-static void client_keep(client_call_t *call, client_item_t item)
-{
-    client_item_t *copy = client_check(trp_arena_take(&call->arena, 1, sizeof(item)));
-    *copy = item;
-    *call->items_end = copy;
-    call->items_end = &copy->next;
-}
-
 static void client_keep_row(void *context, size_t index, const troupe_store_row_t *row)
 {
     client_call_t *call = context;
-    client_keep(call, (client_item_t){.index = index, .row = client_copy(&call->arena, *row)});
+    client_item_t *item = client_check(trp_arena_take(&call->arena, 1, sizeof(*item)));
+    *item = (client_item_t){.index = index, .row = client_copy(&call->arena, *row)};
+    *call->items_end = item;
+    call->items_end = &item->next;
+}
+
+static client_visit_t *client_add_visit(client_call_t *call)
+{
+    if (call->visits_len == call->visits_capacity &&
+        TRP_ARRAY_RESERVE(call->visits, call->visits_capacity, call->visits_len + 1,
+                          CLIENT_VISITS_MIN) != TROUPE_OK) {
+        trp_world_abort("out of memory");
+    }
+    return &call->visits[call->visits_len++];
 }
 
 static void client_keep_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
 {
     client_call_t *call = context;
-    client_keep(call,
-                (client_item_t){.visit = call->visitor->writer, .arguments = {id, node, turn}});
+    *client_add_visit(call) = (client_visit_t){call->visitor->writer, {id, node, turn}};
 }
 
 static void client_keep_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
 {
     client_call_t *call = context;
-    client_keep(call,
-                (client_item_t){.visit = call->visitor->shard, .arguments = {id, writer, epoch}});
+    *client_add_visit(call) = (client_visit_t){call->visitor->shard, {id, writer, epoch}};
 }
 
 /* ---- late commits ---------------------------------------------------------------------------- */
@@ -288,10 +300,11 @@ static troupe_err_t client_look(troupe_store_t *client, uint64_t first, uint64_t
         err = client_database()->look(client_database(), first, len, &keeper);
     }
     err = client_receive(&call, err);
-    for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
+    for (size_t i = 0; i < call.visits_len && err == TROUPE_OK; i++) {
+        const client_visit_t *at = &call.visits[i];
         at->visit(visitor->context, at->arguments[0], at->arguments[1], at->arguments[2]);
     }
-    trp_arena_fini(&call.arena);
+    trp_free(call.visits);
     return err;
 }
 
