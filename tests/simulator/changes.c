@@ -86,14 +86,16 @@ static void copy_change(void *context, size_t index, const troupe_store_row_t *r
                                                         .body = trp_durable_view(row->body)});
 }
 
-static void check_stored(const char *invariant, const char *what, uint64_t seq,
+static bool check_stored(const char *invariant, const char *what, uint64_t seq,
                          const change_t *change)
 {
     change_t found = {0};
     read_log(false, seq, 1, copy_change, &found);
-    if (record_check(invariant, memcmp(&found, change, sizeof(found)) != 0, database_may_lose())) {
+    const bool is_stored = memcmp(&found, change, sizeof(found)) == 0;
+    if (record_check(invariant, !is_stored, database_may_lose())) {
         record_fail(invariant, "entry %" PRIu64 " is %s, but is not in the store", seq, what);
     }
+    return is_stored;
 }
 
 /* ---- on the nodes ---------------------------------------------------------------------------- */
@@ -109,7 +111,7 @@ static troupe_err_t member_on_entry(const troupe_entry_t *entry, void *context)
 {
     const change_t *change = entry->message.body;
     (void)context;
-    check_stored("consumer", "delivered", entry->seq, change);
+    (void)check_stored("consumer", "delivered", entry->seq, change);
     if (is_poison(change)) {
         return change->value % 2 == 0 ? TROUPE_EFAILED : troupe_entry_give_up(entry);
     }
@@ -125,8 +127,8 @@ static troupe_err_t member_on_receipt(troupe_actor_t *self, void *state,
     (void)self;
     (void)state;
     if (reply->error == TROUPE_OK) {
-        check_stored("outbox", "confirmed", troupe_producer_seq(reply), &change);
-        fate->is_confirmed = true;
+        fate->is_confirmed |=
+            check_stored("outbox", "confirmed", troupe_producer_seq(reply), &change);
     }
     return TROUPE_OK;
 }
@@ -236,6 +238,14 @@ void changes_read(void)
     read_log(true, 1, CHANGES_MAX, note_letter, NULL);
 }
 
+void changes_on_restore(void)
+{
+    changes_read();
+    for (uint64_t value = 0; value <= produced; value++) {
+        fates[1][value].is_confirmed &= fates[1][value].stored != 0;
+    }
+}
+
 /* NULL: the book has no further entry. */
 static const change_t *take_next(uint32_t book)
 {
@@ -268,7 +278,7 @@ const char *changes_divergence(void)
     }
     for (uint64_t value = 0; value <= produced; value++) {
         if (record_check("outbox", fates[1][value].is_confirmed && fates[1][value].stored == 0,
-                         database_may_lose())) {
+                         EXCUSE_NONE)) {
             record_fail("outbox", "value %" PRIu64 " was confirmed, but is not in the topic",
                         value);
         }

@@ -19,6 +19,8 @@ void changes_publish(troupe_actor_t *self, uint32_t book, uint64_t seq, uint64_t
 
 /* Reads the topic from the store. Follow it with changes_expect for each stored event, in the order of its book. */
 void changes_read(void);
+/* Forgets the receipts of the entries that the restore has removed. */
+void changes_on_restore(void);
 void changes_expect(uint32_t book, uint64_t seq, uint64_t value);
 /* Then: NULL if the topic has all these events, and the consumer has finished every entry. Otherwise what is missing. */
 const char *changes_divergence(void);

@@ -140,9 +140,12 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         troupe_kinds(node, database_check_kind, life);
     }
     const bool has_given_up = info.has_failed || strstr(info.problem, "older member") != NULL;
-    const excuse_t excuse =
-        excuse_either(excuse_if(database_has_copy(index), EXCUSE_COPY), database_may_lose());
-    if (record_check("refused", has_given_up, excuse)) {
+    /* A node must give up a copy, and a store that has lost the node's commits. */
+    const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
+    const bool must_give_up =
+        life->began_ms < record.restored_ms ||
+        (database_has_copy(index) && life->began_ms <= copy->at_ms + copy->duration_ms);
+    if (record_check("refused", has_given_up && !must_give_up, database_may_lose())) {
         record_fail("refused", "node %u has given its store up: %s", index, info.problem);
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/random.h"
+#include "entity/kind.h"
 #include "entity/shards.h"
 #include "simulator/changes.h"
 #include "simulator/database.h"
@@ -48,11 +49,20 @@ typedef struct account {
     const life_t *owner; /* That ran it last, */
     uint64_t epoch;      /* and its epoch. */
     uint64_t count;
+    const life_t *handler; /* Of the last message. */
+    uint64_t handled_ms;
     uint64_t sent[RECORD_LIVES_MAX];
     uint64_t heard[RECORD_LIVES_MAX];
     bool has_answered[RECORD_LIVES_MAX]; /* Since the views converged. */
     bool is_asked[RECORD_LIVES_MAX];
 } account_t;
+
+/* The way of one message. */
+typedef struct mail {
+    const life_t *sender;
+    const life_t *owner; /* As the sender saw it; NULL: it knew none. */
+    bool has_arrived;
+} mail_t;
 
 typedef struct entity {
     const life_t *life;
@@ -73,6 +83,7 @@ typedef struct client {
 
 static account_t accounts[2 * LEDGER_KEYS + 1];
 static uint64_t values_len;
+static mail_t mails[LEDGER_VALUES_MAX];
 static item_t confirmed[LEDGER_VALUES_MAX]; /* Of books, by value. The others have the count 0. */
 static bool has_lost_commits[RECORD_LIVES_MAX];
 static uint8_t stored[LEDGER_VALUES_MAX];
@@ -154,6 +165,28 @@ static excuse_t may_lose(void)
                          excuse_if(stops == (1u << record.plan->nodes) - 1, EXCUSE_ALL_STOP));
 }
 
+/* The mail and the unstored state at such a node are lost. */
+static bool has_failed(const life_t *life)
+{
+    return life != NULL && (life->has_failed || life->is_voted_out) && may_lose() != EXCUSE_NONE;
+}
+
+/* Whether the store was full, or out for the owner, at the last write. `durable` checks that no such write is confirmed. */
+static bool has_store_failed(const account_t *account)
+{
+    for (uint32_t i = 0; i < record.plan->faults.len && account_is_durable(account); i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        const bool refuses = fault->kind == TRP_FAULT_STORE_FULL ||
+                             (fault->kind == TRP_FAULT_STORE_OUTAGE &&
+                              (fault->from >> account->handler->host & 1) != 0);
+        if (refuses && account->handled_ms >= fault->at_ms &&
+            account->handled_ms <= fault->at_ms + fault->duration_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- entities -------------------------------------------------------------------------------- */
 
 static void entity_check_owner(troupe_actor_t *self, const entity_t *entity)
@@ -211,9 +244,11 @@ static void entity_check_item(const entity_t *entity, const item_t *item)
     const bool is_in_order =
         !record_check("entity-order", item->stamp <= *heard,
                       excuse_either(may_return, may_overlap(account, entity->life)));
-    /* The singleton saves no state, so it has none to lose. */
-    const bool is_whole = item->stamp == *heard + 1 &&
-                          (account->kind == LEDGER_CLOCK || entity->count == account->count);
+    /* The singleton saves no state, so it has none to lose. After faults, ledger_audit judges the gaps. */
+    const bool is_whole = (item->stamp == *heard + 1 || may_lose() != EXCUSE_NONE) &&
+                          (account->kind == LEDGER_CLOCK || entity->count == account->count ||
+                           has_failed(account->handler) ||
+                           (entity->count < account->count && has_store_failed(account)));
     if (record_check("entity-no-loss", !is_whole, may_lose()) || !is_in_order) {
         record_fail(is_in_order ? "entity-no-loss" : "entity-order",
                     "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64
@@ -222,7 +257,10 @@ static void entity_check_item(const entity_t *entity, const item_t *item)
                     record.lives[item->sender]->host, *heard, entity->count, account->count);
     }
     *heard = item->stamp;
-    account->count++;
+    account->count = entity->count + 1;
+    account->handler = entity->life;
+    account->handled_ms = record_now();
+    mails[item->value].has_arrived = true;
     record.outcome->messages++;
 }
 
@@ -323,6 +361,7 @@ void ledger_on_restore(void)
 {
     static bool is_kept[LEDGER_VALUES_MAX];
     memset(is_kept, 0, sizeof(is_kept));
+    changes_on_restore();
     for (uint32_t i = 0; i < LEDGER_KEYS && accounts[i].key != NULL; i++) {
         store_read(&accounts[i], 1, UINT32_MAX, store_note_item, is_kept);
     }
@@ -360,11 +399,16 @@ static void store_check_reply(const account_t *account, const item_t *item)
 
 void ledger_audit(void)
 {
-    for (uint32_t i = 0; record.plan->store && i < TRP_ARRAY_LEN(accounts); i++) {
-        /* Without an excuse, ledger_divergence has waited for this mail. */
-        record_check("entity-no-loss",
-                     memcmp(accounts[i].heard, accounts[i].sent, sizeof(accounts[i].sent)) != 0,
-                     may_lose());
+    for (const mail_t *mail = mails; mail < mails + values_len; mail++) {
+        if (record_check("entity-no-loss",
+                         !mail->has_arrived && !has_failed(mail->sender) &&
+                             !has_failed(mail->owner),
+                         may_lose())) {
+            record_fail(
+                "entity-no-loss",
+                "mail of node %u is lost, although neither that node nor the owner has failed",
+                mail->sender->host);
+        }
     }
     for (uint32_t i = 0; record.plan->store && i < LEDGER_KEYS; i++) {
         stored_epoch = 0;
@@ -407,6 +451,9 @@ static void client_send(troupe_actor_t *self, const client_t *client, account_t 
     const troupe_entity_t to = troupe_entity(client->kinds[account->kind], account->key);
     MUST(values_len < LEDGER_VALUES_MAX ? TROUPE_OK : TROUPE_EFULL);
     const item_t item = {index, is_ask, values_len++, ++account->sent[index], 0, 0, 0, 0};
+    const troupe_ref_t owner = trp_kind_locate(to.kind, trp_shard_of_key(to.key));
+    mails[item.value] =
+        (mail_t){client->life, owner.node != 0 ? record_find_life(owner.node) : NULL, false};
     MUST(is_ask ? troupe_entity_ask(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item),
                                     LEDGER_TIMEOUT_MS, client_on_reply, account)
                 : troupe_entity_tell(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item)));

@@ -11,9 +11,13 @@
 #include "cluster/membership/voter_set.h"
 #include "testkit/world.h"
 
-#define MEMBERSHIP_LOSER_MS 35000u   /* For a member that was given up, to find out by itself. */
-#define MEMBERSHIP_REFOUND_MS 14000u /* cluster.refound_after_ms, by a clock that is fast. */
-#define MEMBERSHIP_VERDICT_MS 1500u  /* For the votes to come in, or for a verdict to spread. */
+#define MEMBERSHIP_LOSER_MS 35000u     /* For a member that was given up, to find out by itself. */
+#define MEMBERSHIP_REFOUND_MS 14000u   /* cluster.refound_after_ms, by a clock that is fast. */
+#define MEMBERSHIP_VERDICT_MS 1500u    /* For the votes to come in, or for a verdict to spread. */
+#define MEMBERSHIP_SPLIT_MS 3000u      /* A shorter split is no reason for a verdict. */
+#define MEMBERSHIP_AFTERMATH_MS 45000u /* After a fault, for a node that waits out a blackout. */
+
+static bool has_second_cluster;
 
 static bool keeps_all(void)
 {
@@ -103,12 +107,6 @@ static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
 
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
 {
-    if (keeps_all()) {
-        return EXCUSE_KEEP_ALL;
-    }
-    if (!has_living_majority(other)) {
-        return EXCUSE_NO_MAJORITY;
-    }
     if (has_waited_for_seeds(founder, other)) {
         return EXCUSE_NO_SEED;
     }
@@ -122,7 +120,7 @@ static void check_founding(const life_t *founder)
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || !life->was_up || life->has_ended) {
+        if (cluster_of(life) == cluster_of(founder) || keeps_all() || !has_living_majority(life)) {
             continue;
         }
         if (record_check("second-cluster", true, founding_excuse(founder, life))) {
@@ -130,8 +128,71 @@ static void check_founding(const life_t *founder)
                         founder->host, life->host);
         }
         /* One of the two must give way. */
-        record_allow_down(
-            excuse_if(!keeps_all() && has_living_majority(life), EXCUSE_SECOND_CLUSTER));
+        record_allow_down(EXCUSE_SECOND_CLUSTER);
+        has_second_cluster = true;
+    }
+}
+
+/* ---- who must go down ------------------------------------------------------------------------ */
+
+static bool can_talk(const life_t *a, const life_t *b)
+{
+    return a == b ||
+           (!b->has_failed && !record.hosts[a->host].is_paused &&
+            !record.hosts[b->host].is_paused && !trp_world.hosts[a->host].routes[b->host].is_cut &&
+            !trp_world.hosts[b->host].routes[a->host].is_cut);
+}
+
+/* Applies the table of strategies in docs/cluster.md to the network as it really is. */
+static bool is_on_losing_side(const life_t *life)
+{
+    const life_t *lowest = life;
+    const life_t *oldest = life;
+    uint32_t members = 0;
+    uint32_t side = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *member = record.lives[i];
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            members++;
+            side += can_talk(life, member);
+            lowest = strcmp(member->address, lowest->address) < 0 ? member : lowest;
+            oldest = member->up_number < oldest->up_number ? member : oldest;
+        }
+    }
+    if (side == members) {
+        return false;
+    }
+    switch (record.plan->strategy) {
+    case TROUPE_SPLIT_KEEP_MAJORITY:
+        return 2 * side + can_talk(life, lowest) <= members;
+    case TROUPE_SPLIT_STATIC_QUORUM:
+        return 2 * side <= members || 2 * side <= record.plan->nodes;
+    case TROUPE_SPLIT_KEEP_OLDEST:
+        return side == 1 ? oldest != life || members > 2
+                         : !can_talk(life, oldest) && side + 1 < members;
+    default:
+        return !keeps_all();
+    }
+}
+
+static void follow_side(life_t *life, uint64_t elapsed_ms)
+{
+    life->losing_for_ms = is_on_losing_side(life) ? life->losing_for_ms + elapsed_ms : 0;
+    if (life->losing_for_ms >= MEMBERSHIP_SPLIT_MS) {
+        life->must_lose_ms = record_now();
+    }
+}
+
+/* Two clusters can take any time to meet. A fault that is long over explains nothing else. */
+static void check_down(const life_t *life)
+{
+    const bool is_recent = record_now() <= record.may_down_ms + MEMBERSHIP_AFTERMATH_MS;
+    const excuse_t excuse =
+        excuse_if(!keeps_all() && (is_recent || has_second_cluster), record.may_down);
+    const bool must_lose = excuse != EXCUSE_NONE && life->must_lose_ms != 0 &&
+                           record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS;
+    if (record_check("needless-down", !must_lose, excuse)) {
+        record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
     }
 }
 
@@ -160,10 +221,10 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
     if (record_check("refused", state == TROUPE_NODE_REFUSED, EXCUSE_NONE)) {
         record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
     }
-    if (state == TROUPE_NODE_DOWN && !life->has_ended &&
-        record_check("needless-down", true, excuse_if(!keeps_all(), record.may_down))) {
-        record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
+    if (state == TROUPE_NODE_DOWN && !life->has_ended) {
+        check_down(life);
     }
+    life->has_failed |= state == TROUPE_NODE_DOWN;
     life->has_ended = life->has_ended || state >= TROUPE_NODE_LEAVING;
 }
 
@@ -242,6 +303,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
     if (event->kind == TROUPE_MEMBER_EVENT_UP) { /* A joining node may not hear its welcome. */
         record.lives[cluster_of(life)]->cluster = cluster_of(member);
+        member->up_number = event->member.up_number;
     }
     opinion->is_member = true;
     opinion->up_ms = opinion->is_up ? opinion->up_ms : record_now();
@@ -269,6 +331,9 @@ void membership_check(uint64_t elapsed_ms)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         life_t *life = record.hosts[i].life;
+        if (life != NULL) {
+            follow_side(life, elapsed_ms);
+        }
         if (life == NULL || life->has_ended || !life->is_given_up) {
             continue;
         }

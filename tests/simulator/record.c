@@ -42,14 +42,10 @@ life_t *record_find_life(uint64_t uid)
     return NULL;
 }
 
-excuse_t record_hindrance_since(uint64_t since_ms)
-{
-    return excuse_if(record.hindered_ms + RECORD_RECOVERY_MS >= since_ms, record.hindrance);
-}
-
 void record_allow_down(excuse_t excuse)
 {
     record.may_down = excuse_either(record.may_down, excuse);
+    record.may_down_ms = excuse != EXCUSE_NONE ? record_now() : record.may_down_ms;
 }
 
 bool record_check(const char *invariant, bool is_violated, excuse_t excuse)

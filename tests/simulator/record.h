@@ -43,8 +43,12 @@ typedef struct life {
     char address[24];
     uint64_t began_ms;
     troupe_node_state_t state;
-    bool has_ended; /* It has crashed, or is down or stopping. */
+    bool has_ended;  /* It has crashed, or is down or stopping. */
+    bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
     bool was_up;
+    uint64_t up_number;
+    uint64_t losing_for_ms;       /* For how long it has been on a side that must lose. */
+    uint64_t must_lose_ms;        /* When that had last gone on for long enough; 0: never. */
     bool is_uninformed;           /* Its process has been no member, and remembers no lost split. */
     uint32_t cluster;             /* Another life of its cluster, or its own index. */
     bool is_given_up;             /* Some member has seen it down. */
@@ -76,6 +80,8 @@ typedef struct host {
     uint64_t blind_until_ms;  /* Until then a fault may keep it from finding a cluster. */
     bool remembers_split;     /* It must remember a lost split. */
     const life_t *remembered; /* The life that lost it. */
+    /* Until then a fault, or the recovery from it, may keep it from talking to that host. */
+    uint64_t hindered_until_ms[PLAN_NODES_MAX];
 } host_t;
 
 /* Shared with the parent process. */
@@ -95,12 +101,10 @@ typedef struct record {
     troupe_sim_t *sim;
     const char *strict; /* The invariant for which no excuse counts, or NULL. */
     bool is_verbose;
-    bool is_quiet; /* The workload starts nothing new but publishes. */
-    bool is_over;  /* Nothing is checked any more. */
-    /* The last time at which a fault could keep two running nodes from talking. */
-    uint64_t hindered_ms;
-    excuse_t hindrance;
+    bool is_quiet;        /* The workload starts nothing new but publishes. */
+    bool is_over;         /* Nothing is checked any more. */
     excuse_t may_down;    /* A fault has happened that can make a strategy stop a running node. */
+    uint64_t may_down_ms; /* When such a fault was last active. */
     uint64_t restored_ms; /* When the store went back to a backup; 0: it has not. */
     bool is_copy_harmful; /* A node may run durable kinds on a copy of the store. */
     host_t hosts[PLAN_NODES_MAX];
@@ -113,8 +117,6 @@ extern record_t record;
 uint64_t record_now(void);
 life_t *record_add_life(uint32_t host);
 life_t *record_find_life(uint64_t uid);
-/* The last fault that has hindered the network since that time, or shortly before. */
-excuse_t record_hindrance_since(uint64_t since_ms);
 void record_allow_down(excuse_t excuse);
 
 /* Counts one check. Returns whether the invariant is violated without an excuse. */

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "simulator/cloud.h"
 #include "simulator/database.h"
 #include "simulator/flood.h"
@@ -134,11 +135,21 @@ static bool is_anybody_joining(void)
     return false;
 }
 
-static void run_hinder(uint64_t until_ms, excuse_t excuse)
+static bool has(uint32_t nodes, uint32_t index)
 {
-    if (excuse != EXCUSE_NONE && until_ms >= record.hindered_ms) {
-        record.hindrance = excuse;
-        record.hindered_ms = until_ms;
+    return (nodes >> index & 1) != 0;
+}
+
+/* Hinders the links between two sets of hosts. */
+static void run_hinder(uint32_t from, uint32_t to, uint64_t until_ms)
+{
+    for (uint32_t a = 0; a < record.plan->nodes; a++) {
+        for (uint32_t b = 0; b < record.plan->nodes; b++) {
+            uint64_t *until = &record.hosts[a].hindered_until_ms[b];
+            if ((has(from, a) && has(to, b)) || (has(from, b) && has(to, a))) {
+                *until = trp_max(*until, until_ms);
+            }
+        }
     }
 }
 
@@ -148,9 +159,10 @@ static void run_judge_silence(uint32_t a, uint32_t b)
     bool *was_silenced = a < b ? &run.was_silenced[a][b] : &run.was_silenced[b][a];
     record_allow_down(EXCUSE_SILENCE);
     if (*was_silenced) {
-        run_hinder(record_now() + RUN_REPEATED_SILENCE_MS, EXCUSE_SILENCE);
-        record.hosts[a].blind_until_ms = record.hindered_ms + RECORD_RECOVERY_MS;
-        record.hosts[b].blind_until_ms = record.hosts[a].blind_until_ms;
+        const uint64_t until_ms = record_now() + RUN_REPEATED_SILENCE_MS + RECORD_RECOVERY_MS;
+        run_hinder(1u << a, 1u << b, until_ms);
+        record.hosts[a].blind_until_ms = until_ms;
+        record.hosts[b].blind_until_ms = until_ms;
     }
     *was_silenced = true;
 }
@@ -200,8 +212,11 @@ static void run_judge_faults(void)
             fault->kind == TRP_FAULT_DNS_SLOW || fault->kind == TRP_FAULT_DNS_FAIL ||
             fault->kind == TRP_FAULT_DNS_STALE || fault->kind == TRP_FAULT_DNS_MISSING;
         misled |= is_dns ? fault->from : 0;
+        if (excuse != EXCUSE_NONE || is_dns) {
+            run_hinder(fault->from, fault->kind < TRP_FAULT_PAUSE ? fault->to : UINT32_MAX,
+                       record_now() + RECORD_RECOVERY_MS);
+        }
     }
-    run_hinder(record_now(), excuse_either(severe, excuse_if(misled != 0, EXCUSE_DNS)));
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         /* A balancer may happen to lead a node only to itself. */
         if (severe != EXCUSE_NONE || (misled >> i & 1) != 0 ||
@@ -227,15 +242,12 @@ static void run_judge_end(bool is_crash)
 
 /* ---- applying faults ------------------------------------------------------------------------- */
 
-static bool has(uint32_t nodes, uint32_t index)
-{
-    return (nodes >> index & 1) != 0;
-}
-
 static void run_on_ended(const trp_fault_t *fault, uint32_t index)
 {
     host_t *host = &record.hosts[index];
-    run_judge_end(fault->kind != TRP_FAULT_STOP && fault->kind != TRP_FAULT_SCALE);
+    const bool is_crash = fault->kind != TRP_FAULT_STOP && fault->kind != TRP_FAULT_SCALE;
+    run_judge_end(is_crash);
+    host->life->has_failed |= is_crash;
     host->life->has_ended = true;
     host->is_running = false;
     /* The memory of a split is certain to be in the file only after an orderly end. */
@@ -331,6 +343,7 @@ static bool run_step(void)
     const uint64_t until = next < begin + RUN_STEP_MS ? next : begin + RUN_STEP_MS;
     troupe_sim_sleep(record.sim, until > record_now() ? until - record_now() : 0);
     membership_check(record_now() - begin);
+    workload_check();
     return next != UINT64_MAX;
 }
 
@@ -397,7 +410,6 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     }
     ledger_audit();
     membership_audit();
-    workload_count_ended();
     record_finish(record.lives_len);
 }
 

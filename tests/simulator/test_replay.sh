@@ -47,5 +47,6 @@ report=$("$program" --plan "${setup/seed=1/seed=13} drift@9000+1:0/=1")
 grep -E '^flow +1 +[01] +0$' <<<"$report"
 grep -E '^needless-down +1 +0 +0$' <<<"$report"
 grep -E '^durable +0 +1 +0$' <<<"$report"
+# A partition waives the check, but a losing side that stops needs no excuse.
 report=$("$program" --plan "$setup partition@8000+20000:2/01=0")
-grep -A 1 -E '^needless-down +0 +1 +1$' <<<"$report" | grep -E '^  a partition or a cut +1 +1$'
+grep -A 1 -E '^needless-down +0 +1 +0$' <<<"$report" | grep -E '^  a partition or a cut +1 +0$'

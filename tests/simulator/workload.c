@@ -11,6 +11,7 @@
 
 #include <troupe/publish.h>
 
+#include "base/number.h"
 #include "base/random.h"
 #include "load.troupe.h"
 #include "simulator/membership.h"
@@ -52,6 +53,14 @@ typedef struct request {
     bool is_served;
 } request_t;
 
+/* A tell that is under way. */
+typedef struct tell {
+    const life_t *sender;
+    const life_t *receiver;
+    uint64_t number;
+    uint64_t sent_ms;
+} tell_t;
+
 typedef struct entry {
     troupe_history_position_t position;
     note_t note;
@@ -72,6 +81,8 @@ typedef struct worker {
 
 static request_t requests[WORKLOAD_REQUESTS_MAX];
 static uint32_t requests_len;
+static tell_t tells[WORKLOAD_REQUESTS_MAX];
+static uint32_t tells_len;
 static entry_t entries[WORKLOAD_ENTRIES_MAX];
 static uint32_t entries_len;
 static uint64_t converged_stamps[RECORD_LIVES_MAX];
@@ -215,6 +226,8 @@ static void worker_tell(troupe_actor_t *self, worker_t *worker, const life_t *pe
     unsigned char *body = bodies[worker->life->host];
     note_t note = worker_note(worker, NOTE_TELL, ++worker->life->streams[peer->index].told);
     memcpy(body, &note, sizeof(note));
+    MUST(tells_len < TRP_ARRAY_LEN(tells) ? TROUPE_OK : TROUPE_EFULL);
+    tells[tells_len++] = (tell_t){worker->life, peer, note.number, note.sent_ms};
     MUST(troupe_tell(self, peer->worker, worker->note_type, body, size));
 }
 
@@ -318,6 +331,33 @@ static bool are_well(const life_t *a, const life_t *b)
     return !a->has_ended && !a->is_given_up && !b->has_ended && !b->is_given_up;
 }
 
+/* The time counts from when no fault hinders the link between the two nodes. */
+static void check_delivery_time(const life_t *sender, const life_t *receiver, uint64_t sent_ms)
+{
+    const uint64_t since_ms =
+        trp_max(sent_ms, record.hosts[sender->host].hindered_until_ms[receiver->host]);
+    if (are_well(sender, receiver) && record_now() >= since_ms &&
+        record_check("delivery-time", record_now() > since_ms + WORKLOAD_DELIVERY_MS,
+                     EXCUSE_NONE)) {
+        record_fail("delivery-time",
+                    "a tell from node %u to node %u is under way for %" PRIu64 " ms", sender->host,
+                    receiver->host, record_now() - sent_ms);
+    }
+}
+
+void workload_check(void)
+{
+    uint32_t kept = 0;
+    for (const tell_t *tell = tells; tell < tells + tells_len; tell++) {
+        if (are_well(tell->sender, tell->receiver) &&
+            tell->sender->streams[tell->receiver->index].heard < tell->number) {
+            check_delivery_time(tell->sender, tell->receiver, tell->sent_ms);
+            tells[kept++] = *tell;
+        }
+    }
+    tells_len = kept;
+}
+
 static void worker_hear(const life_t *life, const life_t *sender, stream_t *stream,
                         const note_t *note)
 {
@@ -327,11 +367,7 @@ static void worker_hear(const life_t *life, const life_t *sender, stream_t *stre
                     life->host, note->number, sender->host, stream->heard);
     }
     stream->heard = note->number;
-    if (record_check("delivery-time", record_now() - note->sent_ms > WORKLOAD_DELIVERY_MS,
-                     excuse_either(ended, record_hindrance_since(note->sent_ms)))) {
-        record_fail("delivery-time", "a tell from node %u to node %u took %" PRIu64 " ms",
-                    sender->host, life->host, record_now() - note->sent_ms);
-    }
+    check_delivery_time(sender, life, note->sent_ms);
 }
 
 static void worker_on_note(troupe_actor_t *self, worker_t *worker, const note_t *note)
@@ -501,7 +537,6 @@ void workload_audit(uint32_t index, troupe_node_t *node)
         MUST(err);
         record_check("balance", false, EXCUSE_NONE);
         if (flow_surplus(&stats.user) == 0 && flow_surplus(&stats.system) == 0) {
-            record_check("balance", i > 0, excuse_if(i > 0, EXCUSE_RETRIED));
             return;
         }
         troupe_sim_sleep(record.sim, 1);
@@ -577,23 +612,6 @@ static const char *life_divergence(const life_t *life)
         }
     }
     return life->requests_open > 0 ? "has a request without a result" : NULL;
-}
-
-/* Convergence looks only at the last life of each host. */
-void workload_count_ended(void)
-{
-    for (uint32_t i = 0; i < record.lives_len; i++) {
-        const life_t *life = record.lives[i];
-        if (life->has_ended) {
-            record_check("one-result", life->requests_open > 0, EXCUSE_ENDED);
-        }
-        for (uint32_t to = 0; to < record.lives_len; to++) {
-            if (life->has_ended || record.lives[to]->has_ended) {
-                record_check("no-loss", life->streams[to].heard != life->streams[to].told,
-                             EXCUSE_ENDED);
-            }
-        }
-    }
 }
 
 const char *workload_divergence(void)

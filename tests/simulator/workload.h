@@ -19,7 +19,7 @@ void workload_audit(uint32_t index, troupe_node_t *node);
  * has arrived, every request has its result, and a publish reaches everybody. Otherwise what is missing. */
 const char *workload_divergence(void);
 
-/* At the end of a run: counts the tells and results that ended with a node. */
-void workload_count_ended(void);
+/* Fails if a tell between two running members is overdue. */
+void workload_check(void);
 
 #endif
