@@ -147,6 +147,7 @@ struct trp_link {
     trp_list_t dials;
     uint32_t dials_len;
     trp_list_t dials_waiting; /* Dials of peers that wait for a place in `attempts`. */
+    trp_list_t dials_failed;  /* The same, of peers whose last attempt has failed. */
     trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
     trp_timer_t pace_timer;
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */

@@ -67,6 +67,7 @@ void trp_outbound_init(trp_link_t *link, uint64_t seed)
     trp_timer_init(&link->names_timer, outbound_on_names_timer, NULL);
     trp_timer_init(&link->pace_timer, dial_on_pace, NULL);
     trp_list_init(&link->dials_waiting);
+    trp_list_init(&link->dials_failed);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -517,22 +518,32 @@ static trp_outbound_t **dial_find_place(trp_link_t *link)
     return NULL;
 }
 
-/* Peers that have failed go last, so that dead members delay no live one. Otherwise the order is random, so that nodes which know the same members do not all dial the same one. */
+static bool dial_is_any_waiting(const trp_link_t *link)
+{
+    return !trp_list_is_empty(&link->dials_waiting) || !trp_list_is_empty(&link->dials_failed);
+}
+
+/* Peers that have failed go last, so that dead members delay no live one. The order of the others is random, so that
+ * nodes which know the same members do not all dial the same one. */
+static trp_dial_t *dial_choose(trp_link_t *link)
+{
+    trp_node_link_t *next = trp_list_first(&link->dials_failed);
+    uint64_t best = 0;
+    TRP_LIST_FOREACH (at, &link->dials_waiting) {
+        const trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+        uint64_t rank = (uint64_t)dial->is_urgent << 32 | (uint32_t)trp_random_next(&link->random);
+        next = rank >= best ? at : next;
+        best = rank >= best ? rank : best;
+    }
+    TRP_ASSERT(next != NULL);
+    return TRP_CONTAINER_OF(next, trp_dial_t, link);
+}
+
 static void dial_on_pace(trp_link_t *link, void *owner)
 {
     (void)owner;
-    while (!trp_list_is_empty(&link->dials_waiting) && dial_find_place(link) != NULL) {
-        trp_dial_t *next = NULL;
-        uint64_t best = 0;
-        TRP_LIST_FOREACH (at, &link->dials_waiting) {
-            trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
-            uint64_t rank = (uint64_t)(dial->failing_ns == 0) << 33 |
-                            (uint64_t)dial->is_urgent << 32 |
-                            (uint32_t)trp_random_next(&link->random);
-            next = rank >= best ? dial : next;
-            best = rank >= best ? rank : best;
-        }
-        TRP_ASSERT(next != NULL);
+    while (dial_is_any_waiting(link) && dial_find_place(link) != NULL) {
+        trp_dial_t *next = dial_choose(link);
         trp_list_unlink(&next->link);
         next->is_urgent = false;
         if (trp_outbound_count_answers(link, dial_owner(next)) > 0) {
@@ -541,15 +552,19 @@ static void dial_on_pace(trp_link_t *link, void *owner)
             trp_dial_start(link, next);
         }
     }
-    if (!trp_list_is_empty(&link->dials_waiting)) {
+    if (dial_is_any_waiting(link)) {
         trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
     }
 }
 
 static void dial_wait(trp_link_t *link, trp_dial_t *dial)
 {
-    if (!trp_list_is_linked(&dial->link)) {
-        trp_list_push_back(&link->dials_waiting, &dial->link);
+    trp_list_t *list = dial->failing_ns != 0 ? &link->dials_failed : &link->dials_waiting;
+    if (dial->is_urgent) {
+        trp_list_unlink(&dial->link);
+        trp_list_push_front(list, &dial->link);
+    } else if (!trp_list_is_linked(&dial->link)) {
+        trp_list_push_back(list, &dial->link);
     }
     if (!trp_timer_is_set(&link->pace_timer)) {
         trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
