@@ -24,7 +24,7 @@
 
 #define FIBER_STACK_SIZE ((size_t)1 << 20)
 #define FIBER_GUARD_SIZE ((size_t)64 << 10) /* A multiple of every page size. */
-#define FIBER_BUCKETS 256u
+#define FIBER_BUCKETS 4096u
 #define FIBER_SWITCH_NS 1000u      /* So that time passes while two fibers keep each other busy. */
 #define FIBER_FREE_READS 8u        /* Reads of the clock in one turn that take no time. */
 #define FIBER_READ_NS 10000u       /* What each further read takes. */

@@ -166,12 +166,11 @@ uint32_t trp_world_listed_ip(const trp_world_host_t *from, uint32_t index)
 
 uint32_t trp_world_resolve(const trp_world_host_t *from, const char *name)
 {
-    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
-        char known[16];
-        (void)trp_text_format(known, sizeof(known), "node%u", i);
-        if (strcmp(name, known) == 0) {
-            return trp_world_listed_ip(from, i);
-        }
+    char known[32];
+    const unsigned long index = strtoul(name + strcspn(name, "0123456789"), NULL, 10);
+    (void)trp_text_format(known, sizeof(known), "node%lu", index);
+    if (index < trp_world.hosts_len && strcmp(name, known) == 0) {
+        return trp_world_listed_ip(from, (uint32_t)index);
     }
     return strcmp(name, "localhost") == 0 ? INADDR_LOOPBACK : 0;
 }
