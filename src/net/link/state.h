@@ -146,6 +146,7 @@ struct trp_link {
     trp_timer_t names_timer;
     trp_list_t dials;
     uint32_t dials_len;
+    uint64_t busy_until_ns;   /* Until then the host counts as short of processors. */
     trp_list_t dials_waiting; /* Dials of peers that wait for a place in `attempts`. */
     trp_list_t dials_failed;  /* The same, of peers whose last attempt has failed. */
     trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
@@ -185,6 +186,8 @@ static inline void trp_link_count_drop(trp_link_t *link, bool is_system, troupe_
 /* Arms or moves a timer; (re)init before the first use. */
 void trp_timer_init(trp_timer_t *timer, void (*fire)(trp_link_t *link, void *owner), void *owner);
 void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns);
+/* For the next multiple of the period, so that timers which poll share their wake-ups. */
+void trp_timer_set_aligned(trp_link_t *link, trp_timer_t *timer, uint64_t period_ns);
 void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer);
 
 static inline bool trp_timer_is_set(const trp_timer_t *timer)

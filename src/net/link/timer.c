@@ -19,6 +19,12 @@ void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns)
     trp_wheel_add(&link->wheel, &timer->timer, trp_clock_add(link->now, delay_ns));
 }
 
+/* The uid keeps nodes on one host out of step. */
+void trp_timer_set_aligned(trp_link_t *link, trp_timer_t *timer, uint64_t period_ns)
+{
+    trp_timer_set(link, timer, period_ns - (link->now + link->options.uid % period_ns) % period_ns);
+}
+
 void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer)
 {
     trp_wheel_cancel(&link->wheel, &timer->timer);

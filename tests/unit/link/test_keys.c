@@ -177,12 +177,33 @@ static void a_named_key_is_tried_first_but_only_if_it_is_allowed(void)
     proxy_end(&proxy);
 }
 
+static void a_timeout_does_not_skip_the_right_key(void)
+{
+    static proxy_t proxy;
+    pair_end_t a, b;
+    make_keys();
+    proxy_open(&proxy);
+    open_with(&a, UID_A, 1, KEYS_LEN);
+    open_with(&b, UID_B, 0, KEYS_LEN);
+    atomic_store(&proxy.target_port, proxy_port_of(trp_link_bound(b.link)));
+    atomic_store(&proxy.is_held, true);
+    CHECK_OK(trp_link_dial(a.link, proxy.address, 0));
+    CHECK_EVENTUALLY(atomic_load(&proxy.accepted) >= 2, PAIR_WAIT_MS);
+    atomic_store(&proxy.is_held, false);
+    CHECK_EVENTUALLY(pair_is_up(&a, UID_B), PAIR_WAIT_MS);
+    CHECK(atomic_load(&proxy.accepted) <= KEYS_LEN);
+    trp_link_destroy(&a.link);
+    trp_link_destroy(&b.link);
+    proxy_end(&proxy);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_key_is_added_and_revoked),
     CHECK_CASE(no_message_is_lost_while_both_nodes_change_their_keys),
     CHECK_CASE(a_node_with_a_new_key_is_reached_with_that_key_only),
     CHECK_CASE(another_allowed_key_cannot_take_over_an_incarnation),
     CHECK_CASE(a_named_key_is_tried_first_but_only_if_it_is_allowed),
+    CHECK_CASE(a_timeout_does_not_skip_the_right_key),
     CHECK_CASE(a_proxy_without_a_backend_does_not_refuse_the_key),
 };
 

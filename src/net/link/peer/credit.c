@@ -283,10 +283,7 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
         peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
         credit_send_mark(peer, TRP_FRAME_PING, link->now);
     }
-    /* The timers of all peers share one wake-up. The uid keeps nodes on one host out of step. */
-    uint64_t period = trp_clock_from_ms(TRP_LINK_PING_MS);
-    trp_timer_set(link, &peer->ping_timer,
-                  period - (link->now + link->options.uid % period) % period);
+    trp_timer_set_aligned(link, &peer->ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
 }
 
 troupe_err_t trp_credit_answered(trp_peer_t *peer)

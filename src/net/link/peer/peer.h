@@ -44,8 +44,7 @@ typedef struct trp_timer {
 
 /* The wish for a session with an address. */
 typedef struct trp_dial {
-    trp_node_link_t
-        link; /* In the link's `dials`; a peer's own only while it waits for its turn. */
+    trp_node_link_t link; /* In the link's `dials`; a peer's own, in a list of waiting dials. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     uint64_t expect;      /* The incarnation looked for; 0: any. */
     trp_peer_t *peer;     /* Whom it led to; the peer dials for itself then. Reference. */

@@ -137,7 +137,7 @@ uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
             trp_listener_refuse(listener, connection_slots_end(connection_slots, slot));
             continue;
         }
-        slot->is_over = trp_system_tcp_counts(slot->fd).read > TRP_LINK_UNVERIFIED_SIZE_MAX;
+        slot->is_over = trp_system_has_read(slot->fd, TRP_LINK_UNVERIFIED_SIZE_MAX);
         len++;
     }
     return len;

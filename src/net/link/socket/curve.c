@@ -105,7 +105,7 @@ static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
 /* The key to try next: the one that is pinned to the address; else first the one last seen there, or named by the cluster, and then
  * in turn all that are anybody's, as a node may have moved. */
 static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *address,
-                                           trp_dial_t *dial)
+                                           const trp_dial_t *dial)
 {
     const trp_key_entry_t *known = curve_known(link, address);
     if (known != NULL && (known->is_pinned || dial == NULL || dial->keys_failed == 0)) {
@@ -116,7 +116,13 @@ static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *a
             return &link->keys->allowed[i];
         }
     }
-    return curve_free(link, dial != NULL ? dial->key_turn++ : 0);
+    return curve_free(link, dial != NULL ? dial->key_turn : 0);
+}
+
+void trp_curve_skip(const trp_link_t *link, trp_dial_t *dial, const char *key)
+{
+    const trp_key_entry_t *entry = curve_free(link, dial->key_turn);
+    dial->key_turn += entry != NULL && strcmp(entry->key.text, key) == 0 ? 1 : 0;
 }
 
 /* One more than there are, always: the one last seen there is tried twice, and may be told to be seen

@@ -33,6 +33,9 @@ void trp_curve_answer_zap(trp_link_t *link);
 /* After how many attempts each key that whoever listens at the address may have was tried. */
 uint32_t trp_curve_turns(const trp_link_t *link, const char *address);
 
+/* The dial's address does not have that key. Any other failure leaves the turn where it is. */
+void trp_curve_skip(const trp_link_t *link, trp_dial_t *dial, const char *key);
+
 /* The peer with that key listens there. */
 void trp_curve_learn(trp_link_t *link, const char *key, const char *address);
 

@@ -30,6 +30,12 @@
 #define OUTBOUND_PACE_CONNECT_MS 250u
 #define OUTBOUND_PACE_HANDSHAKE_MS 1000u
 #define OUTBOUND_PACE_POLL_MS 20u
+/* Handshakes with keys are costly. If the link thread wakes so late, more of them at once would only make all time out.
+ * For a while it then makes fewer attempts at a time, and each keeps its place for longer. */
+#define OUTBOUND_LATE_MS 10u
+#define OUTBOUND_BUSY_MS 2000u
+#define OUTBOUND_BUSY_ATTEMPTS 2u
+#define OUTBOUND_BUSY_HOLD_FACTOR 8u
 
 static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text);
 static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key);
@@ -149,12 +155,12 @@ static void outbound_resolve(trp_link_t *link, trp_outbound_t *conn)
 /* Until the peer is verified, the link checks how much the peer makes ZeroMQ hold. */
 static void outbound_check_intake(trp_link_t *link, trp_outbound_t *conn)
 {
-    if (trp_system_tcp_counts(conn->lanes[TRP_LANE_CONTROL].fd).read >
-        TRP_LINK_UNVERIFIED_SIZE_MAX) {
+    if (trp_system_has_read(conn->lanes[TRP_LANE_CONTROL].fd, TRP_LINK_UNVERIFIED_SIZE_MAX)) {
         trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends too much in its handshake");
         return;
     }
-    trp_timer_set(link, &conn->deadline, 2 * trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
+    trp_timer_set_aligned(link, &conn->deadline,
+                          2 * trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
 }
 
 static void outbound_time_out(trp_link_t *link, trp_outbound_t *conn)
@@ -187,7 +193,7 @@ void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn)
     uint64_t max = link->unverified_peer_ns;
     conn->step = TRP_OUTBOUND_HANDSHAKE;
     conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS) + (more < max ? more : max);
-    trp_timer_set(link, &conn->deadline, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
+    trp_timer_set_aligned(link, &conn->deadline, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
 }
 
 static trp_outbound_t *outbound_new(trp_link_t *link, const trp_outbound_plan_t *plan)
@@ -508,10 +514,13 @@ static trp_outbound_t **dial_find_place(trp_link_t *link)
     static const uint32_t hold_ms[] = {[TRP_OUTBOUND_LOOKUP] = OUTBOUND_PACE_LOOKUP_MS,
                                        [TRP_OUTBOUND_CONNECT] = OUTBOUND_PACE_CONNECT_MS,
                                        [TRP_OUTBOUND_HANDSHAKE] = OUTBOUND_PACE_HANDSHAKE_MS};
-    for (uint32_t i = 0; i < TRP_LINK_ATTEMPTS_MAX; i++) {
+    const bool is_busy = link->now < link->busy_until_ns;
+    const uint64_t factor = is_busy ? OUTBOUND_BUSY_HOLD_FACTOR : 1;
+    const uint32_t len = is_busy ? OUTBOUND_BUSY_ATTEMPTS : TRP_LINK_ATTEMPTS_MAX;
+    for (uint32_t i = 0; i < len; i++) {
         const trp_outbound_t *conn = link->attempts[i];
         if (conn == NULL || conn->is_session ||
-            link->now - conn->begun_ns >= trp_clock_from_ms(hold_ms[conn->step])) {
+            link->now - conn->begun_ns >= factor * trp_clock_from_ms(hold_ms[conn->step])) {
             return &link->attempts[i];
         }
     }
@@ -542,6 +551,10 @@ static trp_dial_t *dial_choose(trp_link_t *link)
 static void dial_on_pace(trp_link_t *link, void *owner)
 {
     (void)owner;
+    if (link->has_curve &&
+        link->now > link->pace_timer.timer.deadline_ns + trp_clock_from_ms(OUTBOUND_LATE_MS)) {
+        link->busy_until_ns = link->now + trp_clock_from_ms(OUTBOUND_BUSY_MS);
+    }
     while (dial_is_any_waiting(link) && dial_find_place(link) != NULL) {
         trp_dial_t *next = dial_choose(link);
         trp_list_unlink(&next->link);
@@ -553,7 +566,7 @@ static void dial_on_pace(trp_link_t *link, void *owner)
         }
     }
     if (dial_is_any_waiting(link)) {
-        trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
+        trp_timer_set_aligned(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
     }
 }
 

@@ -3,6 +3,7 @@
 
 /* Reads the events of ZeroMQ's socket monitor, which tell why an outbound connection has failed. */
 
+#include "base/clock.h"
 #include "net/link/receive/receive.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/outbound.h"
@@ -46,12 +47,16 @@ static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_eve
 }
 
 /* A handshake that ends without a word may have been begun with another's key: the next key is tried, and
- * only when none is left something is told. */
+ * only when none is left something is told. A late end is the peer's timeout, and says nothing about the key. */
 static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
 {
     trp_dial_t *dial = conn->dial;
     if (!link->has_curve || conn->is_session || dial == NULL ||
-        dial->keys_failed + 1 >= trp_curve_turns(link, conn->address)) {
+        link->now - conn->begun_ns >= trp_clock_from_ms(TRP_LINK_ACCEPT_MS)) {
+        return false;
+    }
+    trp_curve_skip(link, dial, conn->server_key.text);
+    if (dial->keys_failed + 1 >= trp_curve_turns(link, conn->address)) {
         return false;
     }
     dial->keys_failed += 1;

@@ -189,7 +189,7 @@ static void router_on_intake_timer(trp_link_t *link, void *owner)
     if (len > 0) {
         trp_zmq_refresh(link->router);
         link->intake_reads = 2 * link->connection_slots.len;
-        trp_timer_set(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
+        trp_timer_set_aligned(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
     }
 }
 

@@ -24,8 +24,6 @@
 /* ZeroMQ's context takes five, and aborts if one of them is missing. The first socket takes one more. */
 #define SOCKET_IO_THREADS_MAX 8u
 #define SOCKET_CONTEXT_DESCRIPTORS 8u
-/* For ZeroMQ's handshake on an accepted connection. With keys it takes three and a half round trips. */
-#define SOCKET_ACCEPT_HANDSHAKE_MS 4000
 
 /* ---- watching -------------------------------------------------------------------------------- */
 
@@ -320,7 +318,7 @@ static troupe_err_t router_tune(trp_link_t *link)
 {
     socket_tune_any(link->router, TRP_LINK_MESSAGE_SIZE_MAX);
     socket_set(link->router, ZMQ_SNDHWM, 16); /* Refusals only; more to one peer are dropped. */
-    socket_set(link->router, ZMQ_HANDSHAKE_IVL, SOCKET_ACCEPT_HANDSHAKE_MS);
+    socket_set(link->router, ZMQ_HANDSHAKE_IVL, TRP_LINK_ACCEPT_MS);
     return trp_curve_server(link, link->router);
 }
 

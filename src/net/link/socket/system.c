@@ -88,22 +88,31 @@ bool trp_system_has_threads(uint32_t len)
     return made == len;
 }
 
+static bool system_tcp_info(int fd, struct tcp_info *info)
+{
+    socklen_t size = sizeof(*info);
+    memset(info, 0, sizeof(*info));
+    return fd >= 0 && getsockopt(fd, IPPROTO_TCP, TCP_INFO, info, &size) == 0;
+}
+
+bool trp_system_has_read(int fd, uint64_t size)
+{
+    struct tcp_info info;
+    int unread = 0;
+    return system_tcp_info(fd, &info) && info.tcpi_bytes_received > size &&
+           ioctl(fd, FIONREAD, &unread) == 0 && info.tcpi_bytes_received > size + (uint64_t)unread;
+}
+
 trp_tcp_counts_t trp_system_tcp_counts(int fd)
 {
     struct tcp_info info;
-    socklen_t size = sizeof(info);
-    int unread = 0;
     int unacked = 0;
-    memset(&info, 0, sizeof(info));
-    if (fd < 0 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
-        ioctl(fd, FIONREAD, &unread) != 0 || ioctl(fd, TIOCOUTQ, &unacked) != 0) {
-        return (trp_tcp_counts_t){0, 0, 0, 0};
+    if (!system_tcp_info(fd, &info) || ioctl(fd, TIOCOUTQ, &unacked) != 0) {
+        return (trp_tcp_counts_t){0, 0, 0};
     }
-    const uint64_t received = info.tcpi_bytes_received;
     const uint64_t acked = info.tcpi_bytes_acked;
     return (trp_tcp_counts_t){
-        .received = received,
-        .read = received > (uint64_t)unread ? received - (uint64_t)unread : 0,
+        .received = info.tcpi_bytes_received,
         .acked = acked,
         .written = acked + (uint64_t)unacked,
     };

@@ -24,11 +24,13 @@ bool trp_system_has_threads(uint32_t len);
 /* All are zero if the descriptor is no TCP connection. */
 typedef struct trp_tcp_counts {
     uint64_t received; /* Bytes that have arrived. */
-    uint64_t read;     /* Of these, the bytes that ZeroMQ has read. */
     uint64_t acked;    /* Bytes that the other end has acknowledged. */
     uint64_t written;  /* These, and the bytes that still wait in the kernel. */
 } trp_tcp_counts_t;
 
 trp_tcp_counts_t trp_system_tcp_counts(int fd);
+
+/* Whether ZeroMQ has read more than `size` bytes from the connection. */
+bool trp_system_has_read(int fd, uint64_t size);
 
 #endif
