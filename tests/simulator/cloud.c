@@ -110,6 +110,21 @@ void cloud_run_foreign(void)
     }
 }
 
+/* If every seed is lost, a new process without known peers has no address at which to find the cluster. */
+static bool cloud_has_stranded_node(void)
+{
+    bool is_stranded = false;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const host_t *host = &record.hosts[i];
+        if (!host->is_lost && (i < record.plan->seeds || record.plan->names != PLAN_NAMES_HOSTS)) {
+            return false;
+        }
+        is_stranded =
+            is_stranded || (!host->is_lost && !host->has_been_member && !host->knows_peers);
+    }
+    return is_stranded;
+}
+
 bool cloud_must_wait(void)
 {
     const plan_t *plan = record.plan;
@@ -119,7 +134,7 @@ bool cloud_must_wait(void)
     bool is_remembered = false;
     for (uint32_t i = 0; i < plan->nodes; i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
-            return false;
+            return cloud_has_stranded_node();
         }
         living += !record.hosts[i].is_lost;
         is_remembered =

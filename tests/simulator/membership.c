@@ -52,6 +52,24 @@ static bool has_living_majority(const life_t *life)
     return !life->has_ended && !life->is_given_up && life->was_up && 2 * living > members;
 }
 
+/* Whether one of the founder's seeds leads to the other's cluster. */
+static bool has_seed(const life_t *founder, const life_t *other)
+{
+    const plan_t *plan = record.plan;
+    for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
+        const bool is_named =
+            plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
+        const trp_world_host_t *host = trp_world_host_at(
+            NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
+                           : TRP_WORLD_FIRST_IP + i);
+        const life_t *seed = host != NULL ? record.hosts[host->index].life : NULL;
+        if (seed != NULL && !seed->has_ended && cluster_of(seed) == cluster_of(other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A process that has never been a member cannot know of a cluster that it cannot reach. It may found
  * another, or help a node that lost a split to its majority. If it has founded `other` after the
  * founder's split, the founder cannot know of that either. */
@@ -67,7 +85,10 @@ static bool may_not_know(const life_t *founder, const life_t *other)
                                (!life->was_up || cluster_of(life) == cluster_of(founder) ||
                                 (is_other_new && cluster_of(life) == cluster_of(other))));
     }
-    return has_uninformed && record.hosts[founder->host].blind_until_ms > founder->began_ms;
+    /* A cluster without a seed is found only if its members can call. */
+    return has_uninformed && (record.hosts[founder->host].blind_until_ms > founder->began_ms ||
+                              (!has_seed(founder, other) &&
+                               record.hosts[other->host].blind_until_ms > founder->began_ms));
 }
 
 /* Members that stop count on no side. A minority that learns of it by gossip may win among the rest,
@@ -90,19 +111,7 @@ static bool has_majority_stopped(const life_t *founder)
 /* The seeds found a cluster when they have all waited together, so they cannot be part of the other. */
 static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
 {
-    const plan_t *plan = record.plan;
-    for (uint32_t i = 0; i < plan->seeds && plan->names != PLAN_NAMES_BALANCER; i++) {
-        const bool is_named =
-            plan->names == PLAN_NAMES_HOSTS || plan->names == PLAN_NAMES_SEEDS_DNS;
-        const trp_world_host_t *host = trp_world_host_at(
-            NULL, is_named ? trp_world_listed_ip(&trp_world.hosts[founder->host], i)
-                           : TRP_WORLD_FIRST_IP + i);
-        const life_t *seed = host != NULL ? record.hosts[host->index].life : NULL;
-        if (seed != NULL && !seed->has_ended && cluster_of(seed) == cluster_of(other)) {
-            return false;
-        }
-    }
-    return record_now() >= founder->began_ms + MEMBERSHIP_REFOUND_MS;
+    return !has_seed(founder, other) && record_now() >= founder->began_ms + MEMBERSHIP_REFOUND_MS;
 }
 
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
@@ -215,6 +224,7 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
     life->state = state;
     if (state == TROUPE_NODE_UP) {
         life->was_up = true;
+        record.hosts[life->host].knows_peers = record.plan->peers_file;
         record.hosts[life->host].has_been_member = true;
         record.hosts[life->host].remembers_split = false;
     }

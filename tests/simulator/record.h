@@ -76,6 +76,7 @@ typedef struct host {
     bool is_paused;
     bool is_lost;
     bool has_been_member;     /* Its present process. */
+    bool knows_peers;         /* From its peers file. */
     bool loses_files;         /* Before its next start. */
     uint64_t blind_until_ms;  /* Until then a fault may keep it from finding a cluster. */
     bool remembers_split;     /* It must remember a lost split. */

@@ -283,6 +283,7 @@ static void run_keep_process(uint32_t index)
     host_t *host = &record.hosts[index];
     if (!host->is_running && trp_plan_should_run(&run.player, index)) {
         host->has_been_member = false;
+        host->knows_peers = host->knows_peers && !host->loses_files;
         host->remembers_split =
             host->remembers_split && record.plan->peers_file && !host->loses_files;
         troupe_err_t err = troupe_sim_start(record.sim, index);
