@@ -319,11 +319,31 @@ def three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address():
             cluster.wait_for_cluster(pods[:2])
 
 
+def a_set_that_is_scaled_to_one_survives_a_restart_of_its_pod():
+    with network(5) as net, Fleet(3, Container) as fleet:
+        cluster, pods = Kubernetes(net, fleet.folder), fleet.nodes
+        with cluster.name_server():
+            for pod in pods:
+                cluster.start(pod, pod.index)
+                cluster.publish(pod)
+            uids = cluster.wait_for_cluster(pods)
+            for pod in reversed(pods[1:]):
+                pod.stop(cluster.spec["terminationGracePeriodSeconds"])
+                pod.record = ""
+                cluster.publish(pod)
+            assert cluster.wait_for_cluster(pods[:1]) == uids[:1]
+            pods[0].kill()
+            cluster.start(pods[0], SPARE)
+            cluster.publish(pods[0])
+            cluster.wait_for_cluster(pods[:1])
+
+
 CASES = [
     the_unit_is_valid_and_hardened,
     the_units_commands_start_and_reload_a_node_with_a_credential,
     the_images_command_runs_a_node_that_stops_as_process_1,
     three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address,
+    a_set_that_is_scaled_to_one_survives_a_restart_of_its_pod,
 ]
 
 if __name__ == "__main__":
