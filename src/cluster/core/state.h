@@ -202,6 +202,7 @@ typedef struct trp_split {
     uint64_t voted_for;    /* To whom this node has given its vote; 0: nobody. */
     uint64_t voted_until;  /* Raw. */
     uint64_t pair_note_at; /* When to warn of a cluster of two. 0: it is none; NEVER: done. */
+    uint64_t sought_at;    /* When the first seeker called during a blackout. */
 } trp_split_t;
 
 typedef struct trp_keep_all {

@@ -417,17 +417,22 @@ bool trp_detector_is_deaf(const trp_cluster_core_t *core)
 }
 
 /* When a blackout ends, the link's back-off would find the other members too late. */
+void trp_detector_dial_all(trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *other = core->members.items[i];
+        if (trp_member_is_live(other) && !trp_view_is_connected(core, other->uid)) {
+            trp_view_reach_out(core, other);
+        }
+    }
+}
+
 void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member)
 {
     if (core->detector.heard_at != 0 && trp_detector_is_deaf(core) &&
         core->totals.reachable_len < core->members.len) {
         core->detector.hears_since = core->time.now;
-        for (size_t i = 0; i < core->members.len; i++) {
-            trp_member_t *other = core->members.items[i];
-            if (trp_member_is_live(other) && !trp_view_is_connected(core, other->uid)) {
-                trp_view_reach_out(core, other);
-            }
-        }
+        trp_detector_dial_all(core);
     }
     member->heard_at = core->time.now;
     core->detector.heard_at = core->time.now;

@@ -27,6 +27,8 @@ void trp_detector_on_nack(trp_cluster_core_t *core, const trp_wire_t *wire);
 bool trp_detector_is_deaf(const trp_cluster_core_t *core);
 /* The member has sent something. */
 void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member);
+/* Dials the live members that have no link. */
+void trp_detector_dial_all(trp_cluster_core_t *core);
 
 /* The connection to a member stands: a ping that couldn't go out goes now. */
 void trp_detector_on_connected(trp_cluster_core_t *core, uint64_t uid);

@@ -17,6 +17,7 @@
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
 #include "cluster/membership/marks.h"
+#include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_set.h"
 
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
@@ -370,7 +371,8 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     }
     if (core->phase == TRP_PHASE_MEMBER) {
         if (core->self->state < TROUPE_MEMBER_LEAVING &&
-            (core->strategy == TRP_QUORUM_KEEP_ALL || join_reaches_voter(core))) {
+            (core->strategy == TRP_QUORUM_KEEP_ALL ||
+             (join_reaches_voter(core) && trp_split_brain_on_seeker(core)))) {
             join_admit(core, &seeker);
         }
         return;

@@ -361,6 +361,26 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
     return has_silent;
 }
 
+/* A node that waits out a blackout may have been downed. If seekers replaced the members that did so, it would win among
+ * the rest, and run its old entities. A seeker also shows that the network is back, so the members must answer soon. */
+bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
+{
+    bool wins = false;
+    if (core->strategy == TRP_QUORUM_DOWN_ALL || !split_brain_may_be_blackout(core) ||
+        (split_brain_wins(core, SPLIT_BRAIN_HOPED, &wins) == TROUPE_OK && wins)) {
+        return true;
+    }
+    if (core->split.sought_at <= core->detector.heard_at) {
+        core->split.sought_at = core->time.now;
+    }
+    if (core->time.now >= core->split.sought_at + core->timings.stable_after) {
+        split_brain_give_up(core);
+    } else {
+        trp_detector_dial_all(core);
+    }
+    return false;
+}
+
 static void split_brain_judge(trp_cluster_core_t *core)
 {
     bool wins = false;
