@@ -225,11 +225,16 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         if (TRP_UNLIKELY(message == NULL)) {
             continue;
         }
-        if ((message->flags & TRP_MESSAGE_TOPIC) == 0) {
-            if (TRP_UNLIKELY(channel_is_for_entity(message)) && i >= prefetched) {
+        troupe_actor_t *cell = (message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TOPIC)) == 0
+                                   ? trp_cell_find(d, message->target)
+                                   : NULL;
+        if (TRP_LIKELY(cell != NULL)) {
+            trp_mailbox_append(d, cell, message);
+        } else if ((message->flags & TRP_MESSAGE_TOPIC) == 0) {
+            if (i >= prefetched && channel_is_for_entity(message)) {
                 prefetched = channel_prefetch_entities(d, channel, i, len);
             }
-            trp_deliver(d, message);
+            trp_deliver_other(d, message);
         } else {
             const bool is_row = message->target == last && last != refused;
             last = message->target;
