@@ -69,7 +69,7 @@ fake step 'echo "${0##*/} full=${TROUPE_TEST_FULL:-0} seed=${TROUPE_TEST_SEED:-f
     'done' \
     'echo "7 passed, $failures failed"' \
     'exit $failures'
-for step in fakes/cmake fakes/ctest fakes/gcovr tree/scripts/{bench,bootstrap,check,test}; do
+for step in fakes/cmake fakes/ctest fakes/gcovr tree/scripts/{bench,bootstrap,check,demo,test}; do
     cp "$WORK/fakes/step" "$WORK/$step"
 done
 
@@ -85,7 +85,7 @@ ci 0 none run
 [ "${OUT##*$'\n'}" = "7 passed, 0 failed" ] || fail "the gate does not end with the line of scripts/test"
 has CALLS "ctest full=0 seed=fixed --test-dir build/asan"
 lacks CALLS "seed=42"
-for failing in 'test *' 'check *' 'bench *' 'cmake --build*' 'ctest *'; do
+for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build*' 'ctest *'; do
     ci 1 "$failing" run
 done
 
