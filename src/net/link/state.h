@@ -26,6 +26,7 @@
 #include "net/link/peer/peer_table.h"
 #include "net/link/send/frame.h"
 #include "net/link/socket/connection_slots.h"
+#include "net/link/socket/dial_queue.h"
 #include "net/link/socket/listener.h"
 #include "net/link/socket/names.h"
 #include "net/link/task_retry.h"
@@ -146,9 +147,8 @@ struct trp_link {
     trp_timer_t names_timer;
     trp_list_t dials;
     uint32_t dials_len;
-    uint64_t busy_until_ns;   /* Until then the host counts as short of processors. */
-    trp_list_t dials_waiting; /* Dials of peers that wait for a place in `attempts`. */
-    trp_list_t dials_failed;  /* The same, of peers whose last attempt has failed. */
+    uint64_t busy_until_ns;      /* Until then the host counts as short of processors. */
+    trp_dial_queue_t dial_queue; /* Dials of peers that wait for a place in `attempts`. */
     trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
     trp_timer_t pace_timer;
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */

@@ -72,8 +72,7 @@ void trp_outbound_init(trp_link_t *link, uint64_t seed)
     trp_link_names_init(&link->names, seed, outbound_warn_of_name, link);
     trp_timer_init(&link->names_timer, outbound_on_names_timer, NULL);
     trp_timer_init(&link->pace_timer, dial_on_pace, NULL);
-    trp_list_init(&link->dials_waiting);
-    trp_list_init(&link->dials_failed);
+    trp_dial_queue_init(&link->dial_queue);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -527,27 +526,6 @@ static trp_outbound_t **dial_find_place(trp_link_t *link)
     return NULL;
 }
 
-static bool dial_is_any_waiting(const trp_link_t *link)
-{
-    return !trp_list_is_empty(&link->dials_waiting) || !trp_list_is_empty(&link->dials_failed);
-}
-
-/* Peers that have failed go last, so that dead members delay no live one. The order of the others is random, so that
- * nodes which know the same members do not all dial the same one. */
-static trp_dial_t *dial_choose(trp_link_t *link)
-{
-    trp_node_link_t *next = trp_list_first(&link->dials_failed);
-    uint64_t best = 0;
-    TRP_LIST_FOREACH (at, &link->dials_waiting) {
-        const trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
-        uint64_t rank = (uint64_t)dial->is_urgent << 32 | (uint32_t)trp_random_next(&link->random);
-        next = rank >= best ? at : next;
-        best = rank >= best ? rank : best;
-    }
-    TRP_ASSERT(next != NULL);
-    return TRP_CONTAINER_OF(next, trp_dial_t, link);
-}
-
 static void dial_on_pace(trp_link_t *link, void *owner)
 {
     (void)owner;
@@ -555,8 +533,8 @@ static void dial_on_pace(trp_link_t *link, void *owner)
         link->now > link->pace_timer.timer.deadline_ns + trp_clock_from_ms(OUTBOUND_LATE_MS)) {
         link->busy_until_ns = link->now + trp_clock_from_ms(OUTBOUND_BUSY_MS);
     }
-    while (dial_is_any_waiting(link) && dial_find_place(link) != NULL) {
-        trp_dial_t *next = dial_choose(link);
+    while (trp_dial_queue_has_any(&link->dial_queue) && dial_find_place(link) != NULL) {
+        trp_dial_t *next = trp_dial_queue_next(&link->dial_queue, &link->random);
         trp_list_unlink(&next->link);
         next->is_urgent = false;
         if (trp_outbound_count_answers(link, dial_owner(next)) > 0) {
@@ -565,20 +543,14 @@ static void dial_on_pace(trp_link_t *link, void *owner)
             trp_dial_start(link, next);
         }
     }
-    if (dial_is_any_waiting(link)) {
+    if (trp_dial_queue_has_any(&link->dial_queue)) {
         trp_timer_set_aligned(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
     }
 }
 
 static void dial_wait(trp_link_t *link, trp_dial_t *dial)
 {
-    trp_list_t *list = dial->failing_ns != 0 ? &link->dials_failed : &link->dials_waiting;
-    if (dial->is_urgent) {
-        trp_list_unlink(&dial->link);
-        trp_list_push_front(list, &dial->link);
-    } else if (!trp_list_is_linked(&dial->link)) {
-        trp_list_push_back(list, &dial->link);
-    }
+    trp_dial_queue_add(&link->dial_queue, dial);
     if (!trp_timer_is_set(&link->pace_timer)) {
         trp_timer_set(link, &link->pace_timer, trp_clock_from_ms(OUTBOUND_PACE_POLL_MS));
     }
