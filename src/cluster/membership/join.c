@@ -44,6 +44,15 @@ static void join_set_alias(trp_cluster_core_t *core, trp_contact_t *contact)
     }
 }
 
+/* Finds out where the address leads now. A session with that node stays as it is. */
+static void join_dial_again(trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    trp_output_t output = {.kind = TRP_OUTPUT_RECHECK, .address = trp_strdup(contact->address)};
+    if (output.address != NULL) {
+        trp_outputs_push(&core->outputs, &output);
+    }
+}
+
 /* A seed that is not a node's own address may be a balancer, or a name that has moved on. */
 static void join_recheck(trp_cluster_core_t *core)
 {
@@ -55,10 +64,7 @@ static void join_recheck(trp_cluster_core_t *core)
         if (!contact->is_alias || !trp_contact_is_seed(contact)) {
             continue;
         }
-        trp_output_t output = {.kind = TRP_OUTPUT_RECHECK, .address = trp_strdup(contact->address)};
-        if (output.address != NULL) {
-            trp_outputs_push(&core->outputs, &output);
-        }
+        join_dial_again(core, contact);
         const uint64_t max = trp_clock_from_ms(
             core->phase == TRP_PHASE_SEEKING ? JOIN_RECHECK_SEEKER_MS : JOIN_RECHECK_MEMBER_MS);
         join->recheck_interval = trp_min(join->recheck_interval * 3 / 2, max);
@@ -196,9 +202,12 @@ static bool join_is_lost(const trp_cluster_core_t *core, const trp_contact_t *co
     if (member == NULL) {
         member = trp_members_find(&core->members, contact->alias_of); /* Under another name. */
     }
-    /* The link dials a member by its uid, and so would never find a new process at its address. */
+    /* The link dials a member by its uid, and so would never find a new process at its address. The connection to a
+     * machine that has vanished stands for longer than its successor waits before it founds. So the few members
+     * whose own probe has failed do not wait for its end. */
     return member == NULL || member->state >= TROUPE_MEMBER_DOWN ||
-           (member->reach != TRP_REACHABLE && !trp_view_is_connected(core, member->uid));
+           (member->reach != TRP_REACHABLE && (member->failed_incarnation == member->incarnation ||
+                                               !trp_view_is_connected(core, member->uid)));
 }
 
 /* A seed that no member is at may have been started anew, and must not form another cluster. */
@@ -211,8 +220,11 @@ static void join_look_for_seeds(trp_cluster_core_t *core)
         if (!join_is_lost(core, contact)) {
             continue;
         }
-        if (contact->uid != 0 && trp_members_find(&core->members, contact->uid) == NULL) {
+        const trp_member_t *member = trp_members_find(&core->members, contact->uid);
+        if (contact->uid != 0 && member == NULL) {
             trp_cluster_merge_announce(core, contact->uid);
+        } else if (member != NULL && trp_member_is_live(member)) {
+            join_dial_again(core, contact);
         } else {
             trp_view_connect(core, contact->address, 0);
         }
