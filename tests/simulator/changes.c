@@ -263,7 +263,7 @@ void changes_expect(uint32_t book, uint64_t seq, uint64_t value)
     const change_t *change = take_next(book);
     missing += change == NULL;
     if (record_check("outbox", change != NULL && (change->seq != seq || change->value != value),
-                     EXCUSE_NONE)) {
+                     database_may_miss_restore())) {
         record_fail("outbox", "the topic has event %u of book %u in place of %" PRIu64, change->seq,
                     book, seq);
     }
@@ -272,7 +272,7 @@ void changes_expect(uint32_t book, uint64_t seq, uint64_t value)
 const char *changes_divergence(void)
 {
     for (uint32_t book = 0; book < CHANGES_BOOKS; book++) {
-        if (record_check("outbox", take_next(book) != NULL, EXCUSE_NONE)) {
+        if (record_check("outbox", take_next(book) != NULL, database_may_miss_restore())) {
             record_fail("outbox", "the topic has an event that book %u has not stored", book);
         }
     }

@@ -7,6 +7,7 @@
 
 #define DATABASE_OPERATOR_MS 3000u /* Until a restart. */
 #define DATABASE_STOP_MS 3000u
+#define DATABASE_SLOW_MS 1000 /* With such a delay, a node no longer commits once a second. */
 
 static uint64_t noticed_ms[RECORD_LIVES_MAX];
 
@@ -113,6 +114,22 @@ excuse_t database_may_lose(void)
 {
     return excuse_either(database_copy_excuse(),
                          excuse_if(record.restored_ms != 0, EXCUSE_RESTORE));
+}
+
+excuse_t database_may_miss_restore(void)
+{
+    const trp_fault_t *restore = database_fault(TRP_FAULT_STORE_RESTORE);
+    for (uint32_t i = 0; i < record.plan->faults.len && record.restored_ms != 0; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        const bool holds_commits =
+            fault->kind == TRP_FAULT_STORE_OUTAGE ||
+            (fault->kind == TRP_FAULT_STORE_DELAY && fault->value >= DATABASE_SLOW_MS);
+        if (holds_commits && fault->at_ms <= restore->at_ms &&
+            fault->at_ms + fault->duration_ms >= record.restored_ms) {
+            return EXCUSE_RESTORE;
+        }
+    }
+    return EXCUSE_NONE;
 }
 
 /* ---- the operator ---------------------------------------------------------------------------- */

@@ -20,6 +20,8 @@ void database_on_begin(const trp_fault_t *fault);
 excuse_t database_may_use_copy(const life_t *life);
 /* Whether any life may have, or the database was restored: confirmed writes may then be missing. */
 excuse_t database_may_lose(void);
+/* A node may have committed nothing between the backup and the restore, and so goes on. */
+excuse_t database_may_miss_restore(void);
 
 /* Checks that the node has a reason if it has given its store up. True: the operator restarts it now. */
 bool database_must_restart(const trp_plan_player_t *player, uint32_t index);
