@@ -153,6 +153,7 @@ static void begin(bool is_paced)
     options.patience_ms = STAGE_PATIENCE_MS;
     REQUIRE_OK(troupe_audience_open(&lobby.stage.node, &options, &hall));
     REQUIRE_OK(troupe_node_spawn(&lobby.stage.node, &speaker_behavior, NULL, &speaker));
+    (void)stage_stats(&lobby.stage); /* So that every dispatcher sees `hall` and `speaker`. */
 }
 
 static troupe_audience_info_t hall_info(void)
