@@ -65,6 +65,7 @@ has OUT "shop."
 run 2 "$TROUPE" entities --keys "${AT[@]}"
 run 2 "$TROUPE" entities shop.orders 7 --delete "${AT[@]}"
 has ERR "confirm with --yes"
+run 2 "$TROUPE" entities shop.orders --delete --yes "${AT[@]}"
 run 0 "$TROUPE" entities shop.orders 7 --delete --yes --timeout 20000 "${AT[@]}"
 run 0 "$TROUPE" entities shop.orders 7 --show "${AT[@]}"
 lacks OUT "shop."
@@ -72,6 +73,15 @@ run 1 "$TROUPE" entities troupe.topics news --delete --yes --timeout 20000 "${AT
 has ERR "durable topics"
 kill -TERM "$SHOP"
 ended 0 "$SHOP"
+
+# ---- a node without the program's kinds
+start_node shop "--store.url=$WORK/shop.db"
+run 0 "$TROUPE" entities shop.orders --keys "${AT[@]}"
+has OUT 71
+run 1 "$TROUPE" entities shop.odrers --keys "${AT[@]}"
+has ERR "no such kind"
+kill -TERM "$PID"
+ended 0 "$PID"
 
 # ---- a newer schema
 python3 -c 'import sqlite3, sys

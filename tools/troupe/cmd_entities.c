@@ -62,6 +62,10 @@ static const char *entities_choose(const tool_args_t *args)
         tool_complain("entities: give a KIND, and only one of --keys, --show and --delete");
         return NULL;
     }
+    if (is_delete && args->len < 2) {
+        tool_complain("entities: --delete needs a KEY; that of a singleton is \"\"");
+        return NULL;
+    }
     if (is_delete && tool_flag(args, "yes") == NULL) {
         tool_complain(
             "entities: --delete removes the state, events and timers for good; confirm with --yes");

@@ -15,9 +15,9 @@ static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer
 {
     if (!atomic_exchange(&entities->is_store_refused, true)) {
         TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.refused",
-                "member=%s text=%s, so this node runs no durable kind; all nodes of a cluster need "
-                "the same PostgreSQL database",
-                peer != NULL ? peer->address : "", text);
+                "member=%s problem=%s text=%s", peer != NULL ? peer->address : "", text,
+                "this node runs no durable kind; all nodes of a cluster need the same PostgreSQL "
+                "database");
     }
 }
 

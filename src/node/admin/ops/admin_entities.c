@@ -121,13 +121,23 @@ static const char *entities_explain(troupe_err_t err)
 
 troupe_err_t trp_admin_stored(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
-    const troupe_entity_t entity = {entities_find(session->node, request->target),
+    /* The store may have a kind that no running node offers. Reading it needs only the id. */
+    troupe_kind_t unknown = {.entities = session->node->entities,
+                             .id = trp_shard_first_id(request->target, strlen(request->target))};
+    troupe_kind_t *kind = entities_find(session->node, request->target);
+    const troupe_entity_t entity = {kind != NULL ? kind : &unknown,
                                     {(const char *)request->key.data, request->key.size}};
     entities_walk_t walk = {session, request->limit != 0 ? request->limit : UINT32_MAX, TROUPE_OK};
     troupe_inbox_t *inbox = NULL;
     troupe_err_t err = TROUPE_OK;
-    if (entity.kind == NULL) {
+    if (kind == NULL &&
+        troupe_entity_list(troupe_entity(&unknown, NULL), request->timeout_ms, entities_on_row,
+                           &(entities_walk_t){.session = session}) == TROUPE_OK) {
         return trp_admin_refuse(session, TROUPE_ENOENT, "no such kind; see `troupe entities`");
+    }
+    if (kind == NULL && request->op == TRP_ADMIN_ENTITY_DELETE) {
+        return trp_admin_refuse(session, TROUPE_ENOENT,
+                                "deleting needs a node that offers the kind");
     }
     if (request->op == TRP_ADMIN_ENTITY_DELETE) {
         err = troupe_inbox_open(&session->node->base, NULL, &inbox);
