@@ -197,7 +197,8 @@ TROUPE_API troupe_err_t troupe_consumer_delete(troupe_node_t *node, const char *
 /* ---- the log --------------------------------------------------------------------------------- */
 
 /* Calls `fn` for the entries from `seq` (0: the oldest) to the present end, without a consumer. `timeout_ms` is for each
- * page. If `fn` returns TROUPE_EEND, the result is OK. Any other error of `fn` is returned. */
+ * page. If `fn` returns TROUPE_EEND, the result is OK. Any other error of `fn` is returned. EBODY: the next entry is
+ * missing from the store, or corrupt. */
 TROUPE_API troupe_err_t troupe_durable_read(troupe_node_t *node, const char *topic, uint64_t seq,
                                             uint32_t timeout_ms, troupe_entry_fn fn, void *context);
 /* The same for the topic's dead letters, which have numbers and times of their own. */
@@ -234,6 +235,7 @@ typedef struct troupe_durable_info {
     uint64_t age_max_ms; /* The limits of troupe_durable_retain. */
     uint64_t bytes_max;
     uint64_t consumers;
+    uint64_t unreadable_seq; /* An entry that a read has found missing or corrupt; 0: none. */
 } troupe_durable_info_t;
 
 /* Valid until the callback returns. Append only. */
@@ -264,7 +266,7 @@ TROUPE_API troupe_err_t troupe_durable_purge_dead(troupe_node_t *node, const cha
                                                   uint64_t seq, uint32_t timeout_ms);
 /* Turns the present dead letters of that consumer (NULL: of all) into new entries, each of which only its own consumer
  * gets. The other dead letters stay, under new numbers, and so do those of a deleted consumer. `timeout_ms` is for each
- * page. EFULL: the store is full. */
+ * page. The new entries count towards the size limit, so older ones may expire. EFULL: the store is full. */
 TROUPE_API troupe_err_t troupe_durable_resend(troupe_node_t *node, const char *topic,
                                               const char *consumer, uint32_t timeout_ms);
 /* Removes the entries, dead letters, consumers, ids and limits. A later use makes a new topic, whose numbers go on.

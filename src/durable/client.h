@@ -19,8 +19,9 @@ typedef struct trp_durable_client {
     troupe_node_t *node;
     troupe_kind_t *kind;
     troupe_type_t type;
-    uint64_t id;     /* Random, and not 0. */
-    uint32_t misses; /* Requests in a row that got no answer. */
+    uint64_t id;       /* Random, and not 0. */
+    uint32_t misses;   /* Requests in a row that got no answer. */
+    bool ends_if_full; /* Of a producer: it does not wait for room in the store. */
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
 } trp_durable_client_t;
 

@@ -117,7 +117,8 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
     }
     if (err != TROUPE_OK) {
         /* A topic of release 0.2 refuses ids. They wait until it runs on a newer node. */
-        bool is_final = err == TROUPE_EBODY || (err == TROUPE_EPROTOCOL && !producer->has_ids);
+        bool is_final = err == TROUPE_EBODY || (err == TROUPE_EPROTOCOL && !producer->has_ids) ||
+                        (err == TROUPE_EFULL && producer->client.ends_if_full);
         producer->has_retried = true;
         producer->error = is_final ? err : producer->error;
         if (is_final || trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
@@ -151,6 +152,7 @@ static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void 
     trp_buf_init(&producer->entries, PRODUCER_QUEUE_SIZE_MAX);
     trp_buf_init(&producer->senders, PRODUCER_QUEUE_SIZE_MAX);
     troupe_err_t err = trp_durable_client_init(&producer->client, client->node, client->topic);
+    producer->client.ends_if_full = client->ends_if_full;
     return err == TROUPE_OK ? trp_durable_note_producer(client->node, self->id, client->topic)
                             : err;
 }
@@ -387,8 +389,8 @@ uint64_t troupe_producer_seq(const troupe_reply_t *reply)
 
 /* ---- for threads ----------------------------------------------------------------------------- */
 
-troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
-                                  troupe_producer_t **ret_producer)
+troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
+                               bool ends_if_full, troupe_producer_t **ret_producer)
 {
     if (ret_producer == NULL || window > TROUPE_PRODUCER_WINDOW_MAX) {
         return TROUPE_EINVAL;
@@ -402,6 +404,7 @@ troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32
     trp_buf_init(&producer->scratch, TRP_DURABLE_FRAME_SIZE_MAX);
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(producer->client);
     troupe_err_t err = trp_durable_client_init(&producer->client, node, topic);
+    producer->client.ends_if_full = ends_if_full;
     err = err == TROUPE_OK ? trp_durable_client_open(&producer->client, &producer->inbox) : err;
     err = err == TROUPE_OK ? troupe_port_open(node, &producer->port) : err;
     err = err == TROUPE_OK ? troupe_node_spawn(node, &producer_behavior, &spawn, &producer->actor)
@@ -412,6 +415,12 @@ troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32
     }
     *ret_producer = producer;
     return TROUPE_OK;
+}
+
+troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
+                                  troupe_producer_t **ret_producer)
+{
+    return trp_producer_open(node, topic, window, false, ret_producer);
 }
 
 void troupe_producer_close(troupe_producer_t **producer)

@@ -24,4 +24,8 @@ struct troupe_producer {
     trp_buf_t scratch;
 };
 
+/* As troupe_producer_open. With `ends_if_full`, a full store stops the producer with EFULL. */
+troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
+                               bool ends_if_full, troupe_producer_t **ret_producer);
+
 #endif

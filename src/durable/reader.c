@@ -175,9 +175,9 @@ static troupe_err_t reader_describe(reader_t *reader, troupe_node_t *node, const
 {
     trp_durable_entry_t entry;
     uint64_t *const numbers[TRP_DURABLE_TOPIC_NUMBERS] = {
-        &info->last_seq,      &info->entries,      &info->bytes,
-        &info->dead_last_seq, &info->dead_letters, &info->dead_bytes,
-        &info->age_max_ms,    &info->bytes_max,    &info->consumers};
+        &info->last_seq,     &info->entries,       &info->bytes,      &info->dead_last_seq,
+        &info->dead_letters, &info->dead_bytes,    &info->age_max_ms, &info->bytes_max,
+        &info->consumers,    &info->unreadable_seq};
     troupe_err_t err = reader_open(reader, node, topic, timeout_ms);
     err = err == TROUPE_OK ? reader_call(reader, &(trp_durable_frame_t){.op = TRP_DURABLE_INFO})
                            : err;

@@ -114,7 +114,7 @@ typedef struct trp_durable_extras {
 } trp_durable_extras_t;
 
 /* The numbers of an answer to INFO: of the topic, and of each consumer. */
-#define TRP_DURABLE_TOPIC_NUMBERS 9u
+#define TRP_DURABLE_TOPIC_NUMBERS 10u
 #define TRP_DURABLE_CONSUMER_NUMBERS 9u
 
 /* Registers the type of frames, or finds it. The errors of troupe_type_register. */

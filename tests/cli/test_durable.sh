@@ -45,8 +45,8 @@ durable 0 orders read --seq 2 --count 2
 has OUT $'2: milk\n3: rice'
 lacks OUT salt
 durable 0 orders dead
-durable 0 orders resend
-for action in purge purge-dead delete "retain --age 7d" "seek --consumer audit --seq end"; do
+durable 0 orders resend --yes
+for action in resend purge purge-dead delete "retain --age 7d" "seek --consumer audit --seq end"; do
     # shellcheck disable=SC2086 # The action has its flags.
     durable 2 orders $action
     has ERR "confirm with --yes"
@@ -87,11 +87,42 @@ run 1 "$TROUPE" pub "${at[@]}" --durable "$(printf 'x%.0s' {1..256})" tea
 has ERR "1 to 255 bytes"
 run 1 "$TROUPE" sub "${at[@]}" --consumer billing --pattern 'orders.*'
 has ERR "no patterns"
+run 1 bash -c '"$@" >/dev/full' - "$TROUPE" sub "${at[@]}" --consumer full --count 1 large
+has ERR "standard output"
+
+# A missing row stops only those who need it.
+seq 4 | "$TROUPE" pub "${at[@]}" --durable --lines gap >/dev/null
+run 0 sqlite3 "$WORK/store.db" '.timeout 20000' "DELETE FROM troupe_log WHERE key = CAST('gap' AS BLOB) AND seq IN (2, 4)"
+run 0 "$TROUPE" sub "${at[@]}" --consumer billing --count 1 gap
+run 4 "$TROUPE" sub "${at[@]}" --consumer billing --timeout 100 gap
+wait_line "$WORK/a.log" "entry.unreadable topic=gap seq=2"
+durable 0
+has OUT "entry 2 is missing"
+durable 1 gap read
+has OUT "1: 1"
+has ERR "missing"
+durable 0 gap purge --seq 2 --yes
+run 0 "$TROUPE" sub "${at[@]}" --consumer billing --count 1 gap
+has OUT "gap: 3"
+durable 0 gap purge --seq 3 --yes
+durable 1 gap read
+durable 0 gap purge --yes
+durable 0
+lacks OUT missing
+run 1 grep entity.failed "$WORK/a.log"
+
+# The database goes back.
+run 0 sqlite3 "$WORK/store.db" '.timeout 20000' "UPDATE troupe_writers SET turn = 1"
+wait_line "$WORK/a.log" store.commits_lost
+durable 1
+has ERR "lost commits"
 kill -TERM "$PID"
 ended 0 "$PID"
 
 start_node b
 run 4 "$TROUPE" pub --socket "$WORK/b.sock" --durable --timeout 100 orders tea
 has ERR "store.url"
+run 4 "$TROUPE" durable --socket "$WORK/b.sock" --timeout 100 orders
+lacks ERR commit
 
 finish

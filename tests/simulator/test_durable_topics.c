@@ -493,6 +493,61 @@ static void a_full_store_is_read_and_trimmed_while_a_producer_waits(void)
     troupe_sim_destroy(&sim);
 }
 
+/* Sends an entry that reaches the topic while the worker waits. */
+static troupe_err_t send_late(const troupe_entry_t *entry TRP_UNUSED, void *producer)
+{
+    CHECK_OK(troupe_sim_store_full(sim, true));
+    send_values(producer, 2, 2);
+    return TROUPE_OK;
+}
+
+static void a_publish_that_finds_no_room_ends_no_worker(void)
+{
+    troupe_node_t *node = begin(21);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 10000, send_late, producer), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_sim_store_full(sim, false));
+    consume(node, 2, 2);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
+static troupe_err_t work_beside_another(const troupe_entry_t *entry TRP_UNUSED, void *node)
+{
+    spawn_worker(node);
+    troupe_sim_sleep(sim, 20000);
+    return TROUPE_EEND;
+}
+
+static void retries_on_a_full_store_take_no_entry_from_its_worker(void)
+{
+    troupe_node_t *node = begin(22);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_OK(send_late(NULL, producer));
+    troupe_sim_sleep(sim, 500);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, work_beside_another, node));
+    CHECK_EQ_U64(seen.len, 0);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
+static void an_entry_in_memory_expires_too(void)
+{
+    troupe_node_t *node = begin(23);
+    publish(node, 1, 4);
+    consume(node, 1, 1);
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 1000, 0, PATIENCE_MS));
+    troupe_sim_sleep(sim, 5000);
+    publish(node, 5, 5);
+    consume(node, 5, 5);
+    CHECK_EQ_U64(seen.missed, 3);
+    troupe_sim_destroy(&sim);
+}
+
 /* Many producers keep the writer's queue long, and a slow store drains it by about 1 MiB a commit. */
 static void retention_keeps_up_with_many_producers(void)
 {
@@ -616,6 +671,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(a_verdict_from_before_a_restore_skips_no_new_entry),
     CHECK_CASE(a_full_store_is_read_and_trimmed_while_a_producer_waits),
+    CHECK_CASE(a_publish_that_finds_no_room_ends_no_worker),
+    CHECK_CASE(retries_on_a_full_store_take_no_entry_from_its_worker),
+    CHECK_CASE(an_entry_in_memory_expires_too),
     CHECK_CASE(retention_keeps_up_with_many_producers),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
     CHECK_CASE(a_producer_reports_a_corrupt_topic),

@@ -27,7 +27,8 @@ typedef struct durable_action {
 static const durable_action_t durable_actions[] = {
     {"read", "seq count", "", NULL},
     {"dead", "seq count", "", NULL},
-    {"resend", "consumer", "", NULL},
+    {"resend", "consumer", "",
+     "Append the dead letters, which under a size limit can push unread entries out of"},
     {"seek", "consumer seq", "consumer seq", "Move this consumer of"},
     {"retain", "age size", "", "Replace both limits, and remove what exceeds them, in"},
     {"purge", "seq", "", "Remove entries of"},

@@ -259,7 +259,7 @@ const tool_command_t tool_commands[] = {
     {"durable", "[TOPIC [ACTION]]", "durable topics, their consumers and dead letters",
      "Lists the topics, or shows one with its consumers. The actions read and dead print entries\n"
      "and dead letters. resend gives dead letters to their consumers again. seek, retain, purge,\n"
-     "purge-dead and delete ask first. retain sets both limits.\n",
+     "purge-dead, delete and resend ask first. retain sets both limits.\n",
      0, 2, tool_durable_flags, false, false, tool_run_durable},
     {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
      false, false, tool_run_leave},

@@ -119,6 +119,8 @@ static tool_exit_t main_finish(tool_exit_t code)
         if (errno != EPIPE) {
             tool_complain("standard output can't be written: %s", trp_text_of_errno(errno));
         }
+    } else if (!is_written && lseek(STDOUT_FILENO, 0, SEEK_CUR) >= 0) { /* It is no pipe. */
+        tool_complain("standard output can't be written");
     }
     return is_written || code != TOOL_OK ? code : TOOL_FAILED;
 }

@@ -18,6 +18,7 @@
 #define CURSOR_WAITERS_MAX 1024u
 #define CURSOR_LOADED_SIZE_MAX ((size_t)4 * 1024 * 1024)
 #define CURSOR_DOUBLINGS_MAX 6u
+#define CURSOR_REREAD_NS TRP_NS_PER_S
 #define CURSOR_WAKE_TIMER 1u
 #define CURSOR_LOOK_NS                                                                             \
     (100 * TRP_NS_PER_MS) /* For workers whose node is down, and for room in the store. */
@@ -38,8 +39,10 @@ typedef struct cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
-    bool has_worker;  /* Since the load. Until then it keeps no entries in memory. */
-    uint64_t reading; /* The first entry of the page that is being read; 0: none. */
+    bool has_worker;     /* Since the load. Until then it keeps no entries in memory. */
+    uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
+    uint64_t unreadable; /* This entry is not read again */
+    uint64_t reread_ns;  /* before this time. */
     trp_list_t waiters;
     uint32_t waiters_len;
     trp_durable_gauge_t gauge; /* Has the name. */
@@ -206,7 +209,6 @@ static troupe_err_t cursor_take_page(troupe_actor_t *self, void *state, trp_view
     trp_durable_topic_t *topic = state;
     trp_durable_entry_t entry;
     cursor_t *cursor = NULL;
-    (void)self;
     (void)is_full;
     TRP_LIST_FOREACH (link, &topic->cursors) {
         cursor = CURSOR_OF(link)->id == (uintptr_t)context ? CURSOR_OF(link) : cursor;
@@ -217,7 +219,10 @@ static troupe_err_t cursor_take_page(troupe_actor_t *self, void *state, trp_view
     const uint64_t expired = topic->entries.expired;
     bool has_entry = trp_durable_log_take(&rows, &entry);
     bool has_hole = cursor->reading > expired && (!has_entry || entry.seq != cursor->reading);
-    troupe_err_t err = has_hole ? TROUPE_EBODY : TROUPE_OK;
+    troupe_err_t err = TROUPE_OK;
+    trp_durable_log_note_read(topic, cursor->reading, !has_hole);
+    cursor->unreadable = has_hole ? cursor->reading : 0;
+    cursor->reread_ns = troupe_now(self) + CURSOR_REREAD_NS;
     trp_window_skip(&cursor->window, expired);
     for (; err == TROUPE_OK && has_entry; has_entry = trp_durable_log_take(&rows, &entry)) {
         err = cursor_load(cursor, &entry);
@@ -259,16 +264,19 @@ static troupe_err_t cursor_fill(trp_durable_topic_t *topic, cursor_t *cursor)
 {
     const size_t loaded_size = trp_min(cursor->window.loaded_size, CURSOR_LOADED_SIZE_MAX - 1);
     uint64_t len = 0;
-    if (cursor->reading != 0 || (cursor->reading = cursor_plan_read(topic, cursor, &len)) == 0) {
+    const uint64_t first = cursor->reading == 0 ? cursor_plan_read(topic, cursor, &len) : 0;
+    if (first == 0 ||
+        (first == cursor->unreadable && troupe_now(topic->self) < cursor->reread_ns)) {
         return TROUPE_OK;
     }
+    cursor->reading = first;
     const troupe_store_query_t query = {
         TROUPE_STORE_LOG,
         {.key = troupe_entity_self(topic->self).key, .seq = cursor->reading},
         (uint32_t)len,
         (uint32_t)(CURSOR_LOADED_SIZE_MAX - loaded_size)};
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): the context is a number, and is never followed. */
-    return trp_journal_read(topic->self, &query, cursor_take_page, (void *)cursor->id);
+    return trp_journal_read_partly(topic->self, &query, cursor_take_page, (void *)cursor->id);
 }
 
 troupe_err_t trp_durable_cursors_offer(trp_durable_topic_t *topic, const trp_durable_entry_t *entry)
@@ -699,6 +707,17 @@ bool trp_durable_cursors_lag(const trp_durable_topic_t *topic)
         has_lag |= cursor_lag(topic, CURSOR_OF(link)) > 0;
     }
     return has_lag;
+}
+
+bool trp_durable_cursors_are_busy(const trp_durable_topic_t *topic)
+{
+    bool is_busy = false;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        TRP_WINDOW_FOREACH (slot, &CURSOR_OF(link)->window) {
+            is_busy |= slot->worker != 0;
+        }
+    }
+    return is_busy;
 }
 
 troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)

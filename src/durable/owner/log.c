@@ -5,9 +5,11 @@
 
 #include "durable/owner/log.h"
 
+#include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "base/text.h"
 #include "entity/fence/rows.h"
 #include "entity/state/journal.h"
 
@@ -235,8 +237,8 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
     }
     if (log->counted < log->last) {
         log_count_page(log, rows);
-    } else if (rows.size == 0) { /* The state counts rows that the log lacks. */
-        return TROUPE_EBODY;
+    } else if (rows.size == 0) { /* Missing rows expire with the next one that exists. */
+        is_kept = true;
     } else {
         is_kept = log_expire_page(topic, log, rows, &age_ms);
         err = trp_durable_log_write_trim(topic, log);
@@ -393,13 +395,55 @@ troupe_err_t trp_durable_log_ask(trp_durable_topic_t *topic, const trp_durable_f
                                         {.key = log_key(topic, log->is_dead, key), .seq = seq},
                                         len,
                                         TRP_DURABLE_BATCH_SIZE};
-    return trp_journal_read(topic->self, &query, log_on_page, read);
+    return (log->is_dead ? trp_journal_read : trp_journal_read_partly)(topic->self, &query,
+                                                                       log_on_page, read);
+}
+
+void trp_durable_log_note_read(trp_durable_topic_t *topic, uint64_t seq, bool is_found)
+{
+    char text[TRP_LOG_TEXT_SIZE_MAX / 2];
+    trp_dispatcher_t *d = topic->self->dispatcher;
+    const trp_view_t name = topic->gauge.topic;
+    if (is_found) {
+        topic->unreadable = topic->unreadable == seq ? 0 : topic->unreadable;
+        return;
+    }
+    topic->unreadable = seq;
+    TRP_LOG_LIMITED(d->runtime->log, &topic->log_limit, d->now, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR,
+                    "entry.unreadable", "topic=%s seq=%llu",
+                    trp_text_escape(text, sizeof(text), name.data, name.size),
+                    (unsigned long long)seq);
+}
+
+/* Ends a page of entries before one that is missing, but has not expired. False: that is the first. */
+static bool log_cut_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
+                         trp_view_t *rows)
+{
+    uint64_t next = trp_max(read->frame.seq, topic->entries.expired + 1);
+    trp_durable_entry_t entry;
+    size_t size = 0;
+    for (trp_view_t rest = *rows; trp_durable_log_take(&rest, &entry) && entry.seq <= next;) {
+        trp_durable_log_note_read(topic, entry.seq, true);
+        next += entry.seq == next;
+        size = rows->size - rest.size;
+    }
+    rows->size = size;
+    if (size > 0 || next > read->last) {
+        return true;
+    }
+    trp_durable_log_note_read(topic, next, false);
+    return false;
 }
 
 static troupe_err_t log_read_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
                                   trp_view_t rows)
 {
     trp_durable_entry_t entry;
+    if (read->frame.op == TRP_DURABLE_READ && !log_cut_page(topic, read, &rows) &&
+        trp_id_is_ask(read->asker.id)) {
+        trp_ask_reply_fail(topic->self->dispatcher, read->asker, TROUPE_EBODY);
+        return TROUPE_OK;
+    }
     troupe_err_t err = trp_durable_answer_begin(topic, read->last);
     while (err == TROUPE_OK && topic->out.size < TRP_DURABLE_BATCH_SIZE &&
            trp_durable_log_take(&rows, &entry)) {

@@ -63,7 +63,8 @@ typedef struct trp_durable_topic {
     trp_buf_t
         bad_cells; /* Rows that remove them. While there are any, the topic can only be deleted. */
 
-    trp_list_t reads; /* That wait for their page. */
+    uint64_t unreadable; /* The entry that a read has last failed to find; 0: none. */
+    trp_list_t reads;    /* That wait for their page. */
     uint32_t reads_len;
     trp_list_t marks; /* Of producers. */
     trp_map_t marks_by_id;
@@ -147,6 +148,8 @@ struct trp_durable_read {
 /* Reads `len` rows from `seq` on for the request that is being handled, or fails that with EBUSY. */
 troupe_err_t trp_durable_log_ask(trp_durable_topic_t *topic, const trp_durable_frame_t *frame,
                                  uint64_t seq, uint32_t len, trp_durable_read_fn fn);
+/* Records whether the store gave an entry that the topic must have, and logs it if not. */
+void trp_durable_log_note_read(trp_durable_topic_t *topic, uint64_t seq, bool is_found);
 /* Answers a READ or a READ_DEAD. */
 troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_frame_t *frame);
 

@@ -205,17 +205,39 @@ static troupe_err_t topic_confirm(trp_durable_topic_t *topic, const topic_mark_t
     return err;
 }
 
+/* Only a write can find out whether the store has room again. If it has none, the topic is loaded anew, and delivers
+ * again what workers hold. So these first get the time to finish. */
+static bool topic_lacks_room(const trp_durable_topic_t *topic)
+{
+    return trp_journal_is_full(topic->self) ||
+           (trp_journal_was_full(topic->self, trp_clock_from_ms(TRP_DURABLE_ACK_TIMEOUT_MS)) &&
+            trp_durable_cursors_are_busy(topic));
+}
+
+/* A rejected write would fail the topic, and with it the retention that can make room. The sender tries again. */
+static troupe_err_t topic_refuse_full(trp_durable_topic_t *topic)
+{
+    trp_durable_log_t *log = &topic->entries;
+    (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
+    return trp_durable_log_is_too_big(topic, log) && log->trim_len == 0
+               ? trp_durable_log_trim(topic, log)
+               : TROUPE_OK;
+}
+
 static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
 {
     const uint64_t now_ms = trp_clock_wall_ms();
     topic_mark_t *mark = topic_find_mark(topic, frame->id);
+    if ((mark == NULL || frame->seq > mark->batch) && topic_lacks_room(topic)) {
+        return topic_refuse_full(topic);
+    }
     bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
     troupe_err_t err = must_sweep ? topic_sweep_marks(topic, now_ms) : TROUPE_OK;
     if (err != TROUPE_OK) {
         return err;
     }
     if (mark == NULL && topic->marks_by_id.len >= TOPIC_MARKS_MAX) {
-        (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
+        (void)!troupe_reply_error(topic->self, TROUPE_EBUSY);
         return TROUPE_OK;
     }
     mark = mark != NULL ? mark : topic_add_mark(topic, frame->id);
@@ -227,16 +249,6 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
     err = is_new ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
     err = err == TROUPE_OK ? topic_confirm(topic, mark, frame) : err;
     return err == TROUPE_OK && is_new ? topic_finish(topic) : err;
-}
-
-/* A rejected write would fail the topic, and with it the retention that can make room. The sender tries again. */
-static troupe_err_t topic_refuse_full(trp_durable_topic_t *topic)
-{
-    trp_durable_log_t *log = &topic->entries;
-    (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
-    return trp_durable_log_is_too_big(topic, log) && log->trim_len == 0
-               ? trp_durable_log_trim(topic, log)
-               : TROUPE_OK;
 }
 
 /* ---- the outbox ------------------------------------------------------------------------------ */
@@ -300,7 +312,7 @@ static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_vie
     troupe_err_t err = TROUPE_OK;
     (void)context;
     topic->is_reading_outbox = false;
-    if (trp_journal_is_full(self)) { /* The next sweep comes back. */
+    if (topic_lacks_room(topic)) { /* The next sweep comes back. */
         return TROUPE_OK;
     }
     while (err == TROUPE_OK && written->size < TOPIC_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell)) {
@@ -366,15 +378,17 @@ static troupe_err_t topic_describe(trp_durable_topic_t *topic)
 {
     const trp_durable_log_t *entries = &topic->entries;
     const trp_durable_log_t *dead = &topic->dead;
-    const uint64_t numbers[TRP_DURABLE_TOPIC_NUMBERS] = {entries->last,
-                                                         entries->last - entries->expired,
-                                                         entries->size,
-                                                         dead->last,
-                                                         dead->last - dead->expired,
-                                                         dead->size,
-                                                         topic->age_max_ms,
-                                                         topic->size_max,
-                                                         topic->cursors_len};
+    const uint64_t numbers[TRP_DURABLE_TOPIC_NUMBERS] = {
+        entries->last,
+        entries->last - entries->expired,
+        entries->size,
+        dead->last,
+        dead->last - dead->expired,
+        dead->size,
+        topic->age_max_ms,
+        topic->size_max,
+        topic->cursors_len,
+        topic->unreadable > entries->expired ? topic->unreadable : 0};
     if (entries->last == topic->deleted_last && topic->cursors_len == 0 && topic->age_max_ms == 0 &&
         topic->size_max == 0) {
         (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);
@@ -536,11 +550,10 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
 {
     trp_durable_log_t *log =
         (frame->flags & TRP_DURABLE_DEAD) != 0 ? &topic->dead : &topic->entries;
-    const bool is_full = trp_journal_is_full(topic->self);
     switch (frame->op) {
     case TRP_DURABLE_PUBLISH:
     case TRP_DURABLE_PUBLISH_IDS:
-        return is_full ? topic_refuse_full(topic) : topic_publish(topic, frame);
+        return topic_publish(topic, frame);
     case TRP_DURABLE_OUTBOX:
         return topic_read_outbox(topic);
     case TRP_DURABLE_FORGET:
@@ -565,7 +578,7 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
     case TRP_DURABLE_PURGE:
         return topic_purge(topic, log, frame->seq);
     case TRP_DURABLE_RESEND:
-        return is_full ? topic_refuse_full(topic) : topic_resend(topic, frame);
+        return topic_lacks_room(topic) ? topic_refuse_full(topic) : topic_resend(topic, frame);
     case TRP_DURABLE_REMOVE:
         return topic_remove(topic, frame->seq);
     default:
@@ -623,7 +636,8 @@ static const troupe_behavior_t topic_behavior = {
 
 troupe_err_t trp_durable_offer(troupe_node_t *node)
 {
-    const trp_kind_extension_t extension = {.on_cell = topic_on_cell, .has_side_key = true};
+    const trp_kind_extension_t extension = {
+        .on_cell = topic_on_cell, .has_side_key = true, .hides_full = true};
     troupe_type_t type;
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(type);
     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;

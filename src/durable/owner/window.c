@@ -110,8 +110,8 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
     TRP_WINDOW_FOREACH (slot, window) {
         if (slot->seq > expired) {
             next = trp_min(next, slot->seq);
-        } else if (slot->entry == NULL) {
-            slot->is_done = true;
+        } else if (slot->entry == NULL || (slot->worker == 0 && !slot->is_doomed)) {
+            trp_window_finish(window, slot);
             missed++;
         }
     }

@@ -83,7 +83,7 @@ void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
 /* Follow it with trp_window_compact. */
 void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot);
 void trp_window_compact(trp_window_t *window);
-/* Counts the entries up to `expired` as missed, unless they are loaded. */
+/* Counts the entries up to `expired` as missed, but for loaded ones that a worker holds or has given up. */
 void trp_window_skip(trp_window_t *window, uint64_t expired);
 
 /* Writes the cells if the window has changed, or removes them if it is NULL. `name` is the consumer's. */

@@ -50,10 +50,16 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
     return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
 }
 
-bool trp_journal_is_full(const troupe_actor_t *self)
+bool trp_journal_was_full(const troupe_actor_t *self, uint64_t span_ns)
 {
     const trp_dispatcher_t *d = self->dispatcher;
-    return d->now < atomic_load(&trp_local_of(d)->entities->store.no_room_until);
+    const uint64_t until = atomic_load(&trp_local_of(d)->entities->store.no_room_until);
+    return until != 0 && d->now < until + span_ns;
+}
+
+bool trp_journal_is_full(const troupe_actor_t *self)
+{
+    return trp_journal_was_full(self, 0);
 }
 
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
@@ -180,8 +186,15 @@ static void journal_on_page(trp_dispatcher_t *d, trp_read_t *read)
     trp_read_destroy(read);
 }
 
-troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
-                              trp_journal_page_fn fn, void *context)
+static void journal_on_part(trp_dispatcher_t *d, trp_read_t *read)
+{
+    read->error =
+        read->error == TROUPE_EBODY || read->error == TROUPE_ESYSTEM ? TROUPE_OK : read->error;
+    journal_on_page(d, read);
+}
+
+static troupe_err_t journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
+                                 bool may_end_early, trp_journal_page_fn fn, void *context)
 {
     const trp_entity_t *entity = trp_entity_of(self);
     troupe_kind_t *kind = trp_entity_config(entity)->kind;
@@ -192,11 +205,23 @@ troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *
     if (query->from.shard != TRP_STORE_OUTBOX_SHARD) {
         read->query.from.shard = kind->id + entity->shard->number;
     }
-    read->done = journal_on_page;
+    read->done = may_end_early ? journal_on_part : journal_on_page;
     read->owner = self->id;
     read->fn = (void (*)(void))fn;
     read->context = context;
     trp_list_push_back(&trp_local_of(self->dispatcher)->reads, &read->link);
     trp_activation_request_settle(self->dispatcher);
     return TROUPE_OK;
+}
+
+troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
+                              trp_journal_page_fn fn, void *context)
+{
+    return journal_read(self, query, false, fn, context);
+}
+
+troupe_err_t trp_journal_read_partly(troupe_actor_t *self, const troupe_store_query_t *query,
+                                     trp_journal_page_fn fn, void *context)
+{
+    return journal_read(self, query, true, fn, context);
 }

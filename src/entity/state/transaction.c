@@ -160,6 +160,16 @@ static void transaction_fail_inside(troupe_actor_t *self, void *rejection)
     trp_fail(self->dispatcher, self, trp_rejection_error(*(const uint64_t *)rejection));
 }
 
+/* One commit of a topic answers a producer and workers. For a worker, EFULL would mean a limit, and end it. */
+static troupe_err_t transaction_reason(const trp_local_t *local, uint64_t owner, uint64_t rejection)
+{
+    const troupe_actor_t *cell = trp_cell_find(local->d, owner);
+    const troupe_err_t err = trp_rejection_error(rejection);
+    const bool hides_full =
+        cell != NULL && trp_entity_config(trp_entity_of(cell))->extension.hides_full;
+    return err == TROUPE_EFULL && hides_full ? TROUPE_EFAILED : err;
+}
+
 /* The store has refused writes. Their askers get the reason, and those of the entity's later callbacks get EFAILED. */
 static void transaction_reject(trp_local_t *local)
 {
@@ -179,7 +189,7 @@ static void transaction_reject(trp_local_t *local)
         transaction_drop(local->d, message,
                          trp_rejection_covers(*rejection, words[1] - 1)
                              ? TROUPE_EFAILED
-                             : trp_rejection_error(*rejection));
+                             : transaction_reason(local, words[2], *rejection));
     }
     TRP_MAP_FOREACH(entry, &rejections)
     {

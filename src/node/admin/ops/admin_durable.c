@@ -6,7 +6,8 @@
 #include <troupe/entity.h>
 
 #include "base/clock.h"
-#include "durable/wire.h"
+#include "base/text.h"
+#include "durable/producer.h"
 #include "node/admin/admin_frame.h"
 #include "node/admin/ops/admin_ops.h"
 
@@ -21,6 +22,20 @@ typedef struct durable_sub {
     troupe_err_t error; /* Of the connection. */
 } durable_sub_t;
 
+/* Names the problem of this node's store, if it has one. */
+static troupe_err_t durable_refuse_unanswered(trp_admin_session_t *session, troupe_err_t err,
+                                              const char *what)
+{
+    char text[2 * TROUPE_STORE_PROBLEM_SIZE];
+    troupe_store_info_t store = {.size = sizeof(store)};
+    const bool has_store = troupe_store_info(&session->node->base, &store) == TROUPE_OK;
+    trp_text_format(text, sizeof(text), "%s; %s", what,
+                    !has_store ? "check that a node has store.url, and that its store is available"
+                    : store.problem[0] != '\0' ? store.problem
+                                               : "see `troupe entities`");
+    return trp_admin_refuse(session, err, text);
+}
+
 static troupe_err_t durable_refuse(trp_admin_session_t *session, troupe_err_t err)
 {
     const char *text = NULL;
@@ -33,10 +48,24 @@ static troupe_err_t durable_refuse(trp_admin_session_t *session, troupe_err_t er
     } else if (err == TROUPE_EVERSION) {
         text = "the topic runs on a node of release 0.2, which cannot do that";
     } else if (err == TROUPE_ETIMEOUT) {
-        text = "the commit was not confirmed in time, and may still happen; check that a node has "
-               "store.url, and that its store is available";
+        return durable_refuse_unanswered(
+            session, err, "the topic did not answer in time, and may still get the request");
+    } else if (err == TROUPE_EBODY) {
+        text = "a row of the topic is missing or corrupt; see `troupe durable`";
     }
     return trp_admin_is_over(err) ? err : trp_admin_refuse(session, err, text);
+}
+
+/* For a request that adds entries. */
+static troupe_err_t durable_refuse_write(trp_admin_session_t *session, troupe_err_t err)
+{
+    if (err == TROUPE_EFULL) {
+        return trp_admin_refuse(session, err, "the store is full; free its disk, or purge a topic");
+    }
+    return err == TROUPE_ETIMEOUT
+               ? durable_refuse_unanswered(
+                     session, err, "the commit was not confirmed in time, and may still happen")
+               : durable_refuse(session, err);
 }
 
 static bool durable_is_mixed(const trp_admin_request_t *request)
@@ -92,7 +121,7 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
         return trp_admin_refuse(session, TROUPE_ETYPE, "the type's bodies are objects, not bytes");
     }
     troupe_err_t err = durable_name(request->topic, topic);
-    err = err == TROUPE_OK ? troupe_producer_open(node, topic, 1, &producer) : err;
+    err = err == TROUPE_OK ? trp_producer_open(node, topic, 1, true, &producer) : err;
     if (err == TROUPE_OK) {
         err = troupe_producer_send_with(producer, options, type, body.data, body.size,
                                         request->timeout_ms);
@@ -100,7 +129,7 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
     err = err == TROUPE_OK ? durable_flush(session, producer, request->timeout_ms, &seq) : err;
     troupe_producer_close(&producer);
     if (err != TROUPE_OK) {
-        return durable_refuse(session, err);
+        return durable_refuse_write(session, err);
     }
     trp_admin_reply_begin(session);
     trp_json_u64(&session->json, "seq", seq);
@@ -218,6 +247,7 @@ static void durable_write_topic(trp_json_t *json, const char *topic,
     trp_json_u64(json, "dead_bytes", info->dead_bytes);
     trp_json_u64(json, "age_max_ms", info->age_max_ms);
     trp_json_u64(json, "bytes_max", info->bytes_max);
+    trp_json_u64(json, "unreadable_seq", info->unreadable_seq);
 }
 
 static void durable_write_consumer(const troupe_consumer_info_t *info, void *json)
@@ -263,11 +293,16 @@ static troupe_err_t durable_on_key(void *context, const troupe_store_row_t *row)
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     troupe_durable_info_t info = {.size = sizeof(info)};
     uint64_t lag_max = 0;
+    char problem[64] = "";
     troupe_err_t err =
         durable_name(trp_durable_view(row->key), topic) == TROUPE_OK
             ? troupe_durable_info(&sub->session->node->base, topic, sub->request->timeout_ms,
                                   durable_note_lag, &lag_max, &info)
             : TROUPE_ENOENT;
+    if (info.unreadable_seq != 0) {
+        trp_text_format(problem, sizeof(problem), "entry %llu is missing or corrupt",
+                        (unsigned long long)info.unreadable_seq);
+    }
     trp_admin_reply_begin(sub->session);
     trp_json_array_begin(json, "topics");
     if (err != TROUPE_ENOENT) {
@@ -275,7 +310,7 @@ static troupe_err_t durable_on_key(void *context, const troupe_store_row_t *row)
         durable_write_topic(json, topic, &info);
         trp_json_u64(json, "consumers_len", info.consumers);
         trp_json_u64(json, "lag_max", lag_max);
-        trp_json_text(json, "problem", err != TROUPE_OK ? troupe_err_text(err) : "");
+        trp_json_text(json, "problem", err != TROUPE_OK ? troupe_err_text(err) : problem);
         trp_json_object_end(json);
     }
     trp_json_array_end(json);
@@ -296,6 +331,9 @@ static troupe_err_t durable_list(durable_sub_t *sub)
     if (err == TROUPE_OK) {
         err = troupe_entity_list(troupe_entity(kind, NULL), sub->request->timeout_ms,
                                  durable_on_key, sub);
+    }
+    if (sub->error == TROUPE_OK && (err == TROUPE_EUNREACHABLE || err == TROUPE_ETIMEOUT)) {
+        return durable_refuse_unanswered(session, err, "this node cannot read its store");
     }
     if (err != TROUPE_OK) {
         return sub->error != TROUPE_OK ? err : trp_admin_refuse(session, err, NULL);
@@ -391,6 +429,9 @@ troupe_err_t trp_admin_durable(trp_admin_session_t *session, const trp_admin_req
     trp_admin_reply_begin(session);
     if (err == TROUPE_OK && request->action == NULL) {
         err = durable_describe(session, topic, request->timeout_ms);
+    }
+    if (err != TROUPE_OK && request->action != NULL && strcmp(request->action, "resend") == 0) {
+        return durable_refuse_write(session, err);
     }
     return err == TROUPE_OK ? trp_admin_reply_send(session, false) : durable_refuse(session, err);
 }
