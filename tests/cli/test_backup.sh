@@ -32,6 +32,8 @@ seq 1200 | "$TROUPE" pub --durable --lines orders "${AT[@]}" >/dev/null
 run 0 "$TROUPE" backup "$WORK/first.db" "${AT[@]}"
 run 1 "$TROUPE" backup "$WORK/shop.db" "${AT[@]}"
 has ERR "exists"
+run 1 "$TROUPE" store import "$WORK/shop.db" "--store.url=$WORK/early.db"
+has ERR "another process uses the file"
 publish 1201
 run 0 sqlite3 "$WORK/shop.db" BEGIN 'SELECT * FROM troupe_meta' ".backup $WORK/second.db"
 publish 1202
@@ -49,6 +51,22 @@ run 0 "$TROUPE" store adopt --yes "--store.url=$WORK/second.db" --cluster.name=s
 start_node shop "--store.url=$WORK/second.db" --cluster.name=staging
 publish 1202
 stop_node
+
+# ---- import only reads its file, and neither command takes a wrong file for a store
+run 0 sqlite3 "$WORK/foreign.db" 'CREATE TABLE other (a)'
+sha256sum "$WORK"/{first,second,foreign}.db >"$WORK/sums"
+for name in foreign typo; do
+    run 1 "$TROUPE" store import "$WORK/$name.db" "--store.url=$WORK/typo.db"
+    run 1 "$TROUPE" store adopt --yes "--store.url=$WORK/$name.db"
+done
+run 0 "$TROUPE" store import "$WORK/first.db" "--store.url=$WORK/renamed.db" --cluster.name=staging
+run 0 "$TROUPE" store import "$WORK/second.db" "--store.url=$WORK/kept.db"
+for name in renamed kept; do
+    run 0 sqlite3 "$WORK/$name.db" "SELECT body FROM troupe_cells WHERE key = CAST('cluster' AS BLOB)"
+    has OUT staging
+done
+run 0 sha256sum -c "$WORK/sums"
+run 1 test -e "$WORK/typo.db" -o -e "$WORK/second.db-wal"
 
 # ---- PostgreSQL, with one session for all clients of the pooler
 URL=$("$POSTGRES" start "$SERVER")
@@ -76,9 +94,13 @@ run 0 psql -XAt -c "SELECT count(*) || ' left' FROM pg_settings WHERE source = '
 has OUT $'0 left\n0 prepared'
 run 1 "$TROUPE" backup "$WORK/third.db" "${AT[@]}"
 has ERR pg_dump
+run 1 "$TROUPE" store adopt --yes "--store.url=$URL" --cluster.name=staging
+has ERR "a node uses the database"
 run 0 pg_dump -Fc -f "$WORK/shop.dump" "$URL"
 publish 1203
-run 0 pg_restore --clean --single-transaction -d "$URL" "$WORK/shop.dump"
+run 0 psql -X -c 'CREATE DATABASE empty' "$URL"
+run 0 pg_restore --clean --if-exists --single-transaction -d "${URL%/*}/empty" "$WORK/shop.dump"
+run 0 pg_restore --clean --if-exists --single-transaction -d "$URL" "$WORK/shop.dump"
 wait_line "$WORK/shop.log" store.commits_lost
 stop_node
 start_node shop "--store.url=$POOLED"

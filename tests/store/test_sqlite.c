@@ -33,6 +33,8 @@ static void remove_files(void)
     (void)unlink(PATH);
     (void)unlink(PATH "-wal");
     (void)unlink(PATH "-shm");
+    (void)unlink(PATH "-reserve");
+    (void)unlink("copy.db-reserve");
 }
 
 troupe_store_t *engine_create_empty(void)
@@ -135,6 +137,7 @@ static void a_path_is_always_a_file(void)
     CHECK_ERR(open_once("./"), TROUPE_ESYSTEM);
     CHECK_OK(open_once(":memory:"));
     CHECK_EQ_I64(unlink(":memory:"), 0);
+    CHECK_EQ_I64(unlink(":memory:-reserve"), 0);
 }
 
 static void a_read_only_file_is_refused(void)

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "client.h"
 #include "entity/fence/rows.h"
+#include "entity/fence/status.h"
 #include "print.h"
 #include "settings.h"
 #include "store/load.h"
@@ -20,6 +21,8 @@
 #define STORE_PAGE_LEN 1000u
 #define STORE_PAGE_SIZE (1024u * 1024u)
 #define STORE_BUFFER_SIZE_MAX ((size_t)64 * 1024 * 1024)
+#define STORE_LOOK_US 100000u
+#define STORE_NAME_SIZE 256u
 #define STORE_BACKUP_MS INT32_MAX
 #define STORE_UNFINISHED                                                                           \
     "(an unfinished import)" /* In place of a cluster's name, so that no node starts on it. */
@@ -41,6 +44,14 @@ typedef struct store_page {
     size_t size;
     size_t last_at;
 } store_page_t;
+
+/* The writers beside the command's own. */
+typedef struct store_writers {
+    uint64_t own;
+    uint64_t id; /* Of one of them, as is the turn; 0: there is none. */
+    uint64_t turn;
+    uint64_t sum; /* Of all ids and turns. */
+} store_writers_t;
 
 static tool_exit_t store_finish(const tool_args_t *args, const char *key, uint64_t value)
 {
@@ -102,18 +113,60 @@ static bool store_load(store_t *store, const char *url)
     return store->engine != NULL;
 }
 
-static bool store_open(store_t *store, const char *url)
+static void store_on_writer(void *context, uint64_t id, uint64_t node TRP_UNUSED, uint64_t turn)
+{
+    store_writers_t *writers = context;
+    if (id != writers->own) {
+        *writers = (store_writers_t){writers->own, id, turn, writers->sum + id + turn};
+    }
+}
+
+static void store_on_shard(void *context TRP_UNUSED, uint64_t id TRP_UNUSED,
+                           uint64_t writer TRP_UNUSED, uint64_t epoch TRP_UNUSED)
+{
+}
+
+static bool store_look(const store_t *store, store_writers_t *writers)
+{
+    const troupe_store_visitor_t visitor = {store_on_writer, store_on_shard, writers};
+    *writers = (store_writers_t){.own = store->writer};
+    return store_check(store, store->engine->look(store->engine, 0, 0, &visitor));
+}
+
+/* A running node raises its turn each second. A crash or a backup leaves writers that do not. Those are ended as in a
+ * takeover, so that a node that was only paused checks the cluster's name again. */
+static bool store_end_others(const store_t *store)
+{
+    store_writers_t others;
+    bool is_good = store_look(store, &others);
+    const uint64_t end_ns = trp_clock_now() + TRP_LEASE_WAIT_NS;
+    for (uint64_t sum = others.sum; is_good && others.id != 0;) {
+        if (others.sum != sum) {
+            tool_complain("%s: a node uses the database; stop all its nodes first", store->label);
+            return false;
+        }
+        if (trp_clock_now() < end_ns) {
+            (void)usleep(STORE_LOOK_US);
+        } else {
+            is_good = store_check(store, store->engine->end(store->engine, others.id, others.turn));
+            sum -= others.id + others.turn;
+        }
+        is_good = is_good && store_look(store, &others);
+    }
+    return is_good;
+}
+
+static bool store_open(store_t *store)
 {
     uint64_t writer = 0;
     uint64_t id = 0;
-    if (!store_load(store, url) ||
-        !store_check(store, trp_random_system(&writer, sizeof(writer))) ||
+    if (!store_check(store, trp_random_system(&writer, sizeof(writer))) ||
         !store_check(store, store->engine->open(store->engine, writer >> 1 | 1u, 0, &id))) {
         return false;
     }
     store->writer = writer >> 1 | 1u;
     store->turn = 1;
-    return true;
+    return store_end_others(store);
 }
 
 static void store_close(store_t *store)
@@ -144,9 +197,11 @@ static bool store_commit(store_t *store)
     return store_check(store, err);
 }
 
+/* With an empty name, the first node that writes records its own. */
 static bool store_name_cluster(store_t *store, const char *name)
 {
-    const troupe_store_row_t row = trp_store_cluster_row(name);
+    troupe_store_row_t row = trp_store_cluster_row(name);
+    row.op = name[0] != '\0' ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE;
     return store_check(store, trp_rows_add(&store->rows, &row)) && store_commit(store);
 }
 
@@ -238,20 +293,60 @@ static bool store_copy(const store_t *from, store_t *to, trp_buf_t *keys)
     return is_good;
 }
 
-static bool store_import(store_t *to, const char *url, const char *path)
+/* Complains unless the database has a key up to the shard `last`, or in the outbox. A file is only read. */
+static bool store_has_data(store_t *store, uint64_t last)
 {
+    char after[TROUPE_STORE_KEY_SIZE_MAX + 1];
+    troupe_store_query_t keys = {TROUPE_STORE_KEYS, {.seq = last}, 1, 1};
+    troupe_store_query_t outbox = {
+        TROUPE_STORE_KEYS, {.shard = TRP_STORE_OUTBOX_SHARD, .seq = TRP_STORE_OUTBOX_SHARD}, 1, 1};
+    store_page_t page = {.rows = &store->rows};
+    const bool is_good =
+        store_read(store, &keys, &page, after) && store_read(store, &outbox, &page, after);
+    trp_buf_clear(&store->rows);
+    if (is_good && page.len == 0) {
+        tool_complain("%s: the database has no data", store->label);
+    }
+    return is_good && page.len > 0;
+}
+
+static void store_on_cluster(void *name, size_t index TRP_UNUSED, const troupe_store_row_t *row)
+{
+    trp_text_format(name, STORE_NAME_SIZE, "%.*s", (int)row->body.size, row->body.data);
+}
+
+/* Unless cluster.name is set, the data stays with its cluster. A file of release 0.2 names none. */
+static bool store_import(store_t *to, const troupe_config_t *config, const char *path)
+{
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, trp_store_cluster_row(""), 1, 1};
+    char name[STORE_NAME_SIZE];
+    troupe_config_source_t source = TROUPE_CONFIG_DEFAULT;
     store_t from = {.label = "the file"};
     trp_buf_t keys;
-    trp_buf_init(&keys, STORE_BUFFER_SIZE_MAX);
-    const bool exists = access(path, F_OK) == 0;
-    if (!exists) {
+    if (access(path, F_OK) != 0) {
         tool_complain("store: the file to import does not exist");
+        return false;
     }
-    const bool is_good =
-        exists && store_open(&from, path) && store_open(to, url) && store_copy(&from, to, &keys);
+    trp_buf_init(&keys, STORE_BUFFER_SIZE_MAX);
+    bool is_good =
+        store_check(to, troupe_config_get(config, "cluster.name", name, sizeof(name), &source)) &&
+        store_load(&from, path) && store_has_data(&from, TRP_STORE_OWN_SHARD - 1);
+    if (is_good && source == TROUPE_CONFIG_DEFAULT) {
+        name[0] = '\0';
+        is_good =
+            store_check(&from, from.engine->read(from.engine, &query, 1, store_on_cluster, name));
+    }
+    is_good =
+        is_good && store_open(to) && store_copy(&from, to, &keys) && store_name_cluster(to, name);
     trp_buf_fini(&keys);
     store_close(&from);
     return is_good;
+}
+
+static bool store_adopt(store_t *store, const char *name)
+{
+    return store_has_data(store, TRP_STORE_OWN_SHARD) && store_open(store) &&
+           store_name_cluster(store, name);
 }
 
 static tool_exit_t store_print_schema(void)
@@ -266,8 +361,9 @@ static tool_exit_t store_print_schema(void)
     return is_good ? TOOL_OK : TOOL_FAILED;
 }
 
-static tool_exit_t store_change(const tool_args_t *args, const troupe_node_options_t *options)
+static tool_exit_t store_change(const tool_args_t *args, const troupe_config_t *config)
 {
+    const troupe_node_options_t *options = troupe_config_node_options(config);
     store_t store = {.label = "store.url"};
     const bool is_import = args->len == 2;
     if (options->store_url == NULL || (!is_import && tool_flag(args, "yes") == NULL)) {
@@ -277,9 +373,9 @@ static tool_exit_t store_change(const tool_args_t *args, const troupe_node_optio
                           : "adopt locks the present cluster out of its data; confirm with --yes");
         return TOOL_USAGE;
     }
-    const bool is_good = (is_import ? store_import(&store, options->store_url, args->items[1])
-                                    : store_open(&store, options->store_url)) &&
-                         store_name_cluster(&store, options->cluster_name);
+    const bool is_good = store_load(&store, options->store_url) &&
+                         (is_import ? store_import(&store, config, args->items[1])
+                                    : store_adopt(&store, options->cluster_name));
     store_close(&store);
     return !is_good    ? TOOL_FAILED
            : is_import ? store_finish(args, "rows", store.rows_len)
@@ -299,7 +395,7 @@ tool_exit_t tool_run_store(const tool_args_t *args)
     troupe_config_t *config = NULL;
     tool_exit_t code = tool_load_config(args, &config);
     if (code == TOOL_OK) {
-        code = store_change(args, troupe_config_node_options(config));
+        code = store_change(args, config);
     }
     troupe_config_destroy(&config);
     return code;

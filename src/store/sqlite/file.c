@@ -44,6 +44,12 @@ int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path)
     return file->fd < 0 ? errno : file_lock(file->fd, F_WRLCK, FILE_NODE_AT, 1);
 }
 
+int trp_sqlite_file_open_to_read(trp_sqlite_file_t *file, const char *path)
+{
+    file->fd = open(path, O_RDONLY | O_CLOEXEC);
+    return file->fd < 0 ? errno : file_lock(file->fd, F_RDLCK, FILE_NODE_AT, 1);
+}
+
 int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
 {
     char shm[PATH_MAX];
@@ -59,7 +65,6 @@ int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path)
 
 void trp_sqlite_file_unshare(trp_sqlite_file_t *file)
 {
-    (void)trp_sqlite_file_release(file);
     if (file->fd >= 0) {
         (void)file_lock(file->fd, F_UNLCK, FILE_SHARED_AT, FILE_SHARED_SIZE);
     }
@@ -67,6 +72,7 @@ void trp_sqlite_file_unshare(trp_sqlite_file_t *file)
 
 void trp_sqlite_file_close(trp_sqlite_file_t *file)
 {
+    file_close(&file->reserve_fd);
     file_close(&file->shm_fd);
     file_close(&file->fd);
     *file = TRP_SQLITE_FILE_INIT;
@@ -95,26 +101,45 @@ int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size)
     return error;
 }
 
-bool trp_sqlite_file_reserve(trp_sqlite_file_t *file, const char *path)
+static bool file_reserve(trp_sqlite_file_t *file, const char *path, uint64_t size)
 {
-    char name[PATH_MAX];
     if (file->reserve_fd >= 0) {
         return true;
     }
-    trp_text_format(name, sizeof(name), "%s-XXXXXX", path);
-    file->reserve_fd = mkostemp(name, O_CLOEXEC);
+    char name[PATH_MAX];
+    trp_text_format(name, sizeof(name), "%s-reserve", path);
+    file->reserve_fd = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
     if (file->reserve_fd < 0) {
         return errno != ENOSPC && errno != EDQUOT;
     }
-    (void)unlink(name);
-    if (file_allocate(file->reserve_fd, 0, TRP_SQLITE_RESERVE_SIZE) != 0) {
-        (void)trp_sqlite_file_release(file);
+    if (file_allocate(file->reserve_fd, 0, size) != 0) {
+        (void)trp_sqlite_file_release(file, path);
     }
     return file->reserve_fd >= 0;
 }
 
-bool trp_sqlite_file_release(trp_sqlite_file_t *file)
+bool trp_sqlite_file_reserve(trp_sqlite_file_t *file, const char *path)
 {
+    return file_reserve(file, path, TRP_SQLITE_RESERVE_SIZE);
+}
+
+void trp_sqlite_file_leave_reserve(trp_sqlite_file_t *file, const char *path)
+{
+    uint64_t size = TRP_SQLITE_RESERVE_SIZE;
+    while (size > 0 && !file_reserve(file, path, size)) {
+        size -= FILE_GROWTH_SIZE;
+    }
+}
+
+/* The reserve's space lies beyond its end, so a file of that name with content is somebody else's. */
+bool trp_sqlite_file_release(trp_sqlite_file_t *file, const char *path)
+{
+    char name[PATH_MAX];
+    struct stat status;
+    trp_text_format(name, sizeof(name), "%s-reserve", path);
+    if (stat(name, &status) == 0 && status.st_size == 0) {
+        (void)unlink(name);
+    }
     const bool is_held = file->reserve_fd >= 0;
     if (is_held) {
         (void)!ftruncate(file->reserve_fd, 0);

@@ -20,7 +20,7 @@
 typedef struct trp_sqlite_file {
     int fd; /* These three are -1 if they are not open. */
     int shm_fd;
-    int reserve_fd;     /* A file without a name, which holds space for when the disk is full. */
+    int reserve_fd;     /* The file PATH-reserve, which holds space for when the disk is full. */
     uint64_t allocated; /* The database can grow to this size. */
     struct timespec modified;
 } trp_sqlite_file_t;
@@ -29,6 +29,8 @@ typedef struct trp_sqlite_file {
 
 /* Keeps other nodes out. EAGAIN: one has the file. */
 int trp_sqlite_file_open(trp_sqlite_file_t *file, const char *path);
+/* The same for a file that is only read. */
+int trp_sqlite_file_open_to_read(trp_sqlite_file_t *file, const char *path);
 /* Repeats SQLite's shared locks, once the WAL is open. */
 int trp_sqlite_file_share(trp_sqlite_file_t *file, const char *path);
 /* Call it before SQLite closes the database, so that SQLite can remove the WAL. */
@@ -39,8 +41,10 @@ void trp_sqlite_file_close(trp_sqlite_file_t *file);
 int trp_sqlite_file_allocate(trp_sqlite_file_t *file, uint64_t size);
 /* Takes the reserve, unless it is held. False: the disk has no room for it. */
 bool trp_sqlite_file_reserve(trp_sqlite_file_t *file, const char *path);
-/* False: it was not held. */
-bool trp_sqlite_file_release(trp_sqlite_file_t *file);
+/* Leaves as much of the reserve as fits for the next start, which needs room for a WAL. */
+void trp_sqlite_file_leave_reserve(trp_sqlite_file_t *file, const char *path);
+/* Also removes a reserve that an earlier process has left. False: it was not held. */
+bool trp_sqlite_file_release(trp_sqlite_file_t *file, const char *path);
 
 /* Whether the database was written to since the last call. */
 bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file);

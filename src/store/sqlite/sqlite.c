@@ -15,6 +15,7 @@
 #include "store/engine.h"
 #include "store/rows.h"
 #include "store/sqlite/file.h"
+#include "store/sqlite/statements.h"
 
 #define SQLITE_WAIT_MS 1000 /* For another program's lock. */
 /* In pages. The WAL is checkpointed at half the database's size, within these bounds. */
@@ -24,81 +25,6 @@
 #define SQLITE_FREE_BUSY_MAX 16384u
 #define SQLITE_VACUUM_STEPS_MAX 32u
 #define SQLITE_CANCEL_OPS 10000
-
-/* Entry n takes the schema from version n to n + 1. Append only. */
-static const char *const sqlite_migrations[] = {
-    /* The tables have row ids. WITHOUT ROWID would read a large body whole to compare its key. */
-    "CREATE TABLE troupe_meta (id INTEGER NOT NULL, version INTEGER NOT NULL);"
-    "CREATE TABLE troupe_writers (id INTEGER PRIMARY KEY, node INTEGER NOT NULL,"
-    " turn INTEGER NOT NULL);"
-    "CREATE TABLE troupe_shards (id INTEGER PRIMARY KEY, kind BLOB NOT NULL,"
-    " writer INTEGER NOT NULL, epoch INTEGER NOT NULL);"
-    "CREATE TABLE troupe_log (shard INTEGER NOT NULL, key BLOB NOT NULL, seq INTEGER NOT NULL,"
-    " time_ms INTEGER NOT NULL, type BLOB NOT NULL, version INTEGER NOT NULL, body BLOB NOT NULL,"
-    " UNIQUE (shard, key, seq));"
-    "CREATE TABLE troupe_cells (shard INTEGER NOT NULL, key BLOB NOT NULL, name BLOB NOT NULL,"
-    " seq INTEGER NOT NULL, time_ms INTEGER NOT NULL, type BLOB NOT NULL,"
-    " version INTEGER NOT NULL, body BLOB NOT NULL, UNIQUE (shard, key, name));"
-    "CREATE INDEX troupe_due ON troupe_cells (shard, time_ms, key, name) WHERE time_ms <> 0;",
-};
-
-/* The statements from 1 on are those of troupe_store_op_t. */
-typedef enum sqlite_statement {
-    SQLITE_SQL_FENCE,
-    SQLITE_SQL_CELLS = TROUPE_STORE_FREE + 1,
-    SQLITE_SQL_LOG,
-    SQLITE_SQL_DUE,
-    SQLITE_SQL_NEXT_KEY,
-    SQLITE_SQL_TURN,
-    SQLITE_SQL_ADD_WRITER,
-    SQLITE_SQL_END,
-    SQLITE_SQL_WRITERS,
-    SQLITE_SQL_SHARDS,
-    SQLITE_SQL_BEGIN,
-    SQLITE_SQL_BEGIN_READ,
-    SQLITE_SQL_COMMIT,
-    SQLITE_SQL_PAGES,
-    SQLITE_SQL_FREE_PAGES,
-    SQLITE_SQL_LEN,
-} sqlite_statement_t;
-
-/* Parameters: ?1 writer, ?2 shard, ?3 seq, ?4 time_ms, ?5 version, ?6 key, ?7 name, ?8 type, ?9 body. */
-static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
-    [SQLITE_SQL_FENCE] = "UPDATE troupe_writers SET turn = turn + 1 WHERE id = ?1 AND turn = ?3",
-    [TROUPE_STORE_APPEND] = "INSERT INTO troupe_log VALUES (?2, ?6, ?3, ?4, ?8, ?5, ?9)",
-    [TROUPE_STORE_PUT] = "INSERT INTO troupe_cells VALUES (?2, ?6, ?7, ?3, ?4, ?8, ?5, ?9)"
-                         " ON CONFLICT (shard, key, name) DO UPDATE"
-                         " SET seq = ?3, time_ms = ?4, type = ?8, version = ?5, body = ?9",
-    [TROUPE_STORE_DELETE] = "DELETE FROM troupe_cells WHERE shard = ?2 AND key = ?6 AND name = ?7",
-    [TROUPE_STORE_TRIM] = "DELETE FROM troupe_log WHERE shard = ?2 AND key = ?6 AND seq <= ?3",
-    [TROUPE_STORE_CLAIM] =
-        "REPLACE INTO troupe_shards SELECT ?2, ?6, ?1, max(?3 + 1, ?4)"
-        " WHERE ?3 = coalesce((SELECT epoch FROM troupe_shards WHERE id = ?2), 0) AND NOT EXISTS"
-        " (SELECT 1 FROM troupe_shards s JOIN troupe_writers w ON w.id = s.writer WHERE s.id = ?2)",
-    [TROUPE_STORE_FREE] = "UPDATE troupe_shards SET writer = 0 WHERE id = ?2 AND writer = ?1",
-    [SQLITE_SQL_CELLS] = "SELECT seq, time_ms, version, key, name, type, body FROM troupe_cells"
-                         " WHERE shard = ?2 AND key = ?6 AND name >= ?7 ORDER BY name",
-    [SQLITE_SQL_LOG] = "SELECT seq, time_ms, version, key, NULL, type, body FROM troupe_log"
-                       " WHERE shard = ?2 AND key = ?6 AND seq >= ?3 ORDER BY seq",
-    [SQLITE_SQL_DUE] = "SELECT seq, time_ms, version, key, name, NULL, NULL FROM troupe_cells"
-                       " WHERE shard = ?2 AND time_ms <> 0 AND (time_ms, key, name) >= (?4, ?6, ?7)"
-                       " ORDER BY time_ms, key, name",
-    [SQLITE_SQL_NEXT_KEY] =
-        "SELECT * FROM (SELECT shard, key FROM troupe_cells WHERE (shard, key) >= (?2, ?6)"
-        " ORDER BY shard, key LIMIT 1) UNION ALL"
-        " SELECT * FROM (SELECT shard, key FROM troupe_log WHERE (shard, key) >= (?2, ?6)"
-        " ORDER BY shard, key LIMIT 1) ORDER BY shard, key LIMIT 1",
-    [SQLITE_SQL_TURN] = "SELECT coalesce(max(turn), 0) FROM troupe_writers WHERE id = ?1",
-    [SQLITE_SQL_ADD_WRITER] = "INSERT INTO troupe_writers VALUES (?1, ?5, 1)",
-    [SQLITE_SQL_END] = "DELETE FROM troupe_writers WHERE id = ?1 AND turn = ?3",
-    [SQLITE_SQL_WRITERS] = "SELECT id, node, turn FROM troupe_writers",
-    [SQLITE_SQL_SHARDS] = "SELECT id, writer, epoch FROM troupe_shards WHERE id BETWEEN ?2 AND ?3",
-    [SQLITE_SQL_BEGIN] = "BEGIN IMMEDIATE",
-    [SQLITE_SQL_BEGIN_READ] = "BEGIN",
-    [SQLITE_SQL_COMMIT] = "COMMIT",
-    [SQLITE_SQL_PAGES] = "PRAGMA page_count",
-    [SQLITE_SQL_FREE_PAGES] = "PRAGMA freelist_count",
-};
 
 typedef struct sqlite_store {
     troupe_store_t base;
@@ -114,6 +40,7 @@ typedef struct sqlite_store {
     uint64_t file_turn; /* and the turn that the file has without its WAL, or 0. */
     bool has_news;      /* Rows were committed since the last checkpoint. */
     bool is_overwritten;
+    bool is_read_only; /* Of the connection. */
     sqlite3_stmt *statements[SQLITE_SQL_LEN];
     char path[];
 } sqlite_store_t;
@@ -165,11 +92,11 @@ static troupe_err_t sqlite_check(sqlite_store_t *self, int code)
     const int system_error =
         code == SQLITE_CANTOPEN || code == SQLITE_IOERR ? sqlite3_system_errno(self->db) : 0;
     char text[TROUPE_STORE_PROBLEM_SIZE];
-    trp_text_format(
-        text, sizeof(text), "%s%s%s",
-        code == SQLITE_BUSY ? "another process uses the file; a cluster needs PostgreSQL"
-                            : sqlite3_errmsg(self->db),
-        system_error != 0 ? ": " : "", system_error != 0 ? trp_text_of_errno(system_error) : "");
+    trp_text_format(text, sizeof(text), "%s%s%s",
+                    code == SQLITE_BUSY ? "another process uses the file, and holds a lock"
+                                        : sqlite3_errmsg(self->db),
+                    system_error != 0 ? ": " : "",
+                    system_error != 0 ? trp_text_of_errno(system_error) : "");
     return trp_engine_fail(&self->base, sqlite_error_of(code, system_error), text);
 }
 
@@ -221,8 +148,13 @@ static troupe_text_t sqlite_text(sqlite3_stmt *statement, int column)
 
 static troupe_err_t sqlite_check_errno(sqlite_store_t *self, int error)
 {
-    if (error == 0 || error == EAGAIN) {
-        return sqlite_check(self, error == 0 ? SQLITE_OK : SQLITE_BUSY);
+    if (error == 0) {
+        return TROUPE_OK;
+    }
+    if (error == EAGAIN) {
+        return trp_engine_fail(
+            &self->base, TROUPE_EBUSY,
+            "another process uses the file; SQLite serves one node or `troupe store` at a time");
     }
     return trp_engine_fail(&self->base,
                            error == EEXIST ? TROUPE_EEXIST : sqlite_error_of(SQLITE_IOERR, error),
@@ -396,6 +328,9 @@ static troupe_err_t sqlite_inspect(sqlite_store_t *self, trp_engine_meta_t *meta
     (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     (void)sqlite3_busy_timeout(self->db, SQLITE_WAIT_MS);
     err = sqlite_check_errno(self, trp_sqlite_file_open(&self->file, self->path));
+    if (err == TROUPE_OK) { /* Even a read needs room, for the WAL's index. */
+        (void)trp_sqlite_file_release(&self->file, self->path);
+    }
     return err == TROUPE_OK ? sqlite_read_meta(self, meta) : err;
 }
 
@@ -407,12 +342,58 @@ static void sqlite_disconnect(sqlite_store_t *self)
     }
     trp_sqlite_file_unshare(&self->file);
     (void)sqlite3_close(self->db);
+    if (self->writer != 0) {
+        trp_sqlite_file_leave_reserve(&self->file, self->path);
+    }
     trp_sqlite_file_close(&self->file);
     self->db = NULL;
+    self->is_read_only = false;
+}
+
+static troupe_err_t sqlite_prepare(sqlite_store_t *self)
+{
+    int code = SQLITE_OK;
+    for (size_t i = 0; i < SQLITE_SQL_LEN && code == SQLITE_OK; i++) {
+        code = sqlite3_prepare_v2(self->db, sqlite_sql[i], -1, &self->statements[i], NULL);
+    }
+    return sqlite_check(self, code);
+}
+
+/* For a read before any `open`. Unless a file without a WAL is called immutable, SQLite creates a WAL beside it. */
+static troupe_err_t sqlite_connect_to_read(sqlite_store_t *self)
+{
+    const int flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_URI;
+    trp_engine_meta_t meta = {0};
+    troupe_err_t err =
+        sqlite_check_errno(self, trp_sqlite_file_open_to_read(&self->file, self->path));
+    if (err == TROUPE_OK) {
+        err = sqlite_check(self, sqlite3_open_v2(self->path, &self->db, flags, NULL));
+    }
+    if (err == TROUPE_OK &&
+        access(sqlite3_filename_wal(sqlite3_db_filename(self->db, "main")), F_OK) != 0) {
+        char uri[64];
+        trp_text_format(uri, sizeof(uri), "file:/proc/self/fd/%d?immutable=1", self->file.fd);
+        (void)sqlite3_close(self->db);
+        err = sqlite_check(self, sqlite3_open_v2(uri, &self->db, flags, NULL));
+    }
+    err = err == TROUPE_OK ? sqlite_read_meta(self, &meta) : err;
+    if (err == TROUPE_OK) {
+        err = meta.version > 0
+                  ? sqlite_prepare(self)
+                  : trp_engine_fail(&self->base, TROUPE_ENOENT, "it has no tables of Troupe");
+    }
+    self->is_read_only = true;
+    if (err != TROUPE_OK) {
+        sqlite_disconnect(self);
+    }
+    return err;
 }
 
 static troupe_err_t sqlite_connect(sqlite_store_t *self)
 {
+    if (self->is_read_only) {
+        sqlite_disconnect(self);
+    }
     if (self->db != NULL) {
         return TROUPE_OK;
     }
@@ -436,10 +417,7 @@ static troupe_err_t sqlite_connect(sqlite_store_t *self)
     if (err == TROUPE_OK && meta.version < TRP_ARRAY_LEN(sqlite_migrations)) {
         err = sqlite_migrate(self, &meta);
     }
-    for (size_t i = 0; i < SQLITE_SQL_LEN && err == TROUPE_OK; i++) {
-        err = sqlite_check(
-            self, sqlite3_prepare_v2(self->db, sqlite_sql[i], -1, &self->statements[i], NULL));
-    }
+    err = err == TROUPE_OK ? sqlite_prepare(self) : err;
     if (err == TROUPE_OK) {
         err = sqlite_select_pair(self, "SELECT * FROM pragma_page_size, pragma_page_count",
                                  &self->page_size, &self->pages);
@@ -480,10 +458,8 @@ static troupe_err_t sqlite_begin(sqlite_store_t *self)
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
-static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t node,
-                                uint64_t *ret_id)
+static troupe_err_t sqlite_add_writer(sqlite_store_t *self, uint64_t writer, uint64_t node)
 {
-    sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = sqlite_begin(self);
     if (err == TROUPE_OK) { /* This connection has the lock, so all earlier writers are gone. */
         err = sqlite_exec(self, "DELETE FROM troupe_writers");
@@ -492,7 +468,18 @@ static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t
         err =
             sqlite_run(self, SQLITE_SQL_ADD_WRITER, writer, &(troupe_store_row_t){.version = node});
     }
-    err = sqlite_finish(self, err);
+    return sqlite_finish(self, err);
+}
+
+static troupe_err_t sqlite_open(troupe_store_t *store, uint64_t writer, uint64_t node,
+                                uint64_t *ret_id)
+{
+    sqlite_store_t *self = (sqlite_store_t *)store;
+    troupe_err_t err = sqlite_add_writer(self, writer, node);
+    if (err == TROUPE_EFULL && self->db != NULL) { /* A crash has left a WAL to use again. */
+        sqlite_checkpoint(self, SQLITE_WAL_MIN);
+        err = sqlite_add_writer(self, writer, node);
+    }
     if (err == TROUPE_OK) {
         *ret_id = self->id;
         self->writer = writer;
@@ -570,7 +557,8 @@ static troupe_err_t sqlite_commit(troupe_store_t *store, const troupe_store_batc
         sqlite_checkpoint(self, self->wal_limit);
         err = sqlite_try(self, batch, ret_turn);
     }
-    if (err == TROUPE_EFULL && trp_sqlite_file_release(&self->file) &&
+    if (err == TROUPE_EFULL && self->db != NULL &&
+        trp_sqlite_file_release(&self->file, self->path) &&
         !trp_store_rows_grow(batch->rows, batch->len)) {
         err = sqlite_try(self, batch, ret_turn);
     }
@@ -646,7 +634,7 @@ static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_
                                 size_t len, troupe_store_row_fn fn, void *context)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
-    troupe_err_t err = sqlite_connect(self);
+    troupe_err_t err = self->db == NULL ? sqlite_connect_to_read(self) : TROUPE_OK;
     if (err == TROUPE_OK) { /* It takes the locks once. */
         err = sqlite_run(self, SQLITE_SQL_BEGIN_READ, 0, &sqlite_no_row);
     }
@@ -752,6 +740,9 @@ static troupe_err_t sqlite_backup(troupe_store_t *store, const char *path,
         err = sqlite_check_errno(self, trp_sqlite_file_publish(partial, path));
     }
     (void)unlink(partial);
+    char journal[sizeof(partial) + sizeof("-journal")];
+    trp_text_format(journal, sizeof(journal), "%s-journal", partial);
+    (void)unlink(journal);
     return err;
 }
 
