@@ -192,12 +192,17 @@ static void follow_side(life_t *life, uint64_t elapsed_ms)
     }
 }
 
+/* The name service alone takes no node down. */
+static excuse_t down_excuse(void)
+{
+    return excuse_if(!keeps_all() && record.may_down != EXCUSE_DNS, record.may_down);
+}
+
 /* Two clusters can take any time to meet. A fault that is long over explains nothing else. */
 static void check_down(const life_t *life)
 {
     const bool is_recent = record_now() <= record.may_down_ms + MEMBERSHIP_AFTERMATH_MS;
-    const excuse_t excuse =
-        excuse_if(!keeps_all() && (is_recent || has_second_cluster), record.may_down);
+    const excuse_t excuse = excuse_if(is_recent || has_second_cluster, down_excuse());
     const bool must_lose = excuse != EXCUSE_NONE && life->must_lose_ms != 0 &&
                            record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS;
     if (record_check("needless-down", !must_lose, excuse)) {
@@ -213,7 +218,7 @@ void membership_audit(void)
     if (keeps_all()) {
         record_check("second-cluster", false, EXCUSE_KEEP_ALL);
     }
-    record_check("needless-down", false, excuse_if(!keeps_all(), record.may_down));
+    record_check("needless-down", false, down_excuse());
 }
 
 void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
