@@ -167,7 +167,19 @@ static void run_judge_silence(uint32_t a, uint32_t b)
     *was_silenced = true;
 }
 
-/* A short blackout is mild if it is the only fault of its kind, and all nodes are members when it begins. */
+static bool is_anybody_stopping(void)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *life = record.lives[i];
+        if (life->has_ended && !life->has_failed && life->state != TROUPE_NODE_STOPPED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A short blackout is mild if it is the only fault of its kind, and no node joins or stops. A stop that nobody hears of
+ * is a crash to the others. */
 static bool run_is_mild_blackout(const trp_fault_t *fault)
 {
     uint32_t len = 0;
@@ -175,7 +187,8 @@ static bool run_is_mild_blackout(const trp_fault_t *fault)
         len += record.plan->faults.items[i].kind == TRP_FAULT_BLACKOUT;
     }
     return fault->kind == TRP_FAULT_BLACKOUT && len == 1 && fault->duration_ms <= RUN_BLACKOUT_MS &&
-           fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining();
+           fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining() &&
+           !is_anybody_stopping();
 }
 
 static excuse_t run_severity(const trp_fault_t *fault, int32_t delay_ms)
