@@ -473,7 +473,6 @@ void trp_congestion_lap(trp_dispatcher_t *d, size_t done)
 {
     trp_flow_control_t *flow = &trp_core(d)->flow;
     uint64_t lap_ns = d->now - flow->lap_at;
-    flow->lap_at = d->now;
     /* A lap that only added mail, as with a sender on this dispatcher, is judged by one turn. */
     size_t step = done > 0 ? done : d->throughput * (size_t)TRP_MESSAGE_WEIGHT;
     bool is_slow = lap_ns >= CONGESTION_DELAY_NS / (trp_dispatcher_backlog(d) / step + 1);

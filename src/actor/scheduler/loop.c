@@ -302,6 +302,14 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
     return true;
 }
 
+/* A lap measures the actors alone. If it included the delivery of their mail, quick receivers of a flood would be taken
+ * for slow ones. */
+static void round_begin_lap(trp_dispatcher_t *d)
+{
+    trp_core(d)->backlog_before = trp_dispatcher_backlog(d);
+    trp_core(d)->flow.lap_at = dispatcher_is_behind(d) ? trp_clock_now() : d->now;
+}
+
 /* A little, once a lap: when every actor that can run has had its turn. And only when as much was worked
  * off as came in the last time, so that a receiver which is slow parks its senders, and its mailbox never
  * runs over. If nothing was, waiting is no use: the mail is for actors that can't take it now, or these keep
@@ -324,7 +332,7 @@ static bool round_behind(trp_dispatcher_t *d)
         worked = round_injector(d, DRAIN_LEN_BUSY) || worked;
         core->debt = trp_dispatcher_backlog(d) > before ? trp_dispatcher_backlog(d) - before : 0;
     }
-    core->backlog_before = trp_dispatcher_backlog(d);
+    round_begin_lap(d);
     trp_run_queue_push(d, core->lap);
     return worked;
 }
@@ -335,11 +343,13 @@ static bool round_incoming(trp_dispatcher_t *d)
     if (dispatcher_is_behind(d)) {
         return round_behind(d);
     }
-    trp_core(d)->flow.lap_at = d->now;
     /* A slow actor makes rounds rare, which must not limit what comes in for the others. */
     const uint32_t len = trp_core(d)->flow.congested_len > 0 ? TRP_CHANNEL_LEN : DRAIN_LEN;
     bool worked = round_channels(d, len);
-    return round_injector(d, len) || worked;
+    worked = round_injector(d, len) || worked;
+    round_begin_lap(d);
+    trp_core(d)->debt = 0;
+    return worked;
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */
