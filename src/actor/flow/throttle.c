@@ -12,6 +12,7 @@
 
 #define THROTTLES_MAX (1u << 20)
 #define THROTTLE_MATCHES_MAX 16u      /* Further throttles of one send are ignored. */
+#define THROTTLE_PREFIX_MAX 63u       /* The highest bit of `prefix_sizes`. */
 #define THROTTLE_PATTERNS UINT64_C(1) /* Their bit in the runtime's `throttled`. */
 /* A thread that has read an inbox may send so many messages more than it has read into a cycle. */
 #define THROTTLE_CYCLE_SENDS 1024
@@ -19,6 +20,7 @@
 typedef struct throttle {
     trp_node_link_t link;
     trp_node_link_t searched_link;
+    uint64_t search_key;
     trp_node_link_t unsettled_link;
     trp_throttle_news_t news;
     uint64_t destination; /* Its key; the same, except for a group. */
@@ -85,6 +87,27 @@ static void throttle_matches_add(throttle_matches_t *matches, throttle_t *thrott
     }
 }
 
+static trp_list_t *throttle_bucket(trp_throttles_t *throttles, uint64_t search_key)
+{
+    return &throttles->searched[search_key / 2 % TRP_THROTTLE_BUCKETS];
+}
+
+static void throttle_search(trp_throttles_t *throttles, const trp_destination_t *to,
+                            uint64_t search_key, throttle_matches_t *matches)
+{
+    trp_list_t *bucket = throttle_bucket(throttles, search_key);
+    TRP_LIST_FOREACH (link, bucket) {
+        throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, searched_link);
+        const trp_view_t pattern = trp_view_make(throttle->pattern, throttle->pattern_size);
+        bool is_group = throttle->news.key != throttle->destination;
+        if (throttle->search_key == search_key &&
+            to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS) &&
+            (pattern.size == 0 || throttles->runtime->topics.matches(pattern, to->name))) {
+            throttle_matches_add(matches, throttle);
+        }
+    }
+}
+
 static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender,
                            throttle_matches_t *ret_matches)
 {
@@ -98,14 +121,11 @@ static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *
     if (to->space != TRP_FLOW_TOPIC) {
         return;
     }
-    TRP_LIST_FOREACH (link, &throttles->searched) {
-        throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, searched_link);
-        const trp_view_t pattern = trp_view_make(throttle->pattern, throttle->pattern_size);
-        bool is_group = throttle->news.key != throttle->destination;
-        if (to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS) &&
-            (pattern.size > 0 ? throttles->runtime->topics.matches(pattern, to->name)
-                              : throttle->destination == key)) {
-            throttle_matches_add(ret_matches, throttle);
+    throttle_search(throttles, to, key, ret_matches);
+    for (uint64_t sizes = throttles->prefix_sizes; sizes != 0; sizes &= sizes - 1) {
+        const size_t size = (size_t)__builtin_ctzll(sizes);
+        if (size <= to->name.size) {
+            throttle_search(throttles, to, trp_hash_bytes(to->name.data, size, 0), ret_matches);
         }
     }
 }
@@ -182,6 +202,7 @@ bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d)
     atomic_store(&throttles->runtime->throttled, bits);
     throttles->is_swept = bits != 0;
     if (bits == 0) {
+        throttles->prefix_sizes = 0;
         trp_map_fini(&throttles->readers);
     }
     pthread_mutex_unlock(&throttles->mutex);
@@ -193,6 +214,21 @@ void trp_throttles_miss_sweep(trp_throttles_t *throttles)
     pthread_mutex_lock(&throttles->mutex);
     throttles->is_swept = false;
     pthread_mutex_unlock(&throttles->mutex);
+}
+
+static void throttle_add_searched(trp_throttles_t *throttles, throttle_t *throttle)
+{
+    throttle->search_key = throttle->destination;
+    if (throttle->pattern_size > 0) {
+        size_t size = 0;
+        while (size < trp_min(throttle->pattern_size, THROTTLE_PREFIX_MAX) &&
+               throttle->pattern[size] != '*' && throttle->pattern[size] != '>') {
+            size++;
+        }
+        throttles->prefix_sizes |= UINT64_C(1) << size;
+        throttle->search_key = trp_hash_bytes(throttle->pattern, size, 0);
+    }
+    trp_list_push_back(throttle_bucket(throttles, throttle->search_key), &throttle->searched_link);
 }
 
 static throttle_t *throttle_add(trp_throttles_t *throttles, uint64_t key,
@@ -215,7 +251,7 @@ static throttle_t *throttle_add(trp_throttles_t *throttles, uint64_t key,
     trp_credits_init(&throttle->credits, runtime->uid, now);
     trp_list_push_back(&throttles->all, &throttle->link);
     if (pattern_size > 0 || key != throttle->destination) {
-        trp_list_push_back(&throttles->searched, &throttle->searched_link);
+        throttle_add_searched(throttles, throttle);
     }
     atomic_fetch_or(&runtime->throttled, throttle_bits(throttle));
     return throttle;
@@ -433,7 +469,9 @@ void trp_throttles_init(trp_throttles_t *throttles, trp_runtime_t *runtime)
     (void)pthread_mutex_init(&throttles->mutex, NULL);
     trp_cond_init(&throttles->changed);
     trp_list_init(&throttles->all);
-    trp_list_init(&throttles->searched);
+    for (size_t i = 0; i < TRP_THROTTLE_BUCKETS; i++) {
+        trp_list_init(&throttles->searched[i]);
+    }
     trp_list_init(&throttles->unsettled);
 }
 

@@ -18,16 +18,21 @@
 #include "base/list.h"
 #include "base/map.h"
 
+#define TRP_THROTTLE_BUCKETS 1024u
+
 typedef struct trp_throttles {
     trp_runtime_t *runtime;
     pthread_mutex_t mutex;
     pthread_cond_t changed;
     trp_map_t by_key;
     trp_list_t all;
-    trp_list_t searched;  /* Those of patterns and groups, whose keys a sender cannot compute. */
-    trp_list_t unsettled; /* Those with new notices. */
-    trp_map_t readers;    /* The key that an inbox's reader has had to wait for, by its id. */
-    bool is_swept;        /* The next sweep will come. */
+    /* Those of patterns and groups, whose keys a sender cannot compute. A pattern's bucket follows
+     * its text before the first wildcard, and a group's its topic. */
+    trp_list_t searched[TRP_THROTTLE_BUCKETS];
+    uint64_t prefix_sizes; /* A bit for each size that such a text has had. */
+    trp_list_t unsettled;  /* Those with new notices. */
+    trp_map_t readers;     /* The key that an inbox's reader has had to wait for, by its id. */
+    bool is_swept;         /* The next sweep will come. */
     bool is_closed;
 } trp_throttles_t;
 
