@@ -24,6 +24,7 @@
 #define PROGRAM_SENDS_MAX 10000u /* Of one sender. */
 #define PROGRAM_PATIENCE_MS 600000u
 #define PROGRAM_BLACKOUT_MS 20000u /* A blackout of all nodes that is no longer ends none. */
+#define PROGRAM_UNLINKED_MS 10000u /* After so long without a link, a member is unlinked. */
 #define PROGRAM_MILD_MS 1000u      /* No fault that is this short ends a node. */
 #define PROGRAM_GAP_MS (1000u + PROGRAM_SLOW_MS)
 #define PROGRAM_NODES 3u

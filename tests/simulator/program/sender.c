@@ -159,6 +159,19 @@ static const troupe_behavior_t actor_behavior = {.size = sizeof(troupe_behavior_
 
 /* ---- a thread -------------------------------------------------------------------------------- */
 
+/* Whether a fault can have made a member unlinked. A confirmed publish must then report that. */
+static bool may_be_unlinked(void)
+{
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        if (fault->kind < PLAN_READER && fault->duration_ms >= PROGRAM_UNLINKED_MS &&
+            record_now() >= fault->at_ms + PROGRAM_UNLINKED_MS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns false if the node takes no more. */
 static bool thread_send(const step_t *step, troupe_port_t *port)
 {
@@ -174,6 +187,9 @@ static bool thread_send(const step_t *step, troupe_port_t *port)
     } else if (step->choices[STEP_STYLE] == SENDER_CONFIRMED) {
         err = troupe_port_publish_confirmed(port, step->topic, &confirm, TROUPE_TYPE_BYTES, body,
                                             sender_size(step), NULL);
+        if (err == TROUPE_EUNREACHABLE && may_be_unlinked()) {
+            return true;
+        }
     } else {
         err = troupe_port_publish_with(port, step->topic, sender_options(step), TROUPE_TYPE_BYTES,
                                        body, sender_size(step), PROGRAM_PATIENCE_MS);
