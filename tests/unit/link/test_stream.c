@@ -284,6 +284,36 @@ static void bodies_take_turns_and_start_again_after_a_rewind(void)
     bulk_close(&bench);
 }
 
+/* The receiver must keep all that passes the oldest body, and drops what exceeds its memory. */
+static void later_bodies_do_not_starve_the_oldest(void)
+{
+    bulk_bench_t bench;
+    trp_bulk_queue_t queue;
+    trp_bulk_out_t outs[4 * TRP_BULK_TURNS_MAX];
+    trp_bulk_out_t *out = NULL;
+    trp_chunk_t chunk;
+    uint32_t size = 0;
+    uint32_t passed = 0;
+    bulk_open(&bench, 1u << 20);
+    trp_bulk_queue_init(&queue);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(outs); i++) {
+        outs[i] = (trp_bulk_out_t){.id = i + 1,
+                                   .body = trp_body_new(&bench.depot, i == 0 ? 200 : 100, false)};
+        REQUIRE_NOT_NULL(outs[i].body);
+        trp_bulk_queue_push(&queue, &outs[i]);
+    }
+    CHECK_TRUE(trp_bulk_queue_next(&queue, 100, &out, &chunk, &size));
+    while (trp_bulk_queue_next(&queue, 100, &out, &chunk, &size) && out != &outs[0]) {
+        CHECK_EQ_PTR(trp_bulk_queue_end(&queue, chunk.bulk_id), out);
+        passed++;
+    }
+    CHECK_EQ_U64(passed, TRP_BULK_TURNS_MAX - 1);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(outs); i++) {
+        trp_body_unref(outs[i].body);
+    }
+    bulk_close(&bench);
+}
+
 /* ---- walks ----------------------------------------------------------------------------------- */
 
 static uint32_t walk_define(void *context, uint64_t uid, uint8_t space, trp_view_t name)
@@ -523,6 +553,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(contradictions_of_chunks_are_refused),
     CHECK_CASE(a_body_beyond_the_budget_fails_and_takes_nothing),
     CHECK_CASE(the_number_of_open_bodies_is_bounded),
+    CHECK_CASE(later_bodies_do_not_starve_the_oldest),
     CHECK_CASE(bodies_take_turns_and_start_again_after_a_rewind),
     CHECK_CASE(a_walk_notes_who_must_see_the_frame),
     CHECK_CASE(a_walk_writes_our_numbers_over_the_peers),

@@ -15,7 +15,7 @@
 
 void trp_bulk_queue_init(trp_bulk_queue_t *queue)
 {
-    *queue = (trp_bulk_queue_t){NULL, NULL, NULL, 0};
+    *queue = (trp_bulk_queue_t){0};
 }
 
 void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out)
@@ -73,7 +73,9 @@ bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_ou
     *ret_bulk = out;
     *ret_size = size;
     out->offset += size;
-    queue->turn = out;
+    /* Bodies of one chunk end and make room for others, which must not prolong the round for ever. */
+    queue->round_len = queue->turn == NULL || out == queue->first ? 1 : queue->round_len + 1;
+    queue->turn = queue->round_len < TRP_BULK_TURNS_MAX ? out : NULL;
     return true;
 }
 

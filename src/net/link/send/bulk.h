@@ -42,6 +42,7 @@ typedef struct trp_bulk_queue {
     trp_bulk_out_t *last;
     trp_bulk_out_t *turn; /* Whose chunk comes next; NULL: the first. */
     uint32_t len;
+    uint32_t round_len; /* Chunks since the turns began with the oldest body. */
 } trp_bulk_queue_t;
 
 void trp_bulk_queue_init(trp_bulk_queue_t *queue);
