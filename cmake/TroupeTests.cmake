@@ -72,9 +72,6 @@ endfunction()
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
-    if(name STREQUAL "unit.link.faults") # It fills queues of 512 MiB, and a new virtual machine is slow to map them.
-        troupe_test_timeout(cluster timeout)
-    endif()
     set_tests_properties(
         "${name}" PROPERTIES LABELS "${label}" TIMEOUT ${timeout}
                              ENVIRONMENT "${troupe_test_environment}")
