@@ -404,7 +404,7 @@ uint32_t trp_mediator_request_flush(trp_mediator_t *mediator, trp_view_t bytes)
     uint32_t len = 0;
     for (uint32_t i = 0; i < mediator->registry.peer_len; i++) {
         const trp_registry_peer_t *peer = mediator->registry.peers[i];
-        if (peer->is_reachable && trp_link_can_drain(mediator->d, peer->uid)) {
+        if (trp_link_can_drain(mediator->d, peer->uid)) {
             mediator_send(mediator, peer->uid, bytes);
             len++;
         }

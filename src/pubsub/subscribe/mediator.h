@@ -24,7 +24,7 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
 /* A session with that node has begun. */
 void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid);
 
-/* Sends a FLUSH to each reachable member that answers it. Returns their number. */
+/* Sends a FLUSH to each member that understands it, since an unreachable one may return. Returns their number. */
 uint32_t trp_mediator_request_flush(trp_mediator_t *mediator, trp_view_t bytes);
 
 /* Takes the node's subscriptions to topics and patterns out of the registry for good. Paths stay. Returns whether
