@@ -178,6 +178,12 @@ static uint64_t count_drops(troupe_drop_t reason)
     return drops;
 }
 
+/* Behind a fault a link stalls, lets its senders go, and drops what its queue cannot hold. */
+static uint64_t count_link_drops(void)
+{
+    return program.hindrance != EXCUSE_NONE ? count_drops(TROUPE_DROP_LINK_QUEUE_FULL) : 0;
+}
+
 /* A reader that has ended is owed only what precedes a message that it saw, or what actors sent before its drain. Returns the misses
  * that its policy allows. */
 static uint32_t audit_subscriber(const step_t *reader)
@@ -186,6 +192,7 @@ static uint32_t audit_subscriber(const step_t *reader)
     const uint32_t bit = 1u << reader->index;
     uint32_t misses = 0;
     uint32_t senders_seen_last = 0;
+    uint64_t link_drops = count_link_drops();
     bool has_order = true;
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
@@ -199,6 +206,11 @@ static uint32_t audit_subscriber(const step_t *reader)
         senders_seen_last |= (uint32_t)is_seen << sender; /* The newest need not be owed. */
         if (!item->is_accepted || (item->owed & bit) == 0 ||
             !(reader->stays || is_passed || is_drained)) {
+            continue;
+        }
+        if (!is_seen && link_drops > 0 && item->sender->host != reader->host) {
+            link_drops--;
+            has_order = false; /* The newest message may be among them. */
             continue;
         }
         if (policy == TROUPE_SLOW_MAILBOX) {
@@ -225,11 +237,13 @@ static void audit_jobs(void)
 {
     const uint32_t staying = readers_staying();
     const excuse_t excuse = excuse_of_doomed_member(TOPIC_JOBS);
+    const uint64_t link_drops = count_link_drops();
+    uint64_t unseen = 0;
     for (uint32_t number = 1; number <= deliveries.len; number++) {
         const delivery_t *item = &deliveries.items[number];
         if (item->is_accepted && item->sender->choices[STEP_TOPIC] == TOPIC_JOBS &&
             (item->owed & staying) != 0) {
-            EXPECT_UNLESS(excuse, "job-no-loss", item->seen != 0,
+            EXPECT_UNLESS(excuse, "job-no-loss", item->seen != 0 || ++unseen <= link_drops,
                           "no member sees job %u of sender %u", number, item->sender->index);
         }
     }
