@@ -131,7 +131,7 @@ static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *co
         size = TRP_INBOX_MARK_SIZE;
     }
     if (pace->samples >= CONGESTION_PACE_SAMPLES && !is_bounded) {
-        uint64_t work = pace->taken * CONGESTION_WORK_NS / pace->ns;
+        uint64_t work = pace->taken * CONGESTION_WORK_NS / trp_max(pace->ns, 1);
         len = trp_min(len, trp_max(work, CONGESTION_BURST_LEN));
     }
     congestion->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
