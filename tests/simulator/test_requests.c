@@ -19,6 +19,8 @@ typedef struct world {
     server_kind_t kind;
     uint32_t job_ms;
     uint32_t every_ms; /* Between two questions. */
+    uint32_t callers;  /* If not 0: so many ask in a loop instead. */
+    uint32_t ticks;
     bool by_topic;
     troupe_ref_t server;
     troupe_ref_t relay;
@@ -127,6 +129,8 @@ static void run_server(troupe_node_t *node, void *user)
     troupe_inbox_close(&inbox);
 }
 
+static troupe_err_t ask(troupe_actor_t *self);
+
 static troupe_err_t count_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                 void *context)
 {
@@ -137,7 +141,7 @@ static troupe_err_t count_reply(troupe_actor_t *self, void *state, const troupe_
                  reply->error == TROUPE_OK && world.kind != ACTOR);
     world.answered += reply->error == TROUPE_OK ? 1 : 0;
     CHECK(reply->error == TROUPE_OK || reply->error == TROUPE_ETIMEOUT);
-    return TROUPE_OK;
+    return world.callers > 0 && world.ticks < LOAD_MS / world.every_ms ? ask(self) : TROUPE_OK;
 }
 
 static troupe_err_t load_init(troupe_actor_t *self, void *state, const void *args)
@@ -151,9 +155,18 @@ static troupe_err_t load_receive(troupe_actor_t *self, void *state, const troupe
 {
     (void)state;
     (void)message;
-    if (++world.asked == LOAD_MS / world.every_ms) {
+    if (++world.ticks == LOAD_MS / world.every_ms) {
         troupe_timer_cancel_all(self);
     }
+    while (world.asked < world.callers) {
+        REQUIRE_OK(ask(self));
+    }
+    return world.callers == 0 ? ask(self) : TROUPE_OK;
+}
+
+static troupe_err_t ask(troupe_actor_t *self)
+{
+    world.asked++;
     return world.by_topic ? troupe_request(self, "jobs", NULL, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
                                            count_reply, NULL)
                           : troupe_ask(self, world.server, TROUPE_TYPE_TEXT, "", 0, TIMEOUT_MS,
@@ -166,10 +179,14 @@ static const troupe_behavior_t load = {
     .size = sizeof(load), .init = load_init, .receive = load_receive};
 
 /* The bits of `way`: over a topic; from the other node. */
-static void run_load(server_kind_t kind, uint32_t way, uint32_t job_ms, uint32_t every_ms)
+static void run_load(server_kind_t kind, uint32_t way, uint32_t job_ms, uint32_t every_ms,
+                     uint32_t callers)
 {
-    world =
-        (world_t){.kind = kind, .job_ms = job_ms, .every_ms = every_ms, .by_topic = way % 2 == 1};
+    world = (world_t){.kind = kind,
+                      .job_ms = job_ms,
+                      .every_ms = every_ms,
+                      .callers = callers,
+                      .by_topic = way % 2 == 1};
     start();
     if (kind == ACTOR) {
         const troupe_spawn_options_t apart = {.size = sizeof(apart), .group = "servers"};
@@ -197,7 +214,21 @@ static void at_ten_times_its_capacity_a_server_answers_half_of_it_in_time(void)
 {
     for (uint32_t i = 0; i < 12; i++) {
         for (uint32_t job_ms = 20; job_ms <= 100; job_ms += 80) {
-            run_load((server_kind_t)(i / 4), i % 4, job_ms, job_ms / 10);
+            run_load((server_kind_t)(i / 4), i % 4, job_ms, job_ms / 10, 0);
+            CHECK_GE_U64(world.answered, LOAD_MS / job_ms / 2);
+        }
+    }
+}
+
+/* Those that were served come back at the server's own pace, and can keep the backlog just short of the timeout. */
+static void callers_that_loop_get_half_of_the_capacity_too(void)
+{
+    static const uint32_t jobs_ms[] = {3, 4, 20, 100};
+    for (uint32_t i = 0; i < 12; i++) {
+        const uint32_t job_ms = jobs_ms[i % 4];
+        const uint32_t callers[] = {TIMEOUT_MS / job_ms + 1, 300};
+        for (size_t c = 0; c < 2; c++) {
+            run_load((server_kind_t)(i / 4), 3, job_ms, 100, callers[c]);
             CHECK_GE_U64(world.answered, LOAD_MS / job_ms / 2);
         }
     }
@@ -206,7 +237,7 @@ static void at_ten_times_its_capacity_a_server_answers_half_of_it_in_time(void)
 static void a_backlog_that_can_be_answered_in_time_loses_nothing(void)
 {
     for (server_kind_t kind = ACTOR; kind <= RUNNER; kind++) {
-        run_load(kind, 3, 21, 20);
+        run_load(kind, 3, 21, 20, 0);
         CHECK_EQ_U64(world.answered, world.asked);
     }
 }
@@ -351,6 +382,7 @@ static void an_ask_after_a_request_for_many_answers_has_one_result(void)
 static const check_case_t cases[] = {
     CHECK_CASE(an_ask_after_a_request_for_many_answers_has_one_result),
     CHECK_CASE(at_ten_times_its_capacity_a_server_answers_half_of_it_in_time),
+    CHECK_CASE(callers_that_loop_get_half_of_the_capacity_too),
     CHECK_CASE(a_backlog_that_can_be_answered_in_time_loses_nothing),
     CHECK_CASE(headers_deadlines_and_late_failures_cross_a_forward),
 };

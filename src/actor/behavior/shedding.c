@@ -25,7 +25,9 @@ bool trp_shedding_skips(trp_shedding_t *shedding, trp_deadline_t deadline, uint6
         return true;
     }
     const uint64_t gap_ns = now_ns > shedding->served_ns ? now_ns - shedding->served_ns : 0;
-    if (shedding->has_skipped) {
+    const bool may_be_late =
+        has_more && left_ns < trp_min(gap_ns + step_ns, SHEDDING_STEPS * step_ns / 2);
+    if (shedding->has_skipped || may_be_late) {
         shedding->margin_ns =
             trp_min(shedding->margin_ns + trp_min(gap_ns, step_ns), margin_max_ns);
     } else {

@@ -3,8 +3,8 @@
 
 /* Decides which requests a receiver skips. Expired ones are always skipped. That is not enough under a lasting
  * overload, because the oldest request that is left then expires while it is served. So as long as requests keep being
- * skipped, a margin grows with the time, and requests with less time left are skipped too. A receiver that works off a
- * burst or a stall quickly gets no margin.
+ * skipped, or are served with less time left than the last one took, a margin grows with the time. Requests with less
+ * time left are skipped too. A receiver that works off a burst or a stall quickly gets no margin.
  *
  * Thread rule: one thread at a time. */
 
@@ -20,7 +20,7 @@ typedef struct trp_shedding {
     bool has_skipped;   /* Since then. */
 } trp_shedding_t;
 
-/* Whether only expired requests are skipped. */
+/* Whether a request in the first half of its timeout needs no decision. */
 static inline bool trp_shedding_is_off(const trp_shedding_t *shedding)
 {
     return shedding->margin_ns == 0 && !shedding->has_skipped;

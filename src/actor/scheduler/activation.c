@@ -135,12 +135,12 @@ static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *ce
     const trp_deadline_t deadline = trp_message_deadline(message);
     const uint64_t now = trp_dispatcher_now(d);
     if ((cell->extra == NULL || trp_shedding_is_off(&cell->extra->shedding)) &&
-        trp_deadline_left_ms(deadline, now) > 0) {
+        trp_deadline_left_ms(deadline, now) > trp_deadline_timeout_ms(deadline) / 2) {
         return false;
     }
     trp_extra_t *extra = trp_extra_get(cell);
-    if (extra != NULL && (extra->queue != NULL || !trp_shedding_skips(&extra->shedding, deadline,
-                                                                      now, cell->head != NULL))) {
+    if (extra == NULL || extra->queue != NULL ||
+        !trp_shedding_skips(&extra->shedding, deadline, now, cell->head != NULL)) {
         return false;
     }
     atomic_fetch_add_explicit(&trp_runtime_core(d->runtime)->expired, 1, memory_order_relaxed);
