@@ -417,8 +417,10 @@ size_t trp_receive_run(trp_link_t *link, size_t budget)
         (void)zmq_msg_close(&parts.frame);
         (void)zmq_msg_close(&parts.bytes);
         if (!is_there) {
-            break;
+            return taken;
         }
     }
+    /* Otherwise a lane that was idle would wait for 100 parts of the busy one, which can be 33 MiB. */
+    trp_zmq_refresh(link->router);
     return taken;
 }
