@@ -469,12 +469,24 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-void trp_congestion_lap(trp_dispatcher_t *d, size_t done)
+/* The weight that a lap has worked off. If the backlog stays level, actors answer each other, and all that they took
+ * counts. A lap that added mail, as with a sender on this dispatcher, is judged by one turn. */
+static size_t congestion_lap_step(trp_dispatcher_t *d, size_t before)
+{
+    const size_t backlog = trp_dispatcher_backlog(d);
+    const size_t turn = d->throughput * (size_t)TRP_MESSAGE_WEIGHT;
+    const uint64_t taken = trp_balance_of(d, TRP_USER)->taken - trp_core(d)->flow.lap_taken;
+    if (backlog < before) {
+        return before - backlog;
+    }
+    return backlog - before < turn / 2 ? trp_max(taken * TRP_MESSAGE_WEIGHT, turn) : turn;
+}
+
+void trp_congestion_lap(trp_dispatcher_t *d, size_t before)
 {
     trp_flow_control_t *flow = &trp_core(d)->flow;
     uint64_t lap_ns = d->now - flow->lap_at;
-    /* A lap that only added mail, as with a sender on this dispatcher, is judged by one turn. */
-    size_t step = done > 0 ? done : d->throughput * (size_t)TRP_MESSAGE_WEIGHT;
+    size_t step = congestion_lap_step(d, before);
     bool is_slow = lap_ns >= CONGESTION_DELAY_NS / (trp_dispatcher_backlog(d) / step + 1);
     flow->slow_laps = is_slow ? flow->slow_laps + 1 : 0;
     if (!is_slow || (flow->slow_laps < CONGESTION_SLOW_LAPS && lap_ns < CONGESTION_SLOW_LAP_NS)) {

@@ -33,8 +33,8 @@ bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_m
 /* An actor that is slow or congested has had its turn, or an inbox has queued a batch. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 
-/* A dispatcher that is behind has finished a lap, in which it worked off so much weight. */
-void trp_congestion_lap(trp_dispatcher_t *d, size_t done);
+/* A dispatcher that is behind has finished a lap, which began with that backlog. */
+void trp_congestion_lap(trp_dispatcher_t *d, size_t before);
 
 /* Sets whom a paused actor waits for in the end. Its sources are told soon. */
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root);

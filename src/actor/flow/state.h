@@ -33,7 +33,8 @@ typedef struct trp_flow_control {
     /* congestion.c */
     uint32_t congested_len;
     trp_list_t congestions;
-    uint64_t lap_at; /* When the last lap of a dispatcher that is behind began. */
+    uint64_t lap_at;    /* When the last lap of a dispatcher that is behind began. */
+    uint64_t lap_taken; /* The count of taken messages at that time. */
     uint32_t slow_laps;
     /* pause.c */
     bool is_settling;

@@ -307,6 +307,7 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
 static void round_begin_lap(trp_dispatcher_t *d)
 {
     trp_core(d)->backlog_before = trp_dispatcher_backlog(d);
+    trp_core(d)->flow.lap_taken = trp_balance_of(d, TRP_USER)->taken;
     trp_core(d)->flow.lap_at = dispatcher_is_behind(d) ? trp_clock_now() : d->now;
 }
 
@@ -323,7 +324,7 @@ static bool round_behind(trp_dispatcher_t *d)
     size_t done = core->backlog_before > trp_dispatcher_backlog(d)
                       ? core->backlog_before - trp_dispatcher_backlog(d)
                       : 0;
-    trp_congestion_lap(d, done);
+    trp_congestion_lap(d, core->backlog_before);
     core->debt = done > 0 && done < core->debt ? core->debt - done : 0;
     bool worked = false;
     if (core->debt == 0) {
