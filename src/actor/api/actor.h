@@ -34,7 +34,7 @@ enum {
     TRP_CELL_PENDING = 1 << 12,    /* Has a step of its own to take: `extra->pending`. */
     TRP_CELL_NO_INIT = 1 << 13,    /* Its init failed: there is no state to stop. */
     TRP_CELL_ARGS = 1 << 14,       /* The spawner's args lie behind the state. */
-    TRP_CELL_ATTACHED = 1 << 15,   /* See trp_cell_attach. */
+    TRP_CELL_STATEFUL = 1 << 15,   /* An entity that can save its state. */
     TRP_CELL_AWAITED = 1 << 16,    /* See trp_cell_set_awaited. */
     TRP_CELL_TIMED = 1 << 17,      /* Suspected of slow callbacks, so each one is timed. */
     TRP_CELL_GAUGED = 1 << 18,     /* Other dispatchers read the length of its mailbox. */
@@ -44,7 +44,7 @@ enum {
     TRP_CELL_PAUSED = 1 << 22,     /* Waits for credit of a congested receiver. */
     TRP_CELL_UNPAUSABLE = 1 << 23, /* See trp_cell_never_pause. */
     TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
-    TRP_CELL_STATEFUL = 1 << 25,   /* An entity that can save its state. */
+    TRP_CELL_ATTACHED = 1 << 25,   /* See trp_cell_attach. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
 
     /* Nothing of the mailbox is taken while one of these is set. */
@@ -244,7 +244,9 @@ static inline void trp_cell_set_loading(troupe_actor_t *cell, bool is_loading)
 /* The messages of such an actor may have to wait for a commit, so they take no fast path. */
 static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
 {
-    return TRP_UNLIKELY((cell->flags & TRP_CELL_STATEFUL) != 0);
+    /* With a mask, gcc keeps the result in a register, and troupe_tell then needs a stack frame. */
+    _Static_assert(TRP_CELL_STATEFUL == 1 << 15, "the sign bit of the low half");
+    return TRP_UNLIKELY((int16_t)cell->flags < 0);
 }
 
 /* Has the hook `settle` called when the current callback returns. */

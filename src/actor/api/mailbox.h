@@ -31,7 +31,7 @@ typedef struct trp_mailbox_bounds {
 static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
 {
     uint32_t special = cell->flags & TRP_CELL_SPECIAL;
-    if (special == 0) {
+    if (TRP_LIKELY(special == 0)) {
         return TRP_LIKELY(cell->mail_len < TRP_MAILBOX_LEN_MAX &&
                           cell->mail_size < TRP_MAILBOX_SIZE_MAX);
     }
