@@ -277,18 +277,18 @@ static void pubsub_hooks_unwanted(void *context, trp_dispatcher_t *d, const trp_
     pubsub_hooks_drop(d, in, TROUPE_DROP_NO_SUBSCRIBER);
 }
 
-static uint64_t pubsub_hooks_direct(void *context, trp_dispatcher_t *d, uint32_t id)
+static troupe_actor_t *pubsub_hooks_direct(void *context, trp_dispatcher_t *d, uint32_t id)
 {
     (void)context;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = shard != NULL ? trp_route_cache_any(&shard->cache, id) : NULL;
     uint64_t target = topic != NULL ? trp_route_cache_direct(topic) : 0;
-    const troupe_actor_t *cell = target != 0 ? trp_cell_find(d, target) : NULL;
+    troupe_actor_t *cell = target != 0 ? trp_cell_find(d, target) : NULL;
     if (cell == NULL || (cell->flags & TRP_CELL_CONGESTED) != 0) {
-        return 0; /* The fan-out delivers and counts it. */
+        return NULL; /* The fan-out delivers and counts it. */
     }
     trp_fanout_count(shard, topic);
-    return target;
+    return cell;
 }
 
 static void pubsub_hooks_delivered(void *context, trp_dispatcher_t *d, uint32_t id, uint32_t len)

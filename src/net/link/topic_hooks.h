@@ -124,9 +124,9 @@ typedef struct trp_link_topic_hooks {
     /* No dispatcher that got it has accounted for it: counts a drop. On d's thread. May be NULL. */
     void (*unwanted)(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in);
     /* The only subscriber that a topic has on this dispatcher, if plain publishes go straight into its
-     * mailbox: then the link puts them there, and counts them. 0: `deliver` sees to it. On d's thread. May
+     * mailbox: then the link puts them there, and counts them. NULL: `deliver` sees to it. On d's thread. May
      * be NULL. */
-    uint64_t (*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
+    troupe_actor_t *(*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
     /* That subscriber has got `len` more than the one publish that `direct` expects. May be NULL. */
     void (*delivered)(void *context, trp_dispatcher_t *d, uint32_t topic, uint32_t len);
     /* For a name that is used once: the id of the only pattern that wants it, if that has plain subscribers on one

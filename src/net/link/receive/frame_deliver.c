@@ -144,9 +144,8 @@ static TRP_ALWAYS_INLINE troupe_actor_t *deliver_subscriber(const deliver_state_
 {
     const trp_link_topic_hooks_t *hooks = &delivery->outbox->link->topics;
     const uint32_t topic = trp_frame_scan_placed_topic(trp_load_le64(at + 8));
-    const uint64_t id =
-        hooks->direct != NULL ? hooks->direct(hooks->context, delivery->d, topic) : 0;
-    troupe_actor_t *cell = id != 0 ? trp_cell_find(delivery->d, id) : NULL;
+    troupe_actor_t *cell =
+        hooks->direct != NULL ? hooks->direct(hooks->context, delivery->d, topic) : NULL;
     return cell == NULL || TRP_LIKELY(trp_mailbox_is_plain(cell)) ||
                    ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_CONGESTED)) == 0 &&
                     !trp_mailbox_is_full(cell))
