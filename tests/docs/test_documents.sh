@@ -147,7 +147,6 @@ headers_are_all_listed() {
     local header
     for header in include/troupe/*.h; do
         header=$(basename "$header")
-        [ "$header" = troupe.h ] || grep -q "\`$header\`" docs/api.md || fail "docs/api.md does not list $header"
         [ "$header" = troupe.h ] || grep -q "<troupe/$header>" include/troupe/troupe.h || fail "troupe.h does not include $header"
     done
 }

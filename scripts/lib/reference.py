@@ -1,0 +1,134 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+"""Checks that docs/reference/api says what the public headers say. With --write, generates it.
+
+A comment at the left margin describes the declarations that follow it, up to the next such comment or empty line.
+"""
+
+import pathlib
+import re
+import sys
+import textwrap
+from collections.abc import Iterator
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+HEADERS = ROOT / "include/troupe"
+FOLDER = ROOT / "docs/reference/api"
+NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
+
+SUBJECTS = {
+    "Nodes": "node config main cluster lookup",
+    "Actors": "actor ref type ask timer offload router",
+    "Topics": "pubsub publish history",
+    "Threads": "inbox topics",
+    "Entities": "entity durable store",
+    "Services": "call service endpoint intercept services",
+    "Contracts": "contract typed layout",
+    "Gateways": "gateway session client framing tls send audience websocket traffic",
+    "Protocols": "protocol handler attribute",
+    "Hub": "hub hub_request hub_broadcast hub_presence hub_client hub_kit backplane redis",
+    "Monitoring": "monitor stats events log",
+    "Testing": "testkit",
+    "Errors and versions": "error version api",
+}
+
+INTRODUCTION = """\
+`<troupe/troupe.h>` includes every header. Each header also compiles by itself, in C and in C++.
+
+- A function that can fail returns `troupe_err_t`. Errors below 100 are *conditions*, which the function lists (without
+  their `TROUPE_`) and its caller handles. Errors from 100 on are *faults*, which the caller passes on.
+- Outputs come last, and are named `ret_...`. Unless a function says otherwise, they are written only on success.
+- Options are structs whose first field is their size. Start from their `_INIT` macro. Zero means the default.
+- A `T **` argument gives the object away. The pointer is set to NULL once the function has taken or freed the object.
+- Call a function that takes `troupe_actor_t *self` only in that actor's callbacks. Unless it says otherwise, a function
+  that takes a `troupe_node_t *` may be called on any thread."""
+
+FRAME = re.compile(r"^(#include .*|#ifndef TROUPE_\w+_H|#define TROUPE_\w+_H|TROUPE_(BEGIN|END)_DECLS"
+                   r"|/\* (---- |clang-format |NOLINT).*)\n|^#endif\n\Z", re.M)
+ENTRY = re.compile(r"^(?:/\*((?s:.*?))\*/\n)?((?:(?!/\*).+\n|\n(?= ))*)", re.M)
+FUNCTION = re.compile(r"^(?:TROUPE_API|static inline)\b[^;{]*?\b(troupe_\w+)\(", re.M)
+TYPE = re.compile(r"^(?:\} |typedef [^;{(]*?(?:\(\s*\*)?)(troupe_\w+)[;)]", re.M)
+MACRO = re.compile(r"^#define (\w+)", re.M)
+
+
+def escape(text: str) -> str:
+    """Leaves `code` and *terms* alone, and keeps Markdown from reading the rest as markup."""
+    parts = re.split(r"(`[^`]*`)", text)
+    for i in range(0, len(parts), 2):
+        plain = re.sub(r"([*<\[\\]|^[>#])", r"\\\1", parts[i], flags=re.M)
+        plain = re.sub(r"\\\*(\w[\w ]*\w)\\\*", r"*\1*", plain)
+        parts[i] = re.sub(r"\b(troupe|TROUPE)_\w+", r"`\g<0>`", plain)
+    return "".join(parts)
+
+
+def prose(comment: str) -> Iterator[str]:
+    for paragraph in re.sub(r"^ \* ?", "", comment, flags=re.M).strip().split("\n\n"):
+        if re.search(r"^   ", paragraph, re.M):
+            yield f"```text\n{textwrap.dedent(paragraph)}\n```"
+        elif paragraph:
+            yield escape(paragraph)
+
+
+def declarations(code: str) -> str:
+    """Without the bodies of inline functions."""
+    return "```c\n" + re.sub(r"\n\{\n.*?\n\}", ";", code.strip("\n"), flags=re.S) + "\n```"
+
+
+def section(header: str, functions: dict[str, str]) -> Iterator[str]:
+    """The blocks of one header. Adds the anchor of each function to `functions`."""
+    text = FRAME.sub("", (HEADERS / f"{header}.h").read_text().partition("*/\n")[2])
+    yield f"## {header}.h"
+    for comment, code in ENTRY.findall(text):
+        if code.strip():
+            names = FUNCTION.findall(code) or TYPE.findall(code) or MACRO.findall(code)[:1]
+            functions.update(dict.fromkeys(FUNCTION.findall(code), "-".join(names)))
+            if names:
+                yield "### " + ", ".join(names)
+            yield declarations(code)
+        yield from prose(comment)
+
+
+def generate() -> dict[str, str]:
+    pages = {}
+    index = [NOTICE, "# API reference", INTRODUCTION]
+    for subject, headers in SUBJECTS.items():
+        name = subject.split()[0].lower() + ".md"
+        blocks = [NOTICE, f"# API: {subject}", "[Index and conventions](README.md)"]
+        index.append(f"## {subject}")
+        for header in headers.split():
+            functions: dict[str, str] = {}
+            blocks += section(header, functions)
+            links = [f"[{function}]({name}#{anchor})" for function, anchor in functions.items()]
+            index.append(f"**[`{header}.h`]({name}#{header}h)**" + ",".join("\n" + link for link in links))
+        pages[name] = "\n\n".join(blocks) + "\n"
+    return {**pages, "README.md": "\n\n".join(index) + "\n"}
+
+
+def problems(pages: dict[str, str]) -> Iterator[str]:
+    listed = {"troupe", *" ".join(SUBJECTS.values()).split()}
+    for header in sorted({path.stem for path in HEADERS.glob("*.h")} - listed):
+        yield f"{header}.h is in none of the SUBJECTS of scripts/lib/reference.py"
+    for symbol in re.findall(r"^troupe_\w+", (ROOT / "cmake/symbols.txt").read_text(), re.M):
+        if f"[{symbol}]" not in pages["README.md"]:
+            yield f"{symbol} has no entry"
+    if pages != {path.name: path.read_text() for path in FOLDER.iterdir()}:
+        yield "docs/reference/api is out of date; run scripts/lib/reference.py --write"
+
+
+def main() -> int:
+    pages = generate()
+    if sys.argv[1:] == ["--write"]:
+        for name, text in pages.items():
+            (FOLDER / name).write_text(text)
+    elif sys.argv[1:]:
+        print("usage: scripts/lib/reference.py [--write]", file=sys.stderr)
+        return 2
+    found = list(problems(pages))
+    for problem in found:
+        print(problem, file=sys.stderr)
+    return int(bool(found))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
