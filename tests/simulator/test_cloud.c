@@ -94,6 +94,18 @@ static void a_larger_new_cluster_gives_way_to_the_serving_one(void)
     troupe_sim_destroy(&sim);
 }
 
+static void a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up(void)
+{
+    start(3, false);
+    REQUIRE_OK(troupe_sim_plan_run(sim, "crash@100+500:01/=0 pause@0+15000:2/=0"));
+    CHECK_EQ_U64(members_of(0), 2);
+    const uint64_t serving = uid_of(0);
+    troupe_sim_sleep(sim, 20000);
+    CHECK_EQ_U64(members_of(0), 3);
+    CHECK_EQ_U64(uid_of(0), serving);
+    troupe_sim_destroy(&sim);
+}
+
 static void a_set_that_is_scaled_to_one_survives_a_restart(void)
 {
     start(3, false);
@@ -200,6 +212,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(seeds_found_beside_a_hidden_majority_and_then_give_way),
     CHECK_CASE(pods_that_cannot_be_dialled_back_wait_for_the_serving_one),
     CHECK_CASE(a_larger_new_cluster_gives_way_to_the_serving_one),
+    CHECK_CASE(a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up),
     CHECK_CASE(a_set_that_is_scaled_to_one_survives_a_restart),
     CHECK_CASE(a_confirmed_publish_names_the_member_without_a_link),
     CHECK_CASE(the_queues_of_dead_members_share_half_of_the_ceiling),

@@ -90,6 +90,7 @@ typedef struct trp_detector {
     uint64_t failed_at;   /* When the last probe that failed was begun. */
     uint64_t hears_since; /* When that ended a long silence of all members; 0: never. */
     uint32_t health;
+    bool was_away; /* Stalled for long enough to be downed, and no probe has succeeded since. */
     uint64_t recovers_at; /* No answer betters the health before. */
     uint64_t *order;      /* Uids in random order, gone through from `order_next`. */
     size_t order_len;
@@ -181,6 +182,7 @@ typedef struct trp_join {
     uint64_t complete_since; /* All seeds have waited with this node since; NEVER: they do not. */
     uint64_t member_uid;     /* A member that was reached, though no session came of it, */
     uint64_t member_until;   /* and until when that keeps this node from founding. */
+    uint64_t seed_pinged_at; /* By a member that watches the only seed. */
     uint64_t recheck_at;     /* When the next alias is dialled again. */
     uint64_t recheck_interval;
     size_t recheck_next;

@@ -57,6 +57,7 @@ void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t ga
 {
     int seconds = gap > TRP_HEALTH_MAX * TRP_NS_PER_S ? TRP_HEALTH_MAX : (int)(gap / TRP_NS_PER_S);
     detector_add_health(core, seconds < 1 ? 1 : seconds);
+    core->detector.was_away |= gap >= core->timings.stable_after;
     core->detector.recovers_at = now + (gap < DETECTOR_WARY_NS_MAX ? gap : DETECTOR_WARY_NS_MAX);
 }
 
@@ -349,6 +350,7 @@ static void detector_succeed(trp_cluster_core_t *core, bool is_direct)
     trp_probe_t *probe = &core->detector.probe;
     trp_member_t *member = trp_members_find(&core->members, probe->target);
     probe->active = false;
+    core->detector.was_away = false;
     if (core->time.now >= core->detector.recovers_at) {
         detector_add_health(core, -1);
     }

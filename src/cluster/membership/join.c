@@ -13,6 +13,7 @@
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
+#include "cluster/gossip/detector.h"
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/contacts.h"
 #include "cluster/membership/founding.h"
@@ -28,6 +29,7 @@
 #define JOIN_RECHECK_FIRST_MS 200
 #define JOIN_RECHECK_SEEKER_MS 2000
 #define JOIN_RECHECK_MEMBER_MS 20000
+#define JOIN_SEED_WATCHERS 2u
 #define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for so long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
@@ -231,6 +233,54 @@ static void join_look_for_seeds(trp_cluster_core_t *core)
     }
 }
 
+/* The successor of an only seed has nobody to ask, and founds after form_wait. Probes may take longer to come round to
+ * that seed, so the members that follow it in the table watch it. NULL: this node watches none. */
+static const trp_contact_t *join_watched_seed(const trp_cluster_core_t *core,
+                                              const trp_member_t **ret_member)
+{
+    const trp_contact_t *seed = NULL;
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        if (trp_contact_is_seed(&core->join.contacts[i]) && seed != NULL) {
+            return NULL;
+        }
+        seed = trp_contact_is_seed(&core->join.contacts[i]) ? &core->join.contacts[i] : seed;
+    }
+    const trp_member_t *member =
+        seed != NULL && !seed->is_self ? trp_members_find(&core->members, seed->uid) : NULL;
+    if (member == NULL || !trp_member_is_live(member) || member->reach == TRP_UNREACHABLE) {
+        return NULL;
+    }
+    const size_t behind = core->members.len +
+                          trp_members_position(&core->members, core->self->uid) -
+                          trp_members_position(&core->members, member->uid);
+    *ret_member = member;
+    return behind % core->members.len <= JOIN_SEED_WATCHERS ? seed : NULL;
+}
+
+/* Among three members, probes come round just before this time. */
+static uint64_t join_watch_at(const trp_cluster_core_t *core, const trp_member_t *seed)
+{
+    const uint64_t interval = core->timings.probe_interval;
+    return core->join.seed_pinged_at > seed->heard_at
+               ? core->join.seed_pinged_at + interval + seed->lateness
+               : seed->heard_at + interval * 11 / 5;
+}
+
+static void join_watch_seed(trp_cluster_core_t *core)
+{
+    const trp_member_t *member = NULL;
+    const trp_contact_t *seed = join_watched_seed(core, &member);
+    if (seed == NULL || core->time.now < join_watch_at(core, member)) {
+        return;
+    }
+    if (core->join.seed_pinged_at > member->heard_at) {
+        join_dial_again(core, seed);
+    }
+    core->join.seed_pinged_at = core->time.now;
+    trp_wire_t ping = {.type = TRP_WIRE_PING, .uid = member->uid};
+    (void)trp_gossip_send(core, member->uid, &ping, NULL);
+}
+
 void trp_join_tick(trp_cluster_core_t *core)
 {
     if (core->time.now >= core->join.recheck_at) {
@@ -247,6 +297,7 @@ void trp_join_tick(trp_cluster_core_t *core)
     if (core->time.now >= core->join.dial_at) {
         join_look_for_seeds(core);
     }
+    join_watch_seed(core);
 }
 
 static bool join_has_lost(const trp_cluster_core_t *core)
@@ -267,6 +318,10 @@ uint64_t trp_join_wakeup(const trp_cluster_core_t *core)
     uint64_t next = join_has_lost(core) ? core->join.dial_at : TRP_CLOCK_NEVER;
     if (core->settle.epoch == 0 && core->join.welcome_until < next) {
         next = core->join.welcome_until;
+    }
+    const trp_member_t *seed = NULL;
+    if (join_watched_seed(core, &seed) != NULL) {
+        next = trp_min(next, join_watch_at(core, seed));
     }
     return trp_min(next, core->join.recheck_at);
 }
@@ -558,9 +613,16 @@ static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 #define CLUSTER_MERGE_NEW_MS 600000      /* A cluster counts as newly founded for so long. */
 #define CLUSTER_MERGE_HEAD_START_MS 2000 /* One that is less far ahead was not serving yet. */
 
+/* A node that hears no member, or has just woken up, may still count them all. It speaks only for itself. */
+static bool cluster_merge_is_alone(const trp_cluster_core_t *core)
+{
+    return core->totals.live_settled_len > 1 &&
+           (core->detector.was_away || trp_detector_is_deaf(core));
+}
+
 static uint64_t cluster_merge_strength(const trp_cluster_core_t *core)
 {
-    return core->totals.live_settled_len;
+    return cluster_merge_is_alone(core) ? 1 : core->totals.live_settled_len;
 }
 
 /* A node that has lost most of its cluster, or was stalled, may be all that is left of one that has ended. */
@@ -616,7 +678,9 @@ void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64
 
 static void cluster_merge_yield(trp_cluster_core_t *core)
 {
-    trp_gossip_send_all(core, TRP_WIRE_YIELD);
+    if (!cluster_merge_is_alone(core)) {
+        trp_gossip_send_all(core, TRP_WIRE_YIELD);
+    }
     trp_gossip_send_stop(core, TRP_STOP_YIELDED);
 }
 
