@@ -40,6 +40,7 @@ struct trp_routes {
     const void *forward_context;
     troupe_ref_t tickets[TROUPE_KIND_SHARDS];
     router_search_t *searches[TROUPE_KIND_SHARDS];
+    uint32_t tenures[TROUPE_KIND_SHARDS]; /* Of the last ticket, even if it has ended. */
 };
 
 /* NULL: no such kind, or no memory. */
@@ -185,6 +186,9 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
     trp_routes_t *routes = search->routes;
     routes->searches[search->shard] = NULL;
     routes->tickets[search->shard] = ticket;
+    if (!troupe_ref_is_none(ticket)) {
+        routes->tenures[search->shard] = trp_ticket_tenure(ticket.id);
+    }
     trp_alarm_cancel(local->d, &search->alarm);
     local->states_size -= search->states_size;
     if (search->has_states) {
@@ -275,12 +279,8 @@ static void router_on_marker(trp_local_t *local, router_search_t *search, const 
 /* Whether later mail has left with another ticket than this envelope did. Its route was given up without a marker. */
 static bool router_is_overtaken(const trp_routes_t *routes, const trp_envelope_view_t *envelope)
 {
-    const router_search_t *search = routes->searches[envelope->trailer.shard];
-    const troupe_ref_t ticket = search != NULL && search->is_flushing
-                                    ? search->asked
-                                    : routes->tickets[envelope->trailer.shard];
-    return !troupe_ref_is_none(ticket) &&
-           trp_ticket_tenure(ticket.id) != trp_ticket_tenure(envelope->message->target);
+    const uint32_t tenure = routes->tenures[envelope->trailer.shard];
+    return tenure != 0 && tenure != trp_ticket_tenure(envelope->message->target);
 }
 
 void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
