@@ -500,13 +500,25 @@ static troupe_err_t sqlite_read_turn(sqlite_store_t *self, uint64_t writer, uint
     return sqlite_check(self, sqlite3_reset(statement));
 }
 
+static troupe_err_t sqlite_append_run(sqlite_store_t *self, const troupe_store_row_t *rows)
+{
+    for (int i = 1; i < SQLITE_RUN_LEN; i++) {
+        (void)sqlite3_bind_blob64(self->statements[SQLITE_SQL_APPEND_RUN], SQLITE_RUN_BODY + i,
+                                  rows[i].body.data, rows[i].body.size, SQLITE_STATIC);
+    }
+    return sqlite_run(self, SQLITE_SQL_APPEND_RUN, 0, rows);
+}
+
 /* Applies either the trims of a batch, or its other rows. */
 static troupe_err_t sqlite_apply(sqlite_store_t *self, const troupe_store_batch_t *batch,
                                  bool trims)
 {
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < batch->len && err == TROUPE_OK; i++) {
-        if ((batch->rows[i].op == TROUPE_STORE_TRIM) == trims) {
+        if (!trims && sqlite_is_run(&batch->rows[i], batch->len - i)) {
+            err = sqlite_append_run(self, &batch->rows[i]);
+            i += SQLITE_RUN_LEN - 1;
+        } else if ((batch->rows[i].op == TROUPE_STORE_TRIM) == trims) {
             err = sqlite_run(self, batch->rows[i].op, batch->writer, &batch->rows[i]);
         }
     }

@@ -44,8 +44,29 @@ typedef enum sqlite_statement {
     SQLITE_SQL_COMMIT,
     SQLITE_SQL_PAGES,
     SQLITE_SQL_FREE_PAGES,
+    SQLITE_SQL_APPEND_RUN,
     SQLITE_SQL_LEN,
 } sqlite_statement_t;
+
+/* A run is so many appends that differ only in their bodies, and whose numbers follow each other. */
+#define SQLITE_RUN_LEN 16
+#define SQLITE_RUN_BODY 9 /* The parameter of the first body. The others follow it. */
+#define SQLITE_RUN_ROW(i) ", (?2, ?6, ?3 + " #i ", ?4, ?8, ?5, ?)"
+#define SQLITE_RUN_ROWS(a, b, c, d, e)                                                             \
+    SQLITE_RUN_ROW(a) SQLITE_RUN_ROW(b) SQLITE_RUN_ROW(c) SQLITE_RUN_ROW(d) SQLITE_RUN_ROW(e)
+
+static inline bool sqlite_is_run(const troupe_store_row_t *rows, size_t len)
+{
+    bool is_run = len >= SQLITE_RUN_LEN;
+    for (size_t i = 0; i < SQLITE_RUN_LEN && is_run; i++) {
+        is_run = rows[i].op == TROUPE_STORE_APPEND && rows[i].shard == rows->shard &&
+                 rows[i].seq == rows->seq + i && rows[i].time_ms == rows->time_ms &&
+                 rows[i].version == rows->version && rows[i].body.size > 0 &&
+                 troupe_text_equal(rows[i].key, rows->key) &&
+                 troupe_text_equal(rows[i].type, rows->type);
+    }
+    return is_run;
+}
 
 /* Parameters: ?1 writer, ?2 shard, ?3 seq, ?4 time_ms, ?5 version, ?6 key, ?7 name, ?8 type, ?9 body. */
 static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
@@ -83,6 +104,10 @@ static const char *const sqlite_sql[SQLITE_SQL_LEN] = {
     [SQLITE_SQL_COMMIT] = "COMMIT",
     [SQLITE_SQL_PAGES] = "PRAGMA page_count",
     [SQLITE_SQL_FREE_PAGES] = "PRAGMA freelist_count",
+    /* A failure rolls the whole batch back, so the statement needs no journal of its own. */
+    [SQLITE_SQL_APPEND_RUN] =
+        "INSERT OR FAIL INTO troupe_log VALUES (?2, ?6, ?3, ?4, ?8, ?5, ?9)" SQLITE_RUN_ROWS(
+            1, 2, 3, 4, 5) SQLITE_RUN_ROWS(6, 7, 8, 9, 10) SQLITE_RUN_ROWS(11, 12, 13, 14, 15),
 };
 
 #endif
