@@ -29,8 +29,10 @@ TROUPE_BEGIN_DECLS
 typedef enum troupe_store_op {
     TROUPE_STORE_APPEND =
         1, /* Adds the row to the log. If it is there already, the batch fails with EBODY. */
-    TROUPE_STORE_PUT,    /* Creates or replaces a cell. */
-    TROUPE_STORE_DELETE, /* Removes a cell, if it exists. */
+    TROUPE_STORE_PUT, /* Creates or replaces a cell. */
+    /* Removes a cell, if it exists. Since 0.3, an engine for several nodes should answer EREFUSED, with the unchanged
+     * turn, if a cell of the shard 2^62 + 1 does not: a restore has then removed what the writer has read. */
+    TROUPE_STORE_DELETE,
     TROUPE_STORE_TRIM, /* Removes a key's log up to and including `seq`, also rows of this batch. */
     /* Makes this writer the shard's owner, if the shard is free and its epoch is `seq`. Otherwise it does nothing, and
      * the batch goes on. The new epoch is `seq` + 1 or, since 0.3, `time_ms` if that is higher. `key` is the kind. A

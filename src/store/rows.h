@@ -10,15 +10,37 @@
 
 #include <troupe/store.h>
 
+#include "base/bytes.h"
+
 /* Troupe's own records. Ids of kinds are below it. */
 #define TRP_STORE_OWN_SHARD (UINT64_C(1) << 62)
 /* The outbox of durable topics, and its clock (entity/fence/outbox.h). */
 #define TRP_STORE_OUTBOX_SHARD (TRP_STORE_OWN_SHARD + 1)
 #define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
 
+#define TRP_STORE_OUTBOX_NAME_SIZE 24u
+
+/* The parts of an outbox cell's name. A malformed name comes before all others. */
+static inline uint64_t trp_store_outbox_clock(const troupe_store_row_t *cell)
+{
+    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data) : 0;
+}
+
+/* Never 0. */
+static inline uint64_t trp_store_outbox_source(const troupe_store_row_t *cell)
+{
+    return cell->name.size == TRP_STORE_OUTBOX_NAME_SIZE ? trp_load_be64(cell->name.data + 8) | 1u
+                                                         : 1u;
+}
+
 static inline bool trp_store_row_fills_outbox(const troupe_store_row_t *row)
 {
     return row->shard == TRP_STORE_OUTBOX_SHARD && row->op == TROUPE_STORE_PUT;
+}
+
+static inline bool trp_store_row_drains_outbox(const troupe_store_row_t *row)
+{
+    return row->shard == TRP_STORE_OUTBOX_SHARD && row->op == TROUPE_STORE_DELETE;
 }
 
 /* The cell whose body is the name of the cluster that the database belongs to. */

@@ -535,6 +535,66 @@ static void retries_on_a_full_store_take_no_entry_from_its_worker(void)
     troupe_sim_destroy(&sim);
 }
 
+static void add_failed(void *sum, const troupe_kind_info_t *info)
+{
+    *(uint64_t *)sum += info->failed;
+}
+
+static uint64_t count_failed_topics(void)
+{
+    uint64_t sum = 0;
+    for (uint32_t index = 0; index < CLIENT; index++) {
+        troupe_kinds(troupe_sim_node(sim, index), add_failed, &sum);
+    }
+    return sum;
+}
+
+static void only_the_publish_that_finds_the_store_full_reloads_the_topic(void)
+{
+    troupe_node_t *node = begin(23);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_OK(send_late(NULL, producer));
+    troupe_sim_sleep(sim, 40000);
+    CHECK_EQ_U64(count_failed_topics(), 1);
+    CHECK_OK(troupe_sim_store_full(sim, false));
+    CHECK_OK(troupe_producer_flush(producer, 4000, NULL));
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
+static troupe_store_t real_store;
+
+/* The entries up to 10 are on a corrupt page. */
+static troupe_err_t read_corrupt(troupe_store_t *store, const troupe_store_query_t *queries,
+                                 size_t len, troupe_store_row_fn fn, void *context)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (queries[i].range == TROUPE_STORE_LOG && queries[i].from.seq <= 10) {
+            return TROUPE_EBODY;
+        }
+    }
+    return real_store.read(store, queries, len, fn, context);
+}
+
+static void retention_waits_at_a_corrupt_page_and_the_topic_goes_on(void)
+{
+    troupe_node_t *node = begin(24);
+    publish(node, 1, 100);
+    real_store = *troupe_sim_store(sim);
+    troupe_sim_store(sim)->read = read_corrupt;
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 0, 20 * sizeof(uint64_t), PATIENCE_MS));
+    troupe_sim_sleep(sim, 15000);
+    publish(node, 101, 110);
+    CHECK_EQ_U64(count_failed_topics(), 0);
+    troupe_sim_store(sim)->read = real_store.read;
+    troupe_sim_sleep(sim, 12000);
+    read_log(node, 0);
+    check_run(&stored, 91, 110);
+    troupe_sim_destroy(&sim);
+}
+
 static void an_entry_in_memory_expires_too(void)
 {
     troupe_node_t *node = begin(23);
@@ -673,6 +733,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_full_store_is_read_and_trimmed_while_a_producer_waits),
     CHECK_CASE(a_publish_that_finds_no_room_ends_no_worker),
     CHECK_CASE(retries_on_a_full_store_take_no_entry_from_its_worker),
+    CHECK_CASE(only_the_publish_that_finds_the_store_full_reloads_the_topic),
+    CHECK_CASE(retention_waits_at_a_corrupt_page_and_the_topic_goes_on),
     CHECK_CASE(an_entry_in_memory_expires_too),
     CHECK_CASE(retention_keeps_up_with_many_producers),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),

@@ -4,6 +4,7 @@
 /* Entities that publish to durable topics, and single items that fail, on whole nodes in virtual time. */
 
 #include "simulator/counter.h"
+#include "store/rows.h"
 
 #define TOPIC "orders"
 #define KEYS 12u
@@ -194,6 +195,85 @@ static void a_full_store_refuses_the_write_with_its_entry(void)
     read_changes(0);
     CHECK(published[0] == 1 && scene_do(0, "a", "get?").count == 1);
     scene_end();
+}
+
+static troupe_store_t real_store;
+static uint32_t front_reads;  /* Of the outbox. */
+static bool restores_at_read; /* Right after the next read that finds a cell there. */
+
+static void note_row(void *is_found, size_t index TRP_UNUSED,
+                     const troupe_store_row_t *row TRP_UNUSED)
+{
+    *(bool *)is_found = true;
+}
+
+static troupe_err_t watch_read(troupe_store_t *store, const troupe_store_query_t *queries,
+                               size_t len, troupe_store_row_fn fn, void *context)
+{
+    const troupe_err_t err = real_store.read(store, queries, len, fn, context);
+    bool is_found = false;
+    for (size_t i = 0; i < len; i++) {
+        if (queries[i].range == TROUPE_STORE_CELLS &&
+            queries[i].from.shard == TRP_STORE_OUTBOX_SHARD) {
+            front_reads += queries[i].from.name.size == 0;
+            CHECK_OK(real_store.read(store, &queries[i], 1, note_row, &is_found));
+        }
+    }
+    if (is_found && restores_at_read) {
+        restores_at_read = false;
+        CHECK_OK(troupe_sim_store_restore(scene.sim));
+    }
+    return err;
+}
+
+static void begin_watched(uint32_t nodes)
+{
+    prepare(nodes, true);
+    scene_begin();
+    real_store = *troupe_sim_store(scene.sim);
+    troupe_sim_store(scene.sim)->read = watch_read;
+    tell_all(2);
+    troupe_sim_sleep(scene.sim, 2300);
+    front_reads = 0;
+}
+
+/* The slow node's cells commit after cells with later names. */
+static void a_topic_does_not_read_what_it_has_taken_again(void)
+{
+    begin_watched(3);
+    for (uint32_t i = 0; i < 60; i++) {
+        CHECK_OK(troupe_sim_store_delay(scene.sim, i / 20, i % 20 < 19 ? 700 : 0));
+        tell_all(1);
+        troupe_sim_sleep(scene.sim, 200);
+    }
+    troupe_sim_sleep(scene.sim, 2000);
+    read_changes(0);
+    for (uint64_t key = 0; key < KEYS; key++) {
+        CHECK_EQ_U64(published[key], 62);
+    }
+    CHECK_EQ_U64(front_reads, 0);
+    scene_end();
+}
+
+/* In one of the rounds, the topic's node commits nothing between the backup and the restore. */
+static void a_restore_of_what_a_topic_has_only_read_is_noticed(void)
+{
+    uint32_t noticed = 0;
+    for (uint32_t node = 0; node < 2; node++) {
+        begin_watched(2);
+        const char *key = scene_key_on(node);
+        CHECK_OK(troupe_sim_store_backup(scene.sim));
+        restores_at_read = true;
+        scene_tell(0, key, "add!");
+        troupe_sim_sleep(scene.sim, 2000);
+        for (uint32_t i = 0; i < 2; i++) {
+            troupe_store_info_t info = {.size = sizeof(info)};
+            CHECK_OK(troupe_store_info(troupe_sim_node(scene.sim, i), &info));
+            noticed += info.has_failed;
+        }
+        scene_end();
+    }
+    CHECK_GT_U64(noticed, 2);
 }
 
 /* ---- one bad item ---------------------------------------------------------------------------- */
@@ -396,6 +476,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(entries_keep_their_order_across_crashes_and_moves),
     CHECK_CASE(the_outbox_of_a_crashed_node_is_found),
     CHECK_CASE(a_full_store_refuses_the_write_with_its_entry),
+    CHECK_CASE(a_topic_does_not_read_what_it_has_taken_again),
+    CHECK_CASE(a_restore_of_what_a_topic_has_only_read_is_noticed),
     CHECK_CASE(a_failing_timer_leaves_room_for_mail_and_other_timers),
     CHECK_CASE(an_event_that_crashes_the_process_stops_only_its_entity),
     CHECK_CASE(an_entity_that_only_waits_does_not_hold_up_its_shard),

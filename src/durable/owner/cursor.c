@@ -709,17 +709,6 @@ bool trp_durable_cursors_lag(const trp_durable_topic_t *topic)
     return has_lag;
 }
 
-bool trp_durable_cursors_are_busy(const trp_durable_topic_t *topic)
-{
-    bool is_busy = false;
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        TRP_WINDOW_FOREACH (slot, &CURSOR_OF(link)->window) {
-            is_busy |= slot->worker != 0;
-        }
-    }
-    return is_busy;
-}
-
 troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)
 {
     troupe_err_t err = TROUPE_OK;

@@ -235,6 +235,14 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
     if (log->trim_first != log_trim_next(log)) { /* A purge has come between. */
         return trp_durable_log_trim(topic, log);
     }
+    const bool is_unreadable = is_full && rows.size == 0;
+    if (!log->is_dead && (is_unreadable || rows.size > 0)) {
+        trp_durable_log_note_read(topic, log->trim_first, !is_unreadable);
+    }
+    if (is_unreadable) { /* Retention waits there, as a consumer does. */
+        log->is_trim_due = true;
+        return log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
+    }
     if (log->counted < log->last) {
         log_count_page(log, rows);
     } else if (rows.size == 0) { /* Missing rows expire with the next one that exists. */
@@ -267,7 +275,8 @@ static troupe_err_t log_trim_read(trp_durable_topic_t *topic, trp_durable_log_t 
     log->trim_first = query.from.seq;
     log->trim_last = log->last;
     troupe_err_t err = log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
-    return err == TROUPE_OK ? trp_journal_read(topic->self, &query, log_trim_page, log) : err;
+    return err == TROUPE_OK ? trp_journal_read_partly(topic->self, &query, log_trim_page, log)
+                            : err;
 }
 
 troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic, trp_durable_log_t *log)

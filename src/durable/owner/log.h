@@ -77,6 +77,9 @@ typedef struct trp_durable_topic {
     trp_buf_t new_ids;      /* That are in no block yet. */
     bool is_reading_outbox; /* A page is under way, */
     bool is_outbox_due;     /* and may lack the newest cells. */
+    uint64_t outbox_from;   /* The clock at which that page begins. */
+    uint64_t outbox_next;   /* The next page must reach back to this clock. */
+    trp_map_t outbox_taken; /* By source: the clock of its last cell that was taken. */
     trp_list_t cursors;
     uint32_t cursors_len;
     uintptr_t cursors_made;

@@ -25,6 +25,8 @@
 #define TOPIC_MARK_NAME_SIZE 9u
 #define TOPIC_OUTBOX_LEN 1000u /* Cells of a page. */
 #define TOPIC_OUTBOX_SIZE (1024u * 1024u)
+#define TOPIC_OUTBOX_OVERLAP_MS 250u /* So that a page seldom begins too late for a busy source. */
+#define TOPIC_SOURCES_MAX 8192u
 #define TOPIC_ROWS_SIZE_MAX                                                                        \
     ((size_t)2 * 1024 * 1024) /* A callback takes no further cell after writing this. */
 #define TOPIC_WATCH_MS 60000u
@@ -205,15 +207,6 @@ static troupe_err_t topic_confirm(trp_durable_topic_t *topic, const topic_mark_t
     return err;
 }
 
-/* Only a write can find out whether the store has room again. If it has none, the topic is loaded anew, and delivers
- * again what workers hold. So these first get the time to finish. */
-static bool topic_lacks_room(const trp_durable_topic_t *topic)
-{
-    return trp_journal_is_full(topic->self) ||
-           (trp_journal_was_full(topic->self, trp_clock_from_ms(TRP_DURABLE_ACK_TIMEOUT_MS)) &&
-            trp_durable_cursors_are_busy(topic));
-}
-
 /* A rejected write would fail the topic, and with it the retention that can make room. The sender tries again. */
 static troupe_err_t topic_refuse_full(trp_durable_topic_t *topic)
 {
@@ -228,7 +221,7 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
 {
     const uint64_t now_ms = trp_clock_wall_ms();
     topic_mark_t *mark = topic_find_mark(topic, frame->id);
-    if ((mark == NULL || frame->seq > mark->batch) && topic_lacks_room(topic)) {
+    if ((mark == NULL || frame->seq > mark->batch) && trp_journal_is_full(topic->self)) {
         return topic_refuse_full(topic);
     }
     bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
@@ -301,6 +294,20 @@ static troupe_err_t topic_take_cell(trp_durable_topic_t *topic, const troupe_sto
     return err;
 }
 
+/* A database may have to step over removed cells, so a page does not begin at the front of the outbox. A cell is next
+ * in its order only if the page reaches back to the last cell of its source, or to the front if there was none
+ * (entity/fence/outbox.h). Otherwise the next page does. */
+static bool topic_is_next(trp_durable_topic_t *topic, const troupe_store_row_t *cell)
+{
+    const uint64_t *taken = trp_map_find(&topic->outbox_taken, trp_store_outbox_source(cell));
+    const uint64_t needed = taken != NULL ? *taken : 0;
+    if (needed < topic->outbox_from) {
+        topic->outbox_next = trp_min(topic->outbox_next, needed);
+        topic->is_outbox_due = true;
+    }
+    return needed >= topic->outbox_from;
+}
+
 static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic);
 
 static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_view_t rows,
@@ -312,12 +319,18 @@ static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_vie
     troupe_err_t err = TROUPE_OK;
     (void)context;
     topic->is_reading_outbox = false;
-    if (topic_lacks_room(topic)) { /* The next sweep comes back. */
+    if (trp_journal_is_full(topic->self)) { /* The next sweep comes back. */
         return TROUPE_OK;
     }
-    while (err == TROUPE_OK && written->size < TOPIC_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell)) {
-        err = topic_can_read(topic, &cell) ? topic_take_cell(topic, &cell) : TROUPE_OK;
+    uint64_t clock = topic->outbox_from + TOPIC_OUTBOX_OVERLAP_MS;
+    while (err == TROUPE_OK && written->size < TOPIC_ROWS_SIZE_MAX && trp_rows_take(&rows, &cell) &&
+           topic_is_next(topic, &cell)) {
+        clock = trp_store_outbox_clock(&cell);
+        err = trp_map_put(&topic->outbox_taken, trp_store_outbox_source(&cell), clock);
+        err =
+            err == TROUPE_OK && topic_can_read(topic, &cell) ? topic_take_cell(topic, &cell) : err;
     }
+    topic->outbox_next = trp_min(topic->outbox_next, clock);
     const bool has_taken = written->size > 0;
     err = err == TROUPE_OK && has_taken ? topic_finish(topic) : err;
     if (err == TROUPE_OK && (topic->is_outbox_due || (has_taken && (is_full || rows.size > 0)))) {
@@ -328,15 +341,26 @@ static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_vie
 
 static troupe_err_t topic_read_outbox(trp_durable_topic_t *topic)
 {
+    uint8_t name[sizeof(uint64_t)];
+    topic->is_outbox_due = topic->is_reading_outbox;
+    if (topic->is_reading_outbox) {
+        return TROUPE_OK;
+    }
+    if (topic->outbox_taken.len > TOPIC_SOURCES_MAX) {
+        trp_map_fini(&topic->outbox_taken);
+    }
+    topic->is_reading_outbox = true;
+    topic->outbox_from = topic->outbox_next - trp_min(topic->outbox_next, TOPIC_OUTBOX_OVERLAP_MS);
+    topic->outbox_next = UINT64_MAX;
+    trp_store_be64(name, topic->outbox_from);
     const troupe_store_query_t query = {
         TROUPE_STORE_CELLS,
-        {.shard = TRP_STORE_OUTBOX_SHARD, .key = troupe_entity_self(topic->self).key},
+        {.shard = TRP_STORE_OUTBOX_SHARD,
+         .key = troupe_entity_self(topic->self).key,
+         .name = {(const char *)name, topic->outbox_from > 0 ? sizeof(name) : 0}},
         TOPIC_OUTBOX_LEN,
         TOPIC_OUTBOX_SIZE};
-    topic->is_outbox_due = topic->is_reading_outbox;
-    topic->is_reading_outbox = true;
-    return topic->is_outbox_due ? TROUPE_OK
-                                : trp_journal_read(topic->self, &query, topic_take_outbox, NULL);
+    return trp_journal_read(topic->self, &query, topic_take_outbox, NULL);
 }
 
 /* ---- operating ------------------------------------------------------------------------------- */
@@ -555,6 +579,7 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
     case TRP_DURABLE_PUBLISH_IDS:
         return topic_publish(topic, frame);
     case TRP_DURABLE_OUTBOX:
+        topic->outbox_next = trp_min(topic->outbox_next, frame->seq);
         return topic_read_outbox(topic);
     case TRP_DURABLE_FORGET:
         return topic_forget(topic, topic_find_mark(topic, frame->id));
@@ -578,7 +603,8 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
     case TRP_DURABLE_PURGE:
         return topic_purge(topic, log, frame->seq);
     case TRP_DURABLE_RESEND:
-        return topic_lacks_room(topic) ? topic_refuse_full(topic) : topic_resend(topic, frame);
+        return trp_journal_is_full(topic->self) ? topic_refuse_full(topic)
+                                                : topic_resend(topic, frame);
     case TRP_DURABLE_REMOVE:
         return topic_remove(topic, frame->seq);
     default:
@@ -620,6 +646,7 @@ static void topic_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
         trp_free(MARK_OF(link));
     }
     trp_map_fini(&topic->marks_by_id);
+    trp_map_fini(&topic->outbox_taken);
     trp_buf_fini(&topic->bad_cells);
     trp_buf_fini(&topic->out);
     trp_buf_fini(&topic->cell);

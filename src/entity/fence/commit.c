@@ -37,14 +37,17 @@ static void commit_take_queue(trp_writer_t *writer)
     writer->backlog_at = 0;
 }
 
-/* Rows for the outbox are not counted, because they will be joined. */
+/* Rows for the outbox are not counted, because they will be joined. Neither are appends that follow another, because
+ * they share its pages. */
 static troupe_err_t commit_add_rows(trp_commit_batch_t *batch, trp_view_t rows, size_t *counted)
 {
     troupe_store_row_t row;
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
+    for (bool follows = false; err == TROUPE_OK && trp_rows_take(&rows, &row);
+         follows = row.op == TROUPE_STORE_APPEND) {
         err = trp_buf_append(&batch->rows, &row, sizeof(row));
-        *counted += !trp_store_row_fills_outbox(&row);
+        *counted +=
+            !trp_store_row_fills_outbox(&row) && !(follows && row.op == TROUPE_STORE_APPEND);
     }
     return err;
 }
@@ -58,8 +61,8 @@ static troupe_err_t commit_form(trp_writer_t *writer)
     trp_buf_clear(&batch->rows);
     *batch = (trp_commit_batch_t){
         .position = writer->landed, .rows = batch->rows, .slots = batch->slots};
+    troupe_err_t err = trp_rejects_add_trial(writer);
     const uint32_t appends_max = trp_rejects_limit(writer);
-    troupe_err_t err = TROUPE_OK;
     size_t len = 0;
     size_t counted = 0;
     while (err == TROUPE_OK && writer->backlog_at + batch->size < writer->backlog.size &&

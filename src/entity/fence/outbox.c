@@ -10,7 +10,6 @@
 #include "base/number.h"
 #include "store/rows.h"
 
-#define OUTBOX_NAME_SIZE 24u
 #define OUTBOX_CELL_LEN 1000u /* A cell ends with the entry that reaches one of these. */
 #define OUTBOX_CELL_SIZE ((size_t)256 * 1024)
 #define OUTBOX_CEILING_MS 1000u   /* Above the clock. */
@@ -85,7 +84,7 @@ static troupe_err_t outbox_gather(trp_writer_outbox_t *outbox, trp_buf_t *batch)
     trp_buf_clear(&outbox->bytes);
     for (size_t i = 0; i < batch->size / sizeof(*rows) && err == TROUPE_OK; i++) {
         if (trp_store_row_fills_outbox(&rows[i])) {
-            size += OUTBOX_NAME_SIZE + rows[i].body.size;
+            size += TRP_STORE_OUTBOX_NAME_SIZE + rows[i].body.size;
             err = trp_buf_append(&outbox->entries, &rows[i], sizeof(*rows));
         } else {
             rows[kept++] = rows[i];
@@ -101,11 +100,11 @@ static size_t outbox_make_cell(trp_writer_t *writer, const troupe_store_row_t *e
 {
     trp_writer_outbox_t *outbox = &writer->outbox;
     uint8_t *name = outbox->bytes.data + outbox->bytes.size;
-    uint8_t *body = name + OUTBOX_NAME_SIZE;
+    uint8_t *body = name + TRP_STORE_OUTBOX_NAME_SIZE;
     size_t size = 0;
     size_t taken = 0;
     trp_store_be64(name, outbox->clock);
-    trp_store_be64(name + 8, writer->id);
+    trp_store_be64(name + 8, writer->id + 2 * outbox->claims);
     trp_store_be64(name + 16, ++outbox->serial);
     for (; taken < trp_min(len, OUTBOX_CELL_LEN) && size < OUTBOX_CELL_SIZE &&
            troupe_text_equal(entries[taken].key, entries->key);
@@ -113,12 +112,12 @@ static size_t outbox_make_cell(trp_writer_t *writer, const troupe_store_row_t *e
         trp_copy(body + size, entries[taken].body.data, entries[taken].body.size);
         size += entries[taken].body.size;
     }
-    outbox->bytes.size += OUTBOX_NAME_SIZE + size;
+    outbox->bytes.size += TRP_STORE_OUTBOX_NAME_SIZE + size;
     /* The due time lets a sweep list the cells by topic, without their bodies. */
     *ret_cell = (troupe_store_row_t){.op = TROUPE_STORE_PUT,
                                      .shard = TRP_STORE_OUTBOX_SHARD,
                                      .key = entries->key,
-                                     .name = {(const char *)name, OUTBOX_NAME_SIZE},
+                                     .name = {(const char *)name, TRP_STORE_OUTBOX_NAME_SIZE},
                                      .time_ms = 1,
                                      .body = {(const char *)body, size}};
     return taken;
@@ -144,10 +143,13 @@ troupe_err_t trp_outbox_join(trp_writer_t *writer)
 
 /* ---- reports --------------------------------------------------------------------------------- */
 
-static void outbox_report(const trp_writer_t *writer, troupe_text_t topic)
+static void outbox_report(const trp_writer_t *writer, const troupe_store_row_t *cell)
 {
-    (void)!trp_runtime_post(writer->options.runtime, 0, writer->options.on_outbox, topic.data,
-                            topic.size);
+    uint8_t report[sizeof(uint64_t) + TROUPE_STORE_KEY_SIZE_MAX];
+    trp_store_be64(report, trp_store_outbox_clock(cell));
+    memcpy(report + sizeof(uint64_t), cell->key.data, cell->key.size);
+    (void)!trp_runtime_post(writer->options.runtime, 0, writer->options.on_outbox, report,
+                            sizeof(uint64_t) + cell->key.size);
 }
 
 /* A claim follows each crash and each move, and these are when reports get lost. */
@@ -157,11 +159,12 @@ void trp_outbox_landed(trp_writer_t *writer)
     const troupe_store_row_t *rows = (void *)writer->batch.rows.data;
     for (size_t i = 0; i < writer->batch.len; i++) {
         if (trp_store_row_fills_outbox(&rows[i])) {
-            outbox_report(writer, rows[i].key);
+            outbox_report(writer, &rows[i]);
         } else if (rows[i].shard == TRP_STORE_CLOCK_SHARD) {
             outbox->ceiling = OUTBOX_TIME_END - rows[i].time_ms;
         } else if (rows[i].op == TROUPE_STORE_CLAIM) {
             outbox->has_claimed = true;
+            outbox->claims++;
             outbox->sweep_at = 0;
         }
     }
@@ -180,7 +183,7 @@ static void outbox_on_cell(void *context, size_t index, const troupe_store_row_t
     sweep->len++;
     if (row->key.size > 0 && row->key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
         !troupe_text_equal(row->key, (troupe_text_t){outbox->swept, outbox->swept_size})) {
-        outbox_report(sweep->writer, row->key);
+        outbox_report(sweep->writer, row);
         memcpy(outbox->swept, row->key.data, row->key.size);
         outbox->swept_size = row->key.size;
     }

@@ -8,12 +8,15 @@
  * Each step is one transaction, so an entry moves exactly once. An entity writes a row for each entry, with the topic as
  * its key. The writer joins the rows of a batch into one cell for each topic, whose name sorts it:
  *
- *     clock 8 | writer 8 | serial 8
+ *     clock 8 | source 8 | serial 8
  *
  * The clock follows the wall clock, but never falls, not even between two owners of a shard: a writer stores a ceiling
  * for its own clock, and after a claim it goes on from the highest ceiling.
  *
- * The writer reports each topic that has new cells. A report can be lost, so it also sweeps the outbox.
+ * A *source* is a writer between two of its claims. Its cells commit in the order of their names, and its first cell
+ * commits after all that its entities have published elsewhere. Cells of different sources commit in any order.
+ *
+ * The writer reports the topic and the clock of each new cell. A report can be lost, so it also sweeps the outbox.
  *
  * Thread rule: the writer's thread. */
 

@@ -3,15 +3,44 @@
 
 #include "entity/fence/rejects.h"
 
+#include "base/hash.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "entity/fence/trims.h"
 #include "store/rows.h"
 
 #define REJECTS_PAUSE_NS TRP_NS_PER_S /* Before the writer tries again what has just failed. */
+#define REJECTS_TRIAL_SIZE_MIN ((size_t)64 * 1024)
+
+/* The body is random, so that no database can compress it. */
+troupe_err_t trp_rejects_add_trial(trp_writer_t *writer)
+{
+    const uint64_t no_room_until = atomic_load(&writer->options.status->no_room_until);
+    trp_buf_fini(&writer->trial);
+    trp_buf_init(&writer->trial, TROUPE_STORE_BODY_SIZE_MAX);
+    if (no_room_until == 0 || trp_clock_now() < no_room_until ||
+        trp_rejects_limit(writer) != UINT32_MAX) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK &&
+           writer->trial.size < trp_max(writer->trial_size, REJECTS_TRIAL_SIZE_MIN)) {
+        err = trp_buf_append_u64(&writer->trial, trp_hash_u64(writer->trial.size));
+    }
+    const troupe_text_t key = {(const char *)&writer->id, sizeof(writer->id)};
+    const troupe_text_t body = {(const char *)writer->trial.data, writer->trial.size};
+    const troupe_store_row_t rows[] = {
+        {TROUPE_STORE_APPEND, TRP_STORE_OWN_SHARD, key, .seq = writer->turn, .body = body},
+        {TROUPE_STORE_TRIM, TRP_STORE_OWN_SHARD, key, .seq = writer->turn}};
+    writer->batch.is_trial = true;
+    return err == TROUPE_OK ? trp_buf_append(&writer->batch.rows, rows, sizeof(rows)) : err;
+}
 
 uint32_t trp_rejects_limit(const trp_writer_t *writer)
 {
-    return writer->is_probing ? 0 : writer->suspects > 0 ? (writer->suspects + 1) / 2 : UINT32_MAX;
+    return writer->is_probing || writer->batch.is_trial ? 0
+           : writer->suspects > 0                       ? (writer->suspects + 1) / 2
+                                                        : UINT32_MAX;
 }
 
 static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *head,
@@ -62,6 +91,14 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
 {
     trp_commit_batch_t *batch = &writer->batch;
     const uint64_t now = trp_clock_now();
+    if (batch
+            ->is_trial) { /* Trials shrink, so that one large write does not keep small ones out. */
+        atomic_store(&writer->options.status->no_room_until,
+                     err == TROUPE_EFULL ? now + REJECTS_PAUSE_NS : 0);
+        writer->trial_size /= 2;
+        batch->is_open = false;
+        return true;
+    }
     const bool lacks_room = err == TROUPE_EFULL &&
                             trp_store_rows_grow((void *)batch->rows.data, batch->len) &&
                             now >= atomic_load(&writer->options.status->no_room_until);
@@ -80,6 +117,7 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
     if (batch->appends == 0 || (batch->appends == 1 && batch->last_at == 0)) {
         return false;
     }
+    writer->trial_size = trp_min(2 * batch->size, TROUPE_STORE_BODY_SIZE_MAX);
     writer->suspicion = err;
     trp_text_copy(writer->suspicion_text, sizeof(writer->suspicion_text),
                   trp_writer_problem(writer, err));

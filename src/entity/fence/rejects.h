@@ -6,6 +6,9 @@
  *     batch fails --> halve it, down to one append --> an empty batch lands --> that append is rejected
  *     batch that adds data finds the store full -----> an empty batch lands --> all such appends are, for a second
  *
+ * Each second after that, a *trial* batch adds a row and removes it again. The store counts as full until one lands, so
+ * a topic need not risk a write of its own.
+ *
  * If even the empty batch fails, the store as a whole is out of order, and nothing is rejected. An entity's later
  * appends build on the rejected one, so they are left out too. Its dispatcher then fails the entity.
  *
@@ -15,6 +18,9 @@
 #define TROUPE_ENTITY_FENCE_REJECTS_H
 
 #include "entity/fence/state.h"
+
+/* Makes the new, empty batch a trial, if one is due. ENOMEM. */
+troupe_err_t trp_rejects_add_trial(trp_writer_t *writer);
 
 /* How many appends the next batch may have. */
 uint32_t trp_rejects_limit(const trp_writer_t *writer);

@@ -38,6 +38,7 @@ typedef struct trp_commit_batch {
     bool is_in_doubt;  /* An attempt had no answer, and may still land. */
     bool has_step;     /* Its last row is a step of a postponed trim. */
     bool has_cluster;  /* It records the cluster's name. */
+    bool is_trial;     /* It only finds out whether a full store has room again. */
     uint32_t failures; /* Attempts that have failed since it is in doubt. */
     uint32_t appends;  /* That it has the rows of, */
     uint64_t last_at;  /* and the position of the last of these, or 0 if it is placement's. */
@@ -55,6 +56,7 @@ typedef struct trp_writer_outbox {
     uint64_t clock;
     uint64_t ceiling; /* As it is stored. */
     uint64_t serial;
+    uint64_t claims;
     bool has_claimed; /* Since the highest ceiling was read. */
     uint8_t ceiling_name[2];
     trp_buf_t entries; /* Of troupe_store_row_t. */
@@ -110,6 +112,8 @@ struct trp_writer {
     troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
     char suspicion_text[TROUPE_STORE_PROBLEM_SIZE];
     uint64_t extras_at; /* Until then, batches have no records and no steps of trims. */
+    size_t trial_size;  /* Of the next trial's body. */
+    trp_buf_t trial;
     trp_log_limit_t reject_limit;
 
     /* records.c */

@@ -60,7 +60,7 @@ typedef struct trp_writer_options {
     trp_task_fn
         on_change; /* For the system dispatcher, when the lease begins or shards were freed. */
     trp_task_fn
-        on_outbox; /* For the first dispatcher, with a topic that has cells in the outbox. */
+        on_outbox; /* For the first dispatcher, with the clock (big-endian) and the topic of an outbox cell. */
 } trp_writer_options_t;
 
 /* Acquire: pairs with the writer's release, so that a new generation is never seen with the old lease. */

@@ -18,9 +18,7 @@
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
 #define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS) /* To free the shards, even after the deadline. */
-#define WRITER_FULL_NS                                                                             \
-    (60 * TRP_NS_PER_S) /* A store counts as full for so long after a write has found it so. */
-#define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
+#define WRITER_LOG_NS (10 * TRP_NS_PER_S)        /* Between two records of one outage. */
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
@@ -220,6 +218,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     trp_buf_fini(&writer->batch.slots);
     trp_buf_fini(&writer->others);
     trp_buf_fini(&writer->trims);
+    trp_buf_fini(&writer->trial);
     trp_buf_fini(&writer->outbox.entries);
     trp_buf_fini(&writer->outbox.bytes);
     (void)pthread_mutex_destroy(&writer->mutex);
@@ -360,7 +359,7 @@ void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
     const uint64_t no_room_until = atomic_load(&status->no_room_until);
     pthread_mutex_lock(&writer->mutex);
     *ret_info = writer->info;
-    ret_info->is_full = no_room_until != 0 && trp_clock_now() < no_room_until + WRITER_FULL_NS;
+    ret_info->is_full = no_room_until != 0;
     if (writer->failure[0] != '\0') {
         ret_info->has_failed = true;
         trp_text_copy(ret_info->problem, sizeof(ret_info->problem), writer->failure);

@@ -50,16 +50,9 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
     return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
 }
 
-bool trp_journal_was_full(const troupe_actor_t *self, uint64_t span_ns)
-{
-    const trp_dispatcher_t *d = self->dispatcher;
-    const uint64_t until = atomic_load(&trp_local_of(d)->entities->store.no_room_until);
-    return until != 0 && d->now < until + span_ns;
-}
-
 bool trp_journal_is_full(const troupe_actor_t *self)
 {
-    return trp_journal_was_full(self, 0);
+    return atomic_load(&trp_local_of(self->dispatcher)->entities->store.no_room_until) != 0;
 }
 
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
@@ -188,8 +181,10 @@ static void journal_on_page(trp_dispatcher_t *d, trp_read_t *read)
 
 static void journal_on_part(trp_dispatcher_t *d, trp_read_t *read)
 {
-    read->error =
-        read->error == TROUPE_EBODY || read->error == TROUPE_ESYSTEM ? TROUPE_OK : read->error;
+    if (read->error == TROUPE_EBODY || read->error == TROUPE_ESYSTEM) {
+        read->error = TROUPE_OK;
+        read->is_full = true;
+    }
     journal_on_page(d, read);
 }
 

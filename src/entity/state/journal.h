@@ -17,8 +17,6 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
 
 /* Whether the store would reject a write that adds data. */
 bool trp_journal_is_full(const troupe_actor_t *self);
-/* Whether that was so within the last `span_ns`, and no such write has succeeded since. */
-bool trp_journal_was_full(const troupe_actor_t *self, uint64_t span_ns);
 
 /* Whether the node is one of the last members that went down. */
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node);
@@ -31,7 +29,7 @@ typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, t
  * entity, unless that has stopped. If the page is corrupt, the entity fails. ENOMEM. */
 troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
                               trp_journal_page_fn fn, void *context);
-/* The same, but a corrupt page only ends early. */
+/* The same, but a corrupt page only ends early, and counts as full. */
 troupe_err_t trp_journal_read_partly(troupe_actor_t *self, const troupe_store_query_t *query,
                                      trp_journal_page_fn fn, void *context);
 

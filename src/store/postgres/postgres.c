@@ -19,6 +19,7 @@
 #define POSTGRES_OID_BYTEA 17
 #define POSTGRES_OID_INT8 20
 #define POSTGRES_ARRAY_HEAD_LEN 5
+#define POSTGRES_OUTBOX "4611686018427387905" /* TRP_STORE_OUTBOX_SHARD */
 
 #define POSTGRES_TERMINATE                                                                         \
     "SELECT pg_terminate_backend(pid) AS ended, wait_event FROM pg_stat_activity"                  \
@@ -61,11 +62,15 @@ static const postgres_statement_t postgres_changes[] = {
          " SET seq = excluded.seq, time_ms = excluded.time_ms, type = excluded.type,"
          " version = excluded.version, body = excluded.body RETURNING ctid, shard, key, name)"
          " SELECT ctid, shard, key, name FROM hit UNION ALL SELECT * FROM miss"},
-    [TROUPE_STORE_DELETE] = {"delete", "skn",
-                             "DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
-                             " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
-                             " LATERAL (SELECT ctid FROM troupe_cells"
-                             " WHERE shard = s AND key = k AND name = n OFFSET 0) c))"},
+    /* It returns no row, but fails as the fence does if a cell of the outbox is missing. */
+    [TROUPE_STORE_DELETE] =
+        {"delete", "skn",
+         "WITH gone AS (DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
+         " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
+         " LATERAL (SELECT ctid FROM troupe_cells"
+         " WHERE shard = s AND key = k AND name = n OFFSET 0) c)) RETURNING shard)"
+         " SELECT FROM gone WHERE shard = " POSTGRES_OUTBOX " HAVING 0 = 1 /"
+         " (count(*) = cardinality(array_positions($1::int8[], " POSTGRES_OUTBOX ")))::int"},
     [TROUPE_STORE_TRIM] =
         {"trim", "skqf",
          "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
@@ -218,7 +223,7 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
         err = trp_pg_sync(pg, postgres_take_leftovers, pg);
     }
     if (err == TROUPE_OK) {
-        err = trp_pg_schema_open(pg, &self->id);
+        err = trp_pg_schema_open(pg, pg->name[0] != '\0', &self->id); /* `open` sets the name. */
     }
     if (err != TROUPE_OK) {
         return err;

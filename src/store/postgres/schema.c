@@ -76,13 +76,16 @@ static troupe_err_t schema_migrate(trp_pg_t *pg, const trp_engine_meta_t *meta)
     return err == TROUPE_EREFUSED ? TROUPE_EBUSY : err;
 }
 
-troupe_err_t trp_pg_schema_open(trp_pg_t *pg, uint64_t *id)
+troupe_err_t trp_pg_schema_open(trp_pg_t *pg, bool may_create, uint64_t *id)
 {
     for (unsigned tries = 1;; tries++) {
         trp_engine_meta_t meta;
         troupe_err_t err = schema_read_meta(pg, *id, &meta);
         if (err != TROUPE_OK) {
             return err;
+        }
+        if (meta.version == 0 && !may_create) {
+            return trp_engine_fail(pg->store, TROUPE_ENOENT, "it has no tables of Troupe");
         }
         if (meta.version < TRP_ARRAY_LEN(schema_migrations)) {
             err = schema_migrate(pg, &meta);

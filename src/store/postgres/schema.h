@@ -14,7 +14,7 @@
 extern const char trp_pg_schema_script[];
 
 /* Checks the schema of a new connection. If `*id` is 0, creates or migrates the schema and sets `*id`. Otherwise the
- * database must have that id and the latest version. */
-troupe_err_t trp_pg_schema_open(trp_pg_t *pg, uint64_t *id);
+ * database must have that id and the latest version. ENOENT: it has no tables, and `may_create` is false. */
+troupe_err_t trp_pg_schema_open(trp_pg_t *pg, bool may_create, uint64_t *id);
 
 #endif

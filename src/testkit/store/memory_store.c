@@ -17,6 +17,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "store/rows.h"
 
 typedef enum memory_table {
     MEMORY_WRITERS,
@@ -355,12 +356,23 @@ static void memory_trim(memory_store_t *self, const troupe_store_row_t *row)
     }
 }
 
+static bool memory_lacks_outbox_cell(const memory_store_t *self, const troupe_store_batch_t *batch)
+{
+    for (size_t i = 0; i < batch->len; i++) {
+        if (trp_store_row_drains_outbox(&batch->rows[i]) &&
+            memory_find(self, MEMORY_CELLS, &batch->rows[i]) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
                                   uint64_t *ret_turn)
 {
     memory_store_t *self = (memory_store_t *)store;
     const memory_node_t *writer = memory_find_id(self, MEMORY_WRITERS, batch->writer);
-    if (writer == NULL || writer->row.seq != batch->turn) {
+    if (writer == NULL || writer->row.seq != batch->turn || memory_lacks_outbox_cell(self, batch)) {
         *ret_turn = writer != NULL ? writer->row.seq : 0;
         return memory_refuse(self);
     }

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "store/conformance.h"
 #include "store/postgres/proxy.h"
+#include "store/rows.h"
 
 #define URL_SIZE 256
 #define WAIT_MS 10000
@@ -125,6 +126,27 @@ static void a_newer_schema_is_refused_untouched(void)
     check_refusal(create(server_url), TROUPE_EVERSION, "version 1000");
     CHECK_STR(sql("SELECT version + (SELECT count(*) FROM troupe_writers) FROM troupe_meta"),
               "1001");
+}
+
+static void a_read_creates_no_table(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    CHECK_ERR(store->read(store, &QUERY(LOG, 0), 1, NULL, NULL), TROUPE_ENOENT);
+    CHECK_STR(sql("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"), "0");
+    CHECK_OK(try_open(store));
+    store->destroy(store);
+}
+
+static void a_batch_that_takes_a_missing_cell_from_the_outbox_is_refused(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    const troupe_store_row_t take = ROW(DELETE, .shard = TRP_STORE_OUTBOX_SHARD);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(PUT, .shard = TRP_STORE_OUTBOX_SHARD))));
+    CHECK_OK(writer_commit(&writer, ROWS(take, ROW(DELETE, .shard = 1), ROW(APPEND, .seq = 1))));
+    CHECK_ERR(writer_commit(&writer, ROWS(take, ROW(APPEND, .seq = 2))), TROUPE_EREFUSED);
+    CHECK_EQ_U64(writer.found_turn, writer.turn);
+    CHECK_STR(show_page(writer.store, QUERY(LOG, 0)), "/#1=");
+    writer.store->destroy(writer.store);
 }
 
 static void a_failed_migration_leaves_nothing(void)
@@ -474,6 +496,8 @@ static const check_case_t cases[] = {
     CONFORMANCE_CASES CHECK_CASE(a_shard_has_one_owner_among_writers),
     CHECK_CASE(a_database_of_version_1_opens),
     CHECK_CASE(a_newer_schema_is_refused_untouched),
+    CHECK_CASE(a_read_creates_no_table),
+    CHECK_CASE(a_batch_that_takes_a_missing_cell_from_the_outbox_is_refused),
     CHECK_CASE(a_failed_migration_leaves_nothing),
     CHECK_CASE(nodes_may_create_the_schema_at_once),
     CHECK_CASE(a_reconnect_notices_another_database),
