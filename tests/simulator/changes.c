@@ -54,8 +54,8 @@ static bool is_poison(const change_t *change)
     return change->value % CHANGES_POISON == 0;
 }
 
-static void read_log(bool is_dead, uint64_t seq, uint32_t len, troupe_store_row_fn fn,
-                     void *context)
+static void read_log(troupe_store_t *store, bool is_dead, uint64_t seq, uint32_t len,
+                     troupe_store_row_fn fn, void *context)
 {
     static const char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1] = CHANGES_TOPIC;
     const troupe_store_query_t query = {
@@ -66,7 +66,6 @@ static void read_log(bool is_dead, uint64_t seq, uint32_t len, troupe_store_row_
          .seq = seq},
         len,
         UINT32_MAX};
-    troupe_store_t *store = troupe_sim_store(record.sim);
     MUST(store->read(store, &query, 1, fn, context));
 }
 
@@ -86,13 +85,27 @@ static void copy_change(void *context, size_t index, const troupe_store_row_t *r
                                                         .body = trp_durable_view(row->body)});
 }
 
+typedef struct numbered {
+    uint64_t seq;
+    const change_t *change;
+} numbered_t;
+
+static bool has_entry(troupe_store_t *store, const void *context)
+{
+    const numbered_t *entry = context;
+    change_t found = {0};
+    read_log(store, false, entry->seq, 1, copy_change, &found);
+    return memcmp(&found, entry->change, sizeof(found)) == 0;
+}
+
+/* Returns whether the original database has the entry now. */
 static bool check_stored(const char *invariant, const char *what, uint64_t seq,
                          const change_t *change)
 {
-    change_t found = {0};
-    read_log(false, seq, 1, copy_change, &found);
-    const bool is_stored = memcmp(&found, change, sizeof(found)) == 0;
-    if (record_check(invariant, !is_stored, database_may_lose())) {
+    const numbered_t entry = {seq, change};
+    const bool is_stored = has_entry(troupe_sim_store(record.sim), &entry);
+    if (record_check(invariant, !is_stored && !database_any(UINT32_MAX, 0, has_entry, &entry),
+                     EXCUSE_NONE)) {
         record_fail(invariant, "entry %" PRIu64 " is %s, but is not in the store", seq, what);
     }
     return is_stored;
@@ -234,8 +247,8 @@ void changes_read(void)
     entries_len = 0;
     missing = 0;
     memset(next_of, 0, sizeof(next_of));
-    read_log(false, 1, CHANGES_MAX, note_entry, NULL);
-    read_log(true, 1, CHANGES_MAX, note_letter, NULL);
+    read_log(troupe_sim_store(record.sim), false, 1, CHANGES_MAX, note_entry, NULL);
+    read_log(troupe_sim_store(record.sim), true, 1, CHANGES_MAX, note_letter, NULL);
 }
 
 void changes_on_restore(void)
@@ -263,7 +276,7 @@ void changes_expect(uint32_t book, uint64_t seq, uint64_t value)
     const change_t *change = take_next(book);
     missing += change == NULL;
     if (record_check("outbox", change != NULL && (change->seq != seq || change->value != value),
-                     database_may_miss_restore())) {
+                     EXCUSE_NONE)) {
         record_fail("outbox", "the topic has event %u of book %u in place of %" PRIu64, change->seq,
                     book, seq);
     }
@@ -272,7 +285,7 @@ void changes_expect(uint32_t book, uint64_t seq, uint64_t value)
 const char *changes_divergence(void)
 {
     for (uint32_t book = 0; book < CHANGES_BOOKS; book++) {
-        if (record_check("outbox", take_next(book) != NULL, database_may_miss_restore())) {
+        if (record_check("outbox", take_next(book) != NULL, EXCUSE_NONE)) {
             record_fail("outbox", "the topic has an event that book %u has not stored", book);
         }
     }

@@ -5,11 +5,20 @@
 
 #include <string.h>
 
+#include "testkit/store/store_client.h"
+#include "testkit/world.h"
+
 #define DATABASE_OPERATOR_MS 3000u /* Until a restart. */
 #define DATABASE_STOP_MS 3000u
-#define DATABASE_SLOW_MS 1000 /* With such a delay, a node no longer commits once a second. */
+#define DATABASE_NOTICE_MS 10000u /* For a node on a copy. */
+#define DATABASE_LEASE_MS 6000u
 
 static uint64_t noticed_ms[RECORD_LIVES_MAX];
+static uint64_t unwitnessed_ms
+    [RECORD_LIVES_MAX]; /* When no member could last have shown it that it has a copy. */
+static bool has_given_up[RECORD_LIVES_MAX];
+static troupe_store_t *before_restore;
+static troupe_store_t *ended_copies[PLAN_NODES_MAX];
 
 /* ---- drawing --------------------------------------------------------------------------------- */
 
@@ -105,40 +114,113 @@ static bool database_has_copy(uint32_t host)
     return copy != NULL && (copy->from >> host & 1) != 0 && record_now() >= copy->at_ms;
 }
 
-excuse_t database_may_use_copy(const life_t *life)
-{
-    return excuse_if(database_has_copy(life->host), database_copy_excuse());
-}
-
 excuse_t database_may_lose(void)
 {
     return excuse_either(database_copy_excuse(),
                          excuse_if(record.restored_ms != 0, EXCUSE_RESTORE));
 }
 
-excuse_t database_may_miss_restore(void)
+/* A copy or a restore can also make a node give up a database that it reaches. */
+bool database_was_hindered(const life_t *life, uint64_t since_ms)
 {
-    const trp_fault_t *restore = database_fault(TRP_FAULT_STORE_RESTORE);
-    for (uint32_t i = 0; i < record.plan->faults.len && record.restored_ms != 0; i++) {
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
-        const bool holds_commits =
-            fault->kind == TRP_FAULT_STORE_OUTAGE ||
-            (fault->kind == TRP_FAULT_STORE_DELAY && fault->value >= DATABASE_SLOW_MS);
-        if (holds_commits && fault->at_ms <= restore->at_ms &&
-            fault->at_ms + fault->duration_ms >= record.restored_ms) {
-            return EXCUSE_RESTORE;
+        const uint64_t end_ms = (uint64_t)fault->at_ms + fault->duration_ms + DATABASE_LEASE_MS;
+        const bool is_own = fault->kind == TRP_FAULT_PAUSE ||
+                            fault->kind == TRP_FAULT_STORE_DELAY ||
+                            fault->kind == TRP_FAULT_STORE_OUTAGE;
+        const bool hits =
+            is_own ? (fault->from >> life->host & 1) != 0
+                   : fault->kind >= TRP_FAULT_STORE_FULL && fault->kind <= TRP_FAULT_STORE_RESTORE;
+        if (hits && fault->at_ms <= record_now() && end_ms >= since_ms &&
+            end_ms >= life->began_ms) {
+            return true;
         }
     }
-    return EXCUSE_NONE;
+    return false;
+}
+
+/* ---- other databases ------------------------------------------------------------------------- */
+
+void database_keep(const trp_plan_player_t *player)
+{
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        const trp_fault_t *fault = &record.plan->faults.items[i];
+        if (!player->is_active[i] || record_now() < (uint64_t)fault->at_ms + fault->duration_ms) {
+            continue;
+        }
+        if (fault->kind == TRP_FAULT_STORE_RESTORE) {
+            trp_store_clients_copy(&before_restore, trp_world.store);
+        }
+        for (uint32_t host = 0; host < record.plan->nodes && fault->kind == TRP_FAULT_STORE_COPY;
+             host++) {
+            trp_store_clients_copy(&ended_copies[host], trp_world.hosts[host].store_copy);
+        }
+    }
+}
+
+void database_clean_up(void)
+{
+    trp_store_clients_copy(&before_restore, NULL);
+    for (uint32_t i = 0; i < PLAN_NODES_MAX; i++) {
+        trp_store_clients_copy(&ended_copies[i], NULL);
+    }
+}
+
+bool database_any(uint32_t hosts, uint64_t since_ms,
+                  bool (*test)(troupe_store_t *store, const void *context), const void *context)
+{
+    for (uint32_t i = 0; i < record.plan->nodes && record.is_copy_harmful; i++) {
+        troupe_store_t *copy =
+            ended_copies[i] != NULL ? ended_copies[i] : trp_world.hosts[i].store_copy;
+        if ((hosts >> i & 1) != 0 && copy != NULL && test(copy, context)) {
+            return true;
+        }
+    }
+    return test(trp_world.store, context) ||
+           (before_restore != NULL && since_ms <= record.restored_ms &&
+            test(before_restore, context));
 }
 
 /* ---- the operator ---------------------------------------------------------------------------- */
 
+/* Whether the oldest member is another, and nothing keeps it from answering a challenge. */
+static bool database_has_witness(const life_t *life)
+{
+    const life_t *oldest = life;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        if (life->opinions[i].is_up && !life->opinions[i].is_down &&
+            record.lives[i]->up_number < oldest->up_number) {
+            oldest = record.lives[i];
+        }
+    }
+    const trp_world_host_t *own = &trp_world.hosts[life->host];
+    const trp_world_host_t *other = &trp_world.hosts[oldest->host];
+    return oldest != life && !oldest->has_ended && !has_given_up[oldest->index] &&
+           record_now() >= record.hosts[life->host].hindered_until_ms[oldest->host] &&
+           !own->store_is_out && !other->store_is_out &&
+           own->store_delay_ns + other->store_delay_ns == 0;
+}
+
+/* The oldest member's database counts as the original, so the younger members give theirs up. */
+static bool database_has_elder_on_copy(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.lives_len && record.is_copy_harmful; i++) {
+        if (life->opinions[i].is_member && database_has_copy(record.lives[i]->host) &&
+            record.lives[i]->up_number <= life->up_number) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void database_check_kind(void *user, const troupe_kind_info_t *info)
 {
     const life_t *life = user;
-    if (record_check("durable", info->is_durable && info->shards_wanted > 0,
-                     database_copy_excuse())) {
+    const bool must_know =
+        !record.is_copy_harmful || record_now() > unwitnessed_ms[life->index] + DATABASE_NOTICE_MS;
+    if (record_check("durable", must_know && info->is_durable && info->shards_wanted > 0,
+                     EXCUSE_NONE)) {
         record_fail("durable", "node %u has a copy of the store, and offers %s", life->host,
                     info->name);
     }
@@ -153,20 +235,24 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         troupe_store_info(node, &info) != TROUPE_OK) {
         return false;
     }
+    if (!trp_plan_has(player, TRP_FAULT_STORE_COPY, index) || !database_has_witness(life)) {
+        unwitnessed_ms[life->index] = record_now();
+    }
     if (trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
         troupe_kinds(node, database_check_kind, life);
     }
-    const bool has_given_up = info.has_failed || strstr(info.problem, "older member") != NULL;
+    has_given_up[life->index] = info.has_failed || strstr(info.problem, "older member") != NULL;
     /* A node must give up a copy, and a store that has lost the node's commits. */
     const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
     const bool must_give_up =
         life->began_ms < record.restored_ms ||
+        (!info.has_failed && database_has_elder_on_copy(life)) ||
         (database_has_copy(index) && life->began_ms <= copy->at_ms + copy->duration_ms);
-    if (record_check("refused", has_given_up && !must_give_up, database_may_lose())) {
+    if (record_check("refused", has_given_up[life->index] && !must_give_up, database_may_lose())) {
         record_fail("refused", "node %u has given its store up: %s", index, info.problem);
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        if (!has_given_up || trp_plan_has(player, TRP_FAULT_STORE_COPY, i)) {
+        if (!has_given_up[life->index] || trp_plan_has(player, TRP_FAULT_STORE_COPY, i)) {
             return false;
         }
     }

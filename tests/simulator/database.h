@@ -16,12 +16,19 @@ const trp_fault_t *database_fault(trp_fault_kind_t kind);
 
 void database_on_begin(const trp_fault_t *fault);
 
-/* Whether that life may have written to a copy. */
-excuse_t database_may_use_copy(const life_t *life);
-/* Whether any life may have, or the database was restored: confirmed writes may then be missing. */
+/* Before the plan is played. Keeps each database that a restore, or the end of a copy, is about to discard. */
+void database_keep(const trp_plan_player_t *player);
+void database_clean_up(void);
+
+/* Whether `test` holds for a database that one of the `hosts` can have written to at `since_ms` or later: the original,
+ * the original as a restore found it, or a copy that no older member could expose in time. */
+bool database_any(uint32_t hosts, uint64_t since_ms,
+                  bool (*test)(troupe_store_t *store, const void *context), const void *context);
+/* Whether a fault can have kept that life from committing, at `since_ms` or later. */
+bool database_was_hindered(const life_t *life, uint64_t since_ms);
+
+/* Whether a life may have written to a copy, or the database was restored. */
 excuse_t database_may_lose(void);
-/* A node may have committed nothing between the backup and the restore, and so goes on. */
-excuse_t database_may_miss_restore(void);
 
 /* Checks that the node has a reason if it has given its store up. True: the operator restarts it now. */
 bool database_must_restart(const trp_plan_player_t *player, uint32_t index);

@@ -8,11 +8,11 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "entity/kind.h"
 #include "entity/shards.h"
 #include "simulator/changes.h"
 #include "simulator/database.h"
 #include "simulator/membership.h"
+#include "simulator/tracking.h"
 
 #define LEDGER_KEYS CHANGES_BOOKS
 #define LEDGER_POISON 8u /* In one of so many ticks, a book gets a message that fails it. */
@@ -32,6 +32,7 @@ static const char *const key_names[LEDGER_KEYS] = {"ann", "bob", "cid"};
 
 /* A message, an event and a reply. It has no padding. */
 typedef struct item {
+    uint64_t tag;
     uint32_t sender; /* Its life. */
     uint32_t is_ask;
     uint64_t value; /* Unique. */
@@ -57,17 +58,18 @@ typedef struct account {
     bool is_asked[RECORD_LIVES_MAX];
 } account_t;
 
-/* The way of one message. */
-typedef struct mail {
-    const life_t *sender;
-    const life_t *owner; /* As the sender saw it; NULL: it knew none. */
-    bool has_arrived;
-} mail_t;
+typedef struct saved {
+    uint64_t tag; /* 0 if it is durable. */
+    uint64_t count;
+} saved_t;
 
 typedef struct entity {
     const life_t *life;
     account_t *account;
     uint64_t count;
+    uint64_t tag; /* Of its last saved state. */
+    uint64_t began_ms;
+    bool has_handled;
 } entity_t;
 
 typedef struct entity_args {
@@ -81,9 +83,8 @@ typedef struct client {
     troupe_kind_t *kinds[LEDGER_KINDS];
 } client_t;
 
-static account_t accounts[2 * LEDGER_KEYS + 1];
+static account_t accounts[TRACKING_KEYS];
 static uint64_t values_len;
-static mail_t mails[LEDGER_VALUES_MAX];
 static item_t confirmed[LEDGER_VALUES_MAX]; /* Of books, by value. The others have the count 0. */
 static bool has_lost_commits[RECORD_LIVES_MAX];
 static uint8_t stored[LEDGER_VALUES_MAX];
@@ -138,53 +139,57 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
 }
 
 /* A lease may run out in a long silence, and the last node that stops has nobody to hand over to. */
-static excuse_t may_lose(void)
+static bool may_drop(void)
 {
     uint32_t stops = 0;
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         const trp_fault_t *fault = &record.plan->faults.items[i];
-        stops |= fault->kind == TRP_FAULT_STOP || fault->kind == TRP_FAULT_SCALE ? fault->from : 0;
-    }
-    const bool has_crash = plan_has(TRP_FAULT_CRASH, TRP_FAULT_CRASH, UINT32_MAX) ||
-                           plan_has(TRP_FAULT_LOSS, TRP_FAULT_LOSS, UINT32_MAX) ||
-                           plan_has(TRP_FAULT_REPLACE, TRP_FAULT_REPLACE, UINT32_MAX) ||
-                           plan_has(TRP_FAULT_SWAP, TRP_FAULT_SWAP, UINT32_MAX);
-    excuse_t excuse = excuse_either(record.may_down, excuse_if(has_crash, EXCUSE_CRASH));
-    excuse = excuse_either(
-        excuse,
-        excuse_if(plan_has(TRP_FAULT_BLACKOUT, TRP_FAULT_BLACKOUT, UINT32_MAX), EXCUSE_PARTITION));
-    excuse = excuse_either(
-        excuse, excuse_if(plan_has(TRP_FAULT_LATE, TRP_FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
-    excuse = excuse_either(
-        excuse, excuse_if(plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX),
-                          EXCUSE_STORE));
-    excuse = excuse_either(
-        excuse, excuse_if(plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX),
-                          EXCUSE_STORE));
-    return excuse_either(excuse,
-                         excuse_if(stops == (1u << record.plan->nodes) - 1, EXCUSE_ALL_STOP));
-}
-
-/* The mail and the unstored state at such a node are lost. */
-static bool has_failed(const life_t *life)
-{
-    return life != NULL && (life->has_failed || life->is_voted_out) && may_lose() != EXCUSE_NONE;
-}
-
-/* Whether the store was full, or out for the owner, at the last write. `durable` checks that no such write is confirmed. */
-static bool has_store_failed(const account_t *account)
-{
-    for (uint32_t i = 0; i < record.plan->faults.len && account_is_durable(account); i++) {
-        const trp_fault_t *fault = &record.plan->faults.items[i];
-        const bool refuses = fault->kind == TRP_FAULT_STORE_FULL ||
-                             (fault->kind == TRP_FAULT_STORE_OUTAGE &&
-                              (fault->from >> account->handler->host & 1) != 0);
-        if (refuses && account->handled_ms >= fault->at_ms &&
-            account->handled_ms <= fault->at_ms + fault->duration_ms) {
+        if (fault->kind == TRP_FAULT_STOP || fault->kind == TRP_FAULT_SCALE) {
+            stops |= fault->from;
+        } else if (trp_fault_ends_process(fault->kind) || fault->kind == TRP_FAULT_BLACKOUT ||
+                   fault->kind == TRP_FAULT_LATE) {
             return true;
         }
     }
-    return false;
+    return record.may_down != EXCUSE_NONE || stops == (1u << record.plan->nodes) - 1 ||
+           plan_has(TRP_FAULT_STORE_DELAY, TRP_FAULT_STORE_OUTAGE, UINT32_MAX) ||
+           plan_has(TRP_FAULT_STORE_FULL, TRP_FAULT_STORE_RESTORE, UINT32_MAX);
+}
+
+/* ---- reading the store ----------------------------------------------------------------------- */
+
+/* A book's events, or a room's state. */
+static void store_read(troupe_store_t *store, const account_t *account, uint64_t seq,
+                       uint32_t len_max, troupe_store_row_fn fn, void *context)
+{
+    const troupe_text_t key = troupe_text_from(account->key);
+    const char *name = kind_names[account->kind];
+    const troupe_store_query_t query = {
+        account->kind == LEDGER_BOOK ? TROUPE_STORE_LOG : TROUPE_STORE_CELLS,
+        {.shard = trp_shard_first_id(name, strlen(name)) + trp_shard_of_key(key),
+         .key = key,
+         .seq = seq},
+        len_max,
+        UINT32_MAX};
+    MUST(store->read(store, &query, 1, fn, context));
+}
+
+static void store_note_count(void *context, size_t index, const troupe_store_row_t *row)
+{
+    saved_t saved = {.count = row->seq};
+    (void)index;
+    if (row->body.size == sizeof(saved)) {
+        memcpy(&saved, row->body.data, sizeof(saved));
+    }
+    *(uint64_t *)context = row->name.size == 0 ? saved.count : *(uint64_t *)context;
+}
+
+static bool store_has_count(troupe_store_t *store, const void *context)
+{
+    const entity_t *entity = context;
+    uint64_t count = 0;
+    store_read(store, entity->account, 0, UINT32_MAX, store_note_count, &count);
+    return count == entity->count;
 }
 
 /* ---- entities -------------------------------------------------------------------------------- */
@@ -213,6 +218,7 @@ static troupe_err_t entity_init(troupe_actor_t *self, void *state, const void *a
     entity_t *entity = state;
     const troupe_text_t key = troupe_entity_self(self).key;
     entity->life = own->life;
+    entity->began_ms = record_now();
     entity->account =
         &accounts[own->kind * LEDGER_KEYS + (key.size > 0 ? (uint32_t)(key.data[0] - 'a') : 0)];
     entity_check_owner(self, entity);
@@ -221,8 +227,12 @@ static troupe_err_t entity_init(troupe_actor_t *self, void *state, const void *a
 
 static troupe_err_t entity_restore(troupe_actor_t *self, void *state, const troupe_message_t *saved)
 {
+    entity_t *entity = state;
+    saved_t body;
     (void)self;
-    memcpy(&((entity_t *)state)->count, saved->body, sizeof(uint64_t));
+    memcpy(&body, saved->body, sizeof(body));
+    entity->count = body.count;
+    entity->tag = body.tag;
     return TROUPE_OK;
 }
 
@@ -234,33 +244,54 @@ static troupe_err_t entity_apply(troupe_actor_t *self, void *state, const troupe
     return TROUPE_OK;
 }
 
-/* With keep-all, mail for an unreachable owner can come back after later mail has reached its successor. */
-static void entity_check_item(const entity_t *entity, const item_t *item)
+/* A durable entity goes on from its predecessor's count. If that one's node could not commit, it goes on from exactly
+ * what is stored. `durable` checks that this includes every confirmed write. */
+static void entity_check_load(const entity_t *entity)
+{
+    const account_t *account = entity->account;
+    const life_t *before = account->handler;
+    const bool is_whole =
+        entity->count == account->count ||
+        (before != NULL &&
+         (before->has_failed || database_was_hindered(before, account->handled_ms)) &&
+         database_any(1u << entity->life->host, entity->began_ms, store_has_count, entity));
+    if (record_check("entity-no-loss", !is_whole, may_overlap(account, entity->life))) {
+        record_fail("entity-no-loss", "%s/%s on node %u counts %" PRIu64 " of %" PRIu64,
+                    kind_names[account->kind], account->key, entity->life->host, entity->count,
+                    account->count);
+    }
+}
+
+static void entity_save(troupe_actor_t *self, entity_t *entity)
+{
+    const uint32_t stream = TRACKING_STATES((uint32_t)(entity->account - accounts));
+    if (entity->tag != 0) {
+        tracking_end(entity->tag);
+    }
+    entity->tag = account_is_durable(entity->account) ? 0 : tracking_begin(entity->life, stream);
+    const saved_t saved = {entity->tag, entity->count};
+    MUST(troupe_entity_save(self, tracking_type(entity->life, stream), &saved, sizeof(saved)));
+}
+
+static void entity_check_item(entity_t *entity, const item_t *item)
 {
     account_t *account = entity->account;
     uint64_t *heard = &account->heard[item->sender];
-    const excuse_t may_return =
-        excuse_if(plan_keeps_all() && record.may_down != EXCUSE_NONE, EXCUSE_KEEP_ALL);
-    const bool is_in_order =
-        !record_check("entity-order", item->stamp <= *heard,
-                      excuse_either(may_return, may_overlap(account, entity->life)));
-    /* The singleton saves no state, so it has none to lose. After faults, ledger_audit judges the gaps. */
-    const bool is_whole = (item->stamp == *heard + 1 || may_lose() != EXCUSE_NONE) &&
-                          (account->kind == LEDGER_CLOCK || entity->count == account->count ||
-                           has_failed(account->handler) ||
-                           (entity->count < account->count && has_store_failed(account)));
-    if (record_check("entity-no-loss", !is_whole, may_lose()) || !is_in_order) {
-        record_fail(is_in_order ? "entity-no-loss" : "entity-order",
-                    "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64
-                    ", and counts %" PRIu64 " of %" PRIu64,
+    if (record_check("entity-order", item->stamp <= *heard, may_overlap(account, entity->life))) {
+        record_fail("entity-order",
+                    "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64,
                     kind_names[account->kind], account->key, entity->life->host, item->stamp,
-                    record.lives[item->sender]->host, *heard, entity->count, account->count);
+                    record.lives[item->sender]->host, *heard);
     }
+    if (!entity->has_handled && account->kind != LEDGER_CLOCK && account_is_durable(account)) {
+        entity_check_load(entity);
+    }
+    entity->has_handled = true;
     *heard = item->stamp;
     account->count = entity->count + 1;
     account->handler = entity->life;
     account->handled_ms = record_now();
-    mails[item->value].has_arrived = true;
+    tracking_end(item->tag);
     record.outcome->messages++;
 }
 
@@ -291,28 +322,12 @@ static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
     }
     if (entity->account->kind == LEDGER_ROOM ||
         (entity->account->kind == LEDGER_BOOK && entity->count % LEDGER_COMPACT_LEN == 0)) {
-        MUST(troupe_entity_save(self, TROUPE_TYPE_BYTES, &entity->count, sizeof(entity->count)));
+        entity_save(self, entity);
     }
     return item.is_ask ? troupe_reply(self, TROUPE_TYPE_BYTES, &item, sizeof(item)) : TROUPE_OK;
 }
 
 /* ---- the store ------------------------------------------------------------------------------- */
-
-static void store_read(const account_t *account, uint64_t seq, uint32_t len_max,
-                       troupe_store_row_fn fn, void *context)
-{
-    const troupe_text_t key = troupe_text_from(account->key);
-    const char *name = kind_names[account->kind];
-    const troupe_store_query_t query = {
-        TROUPE_STORE_LOG,
-        {.shard = trp_shard_first_id(name, strlen(name)) + trp_shard_of_key(key),
-         .key = key,
-         .seq = seq},
-        len_max,
-        UINT32_MAX};
-    troupe_store_t *store = troupe_sim_store(record.sim);
-    MUST(store->read(store, &query, 1, fn, context));
-}
 
 static void store_copy_item(void *context, size_t index, const troupe_store_row_t *row)
 {
@@ -363,7 +378,8 @@ void ledger_on_restore(void)
     memset(is_kept, 0, sizeof(is_kept));
     changes_on_restore();
     for (uint32_t i = 0; i < LEDGER_KEYS && accounts[i].key != NULL; i++) {
-        store_read(&accounts[i], 1, UINT32_MAX, store_note_item, is_kept);
+        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, store_note_item,
+                   is_kept);
     }
     for (uint64_t value = 0; value < values_len; value++) {
         if (confirmed[value].count != 0 && !is_kept[value]) {
@@ -373,16 +389,29 @@ void ledger_on_restore(void)
     }
 }
 
+typedef struct event {
+    const account_t *account;
+    const item_t *item;
+} event_t;
+
+static bool store_has_event(troupe_store_t *store, const void *context)
+{
+    const event_t *event = context;
+    item_t found = {0};
+    store_read(store, event->account, event->item->count, 1, store_copy_item, &found);
+    return memcmp(event->item, &found, sizeof(found)) == 0;
+}
+
 static void store_check_reply(const account_t *account, const item_t *item)
 {
-    item_t found = {0};
+    const event_t event = {account, item};
     const life_t *handler = record.lives[item->handler];
     const bool is_before_restore = item->handled_ms <= record.restored_ms;
-    store_read(account, item->count, 1, store_copy_item, &found);
-    const bool is_stored = memcmp(item, &found, sizeof(found)) == 0;
-    if (record_check("durable", !is_stored,
-                     excuse_either(database_may_use_copy(handler),
-                                   excuse_if(is_before_restore, EXCUSE_RESTORE)))) {
+    const bool is_stored = store_has_event(troupe_sim_store(record.sim), &event);
+    if (record_check("durable",
+                     !is_stored && !database_any(1u << handler->host, item->handled_ms,
+                                                 store_has_event, &event),
+                     EXCUSE_NONE)) {
         record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
                     item->count, account->key);
     }
@@ -399,20 +428,9 @@ static void store_check_reply(const account_t *account, const item_t *item)
 
 void ledger_audit(void)
 {
-    for (const mail_t *mail = mails; mail < mails + values_len; mail++) {
-        if (record_check("entity-no-loss",
-                         !mail->has_arrived && !has_failed(mail->sender) &&
-                             !has_failed(mail->owner),
-                         may_lose())) {
-            record_fail(
-                "entity-no-loss",
-                "mail of node %u is lost, although neither that node nor the owner has failed",
-                mail->sender->host);
-        }
-    }
     for (uint32_t i = 0; record.plan->store && i < LEDGER_KEYS; i++) {
         stored_epoch = 0;
-        store_read(&accounts[i], 1, UINT32_MAX, store_check_item,
+        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, store_check_item,
                    (void *)(uintptr_t)accounts[i].key);
     }
     for (uint64_t value = 0; value < values_len; value++) {
@@ -450,13 +468,13 @@ static void client_send(troupe_actor_t *self, const client_t *client, account_t 
     const uint32_t index = client->life->index;
     const troupe_entity_t to = troupe_entity(client->kinds[account->kind], account->key);
     MUST(values_len < LEDGER_VALUES_MAX ? TROUPE_OK : TROUPE_EFULL);
-    const item_t item = {index, is_ask, values_len++, ++account->sent[index], 0, 0, 0, 0};
-    const troupe_ref_t owner = trp_kind_locate(to.kind, trp_shard_of_key(to.key));
-    mails[item.value] =
-        (mail_t){client->life, owner.node != 0 ? record_find_life(owner.node) : NULL, false};
-    MUST(is_ask ? troupe_entity_ask(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item),
-                                    LEDGER_TIMEOUT_MS, client_on_reply, account)
-                : troupe_entity_tell(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item)));
+    const uint32_t stream = (uint32_t)(account - accounts);
+    const troupe_type_t type = tracking_type(client->life, stream);
+    const item_t item = {tracking_begin(client->life, stream), index, is_ask, values_len++,
+                         .stamp = ++account->sent[index]};
+    MUST(is_ask ? troupe_entity_ask(self, to, type, &item, sizeof(item), LEDGER_TIMEOUT_MS,
+                                    client_on_reply, account)
+                : troupe_entity_tell(self, to, type, &item, sizeof(item)));
 }
 
 static troupe_err_t client_receive(troupe_actor_t *self, void *state,
@@ -563,7 +581,8 @@ static const char *ledger_compare_changes(void)
 {
     changes_read();
     for (uint32_t i = 0; i < LEDGER_KEYS; i++) {
-        store_read(&accounts[i], 1, UINT32_MAX, ledger_expect_change, &i);
+        store_read(troupe_sim_store(record.sim), &accounts[i], 1, UINT32_MAX, ledger_expect_change,
+                   &i);
     }
     return changes_divergence();
 }
@@ -580,14 +599,15 @@ const char *ledger_divergence(void)
         }
         for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts);
              account++) {
-            if ((is_alive && !account->has_answered[i]) ||
-                (may_lose() == EXCUSE_NONE && account->heard[i] != account->sent[i])) {
-                (void)snprintf(text, sizeof(text),
-                               "%s/%s does not answer node %u, or lacks its mail",
+            if (is_alive && !account->has_answered[i]) {
+                (void)snprintf(text, sizeof(text), "%s/%s does not answer node %u",
                                kind_names[account->kind], account->key, life->host);
                 return text;
             }
         }
+    }
+    if (record.plan->store && !tracking_is_settled(may_drop())) {
+        return "mail for an entity is still under way";
     }
     return record.plan->store ? ledger_compare_changes() : NULL;
 }

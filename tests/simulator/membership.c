@@ -16,6 +16,7 @@
 #define MEMBERSHIP_VERDICT_MS 1500u    /* For the votes to come in, or for a verdict to spread. */
 #define MEMBERSHIP_SPLIT_MS 3000u      /* A shorter split is no reason for a verdict. */
 #define MEMBERSHIP_AFTERMATH_MS 45000u /* After a fault, for a node that waits out a blackout. */
+#define MEMBERSHIP_HEAD_START_MS 2000u /* Clusters that are founded within it are of one age. */
 
 static bool has_second_cluster;
 
@@ -144,16 +145,19 @@ static void check_founding(const life_t *founder)
 
 /* ---- who must go down ------------------------------------------------------------------------ */
 
+/* A member that has stopped behind a fault, unheard, is like one that has crashed. */
 static bool can_talk(const life_t *a, const life_t *b)
 {
+    const bool is_gone =
+        b->has_failed || (b->state == TROUPE_NODE_STOPPED && record_was_hindered(b));
     return a == b ||
-           (!b->has_failed && !record.hosts[a->host].is_paused &&
-            !record.hosts[b->host].is_paused && !trp_world.hosts[a->host].routes[b->host].is_cut &&
+           (!is_gone && !record.hosts[a->host].is_paused && !record.hosts[b->host].is_paused &&
+            !trp_world.hosts[a->host].routes[b->host].is_cut &&
             !trp_world.hosts[b->host].routes[a->host].is_cut);
 }
 
 /* Applies the table of strategies in docs/cluster.md to the network as it really is. */
-static bool is_on_losing_side(const life_t *life)
+static bool loses_among(const life_t *life, bool counts_downed)
 {
     const life_t *lowest = life;
     const life_t *oldest = life;
@@ -161,9 +165,10 @@ static bool is_on_losing_side(const life_t *life)
     uint32_t side = 0;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *member = record.lives[i];
-        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+        const opinion_t *opinion = &life->opinions[i];
+        if (opinion->is_up && !(counts_downed ? opinion->is_removed : opinion->is_down)) {
             members++;
-            side += can_talk(life, member);
+            side += !opinion->is_down && can_talk(life, member);
             lowest = strcmp(member->address, lowest->address) < 0 ? member : lowest;
             oldest = member->up_number < oldest->up_number ? member : oldest;
         }
@@ -184,10 +189,34 @@ static bool is_on_losing_side(const life_t *life)
     }
 }
 
+/* Until a member is removed, others may not know that it is down. So a side must win with it and without it. */
+static bool is_on_losing_side(const life_t *life)
+{
+    return loses_among(life, false) || loses_among(life, true);
+}
+
+/* A newcomer begins anew if it reaches no running member of the cluster that has welcomed it. */
+static bool is_orphan(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *member = record.lives[i];
+        if (life->opinions[i].is_up && !member->has_ended && !member->is_given_up &&
+            can_talk(life, member)) {
+            return false;
+        }
+    }
+    return !life->was_up;
+}
+
 static void follow_side(life_t *life, uint64_t elapsed_ms)
 {
-    life->losing_for_ms = is_on_losing_side(life) ? life->losing_for_ms + elapsed_ms : 0;
-    if (life->losing_for_ms >= MEMBERSHIP_SPLIT_MS) {
+    bool is_split = false;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        is_split |= life->opinions[i].is_up && !life->opinions[i].is_removed &&
+                    !can_talk(life, record.lives[i]);
+    }
+    life->split_for_ms = is_split ? life->split_for_ms + elapsed_ms : 0;
+    if (life->split_for_ms >= MEMBERSHIP_SPLIT_MS && is_on_losing_side(life)) {
         life->must_lose_ms = record_now();
     }
 }
@@ -198,13 +227,42 @@ static excuse_t down_excuse(void)
     return excuse_if(!keeps_all() && record.may_down != EXCUSE_DNS, record.may_down);
 }
 
+/* When the cluster that the life belongs to had its first member. */
+static uint64_t founded_ms(const life_t *life)
+{
+    uint64_t first_ms = UINT64_MAX;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *member = record.lives[i];
+        if (member->was_up && cluster_of(member) == cluster_of(life) && member->up_ms < first_ms) {
+            first_ms = member->up_ms;
+        }
+    }
+    return first_ms;
+}
+
+/* Of two clusters, the one that was serving first stays. One that has lost its majority does not serve. */
+static bool must_yield(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.lives_len && life->has_yielded; i++) {
+        const life_t *other = record.lives[i];
+        if (cluster_of(other) != cluster_of(life) && has_living_majority(other) &&
+            (!has_living_majority(life) ||
+             founded_ms(other) <= founded_ms(life) + MEMBERSHIP_HEAD_START_MS)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Two clusters can take any time to meet. A fault that is long over explains nothing else. */
 static void check_down(const life_t *life)
 {
     const bool is_recent = record_now() <= record.may_down_ms + MEMBERSHIP_AFTERMATH_MS;
     const excuse_t excuse = excuse_if(is_recent || has_second_cluster, down_excuse());
-    const bool must_lose = excuse != EXCUSE_NONE && life->must_lose_ms != 0 &&
-                           record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS;
+    const bool must_lose =
+        excuse != EXCUSE_NONE &&
+        (must_yield(life) || is_orphan(life) ||
+         (life->must_lose_ms != 0 && record_now() <= life->must_lose_ms + RECORD_RECOVERY_MS));
     if (record_check("needless-down", !must_lose, excuse)) {
         record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
     }
@@ -229,6 +287,7 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
     life->state = state;
     if (state == TROUPE_NODE_UP) {
         life->was_up = true;
+        life->up_ms = record_now();
         record.hosts[life->host].knows_peers = record.plan->peers_file;
         record.hosts[life->host].has_been_member = true;
         record.hosts[life->host].remembers_split = false;
@@ -254,12 +313,14 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     if (strcmp(line->event, "cluster.downed") == 0) {
         record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
     }
+    life->has_told_of_wait |= strcmp(line->event, "cluster.waiting") == 0;
     if (strcmp(line->event, "cluster.stopped") != 0) {
         return;
     }
     const char *reason = line->fields[0].value;
     host_t *host = &record.hosts[life->host];
     const bool has_lost = strcmp(reason, "split") == 0 || strcmp(reason, "downed") == 0;
+    life->has_yielded = strcmp(reason, "yielded") == 0;
     if (life->was_up) {
         life->has_lost_split = strcmp(reason, "split") == 0;
         host->remembered = life;
@@ -309,6 +370,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
     opinion_t *opinion = &life->opinions[member->index];
     if (event->kind >= TROUPE_MEMBER_EVENT_DOWN) {
+        opinion->is_removed = event->kind == TROUPE_MEMBER_EVENT_REMOVED;
         on_member_down(life, member);
         return;
     }

@@ -48,6 +48,16 @@ void record_allow_down(excuse_t excuse)
     record.may_down_ms = excuse != EXCUSE_NONE ? record_now() : record.may_down_ms;
 }
 
+bool record_was_hindered(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        if (record.hosts[life->host].hindered_until_ms[i] > life->began_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool record_check(const char *invariant, bool is_violated, excuse_t excuse)
 {
     if (!record.is_over) {

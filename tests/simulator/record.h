@@ -24,7 +24,8 @@ typedef struct opinion {
     bool is_member;
     uint64_t up_ms; /* Since when it is up. */
     bool is_up;
-    bool is_down;     /* Or removed. It is final. */
+    bool is_down; /* Or removed. It is final. */
+    bool is_removed;
     bool may_be_lost; /* A fault began as the verdict was reached, so it may never have spread. */
 } opinion_t;
 
@@ -33,6 +34,7 @@ typedef struct stream {
     uint64_t told;
     uint64_t heard;
     uint64_t last_stamp;
+    uint64_t bulk; /* A bit for each of the last 64 tells that was a bulk body. */
 } stream_t;
 
 /* One incarnation of a node. */
@@ -47,13 +49,16 @@ typedef struct life {
     bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
     bool was_up;
     uint64_t up_number;
-    uint64_t losing_for_ms;       /* For how long it has been on a side that must lose. */
-    uint64_t must_lose_ms;        /* When that had last gone on for long enough; 0: never. */
-    bool is_uninformed;           /* Its process has been no member, and remembers no lost split. */
-    uint32_t cluster;             /* Another life of its cluster, or its own index. */
-    bool is_given_up;             /* Some member has seen it down. */
-    bool is_voted_out;            /* The winning side of a split has downed it. */
-    bool has_lost_split;          /* It has stopped by its own decision. */
+    uint64_t split_for_ms; /* For how long it has been unable to talk to some member. */
+    uint64_t must_lose_ms; /* When its side of such a lasting split last had to lose; 0: never. */
+    bool is_uninformed;    /* Its process has been no member, and remembers no lost split. */
+    uint32_t cluster;      /* Another life of its cluster, or its own index. */
+    bool is_given_up;      /* Some member has seen it down. */
+    bool is_voted_out;     /* The winning side of a split has downed it. */
+    bool has_lost_split;   /* It has stopped by its own decision. */
+    bool has_yielded;      /* It has given way to another cluster. */
+    bool has_told_of_wait; /* It has logged why it finds no cluster. */
+    uint64_t up_ms;
     uint64_t given_up_running_ms; /* For how long it has run since. */
     uint64_t given_up_ms;         /* The same, with the time that `given_up_excuse` excuses. */
     excuse_t given_up_excuse;
@@ -119,6 +124,8 @@ uint64_t record_now(void);
 life_t *record_add_life(uint32_t host);
 life_t *record_find_life(uint64_t uid);
 void record_allow_down(excuse_t excuse);
+/* Whether a fault has hindered one of its links since it began. */
+bool record_was_hindered(const life_t *life);
 
 /* Counts one check. Returns whether the invariant is violated without an excuse. */
 bool record_check(const char *invariant, bool is_violated, excuse_t excuse);

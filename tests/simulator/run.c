@@ -14,7 +14,10 @@
 #include "simulator/flood.h"
 #include "simulator/ledger.h"
 #include "simulator/membership.h"
+#include "simulator/tracking.h"
 #include "simulator/workload.h"
+#include "testkit/fake_file.h"
+#include "testkit/world.h"
 
 #define RUN_STEP_MS 250u
 #define RUN_AUDIT_MS 2000u
@@ -40,6 +43,12 @@ typedef struct run {
 static run_t run;
 
 /* ---- the nodes' callbacks -------------------------------------------------------------------- */
+
+static void run_on_log(const troupe_log_record_t *line, void *life)
+{
+    membership_on_log(line, life);
+    tracking_on_log(life, line);
+}
 
 static void run_configure(uint32_t index, troupe_node_options_t *options, void *user)
 {
@@ -72,7 +81,7 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
     options->peers_file = plan->peers_file ? "peers" : NULL;
     options->on_state = membership_on_state;
     options->on_state_user = life;
-    options->log = membership_on_log;
+    options->log = run_on_log;
     options->log_user = life;
     options->log_level = TROUPE_LOG_DEBUG; /* Also without --log, which must not change the run. */
 }
@@ -82,6 +91,7 @@ static troupe_err_t run_on_create(uint32_t index, troupe_node_t *node, void *use
     (void)user;
     if (index < record.plan->nodes) {
         record.hosts[index].life->uid = troupe_node_uid(node);
+        tracking_start(record.hosts[index].life, node);
     }
     return TROUPE_OK;
 }
@@ -106,6 +116,7 @@ static void run_on_stop(uint32_t index, troupe_node_t *node, void *user)
         return;
     }
     workload_stop(life);
+    tracking_stop(life);
     while (run.audited == life) {
         troupe_sim_sleep(record.sim, 1);
     }
@@ -312,6 +323,7 @@ static void run_keep_process(uint32_t index)
 static uint64_t run_apply(void)
 {
     run_judge_faults();
+    database_keep(&run.player);
     const uint64_t next = trp_plan_play(&run.player);
     if (run.player.restored_ms != record.restored_ms) {
         record.restored_ms = run.player.restored_ms;
@@ -361,9 +373,28 @@ static bool run_step(void)
     return next != UINT64_MAX;
 }
 
+/* Too few seeds or members are left, so the nodes must wait, and say so. New machines then take the place of the lost
+ * ones, and that must be enough. */
+static void run_replace_lost_hosts(void)
+{
+    run.player.lost = 0;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        host_t *host = &record.hosts[i];
+        if (host->is_lost) {
+            host->is_lost = false;
+            host->loses_files = true;
+            trp_world.hosts[i].is_unlisted = false;
+            trp_files_close(&trp_world.hosts[i]);
+        } else if (record_check("waiting", !host->life->was_up && !host->life->has_told_of_wait,
+                                EXCUSE_NONE)) {
+            record_fail("waiting", "node %u finds no cluster, and does not log why", i);
+        }
+    }
+}
+
 static void run_converge(void)
 {
-    const uint64_t begin = record_now();
+    uint64_t begin = record_now();
     const char *problem = "";
     while (problem != NULL) {
         (void)run_step();
@@ -372,13 +403,12 @@ static void run_converge(void)
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
         const bool is_late = problem != NULL && record_now() > begin + RUN_CONVERGE_MS;
-        if (record_check("convergence", is_late,
-                         excuse_if(is_late && cloud_must_wait(), EXCUSE_OPERATOR))) {
+        if (is_late && run.player.lost != 0 && cloud_must_wait()) {
+            run_replace_lost_hosts();
+            begin = record_now();
+        } else if (record_check("convergence", is_late, EXCUSE_NONE) && is_late) {
             record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
                         problem);
-        }
-        if (is_late) {
-            return;
         }
     }
 }
@@ -429,6 +459,7 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
 
 void run_clean_up(void)
 {
+    database_clean_up();
     troupe_sim_destroy(&record.sim);
     for (uint32_t i = 0; i < record.lives_len; i++) {
         free(record.lives[i]);

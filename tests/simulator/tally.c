@@ -13,13 +13,12 @@
 _Static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain",  "second-cluster", "needless-down", "membership",   "refused",
-    "order",        "no-loss",        "delivery-time", "flow",         "one-result",
-    "at-most-once", "history",        "one-owner",     "entity-order", "entity-no-loss",
-    "durable",      "fence",          "outbox",        "consumer",     "balance",
-    "convergence",  "determinism",    "crash",         "error",        "publish-no-loss",
-    "job-no-loss",  "drops-counted",  "latest",        "gap",          "free-member",
-    "goodput",      "progress",       "watch",         "fair-client",  "memory"};
+    "split-brain", "second-cluster",  "needless-down",  "membership",    "refused",      "order",
+    "no-loss",     "delivery-time",   "flow",           "one-result",    "at-most-once", "history",
+    "one-owner",   "entity-order",    "entity-no-loss", "durable",       "fence",        "outbox",
+    "consumer",    "balance",         "convergence",    "waiting",       "determinism",  "crash",
+    "error",       "publish-no-loss", "job-no-loss",    "drops-counted", "latest",       "gap",
+    "free-member", "goodput",         "progress",       "watch",         "fair-client",  "memory"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",
@@ -30,11 +29,8 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_SECOND_CLUSTER] = "a second cluster",
     [EXCUSE_END_WHILE_JOINING] = "a node ended while another joined",
     [EXCUSE_DNS] = "a slow or failing name service",
-    [EXCUSE_LATE] = "a node started late",
-    [EXCUSE_STORE] = "a slow or failing store",
     [EXCUSE_COPY] = "a node reached a copy of the store",
     [EXCUSE_RESTORE] = "the store was restored",
-    [EXCUSE_ALL_STOP] = "every node was stopped",
     [EXCUSE_DRIFT] = "clocks differ by over 4.5 %",
     [EXCUSE_KEEP_ALL] = "the strategy is keep-all",
     [EXCUSE_UNINFORMED] = "a new process could not reach the cluster",
@@ -43,7 +39,6 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_VERDICT_CUT] = "a fault began within 1.5 s of the verdict",
     [EXCUSE_VERDICT_GONE] = "no running node knew the verdict",
     [EXCUSE_ENDED] = "a node had ended or was downed",
-    [EXCUSE_OPERATOR] = "too few seeds or members were left for good",
     [EXCUSE_RECENT_FAULT] = "a fault within 10 s",
     [EXCUSE_FULL] = "the record of entries was full",
     [EXCUSE_NO_STORE] = "the plan has no store",

@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 35u
-#define TALLY_OF_PROGRAMS 24u /* Only programs check the invariants from this one on. */
+#define TALLY_INVARIANTS 36u
+#define TALLY_OF_PROGRAMS 25u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */
 typedef enum excuse {
@@ -23,11 +23,8 @@ typedef enum excuse {
     EXCUSE_SECOND_CLUSTER,
     EXCUSE_END_WHILE_JOINING,
     EXCUSE_DNS,
-    EXCUSE_LATE,
-    EXCUSE_STORE,
     EXCUSE_COPY,
     EXCUSE_RESTORE,
-    EXCUSE_ALL_STOP,
     EXCUSE_DRIFT,
     EXCUSE_KEEP_ALL,
     EXCUSE_UNINFORMED,
@@ -36,7 +33,6 @@ typedef enum excuse {
     EXCUSE_VERDICT_CUT,
     EXCUSE_VERDICT_GONE,
     EXCUSE_ENDED,
-    EXCUSE_OPERATOR,
     EXCUSE_RECENT_FAULT,
     EXCUSE_FULL,
     EXCUSE_NO_STORE,

@@ -225,6 +225,8 @@ static void worker_tell(troupe_actor_t *self, worker_t *worker, const life_t *pe
     static unsigned char bodies[PLAN_NODES_MAX][WORKLOAD_LARGE_SIZE];
     unsigned char *body = bodies[worker->life->host];
     note_t note = worker_note(worker, NOTE_TELL, ++worker->life->streams[peer->index].told);
+    uint64_t *bulk = &worker->life->streams[peer->index].bulk;
+    *bulk = *bulk << 1 | (size == WORKLOAD_LARGE_SIZE);
     memcpy(body, &note, sizeof(note));
     MUST(tells_len < TRP_ARRAY_LEN(tells) ? TROUPE_OK : TROUPE_EFULL);
     tells[tells_len++] = (tell_t){worker->life, peer, note.number, note.sent_ms};
@@ -362,7 +364,11 @@ static void worker_hear(const life_t *life, const life_t *sender, stream_t *stre
                         const note_t *note)
 {
     const excuse_t ended = excuse_if(!are_well(life, sender), EXCUSE_ENDED);
-    if (record_check("no-loss", note->number != stream->heard + 1, ended)) {
+    /* When a node is down, a bulk body that is not whole is dropped, and the tell behind it goes on. */
+    const uint64_t age = stream->told - stream->heard - 1;
+    const bool skips_bulk = ended != EXCUSE_NONE && note->number == stream->heard + 2 && age < 64 &&
+                            (stream->bulk >> age & 1) != 0;
+    if (record_check("no-loss", note->number != stream->heard + 1 && !skips_bulk, ended)) {
         record_fail("no-loss", "node %u gets tell %" PRIu64 " of node %u after tell %" PRIu64,
                     life->host, note->number, sender->host, stream->heard);
     }
