@@ -54,6 +54,11 @@ TROUPE_API bool troupe_message_header(const troupe_actor_t *self, const char *na
 TROUPE_API bool troupe_message_header_at(const troupe_actor_t *self, size_t index,
                                          troupe_header_t *ret_header);
 
+/* The `id` of the subscription that brought the message being handled, and the topic's name, which is valid as long as
+ * the body. Takes no lock. False if troupe_message_topic would fail. The outputs may be NULL. Since 0.3. */
+TROUPE_API bool troupe_message_subscription(const troupe_actor_t *self, uint32_t *ret_id,
+                                            troupe_text_t *ret_topic);
+
 typedef struct troupe_header_list {
     const troupe_header_t *items;
     size_t len;

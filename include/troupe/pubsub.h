@@ -168,12 +168,13 @@ typedef struct troupe_subscribe_options {
     unsigned : 24, : 32;    /* Padding in release 0.2, which a program may have left unset. */
     /* Unsubscribes once all that was published before has arrived, or after `timeout_ms`. Since 0.3. */
     bool drain;
+    uint32_t id; /* Subscriptions with different ids are separate. Since 0.3. */
 } troupe_subscribe_options_t;
 
 #define TROUPE_SUBSCRIBE_OPTIONS_INIT                                                              \
     {                                                                                              \
         sizeof(troupe_subscribe_options_t), 0, 0, 0, false, false, false, 0, TROUPE_SLOW_MAILBOX,  \
-            0, false, false                                                                        \
+            0, false, false, 0                                                                     \
     }
 
 #define TROUPE_PUBSUB_MISSING_MAX 16
@@ -201,11 +202,11 @@ typedef struct troupe_pubsub_ack {
 #define TROUPE_TYPE_PUBSUB_ACK ((troupe_type_t){4})
 
 /* Subscribes the calling actor until it unsubscribes or ends; a restart keeps it. Subscribing again
- * with the same topic and group changes nothing but is answered. Plain and in groups are different
+ * with the same topic, group and id changes nothing but is answered. Plain and in groups are different
  * subscriptions. `options` may be NULL. EINVAL, ENOENT (closed handle), EFULL, ENOMEM, ENOTREADY. */
 TROUPE_API troupe_err_t troupe_subscribe(troupe_actor_t *self, troupe_topic_t topic,
                                          const troupe_subscribe_options_t *options);
-/* `options` may be NULL. Its group, tag, no_ack and drain are used. A later call ends a drain with ECANCELED. */
+/* `options` may be NULL. Its group, id, tag, no_ack and drain are used. A later call ends a drain with ECANCELED. */
 TROUPE_API troupe_err_t troupe_unsubscribe(troupe_actor_t *self, troupe_topic_t topic,
                                            const troupe_subscribe_options_t *options);
 

@@ -319,7 +319,7 @@ static uint32_t pubsub_hooks_place_once(void *context, uint8_t space, trp_view_t
 /* The pattern's only subscriber, if it takes the name without policy or flow control. The id may be another pattern's
  * by now. */
 static troupe_actor_t *pubsub_hooks_once_cell(trp_pubsub_shard_t *shard, uint32_t pattern,
-                                              trp_view_t name)
+                                              trp_view_t name, uint32_t *ret_id)
 {
     const uint64_t *value = trp_map_find(&shard->cache.patterns, pattern);
     trp_subscribers_t *list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
@@ -328,6 +328,7 @@ static troupe_actor_t *pubsub_hooks_once_cell(trp_pubsub_shard_t *shard, uint32_
     }
     const trp_subscription_t *only = trp_subscriber_subscription(trp_subscribers_items(list));
     troupe_actor_t *cell = trp_cell_find(shard->d, only->actor);
+    *ret_id = only->id;
     return cell != NULL && trp_mailbox_is_plain(cell) && only->state == TRP_SUBSCRIPTION_ACTIVE &&
                    only->slow == TROUPE_SLOW_MAILBOX &&
                    trp_pattern_matches(trp_atom_view(only->name), name)
@@ -340,8 +341,9 @@ static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_vi
 {
     (void)context;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    uint32_t id = 0;
     troupe_actor_t *cell = shard != NULL && in->body.size <= TRP_PUBLISH_INLINE_MAX
-                               ? pubsub_hooks_once_cell(shard, in->topic, name)
+                               ? pubsub_hooks_once_cell(shard, in->topic, name, &id)
                                : NULL;
     if (cell == NULL) {
         return false;
@@ -355,7 +357,7 @@ static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_vi
     trp_message_t *message =
         trp_publish_cell(shard, &what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size);
     if (message != NULL) {
-        trp_published_mark(message, 0, TRP_SPACE_TOPIC, name);
+        trp_published_mark(message, 0, TRP_SPACE_TOPIC, name, id);
         message->target = cell->id;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         trp_mailbox_append(d, cell, message);

@@ -88,6 +88,24 @@ troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret
     return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 
+bool troupe_message_subscription(const troupe_actor_t *self, uint32_t *ret_id,
+                                 troupe_text_t *ret_topic)
+{
+    trp_message_t *message = trp_is_here(self) ? self->dispatcher->message : NULL;
+    if (message == NULL || (message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
+        return false;
+    }
+    trp_space_t space = TRP_SPACE_TOPIC;
+    const trp_view_t name = trp_published_name(message, &space);
+    if (ret_id != NULL) {
+        *ret_id = trp_published_id(name);
+    }
+    if (ret_topic != NULL) {
+        *ret_topic = (troupe_text_t){(const char *)name.data, name.size};
+    }
+    return true;
+}
+
 troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topic)
 {
     trp_pubsub_shard_t *shard = NULL;

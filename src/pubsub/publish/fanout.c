@@ -124,7 +124,7 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         trp_mailbox_expect_job(d, cell);
     }
     if (is_marked) {
-        trp_slow_subscriber_mark(shard, topic, is_lossy ? subscription : NULL, message);
+        trp_slow_subscriber_mark(shard, topic, subscription, is_lossy, message);
     }
     trp_arrival_t arrival;
     const bool is_plain = trp_mailbox_is_plain(cell);

@@ -75,12 +75,13 @@ static slow_subscriber_mark_t slow_subscriber_mark_of(const trp_dispatcher_t *d,
 }
 
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                              const trp_subscription_t *subscription, trp_message_t *message)
+                              const trp_subscription_t *subscription, bool is_lossy,
+                              trp_message_t *message)
 {
     uint64_t *end = trp_message_payload(message);
     trp_published_mark(message, (uint64_t)topic->generation << 32 | topic->id, topic->name->space,
-                       trp_atom_view(topic->name));
-    if (subscription != NULL) {
+                       trp_atom_view(topic->name), subscription->id);
+    if (is_lossy) {
         end[-2] = slow_subscriber_mark_of(shard->d, topic, subscription).subscription;
     }
 }

@@ -26,7 +26,8 @@ static inline uint32_t trp_slow_subscriber_words(bool is_lossy)
 
 /* Writes these words, and the topic's name behind the body. `subscription` is NULL unless it is lossy. */
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                              const trp_subscription_t *subscription, trp_message_t *message);
+                              const trp_subscription_t *subscription, bool is_lossy,
+                              trp_message_t *message);
 
 /* Makes room for one more by the subscription's policy, or without one for a publish that never waits. Its
  * actor lives. False: it is the newcomer that was dropped. */

@@ -285,6 +285,7 @@ static troupe_err_t subscribe_add(const subscribe_call_t *call, trp_subscription
         .slow = (uint8_t)options->slow,
         .with_topic = call->with_topic,
         .no_echo = options->no_echo,
+        .id = options->id,
         .queue_len_max =
             options->queue_len_max != 0 ? options->queue_len_max : TRP_SUBSCRIBE_QUEUE_LEN,
     };
@@ -371,8 +372,8 @@ static troupe_err_t subscribe_leave(const subscribe_call_t *call)
 {
     trp_acked_message_t acked = {.error = TROUPE_OK, .nodes = 1};
     trp_op_t op;
-    trp_subscription_t *subscription =
-        trp_subscription_find(&call->shard->cache, call->self->id, call->name, call->group);
+    trp_subscription_t *subscription = trp_subscription_find(
+        &call->shard->cache, call->self->id, call->name, call->group, call->options.id);
     if (subscription != NULL && subscription->state == TRP_SUBSCRIPTION_ACTIVE &&
         call->options.drain) {
         return subscribe_drain(call, subscription);

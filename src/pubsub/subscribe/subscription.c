@@ -163,16 +163,17 @@ static void subscription_unchain(trp_route_cache_t *cache, trp_subscription_t *s
 
 /* Walks the topic's list and the actor's chain in step, so that the shorter of them bounds the cost. */
 trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64_t actor,
-                                          const trp_atom_t *name, const trp_atom_t *group)
+                                          const trp_atom_t *name, const trp_atom_t *group,
+                                          uint32_t id)
 {
     trp_subscribers_t *list = trp_subscription_list(cache, name, group);
     trp_subscription_t *own = trp_subscription_first(cache, actor);
     for (uint32_t i = 0; list != NULL && i < list->len && own != NULL; i++) {
         const trp_subscriber_t *subscriber = &trp_subscribers_items(list)[i];
-        if (subscriber->actor == actor) {
+        if (subscriber->actor == actor && trp_subscriber_subscription(subscriber)->id == id) {
             return trp_subscriber_subscription(subscriber);
         }
-        if (own->name == name && own->group == group) {
+        if (own->name == name && own->group == group && own->id == id) {
             return own;
         }
         own = own->actor_next;
@@ -214,6 +215,7 @@ static trp_subscription_t *subscription_new(trp_intern_t *names,
         subscription->slow = subscribing->slow;
         subscription->with_topic = subscribing->with_topic;
         subscription->no_echo = subscribing->no_echo;
+        subscription->id = subscribing->id;
         subscription->queue_len_max = subscribing->queue_len_max;
     }
     return subscription;
@@ -233,7 +235,7 @@ troupe_err_t trp_subscription_add(trp_route_cache_t *cache, const trp_subscribin
     const trp_atom_t *name = subscribing->name;
     trp_subscribers_t *list = trp_subscription_list(cache, name, subscribing->group);
     trp_subscription_t *found =
-        trp_subscription_find(cache, subscribing->actor, name, subscribing->group);
+        trp_subscription_find(cache, subscribing->actor, name, subscribing->group, subscribing->id);
     if (found != NULL) {
         *ret_subscription = found;
         return TROUPE_EEXIST;

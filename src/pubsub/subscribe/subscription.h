@@ -40,6 +40,7 @@ struct trp_subscription {
     uint32_t at;            /* In its list of subscribers. */
     uint32_t queue_len_max; /* With a slow policy. */
     uint32_t number;        /* Another than any of its dispatcher's had lately. */
+    uint32_t id;            /* The actor's own, which tells its subscriptions apart. */
     uint64_t untold;        /* Messages it was too slow for, of which nobody has been told yet. */
     uint8_t state;          /* trp_subscription_state_t */
     uint8_t slow;           /* troupe_slow_t */
@@ -64,6 +65,7 @@ typedef struct trp_subscribing {
     bool with_topic;
     bool no_echo;
     uint32_t queue_len_max;
+    uint32_t id;
 } trp_subscribing_t;
 
 /* Enters a pending subscription. A topic or path must be resolved. TROUPE_EEXIST: ret_subscription is
@@ -72,7 +74,8 @@ troupe_err_t trp_subscription_add(trp_route_cache_t *cache, const trp_subscribin
                                   trp_subscription_t **ret_subscription);
 
 trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64_t actor,
-                                          const trp_atom_t *name, const trp_atom_t *group);
+                                          const trp_atom_t *name, const trp_atom_t *group,
+                                          uint32_t id);
 
 /* The first of an actor's; follow actor_next. NULL: it has none. */
 trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint64_t actor);

@@ -294,7 +294,7 @@ static void subscriptions_are_found_and_end_with_their_actor(void)
         uint32_t which = (uint32_t)trp_random_below(&random, 20);
         (void)snprintf(name, sizeof(name), "t%u", (unsigned)which);
         trp_route_cache_topic_t *topic = resolve(0, name);
-        trp_subscription_t *found = trp_subscription_find(replica, actor + 1, topic->name, NULL);
+        trp_subscription_t *found = trp_subscription_find(replica, actor + 1, topic->name, NULL, 0);
         REQUIRE((found != NULL) == truth[actor][which]);
         if (found == NULL) {
             trp_subscribing_t in = {.actor = actor + 1, .name = topic->name};
