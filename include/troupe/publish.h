@@ -20,6 +20,10 @@ typedef enum troupe_publish_to {
     TROUPE_TO_ALL = 2,         /* Both. */
 } troupe_publish_to_t;
 
+/* A group whose name begins with this is a *queue group*: one member also gets each publish to plain subscribers, except
+ * from nodes before release 0.3. The queue groups of NATS clients have such names. Since 0.3. */
+#define TROUPE_QUEUE_GROUP "troupe.queue."
+
 #define TROUPE_PUBLISH_HEADERS_SIZE_MAX 8192u /* Names and values, and 3 bytes for each header. */
 
 typedef struct troupe_publish_options {

@@ -39,6 +39,9 @@ typedef enum trp_flow_space {
     TRP_FLOW_ENTITY,  /* `ref.id` is the kind, and `name` the key. */
 } trp_flow_space_t;
 
+/* With these bits set in its key, a group limits plain publishes too. */
+#define TRP_FLOW_QUEUE_GROUP UINT64_C(0xffffff0000000000)
+
 /* Where a message goes, as its sender says it. Flow control limits the sends to each. */
 typedef struct trp_destination {
     trp_flow_space_t space;

@@ -24,6 +24,7 @@ typedef struct throttle {
     trp_node_link_t unsettled_link;
     trp_throttle_news_t news;
     uint64_t destination; /* Its key; the same, except for a group. */
+    bool is_queue_group;
     trp_credits_t credits;
     uint32_t threads;  /* That wait now. */
     uint32_t turns;    /* So many of them may send, whoever else uses the credit up first. */
@@ -101,7 +102,8 @@ static void throttle_search(trp_throttles_t *throttles, const trp_destination_t 
         const trp_view_t pattern = trp_view_make(throttle->pattern, throttle->pattern_size);
         bool is_group = throttle->news.key != throttle->destination;
         if (throttle->search_key == search_key &&
-            to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS) &&
+            (throttle->is_queue_group ||
+             to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS)) &&
             (pattern.size == 0 || throttles->runtime->topics.matches(pattern, to->name))) {
             throttle_matches_add(matches, throttle);
         }
@@ -270,6 +272,7 @@ bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_n
         throttle = throttle_add(throttles, key, &to, now);
     }
     if (throttle != NULL) {
+        throttle->is_queue_group = (~notice->group & TRP_FLOW_QUEUE_GROUP) == 0;
         trp_credits_update(&throttle->credits, node, notice, now);
         throttle_unsettle(throttles, throttle);
     }

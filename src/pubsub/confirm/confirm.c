@@ -160,7 +160,7 @@ static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *a
         return; /* Late. */
     }
     trp_pending_acks_add(&confirm->awaited, answer);
-    if (answer->declined != 0 && confirm->to_groups) {
+    if (answer->declined != 0 && (confirm->to_groups || confirm->awaited.has_jobs)) {
         confirm_resend(confirm, answer);
     }
     if (!trp_confirm_found_nobody(confirm)) {
@@ -425,7 +425,9 @@ static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_
 static bool order_has_targets(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     const trp_snapshot_t *targets = topic->targets;
-    return confirm->to_groups ? targets->group_len > 0 : targets->cache_len + targets->node_len > 0;
+    return confirm->to_groups ? targets->group_len > 0
+                              : targets->cache_len + targets->node_len > 0 ||
+                                    (topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0;
 }
 
 static bool order_is_pausing(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
@@ -592,7 +594,8 @@ static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *a
     trp_route_cache_topic_t *topic =
         trp_route_cache_at(&shard->cache, confirm->topic_id, confirm->topic_generation);
     const uint32_t len = topic != NULL ? topic->targets->group_len : 0;
-    if ((confirm->may_wait && len == 1) || ++confirm->resends > len * TRP_ROUTE_HOPS_MAX) {
+    if ((confirm->may_wait && confirm->to_groups && len == 1) ||
+        ++confirm->resends > len * TRP_ROUTE_HOPS_MAX) {
         return;
     }
     trp_body_t *body = confirm->body;
@@ -600,6 +603,7 @@ static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *a
                                     (uint32_t)body->size, body->type, 0};
     trp_routing_words_t words;
     confirm_words(confirm, &words);
+    words.route |= TRP_ROUTE_GROUP;
     for (uint32_t i = 0; i < len; i++) {
         words.group = topic->targets->groups[i].key == answer->declined
                           ? topic->targets->groups[i].id
@@ -615,11 +619,16 @@ static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t 
                                 const trp_publication_t *what, trp_routing_words_t *words)
 {
     trp_pubsub_shard_t *shard = confirm->shard;
+    const trp_choice_t choice =
+        confirm->to_groups ? confirm->choice : (trp_choice_t){.routing = TROUPE_ROUTING_RANDOM};
+    words->route |= TRP_ROUTE_GROUP;
     for (uint32_t i = 0; i < topic->targets->group_len; i++) {
         const trp_target_group_t *group = &topic->targets->groups[i];
-        const trp_target_member_t *member = trp_group_choose(shard, topic, group, &confirm->choice);
-        words->group = group->id;
-        confirm_send_member(confirm, topic, member, what, words);
+        if (confirm->to_groups || group->is_queue) {
+            words->group = group->id;
+            confirm_send_member(confirm, topic, trp_group_choose(shard, topic, group, &choice),
+                                what, words);
+        }
     }
 }
 
@@ -660,11 +669,11 @@ static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t
     trp_alarm_set(shard->d, &confirm->alarm,
                   trp_clock_add(trp_dispatcher_now(shard->d), confirm->timeout_ns));
     confirm->is_sending = true;
-    if (confirm->to_groups) {
-        confirm_send_groups(confirm, topic, &what, &words);
-    } else {
+    if (!confirm->to_groups) {
+        confirm->awaited.has_jobs = (topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0;
         confirm_send_plain(confirm, topic, &what, &words);
     }
+    confirm_send_groups(confirm, topic, &what, &words);
     confirm->is_sending = false;
     if (!trp_confirm_found_nobody(confirm)) {
         confirm_leave(confirm);

@@ -77,7 +77,11 @@ void trp_pending_acks_expect(trp_pending_acks_t *awaited, uint64_t uid, uint32_t
     if (node == NULL) {
         return;
     }
-    node->owed = answers == TRP_PENDING_ACKS_PARTS ? answers : node->owed + answers;
+    if (node->owed == TRP_PENDING_ACKS_PARTS) {
+        node->jobs += answers;
+    } else {
+        node->owed = answers == TRP_PENDING_ACKS_PARTS ? answers : node->owed + answers;
+    }
     if (!node->is_asked) {
         node->is_asked = true;
         awaited->taken += node->taken;
@@ -92,8 +96,8 @@ void trp_pending_acks_add(trp_pending_acks_t *awaited, const trp_confirm_answer_
     if (node == NULL) {
         return;
     }
-    if (node->owed == TRP_PENDING_ACKS_PARTS) {
-        node->owed = answer->parts;
+    if (node->owed == TRP_PENDING_ACKS_PARTS && (answer->parts > 1 || !awaited->has_jobs)) {
+        node->owed = answer->parts + node->jobs;
     }
     node->given++;
     node->taken += answer->taken;

@@ -23,6 +23,7 @@
 typedef struct trp_pending_acks_node {
     uint64_t uid;  /* 0: this node. */
     uint32_t owed; /* Answers; or TRP_PENDING_ACKS_PARTS. */
+    uint32_t jobs; /* Answers for queue groups that are owed beside an unknown number of parts. */
     uint32_t given;
     uint64_t taken; /* Subscribers there. */
     uint64_t missed;
@@ -35,6 +36,7 @@ typedef struct trp_pending_acks {
     uint32_t capacity;
     uint64_t taken;  /* Subscribers that took it, on the nodes that were asked. */
     uint64_t missed; /* Subscribers that did not: there it is counted as dropped. */
+    bool has_jobs; /* A plain publish goes to queue groups too. Only their answers have one part. */
 } trp_pending_acks_t;
 
 /* Begins anew, for this node and up to `others`. TROUPE_ENOMEM. All zero is a valid one that awaits

@@ -47,6 +47,7 @@ typedef struct trp_target_group {
     uint32_t local_len;    /* Members on this node, which come first. */
     uint32_t local_weight; /* Their subscribers. */
     uint32_t weight;       /* All. */
+    bool is_queue;         /* See TROUPE_QUEUE_GROUP. */
 } trp_target_group_t;
 
 typedef struct trp_snapshot {

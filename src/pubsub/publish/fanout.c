@@ -80,7 +80,7 @@ static trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
         arrival.pattern = trp_atom_view(subscription->name);
     }
     if (group != NULL) {
-        arrival.group = group->key;
+        arrival.group = group->is_queue ? group->key | TRP_FLOW_QUEUE_GROUP : group->key;
         arrival.members = may_move ? group->weight : 0;
     }
     return arrival;

@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "net/link/send/plain.h"
 #include "pubsub/publish/fanout.h"
+#include "pubsub/publish/group.h"
 
 #define PUBLISH_ONCE_LEN 65536u
 
@@ -48,6 +49,11 @@ void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && (topic->flags & TRP_ROUTE_CACHE_HERE) != 0) {
         is_reached = trp_fanout_plain(shard, topic, what).found > 0 || is_reached;
+    }
+    if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0) &&
+        (scope & TRP_SCOPE_QUEUES) != 0) {
+        trp_group_publish_queues(shard, topic, what, false);
+        is_reached = true;
     }
     if (!is_reached) {
         trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);

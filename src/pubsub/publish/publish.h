@@ -14,7 +14,9 @@
 typedef enum trp_scope {
     TRP_SCOPE_HERE = 1 << 0,   /* This node's dispatchers. */
     TRP_SCOPE_OTHERS = 1 << 1, /* Other nodes. */
-    TRP_SCOPE_ALL = TRP_SCOPE_HERE | TRP_SCOPE_OTHERS,
+    TRP_SCOPE_QUEUES = 1 << 2, /* One member of each queue group. */
+    TRP_SCOPE_PLAIN = TRP_SCOPE_HERE | TRP_SCOPE_OTHERS,
+    TRP_SCOPE_ALL = TRP_SCOPE_PLAIN | TRP_SCOPE_QUEUES,
 } trp_scope_t;
 /* To all plain subscribers in the scope; where there are none it is dropped. */
 void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,

@@ -37,12 +37,13 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     if (has_plain && choice->never_wait) {
         request_never_wait(shard, topic, what);
     } else if (has_plain) {
-        trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
+        trp_publish_all(shard, topic, what, TRP_SCOPE_PLAIN);
     }
     if (has_groups) {
         trp_group_publish(shard, topic, what, choice);
-    }
-    if (!has_plain && !has_groups) {
+    } else if ((topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0) {
+        trp_group_publish_queues(shard, topic, what, choice->never_wait);
+    } else if (!has_plain) {
         trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
     }
     if (choice->never_wait && !was_parking) {

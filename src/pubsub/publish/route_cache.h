@@ -67,6 +67,7 @@ enum {
     TRP_ROUTE_CACHE_NODES = 1 << 1, /* Other nodes. */
     TRP_ROUTE_CACHE_PATTERNS = 1 << 2, /* Patterns with subscribers on this node. */
     TRP_ROUTE_CACHE_MANY = 1 << 3,     /* More other dispatchers than fit into the line. */
+    TRP_ROUTE_CACHE_QUEUES = 1 << 4,   /* Queue groups, which take plain publishes too. */
 };
 
 /* One topic. The first line of a list of waiting confirmed publishes hangs on `waiting`. */

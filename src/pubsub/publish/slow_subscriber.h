@@ -24,7 +24,7 @@ static inline uint32_t trp_slow_subscriber_words(bool is_lossy)
     return is_lossy ? 2 : 1;
 }
 
-/* Writes these words, and the topic's name behind the body. `subscription` is NULL unless it is lossy. */
+/* Writes these words, and the topic's name and the subscription's id behind the body. */
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                               const trp_subscription_t *subscription, bool is_lossy,
                               trp_message_t *message);
