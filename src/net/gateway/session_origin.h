@@ -36,6 +36,7 @@ typedef struct trp_session_rules {
     troupe_framing_t framing;
     size_t send_size_max;
     bool has_tls;
+    const char *tls_greeting; /* Borrowed; NULL: none. */
     uint32_t handshake_ms;
     uint32_t mail_len_max; /* 0: the actor room's; the same of the next. */
     size_t mail_size_max;

@@ -218,6 +218,11 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
     if (session->tls != NULL) {
         session->tls->queue = queue;
     }
+    const char *greeting = source->rules.tls_greeting;
+    if (greeting != NULL) { /* If this write fails, so does the handshake. */
+        struct iovec piece = {(void *)(uintptr_t)greeting, strlen(greeting)};
+        (void)trp_transport_tcp.write(session, &piece, 1);
+    }
     session->is_handshaking = true;
     session->poll.fn = handshake_on_event;
     session->deadline.fn = handshake_on_deadline;
