@@ -10,9 +10,9 @@
 #include "base/clock.h"
 #include "base/text_file.h"
 #include "client.h"
-#include "node/dynamic.h"
 #include "place.h"
 #include "print.h"
+#include "rpc/dynamic.h"
 
 #define CALL_BODY_SIZE_MAX (200u * 1024u) /* With what is escaped a request has room for it. */
 

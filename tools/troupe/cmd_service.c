@@ -8,9 +8,9 @@
 
 #include "base/attr.h"
 #include "client.h"
-#include "node/dynamic.h"
 #include "place.h"
 #include "print.h"
+#include "rpc/dynamic.h"
 
 #define SERVICE_SOURCE_SIZE_MAX ((size_t)4 * 1024 * 1024)
 

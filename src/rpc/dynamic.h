@@ -6,8 +6,8 @@
  *
  * Thread rule: threads that are no dispatchers; each object belongs to one. */
 
-#ifndef TROUPE_NODE_DYNAMIC_H
-#define TROUPE_NODE_DYNAMIC_H
+#ifndef TROUPE_RPC_DYNAMIC_H
+#define TROUPE_RPC_DYNAMIC_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -84,6 +84,11 @@ bool trp_dynamic_read_headers(const char *const *texts, size_t len, troupe_heade
 /* Splits "bank.teller.open" into service and method. False: there is no dot, or the name is too long. */
 bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
                        const char **ret_method);
+
+/* For a caller that sends the request itself, on any thread. Sets its method, and its message, which lies in `memory` and
+ * in the call's body. After an error, the text of `ret_end` says why. EINVAL, ENOMEM. */
+troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t *memory,
+                                 troupe_request_t *ret_request, trp_dynamic_end_t *ret_end);
 
 /* Calls, and waits until it is over. `ret_end` is for trp_dynamic_end_fini. */
 void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end);

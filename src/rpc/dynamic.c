@@ -3,7 +3,7 @@
 
 /* Contracts that are read at run time, and calls by them. */
 
-#include "node/dynamic.h"
+#include "rpc/dynamic.h"
 
 #include <string.h>
 
@@ -187,7 +187,7 @@ typedef struct dynamic {
     const trp_dynamic_call_t *call;
     const troupe_method_t *method;
     troupe_proxy_t *proxy;
-    troupe_memory_t memory; /* Of the request. */
+    troupe_memory_t *memory; /* Of the request. */
     troupe_result_t result;
     trp_buf_t json;
     trp_dynamic_end_t *end;
@@ -251,10 +251,10 @@ static troupe_err_t dynamic_read(dynamic_t *dynamic, void **ret_message)
         return is_empty ? TROUPE_OK
                         : dynamic_fail(dynamic, TROUPE_EINVAL, "the method takes no message");
     }
-    troupe_err_t err = troupe_memory_take(&dynamic->memory, layout->size, &message);
+    troupe_err_t err = troupe_memory_take(dynamic->memory, layout->size, &message);
     if (err == TROUPE_OK) {
-        err = troupe_layout_unpack_json(layout, (const char *)body.data, body.size,
-                                        &dynamic->memory, message, &problem);
+        err = troupe_layout_unpack_json(layout, (const char *)body.data, body.size, dynamic->memory,
+                                        message, &problem);
     }
     if (err == TROUPE_OK && problem.text[0] == '\0') {
         *ret_message = message;
@@ -414,15 +414,26 @@ bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZ
     return true;
 }
 
+troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t *memory,
+                                 troupe_request_t *ret_request, trp_dynamic_end_t *ret_end)
+{
+    void *message = NULL;
+    dynamic_t dynamic = {.call = call, .memory = memory, .end = ret_end};
+    troupe_err_t err = dynamic_find(&dynamic);
+    err = err == TROUPE_OK ? dynamic_read(&dynamic, &message) : err;
+    ret_request->method = dynamic.method;
+    ret_request->message = message;
+    return err;
+}
+
 void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end)
 {
     TRP_ASSERT(call->service != NULL);
     TRP_ASSERT(call->on_reply != NULL);
     void *message = NULL;
-    dynamic_t dynamic = {.call = call,
-                         .memory = TROUPE_MEMORY_INIT(NULL, 0, DYNAMIC_MEMORY_MAX),
-                         .result = TROUPE_RESULT_INIT,
-                         .end = ret_end};
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, DYNAMIC_MEMORY_MAX);
+    dynamic_t dynamic = {
+        .call = call, .memory = &memory, .result = TROUPE_RESULT_INIT, .end = ret_end};
     memset(ret_end, 0, sizeof(*ret_end));
     trp_buf_init(&ret_end->data, DYNAMIC_MEMORY_MAX);
     trp_buf_init(&dynamic.json, DYNAMIC_MEMORY_MAX);
@@ -443,7 +454,7 @@ void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end
     }
     troupe_result_free(&dynamic.result);
     troupe_proxy_close(&dynamic.proxy);
-    troupe_memory_free(&dynamic.memory);
+    troupe_memory_free(&memory);
     trp_buf_fini(&dynamic.json);
 }
 
