@@ -79,6 +79,23 @@ troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp
     return TROUPE_OK;
 }
 
+bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
+{
+    if (rest->size < HEADER_FIXED_SIZE) {
+        return false;
+    }
+    const char *text = (const char *)rest->data + HEADER_FIXED_SIZE;
+    size_t name_size = rest->data[0];
+    size_t value_size = trp_load_le16(rest->data + 1);
+    size_t size = HEADER_FIXED_SIZE + name_size + value_size;
+    if (size > rest->size) {
+        return false;
+    }
+    *ret_header = (troupe_header_t){{text, name_size}, {text + name_size, value_size}};
+    *rest = trp_view_make(rest->data + size, rest->size - size);
+    return true;
+}
+
 bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
                               troupe_header_t *ret_header)
 {
@@ -87,21 +104,14 @@ bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t i
         memcpy(&body, trp_message_payload(message), sizeof(body));
     }
     trp_view_t rest = trp_publish_headers_of(body);
-    for (size_t i = 0; rest.size >= HEADER_FIXED_SIZE; i++) {
-        const char *text = (const char *)rest.data + HEADER_FIXED_SIZE;
-        size_t name_size = rest.data[0];
-        size_t value_size = trp_load_le16(rest.data + 1);
-        size_t size = HEADER_FIXED_SIZE + name_size + value_size;
-        if (size > rest.size) {
-            break;
-        }
+    troupe_header_t header;
+    for (size_t i = 0; trp_publish_headers_next(&rest, &header); i++) {
         if (name != NULL
-                ? trp_view_equal(trp_view_make(text, name_size), trp_view_from_string(name))
+                ? trp_view_equal_string(trp_view_make(header.name.data, header.name.size), name)
                 : i == index) {
-            *ret_header = (troupe_header_t){{text, name_size}, {text + name_size, value_size}};
+            *ret_header = header;
             return true;
         }
-        rest = trp_view_make(rest.data + size, rest.size - size);
     }
     return false;
 }

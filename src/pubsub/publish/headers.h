@@ -31,6 +31,9 @@ static inline trp_view_t trp_publish_headers_of(const trp_body_t *body)
                : trp_view_make(NULL, 0);
 }
 
+/* Takes the first header off `rest`, which may be a peer's bytes. False: there is none. */
+bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header);
+
 /* The header with that name, or else at that index. The bytes may be a peer's. `message` may be NULL. */
 bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
                               troupe_header_t *ret_header);
