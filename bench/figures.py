@@ -63,11 +63,12 @@ def read_figures(path):
 
 
 def command_words(program: str, command: str) -> list[str]:
-    """What to run for a command of the table. `peers` is a script, whose programs lie beside the benchmark."""
+    """What to run for a command of the table. `peers` and `nats` are scripts, whose programs lie beside the benchmark."""
     first, *rest = command.split()
-    if first != "peers":
+    folder = {"peers": "topics", "nats": "nats"}.get(first)
+    if folder is None:
         return [program, first, *rest]
-    script = os.path.join(HERE, "peers", "topics", "compare.py")
+    script = os.path.join(HERE, "peers", folder, "compare.py")
     return [sys.executable, script, "--programs", os.path.dirname(program) or ".", *rest]
 
 

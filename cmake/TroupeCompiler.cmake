@@ -34,7 +34,7 @@ find_package(Threads REQUIRED)
 
 add_library(troupe_flags INTERFACE)
 target_compile_definitions(troupe_flags INTERFACE _GNU_SOURCE)
-foreach(part HUB REDIS YAML DEFLATE)
+foreach(part HUB REDIS NATS YAML DEFLATE)
     if(NOT TROUPE_${part})
         target_compile_definitions(troupe_flags INTERFACE TRP_WITHOUT_${part})
     endif()

@@ -57,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor|store|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -268,6 +268,16 @@ if(NATS_FOUND)
     file(GLOB wall_sources "${PROJECT_SOURCE_DIR}/examples/nats_backplane/*.c")
     troupe_add_driven_program(troupe-wall ${wall_sources})
     target_link_libraries(troupe-wall PRIVATE PkgConfig::NATS)
+endif()
+
+# The actors that NATS clients talk to, the example, and a user of the C client.
+set(nats_programs "${PROJECT_SOURCE_DIR}/tests/nats/programs")
+troupe_add_driven_program(troupe-nats-actors "${nats_programs}/actors.c")
+troupe_contract(troupe-nats-actors "${nats_programs}/desk.troupe")
+troupe_add_driven_program(troupe-greeter "${PROJECT_SOURCE_DIR}/examples/nats/greeter.c")
+if(NATS_FOUND)
+    troupe_add_driven_program(troupe-nats-client "${nats_programs}/client.c")
+    target_link_libraries(troupe-nats-client PRIVATE PkgConfig::NATS)
 endif()
 
 # Two programs that have different versions of a contract.

@@ -151,6 +151,18 @@ function showConsumers(members) {
 }
 
 /** @param {Member[]} members */
+function showNats(members) {
+    const rows = members.flatMap(
+        (member) => (member.report?.nats ? [{ ...member.report.nats, node: label(member) }] : []));
+    showTable("nats", rows, [
+        column("Node", "node"), column("Clients", "clients"), column("Subscriptions", "subscriptions"),
+        column("Received", "received"), column("Sent", "sent"), column("Withheld", "withheld"),
+        column("Errors", "errors"),
+    ]);
+    byId("nats-panel").hidden = rows.length === 0;
+}
+
+/** @param {Member[]} members */
 function showTree(members) {
     const reporting = members.filter((member) => member.report);
     const uids = reporting.map((member) => member.uid);
@@ -190,6 +202,7 @@ function showTables(members) {
     showBalance(members);
     showEntities(members);
     showConsumers(members);
+    showNats(members);
     showTable("links", gather(members, "links", "queue_bytes").slice(0, 10 * ROWS), [
         node, column("To", "to"), column("State", "state"), column("Ping µs", "rtt_us"),
         column("Queued bytes", "queue_bytes"), column("Sent", "messages_out"),

@@ -14,8 +14,7 @@
  * adds headers and requests.
  *
  * Functions with `self` must be called in that actor's callbacks; those with `node` from any thread.
- * No function blocks; topic handles, questions and the first use of a name take a short lock.
- * Since 0.1. */
+ * No function blocks; topic handles, questions and the first use of a name take a short lock. Since 0.1. */
 
 #ifndef TROUPE_PUBSUB_H
 #define TROUPE_PUBSUB_H

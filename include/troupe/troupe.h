@@ -40,6 +40,7 @@
 #include <troupe/main.h>
 #include <troupe/monitor.h>
 #include <troupe/node.h>
+#include <troupe/node_options.h>
 #include <troupe/offload.h>
 #include <troupe/protocol.h>
 #include <troupe/publish.h>

@@ -17,6 +17,7 @@ BELOW: dict[str, list[str]] = {
     "entity": ["base", "contract", "actor", "net/link", "cluster", "store"],
     "durable": ["base", "actor", "entity"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
+    "nats": ["base", "contract", "actor", "net/link", "net/gateway", "pubsub", "durable", "rpc"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
 BELOW["node"] = list(BELOW)

@@ -55,11 +55,13 @@ lint_python() {
 }
 
 lint_javascript() {
-    local status=0 tools=scripts/lint/node_modules files errors
-    if ! cmp -s scripts/lint/package-lock.json "$tools/installed.json"; then
-        quietly npm ci --prefix scripts/lint --include=dev --ignore-scripts --no-audit --no-fund || return
-        cp scripts/lint/package-lock.json "$tools/installed.json"
-    fi
+    local status=0 tools=scripts/lint/node_modules files errors folder
+    for folder in scripts/lint examples/nats; do
+        if ! cmp -s $folder/package-lock.json $folder/node_modules/installed.json; then
+            quietly npm ci --prefix $folder --include=dev --ignore-scripts --no-audit --no-fund || return
+            cp $folder/package-lock.json $folder/node_modules/installed.json
+        fi
+    done
     linted_files '\.[cm]?js$' |
         xargs -r "$tools/.bin/eslint" --config scripts/lint/eslint.config.js --max-warnings 0 || status=1
     mapfile -t files < <(linted_files '\.[cm]?[jt]s$' | sed -E "\\#$test_files#d")

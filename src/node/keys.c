@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nats/nats.h"
 #include "node/node_private.h"
 
 static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *ret_problem)
@@ -28,8 +29,9 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
         state == TROUPE_NODE_STOPPED) {
         return TROUPE_ESTOPPED;
     }
+    const troupe_err_t users_err = trp_nats_reload(own->nats);
     if (own->link == NULL || !own->settings.has_keys) {
-        return TROUPE_OK;
+        return users_err;
     }
     char problem[TRP_OPTION_PROBLEM_SIZE];
     trp_settings_t fresh;
@@ -44,5 +46,5 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
     }
     explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));
     trp_settings_fini(&fresh);
-    return err;
+    return err == TROUPE_OK ? users_err : err;
 }

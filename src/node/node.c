@@ -17,8 +17,10 @@
 #include "base/thread.h"
 #include "durable/durable.h"
 #include "durable/owner/topic.h"
+#include "nats/nats.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
+#include "node/config/nats_settings.h"
 #include "node/drain.h"
 #include "node/lookup.h"
 #include "node/monitor/http.h"
@@ -111,6 +113,12 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
                                            node->settings.clients.len,
                                            node->settings.values.node.service_dispatch_timeout_ms};
         err = trp_rpc_create(&options, &node->rpc);
+    }
+    if (err == TROUPE_OK && trp_nats_is_wanted(&node->settings.values.node)) {
+        const trp_nats_options_t options = {&node->base,  &node->settings.values.node,
+                                            node->link,   node->settings.advertise.host,
+                                            &node->state, node->uid};
+        err = trp_nats_create(&options, &node->nats);
     }
     if (err == TROUPE_OK && node->settings.has_links) {
         err = trp_node_cluster_create(node, inherited, &node->cluster);
@@ -205,6 +213,11 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
         err = trp_entities_open_store(node->entities, options->store_url, options->cluster_name,
                                       options->store_create, node->store_problem);
         node->has_store_failed = err != TROUPE_OK;
+    }
+    if (err == TROUPE_OK) {
+        troupe_tls_identity_t identity;
+        troupe_tls_options_t tls;
+        err = trp_nats_listen(node->nats, trp_nats_tls(options, &identity, &tls) ? &tls : NULL);
     }
     if (err == TROUPE_OK && node->link != NULL) {
         err = trp_link_start(node->link);
@@ -352,6 +365,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = TROUPE_OK;
     if (node->has_runtime_started) {
+        trp_nats_stop(node->nats, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE));
         trp_rpc_begin_drain(node->rpc);
         trp_entities_leave(node->entities);
         trp_node_note_step(node, &err, node_drain(node, end), "drain");
@@ -441,6 +455,7 @@ static void node_free(troupe_node_t *public_node)
     trp_link_destroy(&node->link);
     trp_runtime_destroy(&node->base.runtime);
     trp_monitor_destroy(&node->monitor); /* Its listener and tasks ended with the runtime. */
+    trp_nats_destroy(&node->nats);
     pthread_cond_destroy(&node->changed);
     trp_refusals_fini(&node->refusals);
     pthread_mutex_destroy(&node->telling);

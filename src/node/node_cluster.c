@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
+#include "nats/nats.h"
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
@@ -66,6 +67,9 @@ static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_eve
     const troupe_member_t *member = &event->member;
     if (pubsub == NULL || member->is_self || !cluster_takes_part(own, member)) {
         return;
+    }
+    if (member->state >= TROUPE_MEMBER_LEAVING) {
+        trp_nats_member_gone(own->node->nats, member->uid);
     }
     switch ((troupe_member_event_kind_t)event->kind) {
     case TROUPE_MEMBER_EVENT_JOINED:

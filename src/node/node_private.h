@@ -3,7 +3,7 @@
 
 /* A node: what it is made of.
  *
- *     settings -> log -> runtime -> link -> gateway -> pubsub -> entities -> rpc -> cluster -> monitor -> admin
+ *     settings -> log -> runtime -> link -> gateway -> pubsub -> entities -> rpc -> nats -> cluster -> monitor -> admin
  *
  * They are made from left to right and end from right to left. Thread rule: the pointers are set by
  * create and start, and cleared by destroy; the state is behind the mutex. */
@@ -47,6 +47,7 @@ typedef struct trp_node {
     trp_entities_t *entities;
     struct trp_durable *durable;
     trp_rpc_t *rpc;
+    struct trp_nats *nats;       /* NULL: no listener for NATS clients. */
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */
     trp_monitor_t *monitor;

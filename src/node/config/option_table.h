@@ -23,6 +23,7 @@
     TRP_OPTION_TABLE_RUNTIME(X)                                                                    \
     TRP_OPTION_TABLE_SERVICES(X)                                                                   \
     TRP_OPTION_TABLE_STORE(X)                                                                      \
+    TRP_OPTION_TABLE_NATS(X)                                                                       \
     TRP_OPTION_TABLE_MONITOR(X)                                                                    \
     TRP_OPTION_TABLE_PROGRAM(X)
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The lines of option_table.h that are about services and endpoints. */
+/* The lines of option_table.h that are about services, endpoints and NATS clients. */
 
 #ifndef TROUPE_NODE_CONFIG_OPTION_TABLE_SERVICES_H
 #define TROUPE_NODE_CONFIG_OPTION_TABLE_SERVICES_H
@@ -41,5 +41,33 @@
     X("services.permits", MAP, permits, "", 0, 0, "",                                              \
       "Principals and the permissions that they have there, with spaces between them, such as "    \
       "ann: teller audit.")
+
+#define TRP_OPTION_TABLE_NATS(X)                                                                   \
+    X("nats.address", ADDRESS, node.nats_address, "", 0, 0, "",                                    \
+      "IP address and port at which NATS clients connect. Without it there is no such listener.")  \
+    X("nats.advertise", ADDRESS, node.nats_advertise, "", 0, 0, "",                                \
+      "The host:port that other members give their clients for this node. Without it: "            \
+      "nats.address, with the node's own host in place of a wildcard.")                            \
+    X("nats.websocket_address", ADDRESS, node.nats_websocket_address, "", 0, 0, "",                \
+      "IP address and port at which NATS clients connect over WebSocket.")                         \
+    X("nats.websocket_advertise", ADDRESS, node.nats_websocket_advertise, "", 0, 0, "",            \
+      "As nats.advertise, for WebSocket.")                                                         \
+    X("nats.websocket_origins", TEXT, node.nats_websocket_origins, "", 0, 0, "",                   \
+      "Origins of the web pages that may connect, with commas between them, or `*` for all.")      \
+    X("nats.users_file", PATH, node.nats_users_file, "", 0, 0, "",                                 \
+      "File with the users and their permissions, which other users of the system must not be "    \
+      "able to read. Without it, every client may do everything.")                                 \
+    X("nats.certificate_file", PATH, node.nats_certificate_file, "", 0, 0, "",                     \
+      "The listeners' certificate and chain in PEM, for TLS.")                                     \
+    X("nats.key_file", PATH, node.nats_key_file, "", 0, 0, "", "The certificate's key in PEM.")    \
+    X("nats.ca_file", PATH, node.nats_ca_file, "", 0, 0, "",                                       \
+      "Authorities in PEM for the certificates of clients. Without nats.users_file, each client "  \
+      "needs a certificate.")                                                                      \
+    X("nats.tls_first", BOOL, node.nats_tls_first, "false", 0, 1, "",                              \
+      "Clients begin with the TLS handshake, instead of waiting for INFO.")                        \
+    X("nats.stall_ms", U32, node.nats_stall_ms, "2000", 100, 30000, "",                            \
+      "A client that is 1 MiB behind and reads nothing for so long is disconnected.")              \
+    X("nats.lame_duck_ms", U32, node.nats_lame_duck_ms, "500", 1, TRP_OPTION_MS_MAX, "",           \
+      "How long a stopping node waits for its clients to leave, before it moves them.")
 
 #endif

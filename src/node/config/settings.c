@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "base/text_file.h"
 #include "node/config/monitor_settings.h"
+#include "node/config/nats_settings.h"
 
 /* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
 #define SETTINGS_QUEUE_WINDOWS 4u
@@ -296,6 +297,7 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         err = trp_clients_read(&settings->values.node.service_addresses, &settings->arena,
                                &settings->clients, ret_problem);
     }
+    err = err == TROUPE_OK ? trp_nats_settings_check(&settings->values.node, ret_problem) : err;
     return err == TROUPE_OK ? settings_check_cluster(settings, ret_problem) : err;
 }
 

@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/durable.h"
+#include "nats/nats.h"
 #include "net/gateway/stats/traffic.h"
 #include "node/monitor/prometheus.h"
 #include "node/monitor/report.h"
@@ -326,6 +327,33 @@ static void metrics_hubs(trp_prometheus_t *writer, trp_runtime_t *runtime)
 }
 #endif
 
+#ifndef TRP_WITHOUT_NATS
+static void metrics_nats(trp_prometheus_t *writer, const trp_nats_t *nats)
+{
+    static const char *const singles[TRP_NATS_COUNTER_LEN - TRP_NATS_ERROR_LEN][2] = {
+        {"troupe_nats_clients", "Connections of NATS clients."},
+        {"troupe_nats_subscriptions", "Subscriptions of NATS clients."},
+        {"troupe_nats_received_total", "Messages from NATS clients."},
+        {"troupe_nats_sent_total", "Messages to NATS clients."},
+        {"troupe_nats_withheld_total",
+         "Messages that a NATS client may not get, or that the protocol cannot carry."},
+    };
+    static const char errors[] = "troupe_nats_errors_total";
+    if (nats == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(singles); i++) {
+        trp_prometheus_single(writer, singles[i][0], singles[i][1],
+                              trp_nats_counter(nats, TRP_NATS_ERROR_LEN + i));
+    }
+    trp_prometheus_family(writer, errors, "Errors that NATS clients were sent.");
+    for (size_t i = 0; i < TRP_NATS_ERROR_LEN; i++) {
+        trp_prometheus_series(writer, errors, "reason", trp_nats_error_label(i),
+                              (double)trp_nats_counter(nats, i));
+    }
+}
+#endif
+
 static void metrics_served_method(void *writer, const troupe_method_stats_t *stats)
 {
     char name[512];
@@ -496,6 +524,9 @@ troupe_err_t trp_metrics_write(trp_monitor_t *monitor, trp_buf_t *out)
     }
 #ifndef TRP_WITHOUT_HUB
     metrics_hubs(&writer, node->base.runtime);
+#endif
+#ifndef TRP_WITHOUT_NATS
+    metrics_nats(&writer, node->nats);
 #endif
     metrics_calls(&writer, node);
     metrics_kinds(&writer, node);

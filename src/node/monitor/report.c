@@ -8,6 +8,7 @@
 
 #include "base/json_writer.h"
 #include "base/memory.h"
+#include "nats/nats.h"
 #include "node/monitor/entity_report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/worker.h"
@@ -271,6 +272,25 @@ static void report_collect(report_t *report, uint64_t now)
     trp_snapshot_take(report->monitor, &running, &report->totals);
 }
 
+static void report_nats(trp_json_t *json, const trp_nats_t *nats)
+{
+    static const char *const keys[TRP_NATS_COUNTER_LEN - TRP_NATS_ERROR_LEN] = {
+        "clients", "subscriptions", "received", "sent", "withheld"};
+    uint64_t errors = 0;
+    if (nats == NULL) {
+        return;
+    }
+    trp_json_object_begin(json, "nats");
+    for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
+        trp_json_u64(json, keys[i], trp_nats_counter(nats, TRP_NATS_ERROR_LEN + i));
+    }
+    for (size_t i = 0; i < TRP_NATS_ERROR_LEN; i++) {
+        errors += trp_nats_counter(nats, i);
+    }
+    trp_json_u64(json, "errors", errors);
+    trp_json_object_end(json);
+}
+
 static troupe_err_t report_write(report_t *report)
 {
     trp_json_t *json = &report->json;
@@ -284,6 +304,7 @@ static troupe_err_t report_write(report_t *report)
     trp_json_u64(json, "memory_limit", runtime->options.ceiling);
     report_messages(report);
     report_dispatchers(report);
+    report_nats(json, report->monitor->node->nats);
     trp_entity_report_write(json, &report->monitor->node->base, REPORT_KINDS_LEN);
     troupe_err_t err = report_links(report);
     err = err == TROUPE_OK ? report_lists(report) : err;

@@ -14,6 +14,7 @@
 #include "net/gateway/tls/tls_client.h"
 #include "net/gateway/tls/tls_context.h"
 #include "node/config/monitor_settings.h"
+#include "node/config/nats_settings.h"
 #include "node/config/settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
@@ -97,6 +98,7 @@ static bool check_listeners(const char *name, const troupe_node_options_t *optio
     troupe_tls_identity_t identity;
     bool is_good =
         !trp_node_endpoint_tls(options, &identity, &tls) || check_tls(name, "endpoint", &tls);
+    is_good = (!trp_nats_tls(options, &identity, &tls) || check_tls(name, "nats", &tls)) && is_good;
     return (!trp_monitor_tls(options, &identity, &tls) || check_tls(name, "monitor", &tls)) &&
            is_good;
 }

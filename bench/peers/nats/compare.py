@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Loads `troupe node` and nats-server in turn with the same client. Each run has a new server with default options."""
+
+import argparse
+import json
+import os
+import re
+import resource
+import shutil
+import statistics
+import subprocess
+import sys
+
+CASES = {
+    "one": ("fan 1 3000000", "ns of processor time for a message to 1 subscriber"),
+    "ten": ("fan 10 700000", "ns of processor time for a delivery to 1 of 10"),
+    "requests": ("request 64 200000", "ns of processor time for a request, 64 in flight"),
+    "trip": ("trip 1 10000", "ns for the round trip of a request, p50"),
+    "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
+}
+
+
+def run_once(command: list[str], load: str, case: str) -> float:
+    """Starts a server, and returns the figure of one load."""
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as server:
+        try:
+            log = ""
+            for line in server.stderr or []:
+                log += line
+                if "state=up" in line or "Server is ready" in line:
+                    break
+            port = re.findall(r"(?:nats://|connections on )127.0.0.1:(\d+)", log)[0]
+            return float(subprocess.check_output([load, str(server.pid), port, *CASES[case][0].split()]))
+        finally:
+            server.kill()
+
+
+def main() -> None:
+    """Prints the medians and their ratio. A run that fails ends the program."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--programs", required=True, help="the build folder")
+    parser.add_argument("--case", choices=CASES, action="append")
+    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--json", action="store_true")
+    arguments = parser.parse_args()
+    reference = shutil.which("nats-server", path=os.environ["PATH"] + ":/usr/sbin")
+    if reference is None:
+        sys.exit("nats-server is not installed: run scripts/bootstrap")
+    descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
+    commands = [[os.path.join(arguments.programs, "troupe"), "node", "--nats.address=127.0.0.1:0", "--admin.socket=none"],
+                [reference, "-a", "127.0.0.1", "-p", "-1"]]
+    load = os.path.join(arguments.programs, "troupe-bench-nats")
+    rows = []
+    for case in arguments.case or CASES:
+        own, other = zip(*([run_once(command, load, case) for command in commands] for _ in range(arguments.runs)))
+        median, baseline = statistics.median(own), statistics.median(other)
+        rows.append({"bench": "nats", "case": case, "params": {}, "runs": len(own), "median": median, "min": min(own),
+                     "max": max(own), "ratio": median / baseline})
+        if not arguments.json:
+            print(f"{CASES[case][1]:52} Troupe {median:7,.0f}  nats-server {baseline:7,.0f}  {median / baseline:5.2f}")
+    if arguments.json:
+        print(json.dumps(rows))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,211 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* INFO, and the other members' addresses in it. Members name them in the section "nats" of the link's handshake. */
+
+#include <troupe/version.h>
+
+#include "base/address.h"
+#include "base/json_writer.h"
+#include "base/text.h"
+#include "nats/state.h"
+#include "net/link/link.h"
+
+#define INFO_SIZE_MAX 16384u
+#define INFO_ADDRESSES_END 3500u  /* Some clients read no longer line than 4 KiB. */
+#define INFO_NATS_VERSION "2.9.0" /* Clients choose their features by it. */
+
+/* ---- peers ----------------------------------------------------------------------------------- */
+
+static void info_on_changed(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_nats_t *nats = TRP_PAYLOAD(trp_nats_t *, payload, size);
+    TRP_LIST_FOREACH (link, &nats->shards[d->index].clients) {
+        trp_nats_note(nats, d, TRP_CONTAINER_OF(link, trp_nats_client_t, link)->self->id,
+                      TRP_NATS_NOTE_CHANGED);
+    }
+}
+
+void trp_nats_tell_changed(trp_nats_t *nats)
+{
+    for (uint32_t i = 0; i < nats->runtime->len; i++) {
+        (void)!trp_runtime_post(nats->runtime, i, info_on_changed, &nats, sizeof(trp_nats_t *));
+    }
+}
+
+static troupe_err_t info_get_section(void *context, trp_buf_t *out)
+{
+    const trp_nats_t *nats = context;
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < TRP_NATS_TRANSPORT_LEN && err == TROUPE_OK; i++) {
+        err = trp_buf_append_block(out, nats->own.addresses[i], strlen(nats->own.addresses[i]));
+    }
+    return err;
+}
+
+static trp_nats_peer_t *info_find_peer(trp_nats_t *nats, uint64_t uid)
+{
+    for (size_t i = 0; i < TRP_NATS_PEERS_MAX; i++) {
+        if (nats->peers[i].uid == uid) {
+            return &nats->peers[i];
+        }
+    }
+    return NULL;
+}
+
+/* Refuses nobody. A new peer replaces the next one that has no link. */
+static troupe_err_t info_take_section(void *context, uint64_t uid, trp_view_t section, char *text,
+                                      size_t text_size)
+{
+    trp_nats_t *nats = context;
+    trp_nats_peer_t peer = {.uid = uid};
+    (void)trp_text_copy(text, text_size, "");
+    for (size_t i = 0; i < TRP_NATS_TRANSPORT_LEN; i++) {
+        trp_view_t address;
+        if (trp_view_take_block(&section, TROUPE_NODE_ADDRESS_SIZE - 1, &address) != TROUPE_OK) {
+            return TROUPE_OK;
+        }
+        trp_copy(peer.addresses[i], address.data, address.size);
+    }
+    pthread_mutex_lock(&nats->mutex);
+    bool is_known = info_find_peer(nats, uid) != NULL;
+    for (size_t i = 0; i < TRP_NATS_PEERS_MAX && !is_known; i++) {
+        trp_nats_peer_t *slot = &nats->peers[nats->next_peer++ % TRP_NATS_PEERS_MAX];
+        if (!slot->is_linked) {
+            *slot = peer;
+            is_known = true;
+        }
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    return TROUPE_OK;
+}
+
+static void info_set_linked(trp_nats_t *nats, uint64_t uid, bool is_up)
+{
+    pthread_mutex_lock(&nats->mutex);
+    trp_nats_peer_t *peer = info_find_peer(nats, uid);
+    const bool is_news = peer != NULL && peer->is_linked != is_up;
+    if (is_news) {
+        peer->is_linked = is_up;
+        atomic_fetch_add(&nats->info_version, 1);
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    if (is_news) {
+        trp_nats_tell_changed(nats);
+    }
+}
+
+static void info_on_link(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
+{
+    (void)d;
+    if (event->kind <= TRP_LINK_EVENT_BYE && event->uid != 0) {
+        info_set_linked(context, event->uid, event->kind == TRP_LINK_EVENT_UP);
+    }
+}
+
+void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid)
+{
+    if (nats != NULL) {
+        info_set_linked(nats, uid, false);
+    }
+}
+
+troupe_err_t trp_nats_info_register(trp_nats_t *nats)
+{
+    const trp_link_section_t section = {"nats", info_get_section, info_take_section, nats};
+    troupe_err_t err = trp_link_add_section(nats->options.link, &section);
+    return err == TROUPE_OK
+               ? trp_link_listen(nats->options.link, trp_runtime_system_index(nats->runtime),
+                                 info_on_link, nats)
+               : err;
+}
+
+/* ---- INFO ------------------------------------------------------------------------------------ */
+
+/* A stranger learns nothing about other members. */
+static bool info_has_addresses(const trp_nats_client_t *client)
+{
+    return client->nats->options.link != NULL &&
+           (client->is_admitted || client->nats->options.settings->nats_users_file == NULL);
+}
+
+static void info_write_client(trp_json_t *json, const trp_nats_client_t *client)
+{
+    const trp_nats_t *nats = client->nats;
+    const bool is_stopping = atomic_load(&nats->is_stopping);
+    char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    char host[TROUPE_CLIENT_ADDRESS_SIZE];
+    uint16_t port = 0;
+    trp_json_u64(json, "client_id", client->number);
+    trp_sockaddr_format(&client->session->client.any, client->session->client_size, address,
+                        sizeof(address));
+    if (trp_address_split(address, host, sizeof(host), &port)) {
+        trp_json_text(json, "client_ip", host);
+    }
+    if (is_stopping) {
+        trp_json_bool(json, "ldm", true);
+    }
+    if (!info_has_addresses(client)) {
+        return;
+    }
+    trp_json_array_begin(json, "connect_urls");
+    if (!is_stopping) {
+        trp_json_text(json, NULL, nats->own.addresses[client->transport]);
+    }
+    for (size_t i = 0; i < TRP_NATS_PEERS_MAX && json->out->size < INFO_ADDRESSES_END; i++) {
+        if (nats->peers[i].is_linked && nats->peers[i].addresses[client->transport][0] != '\0') {
+            trp_json_text(json, NULL, nats->peers[i].addresses[client->transport]);
+        }
+    }
+    trp_json_array_end(json);
+}
+
+troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *client, trp_buf_t *out)
+{
+    const troupe_node_options_t *settings = nats->options.settings;
+    const trp_nats_transport_t transport = client != NULL ? client->transport : TRP_NATS_TCP;
+    char host[TROUPE_NODE_ADDRESS_SIZE] = "";
+    uint16_t port = 0;
+    trp_json_t json;
+    trp_json_init(&json, out);
+    json.error = trp_buf_append_string(out, "INFO ");
+    trp_json_object_begin(&json, NULL);
+    trp_json_uid(&json, "server_id", nats->options.uid);
+    if (settings->name != NULL) {
+        trp_json_text(&json, "server_name", settings->name);
+    } else {
+        trp_json_uid(&json, "server_name", nats->options.uid);
+    }
+    trp_json_text(&json, "version", INFO_NATS_VERSION);
+    trp_json_text(&json, "go", "");
+    trp_json_text(&json, "troupe", troupe_version_text());
+    trp_json_u64(&json, "proto", 1);
+    trp_json_bool(&json, "headers", true);
+    trp_json_u64(&json, "max_payload", TRP_NATS_PAYLOAD_SIZE_MAX);
+    trp_json_bool(&json, "auth_required", settings->nats_users_file != NULL);
+    trp_json_bool(&json, "tls_required",
+                  settings->nats_certificate_file != NULL && transport == TRP_NATS_TCP);
+    pthread_mutex_lock(&nats->mutex);
+    (void)trp_address_split(nats->own.addresses[transport], host, sizeof(host), &port);
+    trp_json_text(&json, "host", host);
+    trp_json_u64(&json, "port", port);
+    if (client != NULL) {
+        info_write_client(&json, client);
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    trp_json_object_end(&json);
+    const troupe_err_t err = trp_json_finish(&json);
+    return err == TROUPE_OK ? trp_buf_append_string(out, "\r\n") : err;
+}
+
+void trp_nats_info_send(trp_nats_client_t *client)
+{
+    uint8_t room[INFO_SIZE_MAX];
+    trp_buf_t line = trp_buf_fixed(room, sizeof(room));
+    if (client->is_admitted || info_has_addresses(client)) {
+        client->info_version = atomic_load(&client->nats->info_version);
+    }
+    if (trp_nats_info_write(client->nats, client, &line) == TROUPE_OK) {
+        trp_nats_send(client, trp_buf_view(&line));
+    }
+}

@@ -1,0 +1,131 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* CONNECT: who a client is. The actor is held while it waits, so that a client that closes at once loses nothing. */
+
+#include "base/memory.h"
+#include "nats/state.h"
+
+#define LOGIN_HASHES_MAX 2u /* At a time, so that strangers cannot fill the offload pool. */
+
+typedef struct login {
+    trp_nats_t *nats;
+    trp_nats_users_t *users; /* A reference. */
+    const trp_nats_user_t *user;
+    trp_nats_connect_t connect;
+} login_t;
+
+static trp_nats_users_t *login_users(trp_nats_t *nats)
+{
+    pthread_mutex_lock(&nats->mutex);
+    trp_nats_users_t *users = nats->users != NULL ? trp_nats_users_ref(nats->users) : NULL;
+    pthread_mutex_unlock(&nats->mutex);
+    return users;
+}
+
+/* Without a user, ends the connection. */
+static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users,
+                           const trp_nats_user_t *user)
+{
+    if (user == NULL) {
+        trp_nats_fail(client, TRP_NATS_ERROR_AUTH);
+        return;
+    }
+    trp_nats_users_unref(&client->users);
+    client->users = trp_nats_users_ref(users);
+    client->user = user;
+}
+
+void trp_nats_login_renew(trp_nats_client_t *client)
+{
+    trp_nats_users_t *users = login_users(client->nats);
+    if (client->user != NULL && users != client->users) {
+        login_set_user(client, users, trp_nats_users_find_same(users, client->user));
+        trp_nats_subscriptions_review(client);
+    }
+    trp_nats_users_unref(&users);
+}
+
+/* ---- passwords ------------------------------------------------------------------------------- */
+
+static troupe_err_t login_hash(void *context)
+{
+    login_t *login = context;
+    login->user = trp_nats_users_log_in(login->users, login->connect.user, login->connect.password);
+    return TROUPE_OK;
+}
+
+static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t result,
+                                 void *context)
+{
+    login_t *login = context;
+    (void)result;
+    if (self != NULL) {
+        login_set_user(state, login->users, login->user);
+        trp_nats_login_renew(state);
+        troupe_release(self);
+        trp_nats_note(login->nats, self->dispatcher, self->id, TRP_NATS_NOTE_RESUME);
+    }
+    atomic_fetch_sub(&login->nats->logins, 1);
+    trp_nats_users_unref(&login->users);
+    explicit_bzero(login, sizeof(*login));
+    trp_free(login);
+    return TROUPE_OK;
+}
+
+static bool login_begin_hash(trp_nats_client_t *client, const login_t *wish)
+{
+    login_t *login = atomic_fetch_add(&wish->nats->logins, 1) < LOGIN_HASHES_MAX
+                         ? trp_memdup(wish, sizeof(*wish))
+                         : NULL;
+    if (login == NULL) {
+        atomic_fetch_sub(&wish->nats->logins, 1);
+        return false;
+    }
+    login->users = trp_nats_users_ref(wish->users);
+    if (troupe_offload(client->self, login_hash, login_hashed, login) != TROUPE_OK) {
+        (void)!login_hashed(NULL, NULL, TROUPE_ECANCELED, login);
+        return false;
+    }
+    return true;
+}
+
+/* ---- CONNECT --------------------------------------------------------------------------------- */
+
+static void login_identify(trp_nats_client_t *client, const login_t *login)
+{
+    troupe_tls_info_t tls = {.size = sizeof(tls)};
+    const trp_nats_user_t *user = NULL;
+    if (login->connect.token[0] != '\0') {
+        user = trp_nats_users_find(login->users, TRP_NATS_TOKEN, login->connect.token);
+    } else if (login->connect.password[0] != '\0') {
+        if (!client->is_stopping) {
+            (void)!troupe_hold(client->self,
+                               login_begin_hash(client, login) ? 0 : TRP_NATS_RETRY_MS);
+        }
+        return;
+    } else if (troupe_session_get_tls(client->self, &tls) == TROUPE_OK) {
+        user = trp_nats_users_find(login->users, TRP_NATS_CERTIFICATE, tls.subject);
+    }
+    login_set_user(client, login->users, user);
+}
+
+/* A node that has not joined knows no subscribers, so its clients wait. A second CONNECT keeps the user. */
+bool trp_nats_connect(trp_nats_client_t *client, trp_view_t options)
+{
+    login_t login = {.nats = client->nats, .users = login_users(client->nats)};
+    if (!trp_nats_parse_connect(options, &login.connect)) {
+        trp_nats_fail(client, TRP_NATS_ERROR_PARSER);
+    } else if (!client->is_admitted && atomic_load(client->nats->options.state) != TROUPE_NODE_UP) {
+        (void)!troupe_hold(client->self, TRP_NATS_RETRY_MS);
+    } else {
+        if (login.users != NULL && client->user == NULL) {
+            login_identify(client, &login);
+        }
+        client->modes = login.connect.modes;
+        client->is_admitted = login.users == NULL || client->user != NULL;
+    }
+    trp_nats_users_unref(&login.users);
+    explicit_bzero(&login, sizeof(login));
+    return client->is_admitted;
+}

@@ -1,0 +1,63 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The listeners for NATS clients, as the node uses them. docs/internals/nats.md has the design.
+ *
+ * Thread rule: any thread but a dispatcher's. */
+
+#ifndef TROUPE_NATS_NATS_H
+#define TROUPE_NATS_NATS_H
+
+#include <troupe/node.h>
+#include <troupe/tls.h>
+
+#include "nats/protocol.h"
+
+typedef struct trp_nats trp_nats_t;
+
+typedef struct trp_nats_options {
+    troupe_node_t *node;
+    const troupe_node_options_t *settings; /* Checked, and with their defaults. All is borrowed. */
+    struct trp_link *link;                 /* Not yet started; NULL: none. */
+    const char *host;                      /* At which other members reach this node. */
+    const _Atomic uint32_t *state;         /* The node's troupe_node_state_t. */
+    uint64_t uid;
+} trp_nats_options_t;
+
+/* The entries below these count errors, by trp_nats_error_t. */
+enum {
+    TRP_NATS_CLIENTS = TRP_NATS_ERROR_LEN,
+    TRP_NATS_SUBSCRIPTIONS,
+    TRP_NATS_RECEIVED,
+    TRP_NATS_SENT,
+    TRP_NATS_WITHHELD,
+    TRP_NATS_COUNTER_LEN,
+};
+
+#ifndef TRP_WITHOUT_NATS
+/* Before the runtime starts. Also after an error, `ret_nats` needs trp_nats_destroy, once the runtime has ended. */
+troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret_nats);
+
+/* In the rest, `nats` may be NULL. */
+
+void trp_nats_destroy(trp_nats_t **nats_p);
+/* After the runtime's start, and before the link's, whose handshakes name the ports. `tls` may be NULL. */
+troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls);
+/* Reads the users file again, and logs the result. ECONFIG, ENOMEM: the old users stay. */
+troupe_err_t trp_nats_reload(trp_nats_t *nats);
+/* Moves the clients to other nodes. Those that are left at the deadline are the gateway's to drain. */
+void trp_nats_stop(trp_nats_t *nats, uint64_t deadline_ns);
+/* Clients are no longer sent to that member. Any thread, as is the next. */
+void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid);
+uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);
+#else
+#define trp_nats_create(options, ret_nats) ((void)(options), TROUPE_OK)
+#define trp_nats_destroy(nats_p) ((void)0)
+#define trp_nats_listen(nats, tls) ((void)(tls), TROUPE_OK)
+#define trp_nats_reload(nats) TROUPE_OK
+#define trp_nats_stop(nats, deadline_ns) ((void)0)
+#define trp_nats_member_gone(nats, uid) ((void)0)
+#define trp_nats_counter(nats, counter) UINT64_C(0)
+#endif
+
+#endif

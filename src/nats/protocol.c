@@ -1,0 +1,394 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads what clients send, and writes headers for them. */
+
+#include "nats/protocol.h"
+
+#include "base/json.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "pubsub/publish/headers.h"
+
+#define PROTOCOL_WORDS_MAX 6u /* One more than an operation has. */
+#define PROTOCOL_DIGITS_MAX 18u
+#define PROTOCOL_JSON_DEPTH_MAX 16u
+#define PROTOCOL_VERSION TRP_NATS_TEXT("NATS/1.0")
+#define PROTOCOL_STATUS TRP_NATS_TEXT(":status")
+#define PROTOCOL_CRLF TRP_NATS_TEXT("\r\n")
+
+static const char *const protocol_errors[][2] = {
+#define PROTOCOL_ERROR(name, label, text) {label, text},
+    TRP_NATS_ERROR_TABLE(PROTOCOL_ERROR)
+#undef PROTOCOL_ERROR
+};
+
+const char *trp_nats_error_label(size_t error)
+{
+    return protocol_errors[error][0];
+}
+
+const char *trp_nats_error_text(trp_nats_error_t error)
+{
+    return protocol_errors[error][1];
+}
+
+/* Takes the text up to the separator. After the last piece, `rest` has no data. */
+static trp_view_t protocol_cut(trp_view_t *rest, char separator)
+{
+    const uint8_t *end = memchr(rest->data, separator, rest->size);
+    const trp_view_t piece = {rest->data, end != NULL ? (size_t)(end - rest->data) : rest->size};
+    *rest =
+        end != NULL ? trp_view_make(end + 1, rest->size - piece.size - 1) : trp_view_make(NULL, 0);
+    return piece;
+}
+
+/* ---- operations ------------------------------------------------------------------------------ */
+
+static bool protocol_is_blank(uint8_t byte)
+{
+    return byte <= ' ' && (byte == ' ' || byte == '\t' || byte == '\r');
+}
+
+static size_t protocol_split(const uint8_t *at, const uint8_t *end, trp_view_t *words)
+{
+    size_t len = 0;
+    for (; at < end && len < PROTOCOL_WORDS_MAX; at++) {
+        const uint8_t *start = at;
+        while (at < end && !protocol_is_blank(*at)) {
+            at++;
+        }
+        if (at > start) {
+            words[len++] = trp_view_make(start, (size_t)(at - start));
+        }
+    }
+    return len;
+}
+
+static inline bool protocol_is(trp_view_t word, const char *name)
+{
+    bool is_equal = word.size == strlen(name);
+    for (size_t i = 0; is_equal && i < word.size; i++) {
+        is_equal = (word.data[i] & ~0x20) == name[i];
+    }
+    return is_equal;
+}
+
+static bool protocol_number(trp_view_t word, uint64_t *ret_number)
+{
+    uint64_t number = 0;
+    for (size_t i = 0; i < word.size; i++) {
+        if (word.data[i] < '0' || word.data[i] > '9' || i == PROTOCOL_DIGITS_MAX) {
+            return false;
+        }
+        number = number * 10 + (uint64_t)(word.data[i] - '0');
+    }
+    *ret_number = number;
+    return true;
+}
+
+static trp_nats_op_kind_t protocol_bad(trp_nats_op_t *op, trp_nats_error_t error)
+{
+    op->error = error;
+    return TRP_NATS_OP_BAD;
+}
+
+/*     PUB subject [reply] size          HPUB subject [reply] size-of-headers size */
+static trp_nats_op_kind_t protocol_publish(trp_view_t input, const trp_view_t *words, size_t len,
+                                           trp_nats_op_t *op)
+{
+    const bool has_headers = words[0].size == strlen("HPUB");
+    const size_t len_min = has_headers ? 4 : 3;
+    uint64_t size = 0;
+    uint64_t headers_size = 0;
+    if (len < len_min || len > len_min + 1 || !protocol_number(words[len - 1], &size) ||
+        (has_headers && !protocol_number(words[len - 2], &headers_size)) || headers_size > size) {
+        return protocol_bad(op, TRP_NATS_ERROR_PARSER);
+    }
+    if (size > TRP_NATS_PAYLOAD_SIZE_MAX) {
+        return protocol_bad(op, TRP_NATS_ERROR_PAYLOAD);
+    }
+    const uint8_t *payload = input.data + op->size;
+    op->size += size + 2;
+    if (op->size > input.size) {
+        return TRP_NATS_OP_PARTIAL;
+    }
+    if (payload[size] != '\r' || payload[size + 1] != '\n') {
+        return protocol_bad(op, TRP_NATS_ERROR_OPERATION);
+    }
+    op->message.subject = words[1];
+    op->message.reply = len > len_min ? words[2] : trp_view_make(NULL, 0);
+    op->message.headers = trp_view_make(payload, headers_size);
+    op->message.body = trp_view_make(payload + headers_size, size - headers_size);
+    return TRP_NATS_OP_PUB;
+}
+
+static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, const uint8_t *end,
+                                         trp_nats_op_t *op)
+{
+    if (protocol_is(words[0], "SUB")) {
+        if (len != 3 && len != 4) {
+            return protocol_bad(op, TRP_NATS_ERROR_PARSER);
+        }
+        op->message.subject = words[1];
+        op->queue = len == 4 ? words[2] : trp_view_make(NULL, 0);
+        op->sid = words[len - 1];
+        return TRP_NATS_OP_SUB;
+    }
+    if (protocol_is(words[0], "UNSUB")) {
+        if (len != 2 && len != 3) {
+            return protocol_bad(op, TRP_NATS_ERROR_PARSER);
+        }
+        if (len == 2 || !protocol_number(words[2], &op->deliveries_max)) {
+            op->deliveries_max = 0; /* Some clients say -1. */
+        }
+        op->sid = words[1];
+        return TRP_NATS_OP_UNSUB;
+    }
+    const trp_view_t start = {words[0].data, trp_min(words[0].size, strlen("CONNECT"))};
+    if (protocol_is(start, "CONNECT")) {
+        op->message.body =
+            trp_view_make(start.data + start.size, (size_t)(end - start.data) - start.size);
+        return TRP_NATS_OP_CONNECT;
+    }
+    if (protocol_is(words[0], "PING")) {
+        return TRP_NATS_OP_PING;
+    }
+    return protocol_is(words[0], "PONG") ? TRP_NATS_OP_PONG
+                                         : protocol_bad(op, TRP_NATS_ERROR_OPERATION);
+}
+
+trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
+{
+    trp_view_t words[PROTOCOL_WORDS_MAX];
+    const uint8_t *end = input.size > 0
+                             ? memchr(input.data, '\n', trp_min(input.size, TRP_NATS_LINE_SIZE_MAX))
+                             : NULL;
+    if (end == NULL) {
+        return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL
+                                                   : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
+    }
+    ret_op->size = (size_t)(end - input.data) + 1;
+    const size_t len = protocol_split(input.data, end, words);
+    if (len == 0) {
+        return protocol_bad(ret_op, TRP_NATS_ERROR_OPERATION);
+    }
+    return protocol_is(words[0], "PUB") || protocol_is(words[0], "HPUB")
+               ? protocol_publish(input, words, len, ret_op)
+               : protocol_other(words, len, end, ret_op);
+}
+
+/* ---- CONNECT --------------------------------------------------------------------------------- */
+
+static bool protocol_credential(trp_json_reader_t *json, char *out)
+{
+    trp_json_string_t string;
+    memset(out, 0, TRP_NATS_CREDENTIAL_SIZE);
+    if (!trp_json_take_string(json, &string)) {
+        return false;
+    }
+    const size_t size =
+        string.raw.size < TRP_NATS_CREDENTIAL_SIZE ? trp_json_unescape(&string, out) : 0;
+    if (size != strlen(out)) { /* A zero would hide the rest. */
+        memset(out, 0, TRP_NATS_CREDENTIAL_SIZE);
+    }
+    return true;
+}
+
+static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_connect_t *connect)
+{
+    const struct {
+        const char *key;
+        bool *flag;
+        char *text;
+    } options[] = {
+        {"verbose", &connect->modes.is_verbose, NULL},
+        {"pedantic", &connect->modes.is_pedantic, NULL},
+        {"echo", &connect->modes.has_echo, NULL},
+        {"headers", &connect->modes.has_headers, NULL},
+        {"no_responders", &connect->modes.has_no_responders, NULL},
+        {"user", NULL, connect->user},
+        {"pass", NULL, connect->password},
+        {"auth_token", NULL, connect->token},
+    };
+    const char first = trp_json_peek(json);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(options) && first != 'n'; i++) {
+        if (!trp_view_equal_string(key, options[i].key)) {
+            continue;
+        }
+        if (options[i].flag == NULL) {
+            return protocol_credential(json, options[i].text);
+        }
+        *options[i].flag = first == 't';
+        return trp_json_take_word(json, first == 't' ? "true" : "false");
+    }
+    if (trp_view_equal_string(key, "protocol")) {
+        connect->modes.takes_info = first >= '1' && first <= '9';
+    }
+    return trp_json_skip(json, PROTOCOL_JSON_DEPTH_MAX);
+}
+
+bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect)
+{
+    trp_json_reader_t json = {(const char *)text.data, (const char *)text.data + text.size};
+    *ret_connect = (trp_nats_connect_t){.modes = TRP_NATS_MODES_INIT};
+    if (!trp_text_is_utf8(text.data, text.size) || !trp_json_take(&json, '{')) {
+        return false;
+    }
+    for (bool has_more = trp_json_peek(&json) != '}'; has_more;
+         has_more = trp_json_take(&json, ',')) {
+        trp_json_string_t key;
+        if (!trp_json_take_string(&json, &key) || !trp_json_take(&json, ':') ||
+            !protocol_option(&json, trp_view_make(key.raw.data, key.raw.size), ret_connect)) {
+            return false;
+        }
+    }
+    return trp_json_take(&json, '}') && trp_json_peek(&json) == 0 && json.at == json.end;
+}
+
+/* ---- headers --------------------------------------------------------------------------------- */
+
+static bool protocol_has(trp_view_t text, char byte)
+{
+    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
+}
+
+static bool protocol_is_one_line(trp_view_t text)
+{
+    return !protocol_has(text, '\r') && !protocol_has(text, '\n');
+}
+
+static bool protocol_is_name(trp_view_t name)
+{
+    return name.size > 0 && protocol_is_one_line(name) && !protocol_has(name, ':') &&
+           !protocol_has(name, ' ') && !protocol_has(name, '\t');
+}
+
+bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value)
+{
+    const size_t size = 3 + name.size + value.size;
+    if (name.size > UINT8_MAX || size > out->capacity - out->size) {
+        return false;
+    }
+    uint8_t *at = out->data + out->size;
+    at[0] = (uint8_t)name.size;
+    trp_store_le16(at + 1, (uint16_t)value.size);
+    (void)trp_nats_put(trp_nats_put(at + 3, name), value);
+    out->size += size;
+    return true;
+}
+
+static bool protocol_line(trp_view_t *rest, trp_view_t *ret_line)
+{
+    *ret_line = protocol_cut(rest, '\n');
+    return rest->data != NULL && ret_line->size > 0 && ret_line->data[--ret_line->size] == '\r' &&
+           protocol_is_one_line(*ret_line);
+}
+
+bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
+{
+    trp_view_t line;
+    if (!protocol_line(&text, &line) || !trp_nats_has_prefix(line, PROTOCOL_VERSION)) {
+        return false;
+    }
+    const size_t skipped = trp_min(line.size, PROTOCOL_VERSION.size + 1);
+    const trp_view_t status = {line.data + skipped, line.size - skipped};
+    const bool is_alone = text.size == PROTOCOL_CRLF.size;
+    if ((status.size > 0 || is_alone) && !trp_nats_headers_add(out, PROTOCOL_STATUS, status)) {
+        return false;
+    }
+    while (protocol_line(&text, &line)) {
+        if (line.size == 0) {
+            return text.size == 0;
+        }
+        const trp_view_t name = protocol_cut(&line, ':');
+        if (line.size > 0 && line.data[0] == ' ') {
+            line = trp_view_make(line.data + 1, line.size - 1);
+        }
+        if (line.data == NULL || !protocol_is_name(name) ||
+            !trp_nats_headers_add(out, name, line)) {
+            return false;
+        }
+    }
+    return false;
+}
+
+bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
+                            trp_nats_message_t *message)
+{
+    uint8_t *at = room;
+    if (headers.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
+        return false;
+    }
+    for (troupe_header_t header; trp_publish_headers_next(&headers, &header);) {
+        const trp_view_t name = trp_view_make(header.name.data, header.name.size);
+        const trp_view_t value = trp_view_make(header.value.data, header.value.size);
+        if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER))) {
+            message->reply = value;
+            continue;
+        }
+        const bool is_status = at == room && trp_view_equal(name, PROTOCOL_STATUS);
+        if (!protocol_is_one_line(value) || !(is_status || protocol_is_name(name))) {
+            return false;
+        }
+        at = at == room ? trp_nats_put(at, PROTOCOL_VERSION) : at;
+        if (!is_status) {
+            at = trp_nats_put(trp_nats_put(at, PROTOCOL_CRLF), name);
+            *at++ = ':';
+        }
+        if (!is_status || value.size > 0) {
+            *at++ = ' ';
+        }
+        at = trp_nats_put(at, value);
+    }
+    at = at != room ? trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n")) : at;
+    message->headers = trp_view_make(room, (size_t)(at - room));
+    return message->reply.size == 0 ||
+           trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
+}
+
+/* ---- subjects -------------------------------------------------------------------------------- */
+
+static bool protocol_token_is(trp_view_t token, uint8_t wildcard)
+{
+    return token.size == 1 && token.data[0] == wildcard;
+}
+
+trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
+{
+    trp_nats_subject_kind_t kind = TRP_NATS_SUBJECT_LITERAL;
+    if (subject.size == 0 || subject.size > TROUPE_TOPIC_SIZE_MAX) {
+        return TRP_NATS_SUBJECT_INVALID;
+    }
+    for (size_t at = 0; at <= subject.size; at++) {
+        const size_t start = at;
+        while (at < subject.size && subject.data[at] != '.' && subject.data[at] > ' ') {
+            at++;
+        }
+        const trp_view_t token = {subject.data + start, at - start};
+        if (token.size == 0 ||
+            (at < subject.size && (subject.data[at] != '.' || protocol_token_is(token, '>')))) {
+            return TRP_NATS_SUBJECT_INVALID;
+        }
+        if (protocol_token_is(token, '*') || protocol_token_is(token, '>')) {
+            kind = TRP_NATS_SUBJECT_PATTERN;
+        }
+    }
+    return kind;
+}
+
+bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
+{
+    while (pattern.data != NULL && other.data != NULL) {
+        const trp_view_t wanted = protocol_cut(&pattern, '.');
+        const trp_view_t token = protocol_cut(&other, '.');
+        if (protocol_token_is(wanted, '>')) {
+            return true;
+        }
+        if (protocol_token_is(token, '>') ||
+            !(protocol_token_is(wanted, '*') || trp_view_equal(wanted, token))) {
+            return false;
+        }
+    }
+    return pattern.data == NULL && other.data == NULL;
+}

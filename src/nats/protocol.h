@@ -1,0 +1,151 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The NATS client protocol as text: operations, CONNECT's options, headers and subjects.
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_NATS_PROTOCOL_H
+#define TROUPE_NATS_PROTOCOL_H
+
+#include <troupe/publish.h>
+
+#include "base/buf.h"
+#include "base/copy.h"
+
+#define TRP_NATS_LINE_SIZE_MAX 4096u
+#define TRP_NATS_PAYLOAD_SIZE_MAX TROUPE_BLOB_SIZE_MAX
+#define TRP_NATS_CREDENTIAL_SIZE 512u /* Of a name, a password or a token, with its zero. */
+/* Headers as text. A header has one byte more than in a message, where it has at least four. */
+#define TRP_NATS_HEADERS_SIZE_MAX (TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16)
+#define TRP_NATS_REPLY_HEADER ":reply"
+
+#define TRP_NATS_TEXT(literal) trp_view_make(literal, sizeof(literal) - 1)
+
+/* X(name, label of its counter, text of -ERR). Clients recognize the texts. */
+#define TRP_NATS_ERROR_TABLE(X)                                                                    \
+    X(OPERATION, "unknown operation", "Unknown Protocol Operation")                                \
+    X(PARSER, "malformed", "Parser Error")                                                         \
+    X(LINE, "line too long", "Maximum Control Line Exceeded")                                      \
+    X(PAYLOAD, "payload too large", "Maximum Payload Violation")                                   \
+    X(HEADERS, "bad headers", "Headers Are Malformed Or Exceed 8 KiB")                             \
+    X(AUTH, "not authorized", "Authorization Violation")                                           \
+    X(AUTH_TIMEOUT, "no connect", "Authentication Timeout")                                        \
+    X(STALE, "stale", "Stale Connection")                                                          \
+    X(SLOW, "slow consumer", "Slow Consumer")                                                      \
+    X(OVERLOAD, "overload", "Server Overloaded")                                                   \
+    X(SUBJECT, "invalid subscription", "Invalid Subject")                                          \
+    X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject")                               \
+    X(SUBSCRIPTIONS, "too many subscriptions", "Maximum Subscriptions Exceeded")                   \
+    X(PUBLISH, "publish denied", "Permissions Violation for Publish to")                           \
+    X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of")            \
+    X(SUBSCRIBE, "subscription denied", "Permissions Violation for Subscription to")
+
+typedef enum trp_nats_error {
+#define TRP_NATS_ERROR_ENUM(name, label, text) TRP_NATS_ERROR_##name,
+    TRP_NATS_ERROR_TABLE(TRP_NATS_ERROR_ENUM)
+#undef TRP_NATS_ERROR_ENUM
+        TRP_NATS_ERROR_LEN
+} trp_nats_error_t;
+
+const char *trp_nats_error_label(size_t error);
+const char *trp_nats_error_text(trp_nats_error_t error);
+
+/* ---- operations ------------------------------------------------------------------------------ */
+
+typedef enum trp_nats_op_kind {
+    TRP_NATS_OP_PARTIAL, /* More bytes are needed. */
+    TRP_NATS_OP_BAD,
+    TRP_NATS_OP_CONNECT,
+    TRP_NATS_OP_PUB, /* Or HPUB. */
+    TRP_NATS_OP_SUB,
+    TRP_NATS_OP_UNSUB,
+    TRP_NATS_OP_PING,
+    TRP_NATS_OP_PONG,
+} trp_nats_op_kind_t;
+
+/* `reply` and `headers`, which are text, may be empty. */
+typedef struct trp_nats_message {
+    trp_view_t subject;
+    trp_view_t reply;
+    trp_view_t headers;
+    trp_view_t body;
+} trp_nats_message_t;
+
+/* Only the fields of its kind are set. The views point into the input. */
+typedef struct trp_nats_op {
+    size_t size;                /* Bytes of the input. */
+    trp_nats_error_t error;     /* BAD */
+    trp_nats_message_t message; /* PUB; the subject of SUB; the body of CONNECT. */
+    trp_view_t queue;           /* SUB; may be empty. */
+    trp_view_t sid;             /* SUB, UNSUB */
+    uint64_t deliveries_max;    /* UNSUB; 0: none. */
+} trp_nats_op_t;
+
+/* Reads the first operation. */
+trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op);
+
+typedef struct trp_nats_modes {
+    bool is_verbose;
+    bool is_pedantic;
+    bool has_echo;
+    bool has_headers;
+    bool has_no_responders;
+    bool takes_info;
+} trp_nats_modes_t;
+
+/* Of a client whose CONNECT says nothing. */
+#define TRP_NATS_MODES_INIT                                                                        \
+    ((trp_nats_modes_t){.is_verbose = true, .is_pedantic = true, .has_echo = true})
+
+typedef struct trp_nats_connect {
+    trp_nats_modes_t modes;
+    char user[TRP_NATS_CREDENTIAL_SIZE]; /* Empty if absent or too long, as are the next. */
+    char password[TRP_NATS_CREDENTIAL_SIZE];
+    char token[TRP_NATS_CREDENTIAL_SIZE];
+} trp_nats_connect_t;
+
+/* False: the text is no JSON object, or an option has the wrong type. */
+bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect);
+
+/* ---- headers --------------------------------------------------------------------------------- */
+
+/* These append in the form of pubsub/publish/headers.h. False: malformed, or `out` is full. */
+bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value);
+bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text);
+
+/* The way back: sets the message's `reply`, and its `headers`, which lie in `room`. False: a header would break the
+ * protocol. */
+bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
+                            trp_nats_message_t *message);
+
+/* ---- subjects -------------------------------------------------------------------------------- */
+
+typedef enum trp_nats_subject_kind {
+    TRP_NATS_SUBJECT_INVALID,
+    TRP_NATS_SUBJECT_LITERAL,
+    TRP_NATS_SUBJECT_PATTERN,
+} trp_nats_subject_kind_t;
+
+trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject);
+/* Whether the pattern matches every subject that `other` matches. */
+bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other);
+
+static inline bool trp_nats_has_prefix(trp_view_t text, trp_view_t prefix)
+{
+    return text.size >= prefix.size && memcmp(text.data, prefix.data, prefix.size) == 0;
+}
+
+static inline bool trp_nats_subject_is_reserved(trp_view_t subject)
+{
+    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("troupe."));
+}
+
+/* Returns the end of the copy. */
+static inline uint8_t *trp_nats_put(uint8_t *at, trp_view_t text)
+{
+    trp_copy(at, text.data, text.size);
+    return at + text.size;
+}
+
+#endif

@@ -1,0 +1,280 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a client publishes: plain messages, requests and replies. */
+
+#include "base/array.h"
+#include "base/text.h"
+#include "nats/state.h"
+#include "pubsub/publish/headers.h"
+#include "pubsub/publish/request.h"
+
+#define PUBLISH_TEXT_SIZE 512u
+#define PUBLISH_MOVE_NS (1500 * TRP_NS_PER_MS) /* For a client to subscribe on its next node. */
+
+/* A message on its way into a topic. */
+typedef struct publish {
+    trp_view_t subject;
+    trp_view_t headers; /* In the form of pubsub/publish/headers.h. */
+    trp_view_t body;
+    uint64_t sender;
+    uint64_t
+        requester; /* Its node gets a reply even if no subscriber is known there yet. 0: none. */
+} publish_t;
+
+static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_view_t subject)
+{
+    trp_route_cache_t *cache = &trp_pubsub_shard_of(client->self->dispatcher)->cache;
+    trp_route_cache_topic_t *topic =
+        trp_route_cache_at(cache, client->topic_id, client->topic_generation);
+    if (topic != NULL && trp_view_equal(trp_atom_view(topic->name), subject)) {
+        return topic;
+    }
+    if (trp_route_cache_resolve(cache, TRP_SPACE_TOPIC, subject, &topic) != TROUPE_OK) {
+        return NULL;
+    }
+    client->topic_id = topic->id;
+    client->topic_generation = topic->generation;
+    return topic;
+}
+
+static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_drop_t reason)
+{
+    trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), trp_dispatcher_ref(d, publish->sender),
+                 trp_nats_type_of(publish->body).id);
+}
+
+static void publish_send(trp_nats_client_t *client, const publish_t *publish)
+{
+    static const trp_choice_t choice = {.routing = TROUPE_ROUTING_RANDOM};
+    trp_dispatcher_t *d = client->self->dispatcher;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic = publish_resolve(client, publish->subject);
+    trp_publication_t what = {.sender = publish->sender,
+                              .data = publish->body.data,
+                              .size = (uint32_t)publish->body.size,
+                              .type = trp_nats_type_of(publish->body).id};
+    if (topic == NULL || trp_publish_is_closed(shard, topic)) {
+        publish_drop(d, publish, topic == NULL ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED);
+        return;
+    }
+    if (publish->headers.size > 0 || what.size > TRP_PUBLISH_INLINE_MAX) {
+        what.shared = trp_publish_headers_body_copy(d->runtime->depot, what.type, publish->body,
+                                                    publish->headers);
+        if (what.shared == NULL) {
+            publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
+            return;
+        }
+    }
+    if (trp_id_is_ask(
+            what.sender)) { /* Without a deadline: only the client knows how long it waits. */
+        what.sender = trp_topic_request_begin(shard, topic, what.sender, false);
+    }
+    if (what.sender !=
+        0) { /* Unlike an actor, a client need not wait for its answers. So requests are paced too. */
+        trp_publish_pace(shard, topic, TROUPE_TO_ALL, client->self->id);
+    }
+    const trp_snapshot_t *targets = topic->targets;
+    const bool is_unknown = publish->requester != 0 && publish->requester != d->uid &&
+                            !trp_array_has(targets->nodes, targets->node_len, publish->requester);
+    if (is_unknown) {
+        (void)trp_publish_remote(shard, topic, publish->requester, &what, NULL);
+    }
+    if (!is_unknown || targets->node_len + targets->cache_len + targets->group_len > 0) {
+        trp_publish_to(shard, topic, &what, TROUPE_TO_ALL, &choice);
+    }
+    if (what.shared != NULL) {
+        trp_body_unref(what.shared);
+    }
+}
+
+/* ---- answers to the client ------------------------------------------------------------------- */
+
+static const char *publish_status(troupe_err_t error)
+{
+    switch (error) {
+    case TROUPE_EINVAL:
+    case TROUPE_EBODY:
+    case TROUPE_ETOOBIG:
+        return "400";
+    case TROUPE_EPERM:
+        return "403";
+    case TROUPE_ENOENT:
+    case TROUPE_EMETHOD:
+        return "404";
+    case TROUPE_ERAISED:
+        return "422";
+    case TROUPE_ETIMEOUT:
+        return "504";
+    default:
+        return "500";
+    }
+}
+
+void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
+                     const char *text, trp_view_t body)
+{
+    char shown[PUBLISH_TEXT_SIZE];
+    uint8_t room[2 * PUBLISH_TEXT_SIZE];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    if (error != TROUPE_OK) {
+        (void)trp_text_printable(shown, sizeof(shown),
+                                 text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error"),
+                                   trp_view_from_string(shown));
+        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
+                                   trp_view_from_string(publish_status(error)));
+        (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
+                                   trp_view_from_string(troupe_err_name(error)));
+    }
+    publish_send(client,
+                 &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = body});
+}
+
+static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
+                               const troupe_message_t *message)
+{
+    trp_message_t *cell = client->self->dispatcher->message;
+    publish_t publish = {.subject = subject};
+    trp_buf_t json;
+    if ((cell->flags & TRP_MESSAGE_SHARED) != 0) {
+        publish.headers = trp_publish_headers_of(trp_message_body(cell));
+    }
+    if (trp_nats_body_of(client, message, &json, &publish.body)) {
+        publish_send(client, &publish);
+    } else {
+        trp_nats_count(client, TRP_NATS_WITHHELD, 1);
+        trp_drop_taken(client->self, message, TROUPE_DROP_UNKNOWN_TYPE);
+        trp_nats_answer(client, subject, TROUPE_ETYPE,
+                        "the reply is neither bytes nor a message of a contract",
+                        TRP_NATS_TEXT(""));
+    }
+    trp_buf_fini(&json);
+}
+
+static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                     void *context)
+{
+    trp_nats_client_t *client = state;
+    trp_nats_request_t *request = context;
+    const trp_view_t subject = {request->reply, request->size};
+    if (reply->error == TROUPE_OK) {
+        publish_pass_reply(client, subject, &reply->message);
+    } else if (reply->error == TROUPE_ENOSUBSCRIBER) {
+        trp_nats_deliver_no_responders(client, subject);
+    } else if (trp_dispatcher_now(self->dispatcher) - request->since_ns <
+               trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
+        trp_nats_answer(client, subject, reply->error, NULL, TRP_NATS_TEXT(""));
+    }
+    trp_nats_requests_remove(&client->asked, request);
+    return TROUPE_OK;
+}
+
+/* ---- requests and replies of the client ------------------------------------------------------ */
+
+/* Returns the request's sender. If no ask can be opened, NATS clients can still answer. */
+static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    while (client->asked.size >= TRP_NATS_REQUESTS_SIZE_MAX) {
+        trp_nats_request_t *oldest = trp_nats_requests_oldest(&client->asked);
+        trp_ask_cancel(d, oldest->asker.id);
+        trp_nats_requests_remove(&client->asked, oldest);
+    }
+    trp_nats_request_t *request = trp_nats_requests_add(&client->asked, reply, d->now);
+    if (request == NULL) {
+        return client->self->id;
+    }
+    if (trp_ask_open(client->self, 0, TRP_NATS_REQUEST_MS, publish_on_reply, request,
+                     &request->asker.id) != TROUPE_OK) {
+        trp_nats_requests_remove(&client->asked, request);
+        return client->self->id;
+    }
+    trp_ask_set_poll(client->self); /* The client may long have given up. */
+    return request->asker.id;
+}
+
+static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
+{
+    trp_body_t *body = trp_publish_headers_body_copy(
+        d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
+    if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
+        publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
+    }
+    trp_body_unref(body);
+}
+
+bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
+{
+    if (trp_nats_subject_kind(reply) == TRP_NATS_SUBJECT_INVALID ||
+        !trp_nats_may(client, TRP_NATS_SUBSCRIBE, reply)) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_REPLY, reply);
+        return false;
+    }
+    return true;
+}
+
+bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
+{
+    if (client->phase < TRP_NATS_AWAITING || client->is_stopping) {
+        return true;
+    }
+    if (client->phase == TRP_NATS_AWAITING) {
+        return false;
+    }
+    const trp_route_cache_topic_t *topic = publish_resolve(client, reply);
+    return topic == NULL || topic->targets->node_len > 0 || client->nats->options.link == NULL ||
+           client->self->dispatcher->now - client->phase_since_ns >= PUBLISH_MOVE_NS ||
+           troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
+}
+
+/* `answered` may be NULL. */
+static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
+                                         const trp_nats_message_t *message,
+                                         trp_nats_request_t *answered)
+{
+    uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    if ((message->headers.size > 0 && !trp_nats_headers_read(&headers, message->headers)) ||
+        (message->reply.size > 0 &&
+         !trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER), message->reply))) {
+        trp_nats_fail(client, TRP_NATS_ERROR_HEADERS);
+        return;
+    }
+    publish_t publish = {message->subject, trp_buf_view(&headers), message->body, client->self->id,
+                         0};
+    if (answered != NULL) {
+        answered->is_answered = true;
+        publish.requester = answered->asker.node;
+    }
+    if (answered != NULL && answered->is_invented) {
+        publish_tell_asker(client->self->dispatcher, answered->asker, &publish);
+        return;
+    }
+    if (message->reply.size > 0) {
+        publish.sender = publish_open_ask(client, message->reply);
+    }
+    publish_send(client, &publish);
+}
+
+bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    const trp_view_t subject = message->subject;
+    trp_nats_request_t *answered =
+        client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : NULL;
+    if (subject.size > TROUPE_TOPIC_SIZE_MAX ||
+        (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL)) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
+    } else if (answered == NULL && !trp_nats_may(client, TRP_NATS_PUBLISH, subject)) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
+    } else if (answered == NULL && message->reply.size + message->headers.size == 0) {
+        publish_send(
+            client,
+            &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
+    } else if (message->reply.size > 0 && !trp_nats_may_request(client, message->reply)) {
+        return false;
+    } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {
+        publish_convert(client, message, answered);
+    }
+    return true;
+}

@@ -1,0 +1,88 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of requests. */
+
+#include "nats/requests.h"
+
+#include "base/memory.h"
+
+static uint64_t requests_hash(const trp_nats_requests_t *requests, trp_view_t reply)
+{
+    return trp_hash_bytes(reply.data, reply.size, requests->seed) | 1;
+}
+
+void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed)
+{
+    *requests = (trp_nats_requests_t){.seed = seed};
+    trp_list_init(&requests->by_age);
+}
+
+void trp_nats_requests_fini(trp_nats_requests_t *requests)
+{
+    TRP_LIST_FOREACH_SAFE (link, &requests->by_age) {
+        trp_free(TRP_CONTAINER_OF(link, trp_nats_request_t, link));
+    }
+    trp_map_fini(&requests->by_reply);
+}
+
+trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply,
+                                          uint64_t now)
+{
+    const uint64_t hash = requests_hash(requests, reply);
+    const size_t subjects = requests->by_reply.len;
+    trp_nats_request_t *request = trp_alloc(sizeof(*request) + reply.size);
+    if (request == NULL ||
+        trp_map_put(&requests->by_reply, hash, (uintptr_t)request) != TROUPE_OK) {
+        trp_free(request);
+        return NULL;
+    }
+    *request = (trp_nats_request_t){.hash = hash,
+                                    .since_ns = now,
+                                    .size = (uint16_t)reply.size,
+                                    .is_shared = requests->by_reply.len == subjects};
+    memcpy(request->reply, reply.data, reply.size);
+    trp_list_push_back(&requests->by_age, &request->link);
+    requests->len++;
+    requests->size += (uint32_t)(sizeof(*request) + reply.size);
+    return request;
+}
+
+void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t *request)
+{
+    const uint64_t *newest = trp_map_find(&requests->by_reply, request->hash);
+    if (newest != NULL && *newest == (uintptr_t)request) {
+        (void)trp_map_remove(&requests->by_reply, request->hash, NULL);
+    }
+    trp_list_remove(&request->link);
+    requests->len--;
+    requests->size -= (uint32_t)(sizeof(*request) + request->size);
+    trp_free(request);
+}
+
+trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
+{
+    const uint64_t *value = trp_map_find(&requests->by_reply, requests_hash(requests, reply));
+    trp_nats_request_t *request = value != NULL ? (trp_nats_request_t *)(uintptr_t)*value : NULL;
+    return request != NULL && trp_view_equal(trp_view_make(request->reply, request->size), reply)
+               ? request
+               : NULL;
+}
+
+trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
+{
+    trp_node_link_t *link = trp_list_first(&requests->by_age);
+    return link != NULL ? TRP_CONTAINER_OF(link, trp_nats_request_t, link) : NULL;
+}
+
+bool trp_nats_requests_has_open(const trp_nats_requests_t *requests, uint64_t now, uint64_t age_ns)
+{
+    const trp_node_link_t *end = &requests->by_age.head;
+    for (trp_node_link_t *link = end->prev; link != end; link = link->prev) {
+        const trp_nats_request_t *request = TRP_CONTAINER_OF(link, trp_nats_request_t, link);
+        if (!request->is_answered) {
+            return now - request->since_ns < age_ns;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,56 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A session's requests, by reply subject and by age.
+ *
+ *     by_reply: hash -> the newest request with that subject        by_age: oldest <-> ... <-> newest
+ *
+ * Thread rule: the session's dispatcher. */
+
+#ifndef TROUPE_NATS_REQUESTS_H
+#define TROUPE_NATS_REQUESTS_H
+
+#include <troupe/ref.h>
+
+#include "base/list.h"
+#include "base/map.h"
+#include "base/view.h"
+
+#define TRP_NATS_REQUEST_MS 30000u
+#define TRP_NATS_REQUESTS_SIZE_MAX                                                                 \
+    (8u << 20) /* The owner of a table removes the oldest beyond this. */
+
+typedef struct trp_nats_request {
+    trp_node_link_t link;
+    uint64_t hash;
+    troupe_ref_t asker;
+    uint64_t since_ns;
+    uint16_t size;
+    bool is_shared; /* An older request had the same reply subject. */
+    bool
+        is_invented; /* The session made up the reply subject, for an asker that is no NATS client. */
+    bool is_answered;
+    uint8_t reply[];
+} trp_nats_request_t;
+
+typedef struct trp_nats_requests {
+    trp_map_t by_reply;
+    trp_list_t by_age;
+    uint64_t seed;
+    uint32_t len;
+    uint32_t size;
+} trp_nats_requests_t;
+
+void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed);
+void trp_nats_requests_fini(trp_nats_requests_t *requests);
+/* NULL: no memory. */
+trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_view_t reply,
+                                          uint64_t now);
+void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t *request);
+/* These two return NULL if there is none. */
+trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply);
+trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests);
+/* Whether a request that is younger than `age_ns` has no answer. */
+bool trp_nats_requests_has_open(const trp_nats_requests_t *requests, uint64_t now, uint64_t age_ns);
+
+#endif

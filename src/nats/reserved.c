@@ -1,0 +1,464 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The two reserved subjects: troupe.call.SERVICE.METHOD and troupe.append.TOPIC. */
+
+#include <strings.h>
+
+#include <troupe/durable.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "contract/value.h"
+#include "nats/state.h"
+#include "pubsub/publish/headers.h"
+#include "rpc/dynamic.h"
+
+#define RESERVED_CALL TRP_NATS_TEXT("troupe.call.")
+#define RESERVED_APPEND TRP_NATS_TEXT("troupe.append.")
+#define RESERVED_TARGETS_MAX 32u
+#define RESERVED_PENDING_MAX 1024u
+#define RESERVED_PENDING_SIZE_MAX (16u << 20)
+#define RESERVED_HEADERS_MAX 64u
+#define RESERVED_SERVICES_MAX 4096u
+#define RESERVED_DESCRIBE_NS (2 * TRP_NS_PER_S)
+#define RESERVED_APPEND_MS 10000u
+#define RESERVED_MEMORY_MAX (16u << 20) /* Of a request that was read from JSON. */
+
+/* A proxy or a producer. A zeroed target is free. */
+typedef struct reserved_target {
+    const trp_dynamic_service_t *service;
+    troupe_proxy_t *proxy;
+    char *topic;
+    troupe_ref_t producer;
+    uint32_t pending_len;
+} reserved_target_t;
+
+typedef struct trp_nats_targets {
+    reserved_target_t items[RESERVED_TARGETS_MAX];
+    uint32_t next; /* The one to be replaced. */
+    trp_list_t pending;
+    uint32_t pending_len;
+    size_t pending_size;
+    bool is_describing;
+    troupe_err_t describe_error; /* For the request that waits. */
+} reserved_targets_t;
+
+typedef struct reserved_pending {
+    trp_node_link_t link;
+    reserved_target_t *target;
+    const troupe_method_t *method;
+    size_t body_size;
+    trp_view_t reply;
+    uint8_t bytes[];
+} reserved_pending_t;
+
+/* A request, taken apart. */
+typedef struct reserved_request {
+    const trp_nats_message_t *message;
+    char name[TROUPE_TOPIC_SIZE_MAX]; /* The subject without its prefix. */
+    uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    troupe_header_t headers[RESERVED_HEADERS_MAX];
+    size_t headers_len;
+    troupe_text_t key;     /* Of a call, or the id of an entry. */
+    trp_dynamic_end_t end; /* Its text explains an error. */
+} reserved_request_t;
+
+/* ---- targets --------------------------------------------------------------------------------- */
+
+static void reserved_clear(reserved_target_t *target)
+{
+    troupe_proxy_close(&target->proxy);
+    trp_free(target->topic);
+    *target = (reserved_target_t){0};
+}
+
+/* The target of the service, or else of the topic; or a free one. NULL: all are in use. */
+static reserved_target_t *reserved_target(trp_nats_client_t *client,
+                                          const trp_dynamic_service_t *service, const char *topic)
+{
+    reserved_targets_t *targets = client->targets;
+    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
+        reserved_target_t *target = &targets->items[i];
+        if (service != NULL ? target->service == service
+                            : target->topic != NULL && strcmp(target->topic, topic) == 0) {
+            return target;
+        }
+    }
+    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
+        reserved_target_t *target = &targets->items[targets->next++ % RESERVED_TARGETS_MAX];
+        if (target->pending_len > 0) {
+            continue;
+        }
+        if (!troupe_ref_is_none(target->producer)) {
+            troupe_poison(client->self, target->producer);
+        }
+        reserved_clear(target);
+        return target;
+    }
+    return NULL;
+}
+
+static reserved_pending_t *reserved_begin(reserved_targets_t *targets, reserved_target_t *target,
+                                          const trp_nats_message_t *message)
+{
+    reserved_pending_t *pending = trp_alloc(sizeof(*pending) + message->reply.size);
+    if (pending != NULL) {
+        *pending = (reserved_pending_t){.target = target,
+                                        .body_size = message->body.size,
+                                        .reply = {pending->bytes, message->reply.size}};
+        (void)trp_nats_put(pending->bytes, message->reply);
+        trp_list_push_back(&targets->pending, &pending->link);
+        targets->pending_len++;
+        targets->pending_size += pending->body_size;
+        target->pending_len++;
+    }
+    return pending;
+}
+
+static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
+{
+    client->targets->pending_len--;
+    client->targets->pending_size -= pending->body_size;
+    pending->target->pending_len--;
+    trp_list_remove(&pending->link);
+    trp_free(pending);
+    if (client->is_waiting || client->is_ended) {
+        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
+                      TRP_NATS_NOTE_RESUME);
+    }
+}
+
+bool trp_nats_targets_are_busy(const trp_nats_client_t *client)
+{
+    return client->targets != NULL && client->targets->pending_len > 0;
+}
+
+void trp_nats_targets_fini(trp_nats_client_t *client)
+{
+    if (client->targets == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
+        reserved_clear(&client->targets->items[i]);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
+        trp_free(TRP_CONTAINER_OF(link, reserved_pending_t, link));
+    }
+    trp_free(client->targets);
+}
+
+/* ---- contracts ------------------------------------------------------------------------------- */
+
+typedef struct reserved_search {
+    trp_nats_t *nats;
+    char name[TRP_DYNAMIC_NAME_SIZE];
+    troupe_ref_t servant;
+    uint64_t key; /* Of its contract; 0: there is no servant. */
+} reserved_search_t;
+
+static void reserved_visit(void *user, const troupe_service_info_t *info)
+{
+    reserved_search_t *search = user;
+    if (info->is_reachable &&
+        (search->key == 0 || info->servant.node == search->nats->options.uid) &&
+        strcmp(info->name, search->name) == 0) {
+        search->servant = info->servant;
+        search->key = info->hash | 1;
+    }
+}
+
+/* On the offload pool, once for each version of a contract. */
+static troupe_err_t reserved_describe(void *context)
+{
+    const reserved_search_t *search = context;
+    trp_nats_t *nats = search->nats;
+    char text[TRP_DYNAMIC_TEXT_SIZE];
+    trp_dynamic_service_t *service = trp_calloc(1, sizeof(*service));
+    if (service == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = trp_dynamic_service_ask(service, nats->options.node, search->servant,
+                                               trp_clock_now() + RESERVED_DESCRIBE_NS, text);
+    pthread_mutex_lock(&nats->mutex);
+    const bool is_new = trp_map_find(&nats->services, search->key) == NULL;
+    if (err == TROUPE_OK && is_new) {
+        err = nats->services.len < RESERVED_SERVICES_MAX
+                  ? trp_map_put(&nats->services, search->key, (uintptr_t)service)
+                  : TROUPE_EFULL;
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    if (err != TROUPE_OK || !is_new) {
+        trp_dynamic_service_fini(service);
+        trp_free(service);
+    }
+    return err;
+}
+
+static troupe_err_t reserved_described(troupe_actor_t *self, void *state, troupe_err_t result,
+                                       void *context)
+{
+    trp_nats_client_t *client = state;
+    trp_free(context);
+    if (self != NULL) {
+        client->targets->is_describing = false;
+        client->targets->describe_error = result;
+        trp_nats_note(client->nats, self->dispatcher, self->id, TRP_NATS_NOTE_RESUME);
+    }
+    return TROUPE_OK;
+}
+
+/* EAGAIN: the contract is being fetched; ENOSUBSCRIBER: there is no servant. */
+static troupe_err_t reserved_find_service(trp_nats_client_t *client, reserved_search_t *search,
+                                          const trp_dynamic_service_t **ret_service)
+{
+    trp_nats_t *nats = client->nats;
+    troupe_err_t err = client->targets->describe_error;
+    client->targets->describe_error = TROUPE_OK;
+    troupe_services(nats->options.node, reserved_visit, search);
+    if (search->key == 0) {
+        return TROUPE_ENOSUBSCRIBER;
+    }
+    pthread_mutex_lock(&nats->mutex);
+    const uint64_t *value = trp_map_find(&nats->services, search->key);
+    *ret_service = value != NULL ? (const trp_dynamic_service_t *)(uintptr_t)*value : NULL;
+    pthread_mutex_unlock(&nats->mutex);
+    if (*ret_service != NULL || err != TROUPE_OK) {
+        return *ret_service != NULL ? TROUPE_OK : err;
+    }
+    reserved_search_t *copy = trp_memdup(search, sizeof(*search));
+    err = copy != NULL ? troupe_offload(client->self, reserved_describe, reserved_described, copy)
+                       : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(copy);
+        return err;
+    }
+    client->targets->is_describing = true;
+    return TROUPE_EAGAIN;
+}
+
+void trp_nats_services_fini(trp_nats_t *nats)
+{
+    TRP_MAP_FOREACH(entry, &nats->services)
+    {
+        trp_dynamic_service_t *service = (trp_dynamic_service_t *)(uintptr_t)entry->value;
+        trp_dynamic_service_fini(service);
+        trp_free(service);
+    }
+    trp_map_fini(&nats->services);
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+static troupe_err_t reserved_on_result(troupe_actor_t *self, void *state,
+                                       const troupe_result_t *result, void *context)
+{
+    reserved_pending_t *pending = context;
+    const troupe_method_t *method = pending->method;
+    const troupe_layout_t *layout = result->error == TROUPE_OK ? method->reply : NULL;
+    const bool has_more = result->error == TROUPE_OK && (method->flags & TROUPE_METHOD_STREAM) != 0;
+    troupe_err_t error = result->error != TROUPE_EEND ? result->error : TROUPE_OK;
+    const char *text = result->text;
+    trp_buf_t json = {.limit = TRP_NATS_PAYLOAD_SIZE_MAX};
+    (void)self;
+    for (uint32_t i = 0; error == TROUPE_ERAISED && i < method->error_len; i++) {
+        if (method->errors[i]->error_number == result->raised) {
+            layout = method->errors[i];
+            text = layout->name;
+        }
+    }
+    if (layout != NULL && result->reply != NULL &&
+        trp_layout_write_json(layout, result->reply, &json) != TROUPE_OK) {
+        trp_buf_clear(&json);
+        error = TROUPE_EFAILED;
+        text = "the reply does not fit 1 MiB of JSON";
+    }
+    trp_nats_answer(state, pending->reply, error, text, trp_buf_view(&json));
+    trp_buf_fini(&json);
+    if (has_more && error == TROUPE_OK) {
+        return TROUPE_OK;
+    }
+    reserved_end(state, pending);
+    return has_more ? TROUPE_ECANCELED : TROUPE_OK;
+}
+
+static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_target_t *target,
+                                       const trp_nats_message_t *message,
+                                       const troupe_request_t *call)
+{
+    if ((call->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
+        trp_nats_answer(client, message->reply, troupe_proxy_send(call), NULL, TRP_NATS_TEXT(""));
+        return TROUPE_OK;
+    }
+    reserved_pending_t *pending = reserved_begin(client->targets, target, message);
+    if (pending == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    pending->method = call->method;
+    const troupe_err_t err = troupe_proxy_ask(client->self, call, reserved_on_result, pending);
+    if (err != TROUPE_OK) {
+        reserved_end(client, pending);
+    }
+    return err;
+}
+
+static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t *request)
+{
+    reserved_search_t search = {.nats = client->nats};
+    trp_dynamic_call_t dynamic = {.body = request->message->body};
+    troupe_err_t err = trp_dynamic_split(request->name, search.name, &dynamic.method)
+                           ? reserved_find_service(client, &search, &dynamic.service)
+                           : TROUPE_ENOSUBSCRIBER;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    reserved_target_t *target = reserved_target(client, dynamic.service, "");
+    if (target == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    if (target->proxy == NULL) {
+        troupe_proxy_options_t where = TROUPE_PROXY_OPTIONS_INIT;
+        where.service = &dynamic.service->service;
+        where.principal = client->user != NULL ? client->user->name : NULL;
+        target->service = dynamic.service;
+        err = troupe_proxy_open(client->nats->options.node, &where, &target->proxy);
+    }
+    const troupe_call_options_t options = {.size = sizeof(options),
+                                           .key = request->key,
+                                           .headers = request->headers,
+                                           .header_len = request->headers_len};
+    troupe_request_t call = {.proxy = target->proxy, .options = &options};
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, RESERVED_MEMORY_MAX);
+    err = err == TROUPE_OK ? trp_dynamic_prepare(&dynamic, &memory, &call, &request->end) : err;
+    err = err == TROUPE_OK ? reserved_send_call(client, target, request->message, &call) : err;
+    troupe_memory_free(&memory);
+    return err;
+}
+
+/* ---- durable topics -------------------------------------------------------------------------- */
+
+static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context)
+{
+    reserved_pending_t *pending = context;
+    char json[32];
+    const size_t size = trp_text_format(json, sizeof(json), "{\"seq\":%llu}",
+                                        (unsigned long long)troupe_producer_seq(reply));
+    (void)self;
+    if (reply->error ==
+        TROUPE_ENOACTOR) { /* The producer has given up. The next entry gets a new one. */
+        pending->target->producer = troupe_ref_none();
+    }
+    trp_nats_answer(state, pending->reply, reply->error,
+                    reply->error == TROUPE_ETIMEOUT
+                        ? "no store has confirmed the entry, which may still be stored"
+                        : NULL,
+                    trp_view_make(json, reply->error == TROUPE_OK ? size : 0));
+    reserved_end(state, pending);
+    return TROUPE_OK;
+}
+
+static troupe_err_t reserved_append(trp_nats_client_t *client, const reserved_request_t *request)
+{
+    const troupe_entry_options_t options = {sizeof(options), request->key, request->headers,
+                                            request->headers_len};
+    const trp_view_t body = request->message->body;
+    reserved_target_t *target = reserved_target(client, NULL, request->name);
+    if (target == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    target->topic = target->topic != NULL ? target->topic : trp_strdup(request->name);
+    reserved_pending_t *pending =
+        target->topic != NULL ? reserved_begin(client->targets, target, request->message) : NULL;
+    if (pending == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = troupe_ref_is_none(target->producer)
+                           ? troupe_producer_spawn(client->self, target->topic, &target->producer)
+                           : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = troupe_producer_ask_with(client->self, target->producer, &options,
+                                       trp_nats_type_of(body), body.data, body.size,
+                                       RESERVED_APPEND_MS, reserved_on_stored, pending);
+    }
+    if (err != TROUPE_OK) {
+        reserved_end(client, pending);
+    }
+    return err;
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static bool reserved_read_headers(reserved_request_t *request, const char *key_name)
+{
+    trp_buf_t headers = trp_buf_fixed(request->room, sizeof(request->room));
+    if (request->message->headers.size > 0 &&
+        !trp_nats_headers_read(&headers, request->message->headers)) {
+        return false;
+    }
+    trp_view_t rest = trp_buf_view(&headers);
+    for (troupe_header_t header; trp_publish_headers_next(&rest, &header);) {
+        if (header.name.size == strlen(key_name) &&
+            strncasecmp(header.name.data, key_name, header.name.size) == 0) {
+            request->key = header.value;
+        } else if (request->headers_len == RESERVED_HEADERS_MAX) {
+            return false;
+        } else if (header.name.data[0] != ':' &&
+                   !trp_view_equal_string(trp_view_make(header.name.data, header.name.size),
+                                          TROUPE_HEADER_PRINCIPAL)) {
+            request->headers[request->headers_len++] = header;
+        }
+    }
+    return true;
+}
+
+/* EAGAIN: the request has to wait. */
+static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *request,
+                                 bool is_call)
+{
+    const trp_view_t subject = request->message->subject;
+    const size_t skipped = is_call ? RESERVED_CALL.size : RESERVED_APPEND.size;
+    if (client->targets == NULL) {
+        client->targets = trp_calloc(1, sizeof(*client->targets));
+        if (client->targets == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        trp_list_init(&client->targets->pending);
+    }
+    if (client->targets->is_describing || client->targets->pending_len >= RESERVED_PENDING_MAX ||
+        client->targets->pending_size >= RESERVED_PENDING_SIZE_MAX ||
+        !trp_nats_may_request(client, request->message->reply)) {
+        return TROUPE_EAGAIN;
+    }
+    if (!reserved_read_headers(request, is_call ? "Troupe-Key" : "Nats-Msg-Id")) {
+        (void)trp_text_copy(request->end.text, sizeof(request->end.text),
+                            "the headers are malformed, or more than 64 or 8 KiB");
+        return TROUPE_EINVAL;
+    }
+    memcpy(request->name, subject.data + skipped, subject.size - skipped);
+    return is_call ? reserved_call(client, request) : reserved_append(client, request);
+}
+
+bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    const trp_view_t subject = message->subject;
+    const bool is_call = trp_nats_has_prefix(subject, RESERVED_CALL);
+    if (!(is_call || trp_nats_has_prefix(subject, RESERVED_APPEND)) || message->reply.size == 0 ||
+        trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL ||
+        (client->user != NULL && !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
+        return true;
+    }
+    if (!trp_nats_check_reply(client, message->reply)) {
+        return true;
+    }
+    reserved_request_t request = {.message = message};
+    const troupe_err_t err =
+        client->is_stopping ? TROUPE_ESTOPPED : reserved_run(client, &request, is_call);
+    if (err == TROUPE_ENOSUBSCRIBER) {
+        trp_nats_deliver_no_responders(client, message->reply);
+    } else if (err != TROUPE_OK && err != TROUPE_EAGAIN) {
+        trp_nats_answer(client, message->reply, err, request.end.text, TRP_NATS_TEXT(""));
+    }
+    return err != TROUPE_EAGAIN;
+}

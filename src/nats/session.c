@@ -1,0 +1,368 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A client's actor. It runs the client's operations in order, and moves the client away from a node that stops. */
+
+#include <troupe/timer.h>
+
+#include "nats/state.h"
+#include "net/gateway/output/writer.h"
+
+#define SESSION_TURN_SIZE                                                                          \
+    (32u << 10) /* Input that one callback handles, and that may wait before reading pauses. */
+#define SESSION_ACKS_MAX 256u
+#define SESSION_ANSWER_NS                                                                          \
+    (1500 * TRP_NS_PER_MS) /* The longest that each of the last three phases takes. */
+#define SESSION_AWAIT_NS (500 * TRP_NS_PER_MS)
+#define SESSION_MOVE_NS (2 * TRP_NS_PER_S)
+#define SESSION_RECONNECT_MS                                                                       \
+    200u /* In this time, most clients have reconnected, and most actors have replied. */
+
+/* ---- PING ------------------------------------------------------------------------------------ */
+
+typedef struct session_marker {
+    trp_nats_t *nats;
+    uint64_t actor;
+} session_marker_t;
+
+/* Runs behind the session's publishes to a dispatcher, and then on the session's own. */
+static void session_on_marker(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const session_marker_t marker = TRP_PAYLOAD(session_marker_t, payload, size);
+    if (d->index == trp_id_dispatcher(marker.actor)) {
+        trp_nats_note(marker.nats, d, marker.actor, TRP_NATS_NOTE_FLUSHED);
+    } else { /* Without memory, the session ends as stale. */
+        (void)!trp_dispatcher_post(d, trp_id_dispatcher(marker.actor), session_on_marker, &marker,
+                                   sizeof(marker));
+    }
+}
+
+/* Clients expect no INFO between their CONNECT and the first PONG. */
+static void session_update_info(trp_nats_client_t *client)
+{
+    if (client->has_ponged && client->modes.takes_info &&
+        client->info_version != atomic_load(&client->nats->info_version)) {
+        trp_nats_info_send(client);
+    }
+}
+
+static void session_pong(trp_nats_client_t *client)
+{
+    trp_nats_send(client, TRP_NATS_TEXT("PONG\r\n"));
+    client->has_ponged = true;
+    session_update_info(client);
+}
+
+static void session_ping(trp_nats_client_t *client)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    const session_marker_t marker = {client->nats, client->self->id};
+    for (uint32_t i = 0; i < trp_runtime_system_index(d->runtime); i++) {
+        if (client->has_published || (i == d->index && client->self->head != NULL)) {
+            client->markers_due++;
+            (void)!trp_dispatcher_post(d, i, session_on_marker, &marker, sizeof(marker));
+        }
+    }
+    client->has_published = false;
+    if (client->markers_due == 0) {
+        session_pong(client);
+    }
+}
+
+/* ---- input ----------------------------------------------------------------------------------- */
+
+static bool session_publish(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    const bool is_done = trp_nats_subject_is_reserved(message->subject)
+                             ? trp_nats_publish_reserved(client, message)
+                             : trp_nats_publish(client, message);
+    client->has_published = true;
+    trp_nats_count(client, TRP_NATS_RECEIVED, is_done);
+    return is_done;
+}
+
+/* False: the operation has to wait. */
+static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
+                            const trp_nats_op_t *op)
+{
+    if (!client->is_admitted && kind != TRP_NATS_OP_CONNECT && kind != TRP_NATS_OP_BAD &&
+        !trp_nats_connect(client, TRP_NATS_TEXT("{}"))) {
+        return false;
+    }
+    if (kind == TRP_NATS_OP_PUB) {
+        return client->acks_due == 0 && session_publish(client, &op->message);
+    }
+    if (kind == TRP_NATS_OP_CONNECT) {
+        return trp_nats_connect(client, op->message.body);
+    }
+    if (client->acks_due > (kind == TRP_NATS_OP_PING ? 0 : SESSION_ACKS_MAX)) {
+        return false;
+    }
+    if (kind == TRP_NATS_OP_BAD) {
+        trp_nats_fail(client, op->error);
+    } else if (client->is_stopping) {
+        return true;
+    } else if (kind == TRP_NATS_OP_SUB) {
+        trp_nats_subscribe(client, op);
+    } else if (kind == TRP_NATS_OP_UNSUB) {
+        trp_nats_unsubscribe(client, op);
+    } else if (kind == TRP_NATS_OP_PING) {
+        session_ping(client);
+    }
+    return true;
+}
+
+/* Returns the bytes that it has handled. */
+static size_t session_parse(trp_nats_client_t *client, const uint8_t *data, size_t size)
+{
+    size_t at = 0;
+    client->is_waiting = true;
+    while (!client->is_closed && client->markers_due == 0) {
+        trp_nats_op_t op;
+        const trp_nats_op_kind_t kind =
+            at < size ? trp_nats_parse(trp_view_make(data + at, size - at), &op)
+                      : TRP_NATS_OP_PARTIAL;
+        if (kind == TRP_NATS_OP_PARTIAL) {
+            client->is_waiting = false;
+            break;
+        }
+        if (at >= SESSION_TURN_SIZE && !client->is_stopping) {
+            trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
+                          TRP_NATS_NOTE_RESUME);
+            break;
+        }
+        const uint64_t lines = client->session->frames_out;
+        if (!session_operate(client, kind, &op) || client->is_closed) {
+            break;
+        }
+        at += op.size;
+        if (client->modes.is_verbose && kind < TRP_NATS_OP_PING &&
+            lines == client->session->frames_out) {
+            trp_nats_send(client, TRP_NATS_TEXT("+OK\r\n"));
+        }
+    }
+    return at;
+}
+
+/* Handles what is kept and then `frame`, which may be empty, and keeps the rest. */
+static void session_take(trp_nats_client_t *client, trp_view_t frame)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    trp_input_t *input = &client->input;
+    if (input->size == 0) {
+        const size_t size = session_parse(client, frame.data, frame.size);
+        client->parsed_ns = d->now;
+        if (size < frame.size && !client->is_closed &&
+            !trp_input_append(input, &d->pool, trp_view_make(frame.data + size, frame.size - size),
+                              false)) {
+            trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+        }
+        return;
+    }
+    if (!client->is_closed && !trp_input_append(input, &d->pool, frame, false)) {
+        trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+    }
+    const size_t size =
+        session_parse(client, input->data + client->parsed_size, input->size - client->parsed_size);
+    client->parsed_size += size;
+    client->parsed_ns = size > 0 ? d->now : client->parsed_ns;
+    if (client->parsed_size >= input->size / 2) {
+        trp_input_consume(input, &d->pool, client->parsed_size);
+        client->parsed_size = 0;
+    }
+}
+
+/* ---- a node that stops ----------------------------------------------------------------------- */
+
+static bool session_phase_is_over(const trp_nats_client_t *client, uint64_t now)
+{
+    const uint64_t spent_ns = now - client->phase_since_ns;
+    const bool is_asking = trp_nats_requests_has_open(&client->asked, now, 2 * SESSION_MOVE_NS) ||
+                           trp_nats_targets_are_busy(client);
+    const bool is_owing = trp_nats_requests_has_open(&client->given, now, 2 * SESSION_MOVE_NS) ||
+                          client->self->head != NULL;
+    switch (client->phase) {
+    case TRP_NATS_SERVING:
+        return true;
+    case TRP_NATS_WARNED:
+        return spent_ns >= trp_clock_from_ms(client->nats->options.settings->nats_lame_duck_ms);
+    case TRP_NATS_ANSWERING:
+        return spent_ns >= SESSION_ANSWER_NS || !is_owing;
+    case TRP_NATS_AWAITING: /* A client that waits for a reply is least likely to write while it closes. */
+        return spent_ns >= SESSION_AWAIT_NS || (client->is_waiting && !is_asking && !is_owing);
+    default:
+        return spent_ns >= SESSION_MOVE_NS ||
+               (client->is_ended && !client->is_waiting && !is_asking);
+    }
+}
+
+/* After a close frame, a WebSocket's client waits for the end of TCP before it reconnects. */
+static void session_shut(trp_nats_client_t *client)
+{
+    trp_gateway_session_t *session = client->session;
+    (void)!troupe_session_shut(client->self);
+    trp_writer_push(session);
+    trp_gateway_session_shut(session);
+    if (session->is_shut && client->transport == TRP_NATS_WEBSOCKET) {
+        (void)trp_transport_tcp.shut(session);
+    }
+}
+
+static void session_move(trp_nats_client_t *client)
+{
+    static const trp_nats_note_t again = TRP_NATS_NOTE_CHANGED;
+    const uint64_t now = client->self->dispatcher->now;
+    const bool is_over = session_phase_is_over(client, now);
+    if (!client->is_admitted || (is_over && client->phase == TRP_NATS_MOVING) ||
+        troupe_timer_once(client->self, 0, TRP_NATS_RETRY_MS, client->nats->note_type, &again,
+                          sizeof(again)) != TROUPE_OK) {
+        trp_gateway_session_end(client->session, TROUPE_SESSION_DRAINED);
+        return;
+    }
+    if (!is_over) {
+        return;
+    }
+    client->phase++;
+    client->phase_since_ns = now;
+    trp_nats_subscriptions_review(client);
+    if (client->phase == TRP_NATS_MOVING) {
+        session_shut(client);
+        (void)!troupe_hold(client->self, SESSION_RECONNECT_MS);
+    }
+}
+
+/* A WebSocket or a broken connection ends the actor at once. A hold lets it pass on the last replies first. */
+static void session_linger(trp_nats_client_t *client)
+{
+    const trp_message_t *next = client->self->head;
+    if (!client->has_lingered && next != NULL && (next->flags & TRP_MESSAGE_SYSTEM) != 0 &&
+        next->type == TRP_SYSTEM_POISON && trp_cell_has_asks(client->self)) {
+        client->has_lingered = troupe_hold(client->self, SESSION_RECONNECT_MS) == TROUPE_OK;
+    }
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static void session_run(trp_nats_client_t *client, trp_view_t frame)
+{
+    trp_gateway_session_t *session = client->session;
+    if (frame.size > 0 || (client->self->flags & TRP_CELL_HELD) == 0) {
+        session_take(client, frame);
+    }
+    const size_t left = client->input.size - client->parsed_size;
+    if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
+        (void)trp_nats_connect(client,
+                               TRP_NATS_TEXT("{}")); /* A stranger gets no room for a payload. */
+    }
+    const bool is_held = client->is_waiting && left > SESSION_TURN_SIZE;
+    if (is_held != session->is_held) {
+        trp_gateway_session_hold(session, is_held);
+    }
+    session->is_owing = client->is_waiting;
+    if (client->is_waiting || left > 0) {
+        trp_nats_watch(client);
+    }
+    if (client->phase == TRP_NATS_MOVING) {
+        session_linger(client);
+    } else if (client->is_ended && !client->is_waiting && !trp_nats_targets_are_busy(client)) {
+        trp_gateway_session_end(session, TROUPE_SESSION_BY_CLIENT);
+    }
+}
+
+static void session_on_note(trp_nats_client_t *client, trp_nats_note_t note)
+{
+    if (note == TRP_NATS_NOTE_FLUSHED && --client->markers_due == 0) {
+        session_pong(client);
+    } else if (note == TRP_NATS_NOTE_CHANGED) {
+        trp_nats_login_renew(client);
+        session_update_info(client);
+        if (atomic_load(&client->nats->is_stopping)) {
+            session_move(client);
+        }
+    }
+}
+
+static troupe_err_t session_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    trp_nats_client_t *client = state;
+    if ((self->dispatcher->message->flags & TRP_MESSAGE_PUBLISHED) != 0) {
+        trp_nats_deliver(client, message);
+        return TROUPE_OK;
+    }
+    if (message->type.id == client->nats->note_type.id) {
+        session_on_note(client, *(const trp_nats_note_t *)message->body);
+    } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id &&
+               message->size == sizeof(troupe_pubsub_ack_t)) {
+        trp_nats_subscriptions_acked(client, message->body);
+    } else if (!message->is_frame) { /* Such as a reply to a publish that was no request. */
+        trp_drop_taken(self, message, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+    session_run(client, trp_view_make(message->body, message->is_frame ? message->size : 0));
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    trp_nats_client_t *client = state;
+    (void)self;
+    client->is_ended = client->is_ended || signal->kind == TROUPE_SIGNAL_CLIENT_ENDED;
+    session_run(client, TRP_NATS_TEXT(""));
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_nats_client_t *client = state;
+    trp_nats_t *nats = *(trp_nats_t *const *)args;
+    client->nats = nats;
+    client->shard = &nats->shards[self->dispatcher->index];
+    client->self = self;
+    client->session = trp_gateway_session_of(self);
+    client->number = atomic_fetch_add(&nats->last_client, 1) + 1;
+    client->transport =
+        client->session->source->framer.opcode != 0 ? TRP_NATS_WEBSOCKET : TRP_NATS_TCP;
+    trp_nats_requests_init(&client->asked, nats->seed);
+    trp_nats_requests_init(&client->given, nats->seed);
+    trp_list_push_back(&client->shard->clients, &client->link);
+    trp_nats_count(client, TRP_NATS_CLIENTS, 1);
+    trp_nats_watch(client);
+    if (atomic_load(&nats->is_stopping)) {
+        troupe_stop(self);
+    } else if (client->session->source->rules.tls_greeting == NULL) {
+        trp_nats_info_send(client);
+    }
+    return TROUPE_OK;
+}
+
+/* Publishes that waited for something are sent now, since a client may publish and close at once. */
+static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    trp_nats_client_t *client = state;
+    (void)reason;
+    client->is_stopping = true;
+    client->acks_due = 0;
+    client->markers_due = 0;
+    session_take(client, TRP_NATS_TEXT(""));
+    client->session->company = NULL;
+    trp_parking_release(self->dispatcher, &client->parking);
+    trp_alarm_cancel(self->dispatcher, &client->alarm);
+    trp_input_clear(&client->input, &self->dispatcher->pool);
+    trp_nats_targets_fini(client);
+    trp_nats_subscriptions_fini(client);
+    trp_nats_requests_fini(&client->asked);
+    trp_nats_requests_fini(&client->given);
+    trp_nats_users_unref(&client->users);
+    trp_list_remove(&client->link);
+    trp_nats_count(client, TRP_NATS_CLIENTS, -1);
+}
+
+const troupe_behavior_t trp_nats_session_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "nats client",
+    .state_size = sizeof(trp_nats_client_t),
+    .init = session_init,
+    .receive = session_receive,
+    .signal = session_signal,
+    .stop = session_stop,
+};

@@ -1,0 +1,212 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the module keeps, and what its files call of each other.
+ *
+ *     nats -> a shard for each dispatcher -> clients -> subscriptions, requests, proxies and producers
+ *
+ * Thread rule: a shard and its clients belong to their dispatcher. A function that takes a client runs in a callback
+ * of the client's actor, unless it says otherwise. */
+
+#ifndef TROUPE_NATS_STATE_H
+#define TROUPE_NATS_STATE_H
+
+#include <pthread.h>
+
+#include "actor/api/send.h"
+#include "base/counter.h"
+#include "base/log.h"
+#include "nats/nats.h"
+#include "nats/requests.h"
+#include "nats/users.h"
+#include "net/gateway/session/session.h"
+
+#define TRP_NATS_PEERS_MAX 128u
+#define TRP_NATS_GREETING_SIZE 1024u
+#define TRP_NATS_RETRY_MS 10u
+
+typedef enum trp_nats_transport {
+    TRP_NATS_TCP,
+    TRP_NATS_WEBSOCKET,
+    TRP_NATS_TRANSPORT_LEN,
+} trp_nats_transport_t;
+
+/* A node that takes clients. */
+typedef struct trp_nats_peer {
+    uint64_t uid;
+    bool is_linked;
+    char addresses[TRP_NATS_TRANSPORT_LEN][TROUPE_NODE_ADDRESS_SIZE]; /* "": none. */
+} trp_nats_peer_t;
+
+typedef struct trp_nats_shard {
+    TRP_ALIGNED(TRP_CACHE_LINE) trp_list_t clients;
+    trp_log_limit_t log_limit;
+    _Atomic uint64_t counters[TRP_NATS_COUNTER_LEN];
+} trp_nats_shard_t;
+
+struct trp_nats {
+    trp_nats_options_t options;
+    trp_runtime_t *runtime;
+    troupe_type_t note_type;
+    uint64_t seed;
+    char greeting[TRP_NATS_GREETING_SIZE]; /* The INFO before TLS; "": none. */
+    _Atomic bool is_stopping;
+    _Atomic uint32_t logins; /* Passwords that are being hashed. */
+    _Atomic uint64_t last_client;
+    _Atomic uint32_t info_version; /* Grows with each change of INFO. */
+
+    pthread_mutex_t mutex;   /* Guards the next five. */
+    trp_nats_users_t *users; /* NULL: everybody may do everything. */
+    trp_map_t services; /* Hash of a contract -> trp_dynamic_service_t, which stays to the end. */
+    trp_nats_peer_t own;
+    trp_nats_peer_t peers[TRP_NATS_PEERS_MAX];
+    uint32_t next_peer;
+
+    trp_nats_shard_t shards[];
+};
+
+/* The body of the messages that a session gets from this module. */
+typedef enum trp_nats_note {
+    TRP_NATS_NOTE_RESUME,  /* Its input may go on. */
+    TRP_NATS_NOTE_FLUSHED, /* A marker of a PING is back. */
+    TRP_NATS_NOTE_CHANGED, /* The users, the peers or `is_stopping`. */
+} trp_nats_note_t;
+
+/* How a client leaves a node that stops. */
+typedef enum trp_nats_phase {
+    TRP_NATS_SERVING,
+    TRP_NATS_WARNED,    /* It may leave by itself. */
+    TRP_NATS_ANSWERING, /* It has left its queue groups, and answers the requests that it has. */
+    TRP_NATS_AWAITING,  /* It gets the replies to its own requests. New requests wait. */
+    TRP_NATS_MOVING, /* The output is shut, so it connects elsewhere. Then those requests go on. */
+} trp_nats_phase_t;
+
+/* The state of a session's actor. */
+typedef struct trp_nats_client {
+    trp_nats_t *nats;
+    trp_nats_shard_t *shard;
+    troupe_actor_t *self;
+    trp_gateway_session_t *session;
+    trp_node_link_t link;
+    uint64_t number;
+    trp_nats_transport_t transport;
+    trp_nats_modes_t modes;
+    trp_nats_users_t *users;     /* A reference; NULL without a users file. */
+    const trp_nats_user_t *user; /* One of them, once it has logged in. */
+    uint32_t info_version;       /* Of the last INFO with addresses. */
+    trp_nats_phase_t phase;
+    uint64_t phase_since_ns;
+
+    trp_input_t input; /* An operation that is incomplete or has to wait, and what follows it. */
+    size_t parsed_size;
+    uint64_t parsed_ns; /* When the input last advanced, or began. */
+    uint32_t acks_due;
+    uint32_t markers_due;
+    bool is_admitted;
+    bool is_waiting; /* The input has more than an incomplete operation. */
+    bool is_ended;   /* The client sends nothing more. */
+    bool is_closed;  /* No more input is handled. */
+    bool is_stopping;
+    bool has_published; /* Since the last PING. */
+    bool has_ponged;
+    bool has_lingered;
+
+    trp_alarm_t alarm;     /* Looks after the deadlines, while there is one. */
+    trp_parking_t parking; /* The actor waits here while its client is behind. */
+    uint64_t taken_size;   /* Bytes that the client had taken at `taken_ns`. */
+    uint64_t taken_ns;
+
+    trp_map_t subscriptions; /* By id, and by the hash of the sid. */
+    struct trp_nats_subscription *last_subscription;
+    uint32_t subscription_len;
+    uint32_t last_id;
+    uint32_t topic_id; /* Of the last publish, as is the next. */
+    uint32_t topic_generation;
+    trp_nats_requests_t asked; /* The client's requests whose asks are open. */
+    trp_nats_requests_t given; /* Requests that the client has got. */
+    struct trp_nats_targets *targets;
+} trp_nats_client_t;
+
+/* Also outside callbacks. */
+static inline void trp_nats_count(trp_nats_client_t *client, size_t counter, int amount)
+{
+    trp_counter_add(&client->shard->counters[counter], (uint64_t)amount);
+}
+
+static inline bool trp_nats_may(const trp_nats_client_t *client, trp_nats_action_t action,
+                                trp_view_t subject)
+{
+    return !trp_nats_subject_is_reserved(subject) &&
+           (client->user == NULL || trp_nats_user_may(client->user, action, subject));
+}
+
+static inline troupe_type_t trp_nats_type_of(trp_view_t body)
+{
+    return body.size > TROUPE_BODY_SIZE_MAX ? TROUPE_TYPE_BLOB : TROUPE_TYPE_BYTES;
+}
+
+/* ---- output.c: also outside callbacks, except the last --------------------------------------- */
+
+void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
+                   trp_nats_note_t note);
+void trp_nats_send(trp_nats_client_t *client, trp_view_t text);
+/* Sends -ERR, and counts and logs it. `subject` may be empty. */
+void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject);
+/* The same, and ends the connection. */
+void trp_nats_fail(trp_nats_client_t *client, trp_nats_error_t error);
+/* Call it when a deadline may have begun: for CONNECT, or for input that does not advance. */
+void trp_nats_watch(trp_nats_client_t *client);
+/* False: the output has refused it. */
+bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid,
+                           const trp_nats_message_t *message);
+
+/* ---- info.c ---------------------------------------------------------------------------------- */
+
+/* Before the link starts. */
+troupe_err_t trp_nats_info_register(trp_nats_t *nats);
+/* Writes the line for a client, or with NULL the greeting. Any thread, as is the next. */
+troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *client, trp_buf_t *out);
+void trp_nats_tell_changed(trp_nats_t *nats);
+void trp_nats_info_send(trp_nats_client_t *client);
+
+/* ---- operations: one that returns false has done nothing, and is tried again ----------------- */
+
+/* login.c */
+bool trp_nats_connect(trp_nats_client_t *client, trp_view_t options);
+/* Applies a users file that has changed. */
+void trp_nats_login_renew(trp_nats_client_t *client);
+
+/* subscribe.c */
+void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
+void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
+void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack);
+/* Ends those that the user may not have, and from TRP_NATS_ANSWERING on those in queue groups. */
+void trp_nats_subscriptions_review(trp_nats_client_t *client);
+void trp_nats_subscriptions_fini(trp_nats_client_t *client);
+/* For the message being handled, which a subscription has brought. */
+void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message);
+void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply);
+/* A body as clients get it, which may lie in `json`. The caller frees that. False: it has no such form. */
+bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message,
+                      trp_buf_t *json, trp_view_t *ret_body);
+
+/* publish.c */
+bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message);
+/* Refuses the message unless its reply subject is allowed. */
+bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply);
+/* Whether a request may be sent now, although the client is being moved. */
+bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply);
+/* Publishes the answer to a request of the client. An error and its text, which may be NULL, go into headers. */
+void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
+                     const char *text, trp_view_t body);
+
+/* reserved.c */
+bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message_t *message);
+bool trp_nats_targets_are_busy(const trp_nats_client_t *client);
+void trp_nats_targets_fini(trp_nats_client_t *client);
+void trp_nats_services_fini(trp_nats_t *nats);
+
+/* session.c. The args are a pointer to the trp_nats_t. */
+extern const troupe_behavior_t trp_nats_session_behavior;
+
+#endif

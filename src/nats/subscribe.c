@@ -1,0 +1,382 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A client's subscriptions, and the messages that they bring. */
+
+#include <troupe/contract.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "contract/value.h"
+#include "nats/state.h"
+#include "pubsub/publish/group.h"
+#include "pubsub/publish/headers.h"
+
+#define SUBSCRIBE_LEN_MAX 65536u
+#define SUBSCRIBE_SID_BIT (UINT64_C(1) << 63) /* Sets the keys of sids apart from ids. */
+#define SUBSCRIBE_GIVEN_LEN                                                                        \
+    4096u /* Requests that are remembered even if they are answered or old. */
+
+/* It stays until its end is acknowledged, since mail for it may wait until then. */
+typedef struct trp_nats_subscription {
+    trp_view_t sid;
+    trp_view_t subject;
+    trp_view_t group; /* Empty: none. */
+    uint64_t delivered;
+    uint64_t deliveries_max;
+    uint32_t id;
+    bool is_pattern;
+    bool is_ending;
+    uint8_t bytes[];
+} subscription_t;
+
+static subscription_t *subscribe_find(const trp_nats_client_t *client, uint64_t key)
+{
+    const uint64_t *value = trp_map_find(&client->subscriptions, key);
+    return value != NULL ? (subscription_t *)(uintptr_t)*value : NULL;
+}
+
+static uint64_t subscribe_sid_key(const trp_nats_client_t *client, trp_view_t sid)
+{
+    return trp_hash_bytes(sid.data, sid.size, client->nats->seed) | SUBSCRIBE_SID_BIT;
+}
+
+/* ---- subscribing ----------------------------------------------------------------------------- */
+
+static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription)
+{
+    const trp_view_t subject = subscription->subject;
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.group = subscription->group.size > 0 ? subscription->group.data : NULL;
+    options.group_size = subscription->group.size;
+    options.id = subscription->id;
+    options.tag = subscription->id;
+    options.with_topic = true;
+    options.no_echo = !client->modes.has_echo;
+    if (subscription->is_pattern) {
+        return (subscription->is_ending ? troupe_unsubscribe_pattern : troupe_subscribe_pattern)(
+            client->self, subject.data, subject.size, &options);
+    }
+    troupe_topic_t topic;
+    troupe_err_t err =
+        troupe_topic_open(client->nats->options.node, subject.data, subject.size, NULL, &topic);
+    if (err == TROUPE_OK) {
+        err = (subscription->is_ending ? troupe_unsubscribe : troupe_subscribe)(client->self, topic,
+                                                                                &options);
+        troupe_topic_close(client->nats->options.node, &topic);
+    }
+    return err;
+}
+
+static void subscribe_free(trp_nats_client_t *client, subscription_t *subscription)
+{
+    const uint64_t key = subscribe_sid_key(client, subscription->sid);
+    if (subscribe_find(client, key) == subscription) { /* The sid may have a new owner. */
+        (void)trp_map_remove(&client->subscriptions, key, NULL);
+    }
+    (void)trp_map_remove(&client->subscriptions, subscription->id, NULL);
+    client->last_subscription = NULL;
+    client->subscription_len--;
+    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
+    trp_free(subscription);
+}
+
+static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t *op,
+                                  bool is_pattern)
+{
+    const trp_view_t prefix = trp_view_from_string(op->queue.size > 0 ? TROUPE_QUEUE_GROUP : "");
+    subscription_t *added = trp_alloc(sizeof(*added) + op->size + prefix.size);
+    if (added == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    do {
+        client->last_id++;
+    } while (client->last_id == 0 || subscribe_find(client, client->last_id) != NULL);
+    *added = (subscription_t){
+        .deliveries_max = UINT64_MAX, .id = client->last_id, .is_pattern = is_pattern};
+    uint8_t *subject = trp_nats_put(added->bytes, op->sid);
+    uint8_t *group = trp_nats_put(subject, op->message.subject);
+    (void)trp_nats_put(trp_nats_put(group, prefix), op->queue);
+    added->sid = trp_view_make(added->bytes, op->sid.size);
+    added->subject = trp_view_make(subject, op->message.subject.size);
+    added->group = trp_view_make(group, prefix.size + op->queue.size);
+    client->subscription_len++;
+    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, 1);
+    troupe_err_t err = trp_map_put(&client->subscriptions, added->id, (uintptr_t)added);
+    if (err == TROUPE_OK) {
+        err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
+                          (uintptr_t)added);
+    }
+    err = err == TROUPE_OK ? subscribe_change(client, added) : err;
+    if (err != TROUPE_OK) {
+        subscribe_free(client, added);
+        return err;
+    }
+    client->acks_due++;
+    return TROUPE_OK;
+}
+
+void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
+{
+    const trp_nats_subject_kind_t kind = trp_nats_subject_kind(op->message.subject);
+    const subscription_t *same = subscribe_find(client, subscribe_sid_key(client, op->sid));
+    troupe_err_t err = TROUPE_OK;
+    if (kind == TRP_NATS_SUBJECT_INVALID) {
+        err = TROUPE_EINVAL;
+    } else if (!trp_nats_may(client, TRP_NATS_SUBSCRIBE, op->message.subject)) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, op->message.subject);
+    } else if (same == NULL || same->is_ending) {
+        err = client->subscription_len < SUBSCRIBE_LEN_MAX
+                  ? subscribe_add(client, op, kind == TRP_NATS_SUBJECT_PATTERN)
+                  : TROUPE_EFULL;
+    }
+    if (err != TROUPE_OK) {
+        trp_nats_refuse(
+            client, err == TROUPE_EINVAL ? TRP_NATS_ERROR_SUBJECT : TRP_NATS_ERROR_SUBSCRIPTIONS,
+            TRP_NATS_TEXT(""));
+    }
+}
+
+static void subscribe_end(trp_nats_client_t *client, subscription_t *subscription)
+{
+    if (subscription->is_ending) {
+        return;
+    }
+    subscription->is_ending = true;
+    if (subscribe_change(client, subscription) != TROUPE_OK) {
+        trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+    }
+}
+
+void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
+{
+    subscription_t *subscription = subscribe_find(client, subscribe_sid_key(client, op->sid));
+    if (subscription == NULL || subscription->is_ending) {
+        return;
+    }
+    if (op->deliveries_max > 0) {
+        subscription->deliveries_max = op->deliveries_max;
+    }
+    if (op->deliveries_max <= subscription->delivered) {
+        subscribe_end(client, subscription);
+    }
+}
+
+void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
+{
+    subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
+    if (subscription == NULL) {
+        return;
+    }
+    if (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED) {
+        subscribe_free(client, subscription);
+        return;
+    }
+    client->acks_due--;
+    if (ack->error != TROUPE_OK && !subscription->is_ending) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIPTIONS, TRP_NATS_TEXT(""));
+        subscribe_end(client, subscription);
+    }
+}
+
+void trp_nats_subscriptions_review(trp_nats_client_t *client)
+{
+    TRP_MAP_FOREACH(entry, &client->subscriptions)
+    {
+        subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
+        if (subscription->deliveries_max > 0 &&
+            !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subscription->subject)) {
+            trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, subscription->subject);
+            subscription->deliveries_max = 0;
+            subscribe_end(client, subscription);
+        } else if (subscription->group.size > 0 && client->phase >= TRP_NATS_ANSWERING) {
+            subscribe_end(client, subscription);
+        }
+    }
+}
+
+void trp_nats_subscriptions_fini(trp_nats_client_t *client)
+{
+    TRP_MAP_FOREACH(entry, &client->subscriptions)
+    {
+        trp_free(entry->key < SUBSCRIBE_SID_BIT ? (void *)(uintptr_t)entry->value : NULL);
+    }
+    trp_map_fini(&client->subscriptions);
+    trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -(int)client->subscription_len);
+}
+
+/* ---- delivering: a function that returns TROUPE_DROP_LEN has sent the message ---------------- */
+
+static bool subscribe_is_bytes(troupe_type_t type)
+{
+    return type.id == TROUPE_TYPE_BYTES.id || type.id == TROUPE_TYPE_TEXT.id ||
+           type.id == TROUPE_TYPE_BLOB.id;
+}
+
+bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message,
+                      trp_buf_t *json, trp_view_t *ret_body)
+{
+    *json = (trp_buf_t){.limit = TRP_NATS_PAYLOAD_SIZE_MAX};
+    if (subscribe_is_bytes(message->type)) {
+        *ret_body = trp_view_make(message->body, message->size);
+        return true;
+    }
+    const trp_type_t *type = trp_types_at(client->self->dispatcher->types, message->type.id);
+    if (type == NULL || type->layout == NULL ||
+        (type->encode == NULL && type->fixed_size != type->layout->size) ||
+        trp_layout_write_json(type->layout, message->body, json) != TROUPE_OK) {
+        return false;
+    }
+    *ret_body = trp_buf_view(json);
+    return true;
+}
+
+static troupe_drop_t subscribe_send(trp_nats_client_t *client, subscription_t *subscription,
+                                    const trp_nats_message_t *message)
+{
+    if (!trp_nats_send_message(client, subscription->sid, message)) {
+        return TROUPE_DROP_OVERLOAD;
+    }
+    if (++subscription->delivered == subscription->deliveries_max) {
+        subscribe_end(client, subscription);
+    }
+    return TROUPE_DROP_LEN;
+}
+
+static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, troupe_ref_t asker,
+                               bool is_invented)
+{
+    trp_nats_requests_t *given = &client->given;
+    const uint64_t now = client->self->dispatcher->now;
+    while (given->len >= SUBSCRIBE_GIVEN_LEN) {
+        trp_nats_request_t *oldest = trp_nats_requests_oldest(given);
+        if (!oldest->is_answered && given->size < TRP_NATS_REQUESTS_SIZE_MAX &&
+            now - oldest->since_ns < trp_clock_from_ms(TRP_NATS_REQUEST_MS)) {
+            break;
+        }
+        trp_nats_requests_remove(given, oldest);
+    }
+    trp_nats_request_t *request = trp_nats_requests_add(given, reply, now);
+    if (request != NULL) {
+        request->asker = asker;
+        request->is_invented = is_invented;
+    }
+    return request != NULL;
+}
+
+/* For a message that may have headers, want a reply, or be no bytes. */
+static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
+                                                    subscription_t *subscription,
+                                                    const troupe_message_t *message,
+                                                    trp_view_t subject)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    trp_nats_message_t out = {.subject = subject};
+    uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
+    char invented[32];
+    if ((d->message->flags & TRP_MESSAGE_SHARED) != 0 &&
+        !trp_nats_headers_write(trp_publish_headers_of(trp_message_body(d->message)), headers,
+                                &out)) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    out.headers.size = client->modes.has_headers ? out.headers.size : 0;
+    const bool is_invented = out.reply.size == 0 && trp_id_is_ask(message->sender.id);
+    if (is_invented) {
+        out.reply = trp_view_make(invented,
+                                  trp_text_format(invented, sizeof(invented), "_INBOX.troupe.%llx",
+                                                  (unsigned long long)trp_random_next(&d->random)));
+    }
+    trp_buf_t json;
+    troupe_drop_t reason = TROUPE_DROP_NO_MEMORY;
+    if (!trp_nats_body_of(client, message, &json, &out.body)) {
+        reason = TROUPE_DROP_UNKNOWN_TYPE;
+    } else if (out.reply.size == 0 ||
+               subscribe_remember(client, out.reply, message->sender, is_invented)) {
+        reason = subscribe_send(client, subscription, &out);
+    }
+    trp_buf_fini(&json);
+    return reason;
+}
+
+/* The client takes no more of this subscription. A job goes to another member of its group. */
+static void subscribe_give_back(trp_nats_client_t *client, subscription_t *subscription)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    if (subscription->group.size > 0) {
+        subscribe_end(client, subscription);
+    }
+    trp_message_t *message = trp_message_detach(d);
+    if (!trp_group_unread_fn(NULL, d, client->self->id, message)) {
+        trp_drop(d, message,
+                 client->session->end == TROUPE_SESSION_SLOW ? TROUPE_DROP_SLOW_SUBSCRIBER
+                                                             : TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+/* A message on the reply subject of a request is its answer, unless several requests share the subject. */
+static void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subject)
+{
+    trp_nats_request_t *request = trp_nats_requests_find(&client->asked, subject);
+    if (request != NULL && !request->is_shared) {
+        trp_ask_cancel(client->self->dispatcher, request->asker.id);
+        trp_nats_requests_remove(&client->asked, request);
+    }
+}
+
+void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message)
+{
+    trp_message_t *cell = client->self->dispatcher->message;
+    trp_space_t space = TRP_SPACE_TOPIC;
+    const trp_view_t subject = trp_published_name(cell, &space);
+    subscription_t *subscription = client->last_subscription;
+    if (subscription == NULL || subscription->id != trp_published_id(subject)) {
+        subscription = client->last_subscription =
+            subscribe_find(client, trp_published_id(subject));
+    }
+    if (client->asked.len > 0 &&
+        message->sender.id != 0) { /* This module's own answers have no sender. */
+        subscribe_end_ask(client, subject);
+    }
+    troupe_drop_t reason = TROUPE_DROP_LEN;
+    if (subscription == NULL ||
+        (subscription->is_pattern && !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject))) {
+        reason = TROUPE_DROP_NO_SUBSCRIBER;
+    } else if (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
+               client->session->is_mute ||
+               (client->session->is_ended && !client->session->is_half_closed &&
+                subscription->group.size > 0)) {
+        subscribe_give_back(client, subscription);
+    } else if (subscription->is_pattern &&
+               trp_nats_subject_kind(subject) == TRP_NATS_SUBJECT_INVALID) {
+        reason = TROUPE_DROP_BAD_BODY;
+    } else if ((cell->flags & TRP_MESSAGE_SHARED) != 0 || trp_id_is_ask(message->sender.id) ||
+               !subscribe_is_bytes(message->type)) {
+        reason = subscribe_convert(client, subscription, message, subject);
+    } else {
+        const trp_nats_message_t plain = {
+            subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
+        reason = subscribe_send(client, subscription, &plain);
+    }
+    if (reason != TROUPE_DROP_LEN) {
+        trp_nats_count(client, TRP_NATS_WITHHELD, 1);
+        trp_drop_taken(client->self, message, reason);
+    }
+}
+
+void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply)
+{
+    const trp_nats_message_t status = {.subject = reply,
+                                       .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
+    if (!client->modes.has_no_responders || !client->modes.has_headers || client->is_closed) {
+        return;
+    }
+    TRP_MAP_FOREACH(entry, &client->subscriptions)
+    {
+        subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
+        if (subscription->delivered < subscription->deliveries_max &&
+            trp_nats_subject_covers(subscription->subject, reply)) {
+            (void)subscribe_send(client, subscription, &status);
+            return;
+        }
+    }
+}

@@ -1,0 +1,326 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads the users file, and checks credentials and permissions. A complaint never quotes the file, since any misplaced
+ * word may be a secret. */
+
+#include "nats/users.h"
+
+#include <crypt.h>
+#include <stdatomic.h>
+#include <strings.h>
+
+#include "base/arena.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "pubsub/subscribe/pattern.h"
+
+#define USERS_FILE_SIZE_MAX (4u << 20)
+#define USERS_LEN_MAX 10000u
+#define USERS_WORD_SIZE_MAX 255u
+#define USERS_HASH_SIZE_MIN 43u /* Behind the last $, of any accepted method. */
+#define USERS_BLANKS " \t"
+
+struct trp_nats_users {
+    _Atomic uint32_t refs;
+    uint32_t len;
+    trp_arena_t arena;
+    trp_nats_user_t *first; /* The last of the file. */
+};
+
+static const char users_no_memory[] = "no memory";
+
+/* ---- checking -------------------------------------------------------------------------------- */
+
+/* The time does not tell how much of a guess was right. */
+static bool users_is_secret(const char *secret, const char *guess)
+{
+    const size_t size = strlen(secret);
+    const size_t guess_size = strlen(guess);
+    volatile size_t difference = size ^ guess_size;
+    for (size_t i = 0; i < size; i++) {
+        difference |= (uint8_t)(secret[i] ^ guess[i < guess_size ? i : 0]);
+    }
+    return difference == 0;
+}
+
+static const trp_nats_user_t *users_find_name(const trp_nats_users_t *users, const char *name)
+{
+    const trp_nats_user_t *user = users->first;
+    while (user != NULL && strcmp(user->name, name) != 0) {
+        user = user->next;
+    }
+    return user;
+}
+
+const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
+                                           trp_nats_credential_t kind, const char *credential)
+{
+    const trp_nats_user_t *user = users->first;
+    while (user != NULL && (user->kind != kind || !users_is_secret(user->credential, credential))) {
+        user = user->next;
+    }
+    return user;
+}
+
+const trp_nats_user_t *trp_nats_users_log_in(const trp_nats_users_t *users, const char *name,
+                                             const char *password)
+{
+    const trp_nats_user_t *named = users_find_name(users, name);
+    const trp_nats_user_t *user =
+        named != NULL && named->kind == TRP_NATS_PASSWORD ? named : users->first;
+    while (user != NULL && user->kind != TRP_NATS_PASSWORD) {
+        user = user->next;
+    }
+    struct crypt_data data = {0};
+    const char *hash =
+        user != NULL ? crypt_rn(password, user->credential, &data, sizeof(data)) : NULL;
+    const bool is_right = hash != NULL && users_is_secret(user->credential, hash);
+    explicit_bzero(&data, sizeof(data));
+    return is_right && user == named ? user : NULL;
+}
+
+const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
+                                                const trp_nats_user_t *old)
+{
+    const trp_nats_user_t *user = users_find_name(users, old->name);
+    return user != NULL && user->kind == old->kind && strcmp(user->credential, old->credential) == 0
+               ? user
+               : NULL;
+}
+
+bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject)
+{
+    bool is_allowed = false;
+    for (const trp_nats_rule_t *rule = user->rules[action]; rule != NULL; rule = rule->next) {
+        if (rule->is_denial && trp_pattern_matches(rule->pattern, subject) &&
+            (action == TRP_NATS_PUBLISH || trp_nats_subject_covers(rule->pattern, subject))) {
+            return false;
+        }
+        is_allowed =
+            is_allowed || (!rule->is_denial && trp_nats_subject_covers(rule->pattern, subject));
+    }
+    return is_allowed;
+}
+
+/* ---- reading: each function returns the problem, or NULL ------------------------------------- */
+
+/* Also takes the quotes off a word. NULL at the end of the line, or at a comment. */
+static char *users_next_word(char **rest)
+{
+    if (*rest == NULL) {
+        return NULL;
+    }
+    *rest += strspn(*rest, USERS_BLANKS ",");
+    char *word = strsep(rest, USERS_BLANKS ",");
+    const size_t size = strlen(word);
+    if (size > 2 && (word[0] == '"' || word[0] == '\'') && word[size - 1] == word[0]) {
+        word[size - 1] = '\0';
+        return word + 1;
+    }
+    return size > 0 && word[0] != '#' ? word : NULL;
+}
+
+/* A denial with a stray quote, bracket or invisible character would deny nothing. */
+static bool users_is_word(const char *word)
+{
+    static const char *const strays[] = {"\xc2\xa0", "\xe2\x80", "\xef\xbb\xbf"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(strays); i++) {
+        if (strstr(word, strays[i]) != NULL) {
+            return false;
+        }
+    }
+    return strpbrk(word, "\"'[]{};") == NULL && trp_text_is_utf8(word, strlen(word));
+}
+
+static char *users_only_word(char *rest)
+{
+    char *word = users_next_word(&rest);
+    return word != NULL && users_next_word(&rest) == NULL && users_is_word(word) &&
+                   strlen(word) <= USERS_WORD_SIZE_MAX
+               ? word
+               : NULL;
+}
+
+static const char *users_add(trp_nats_users_t *users, char *rest, uint32_t line)
+{
+    const char *name = users_only_word(rest);
+    if (name == NULL) {
+        return "`user` needs one name of at most 255 bytes";
+    }
+    if (users_find_name(users, name) != NULL) {
+        return "an earlier user has this name";
+    }
+    if (users->len++ == USERS_LEN_MAX) {
+        return "there are more than 10,000 users";
+    }
+    trp_nats_user_t *user = trp_arena_take(&users->arena, 1, sizeof(*user));
+    if (user == NULL) {
+        return users_no_memory;
+    }
+    *user = (trp_nats_user_t){.next = users->first, .name = name, .line = line};
+    users->first = user;
+    return NULL;
+}
+
+static bool users_is_hash(const char *text)
+{
+    return text != NULL && text[0] == '$' && crypt_checksalt(text) != CRYPT_SALT_INVALID &&
+           strlen(strrchr(text, '$') + 1) >= USERS_HASH_SIZE_MIN;
+}
+
+static const char *users_set_credential(trp_nats_users_t *users, trp_nats_credential_t kind,
+                                        char *rest)
+{
+    const char *text =
+        kind == TRP_NATS_CERTIFICATE && rest != NULL ? trp_text_trim(rest) : users_only_word(rest);
+    if (users->first->credential != NULL) {
+        return "a user has only one password, token or certificate";
+    }
+    if (kind == TRP_NATS_PASSWORD && !users_is_hash(text)) {
+        return "`password` needs a hash, as `openssl passwd -6` or bcrypt makes it";
+    }
+    if (kind == TRP_NATS_TOKEN && (text == NULL || text[0] == '$')) {
+        return "`token` needs one word of at most 255 bytes, which is no hash or variable";
+    }
+    /* A longer subject is cut off in the handshake, and could pass for another. */
+    if (kind == TRP_NATS_CERTIFICATE &&
+        (text == NULL || strchr(text, '=') == NULL || strstr(text, " = ") != NULL ||
+         strstr(text, " #") != NULL || strchr("/\"'", text[0]) != NULL ||
+         strncmp(text, "subject=", strlen("subject=")) == 0 ||
+         strlen(text) >= USERS_WORD_SIZE_MAX)) {
+        return "`certificate` needs only a subject such as CN=ann,O=Shop, of at most 254 bytes";
+    }
+    if (kind != TRP_NATS_PASSWORD && trp_nats_users_find(users, kind, text) != NULL) {
+        return "an earlier user has this token or certificate";
+    }
+    users->first->kind = kind;
+    users->first->credential = text;
+    return NULL;
+}
+
+static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t action,
+                                   bool is_denial, char *rest)
+{
+    const char *word = users_next_word(&rest);
+    do {
+        if (word == NULL || !users_is_word(word) ||
+            trp_nats_subject_kind(trp_view_from_string(word)) == TRP_NATS_SUBJECT_INVALID ||
+            trp_pattern_check(trp_view_from_string(word)) != TROUPE_OK) {
+            return "expected subjects or patterns such as orders.* or orders.>, with blanks "
+                   "between them";
+        }
+        trp_nats_rule_t *rule = trp_arena_take(&users->arena, 1, sizeof(*rule));
+        if (rule == NULL) {
+            return users_no_memory;
+        }
+        *rule =
+            (trp_nats_rule_t){users->first->rules[action], trp_view_from_string(word), is_denial};
+        users->first->rules[action] = rule;
+    } while ((word = users_next_word(&rest)) != NULL);
+    return NULL;
+}
+
+static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t line)
+{
+    static const char *const credentials[] = {"password", "token", "certificate"};
+    static const char *const rules[] = {"publish", "subscribe", "deny-publish", "deny-subscribe"};
+    const char *key = strsep(&rest, USERS_BLANKS);
+    if (key[0] == '#') {
+        return NULL;
+    }
+    if (strcasecmp(key, "user") == 0) {
+        return users_add(users, rest, line);
+    }
+    if (users->first == NULL) {
+        return "expected `user NAME`";
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(credentials); i++) {
+        if (strcasecmp(key, credentials[i]) == 0) {
+            return users_set_credential(users, (trp_nats_credential_t)i, rest);
+        }
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(rules); i++) {
+        if (strcasecmp(key, rules[i]) == 0) {
+            return users_add_rules(users, (trp_nats_action_t)(i % TRP_NATS_ACTION_LEN),
+                                   i >= TRP_NATS_ACTION_LEN, rest);
+        }
+    }
+    return "expected user, password, token, certificate, publish, subscribe, deny-publish or "
+           "deny-subscribe";
+}
+
+static const char *users_take_file(trp_nats_users_t *users, trp_text_file_t *file,
+                                   bool has_authority)
+{
+    for (const char *line = NULL; (line = trp_text_file_next_line(file)) != NULL;) {
+        char *kept = trp_arena_keep(&users->arena, line, strlen(line));
+        const char *problem =
+            kept != NULL ? users_take_line(users, kept, file->line) : users_no_memory;
+        if (problem != NULL) {
+            return problem;
+        }
+    }
+    file->line = 0;
+    for (const trp_nats_user_t *user = users->first; user != NULL; user = user->next) {
+        file->line = user->line;
+        if (user->credential == NULL) {
+            return "this user has no password, token or certificate";
+        }
+        if (user->kind == TRP_NATS_CERTIFICATE && !has_authority) {
+            return "this user's certificate needs nats.ca_file";
+        }
+    }
+    return users->first == NULL ? "has no user" : NULL;
+}
+
+troupe_err_t trp_nats_users_parse(trp_text_file_t *file, bool has_authority,
+                                  const char **ret_problem, trp_nats_users_t **ret_users)
+{
+    trp_nats_users_t *users = trp_calloc(1, sizeof(*users));
+    *ret_problem = users_no_memory;
+    if (users != NULL) {
+        atomic_init(&users->refs, 1);
+        trp_arena_init(&users->arena);
+        *ret_problem = users_take_file(users, file, has_authority);
+    }
+    if (*ret_problem != NULL) {
+        trp_nats_users_unref(&users);
+        return *ret_problem == users_no_memory ? TROUPE_ENOMEM : TROUPE_ECONFIG;
+    }
+    *ret_users = users;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret_problem,
+                                 size_t capacity, trp_nats_users_t **ret_users)
+{
+    trp_text_file_t file;
+    const char *problem = NULL;
+    troupe_err_t err = trp_text_file_read_secret(&file, path, USERS_FILE_SIZE_MAX);
+    err = err == TROUPE_OK ? trp_nats_users_parse(&file, has_authority, &problem, ret_users) : err;
+    if (err != TROUPE_OK) {
+        const size_t size = trp_text_copy(ret_problem, capacity, "nats.users_file: ");
+        (void)trp_text_file_explain(&file, path, problem, ret_problem + size, capacity - size);
+    }
+    trp_text_file_fini(&file);
+    return err == TROUPE_ENOENT ? TROUPE_ECONFIG : err;
+}
+
+trp_nats_users_t *trp_nats_users_ref(trp_nats_users_t *users)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    atomic_fetch_add_explicit(&users->refs, 1, memory_order_relaxed);
+    return users;
+}
+
+void trp_nats_users_unref(trp_nats_users_t **users_p)
+{
+    trp_nats_users_t *users = *users_p;
+    *users_p = NULL;
+    /* Acquire and release: pairs with the other holders' drops, whose reads precede the free. */
+    if (users != NULL && atomic_fetch_sub_explicit(&users->refs, 1, memory_order_acq_rel) == 1) {
+        trp_arena_fini(&users->arena);
+        trp_free(users);
+    }
+}

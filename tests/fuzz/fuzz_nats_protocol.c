@@ -1,0 +1,66 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What NATS clients send: an operation is whole only with its last byte, and headers survive the way out and in. */
+
+#include "base/assert.h"
+#include "nats/protocol.h"
+#include "pubsub/subscribe/pattern.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+/* Returns whether a client could be sent these headers. */
+static bool check_headers(trp_view_t headers)
+{
+    uint8_t texts[2][TRP_NATS_HEADERS_SIZE_MAX];
+    uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_buf_t again = trp_buf_fixed(room, sizeof(room));
+    trp_nats_message_t first = {0};
+    trp_nats_message_t second = {0};
+    if (!trp_nats_headers_write(headers, texts[0], &first) || first.headers.size == 0) {
+        return false;
+    }
+    const bool is_same = trp_nats_headers_read(&again, first.headers) &&
+                         trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
+                         trp_view_equal(first.headers, second.headers);
+    TRP_ASSERT(is_same && second.reply.size == 0);
+    return true;
+}
+
+static void check_message(const trp_nats_message_t *message)
+{
+    uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
+    TRP_ASSERT(message->headers.size + message->body.size <= TRP_NATS_PAYLOAD_SIZE_MAX);
+    if (trp_nats_headers_read(&headers, message->headers)) {
+        TRP_ASSERT(check_headers(trp_buf_view(&headers)));
+    }
+    (void)check_headers(message->body); /* A peer's headers are any bytes. */
+    if (trp_pattern_check(message->subject) == TROUPE_OK &&
+        trp_nats_subject_kind(message->reply) == TRP_NATS_SUBJECT_LITERAL) {
+        TRP_ASSERT(trp_nats_subject_covers(message->subject, message->reply) ==
+                   trp_pattern_matches(message->subject, message->reply));
+    }
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    trp_nats_op_t op;
+    trp_nats_op_t part;
+    trp_nats_connect_t connect;
+    for (;; data += op.size, size -= op.size) {
+        const trp_nats_op_kind_t kind = trp_nats_parse(trp_view_make(data, size), &op);
+        if (kind == TRP_NATS_OP_PARTIAL || kind == TRP_NATS_OP_BAD) {
+            return 0;
+        }
+        TRP_ASSERT(op.size > 0 && op.size <= size);
+        TRP_ASSERT(trp_nats_parse(trp_view_make(data, op.size - 1), &part) == TRP_NATS_OP_PARTIAL);
+        TRP_ASSERT(trp_nats_parse(trp_view_make(data, op.size), &part) == kind);
+        if (kind == TRP_NATS_OP_PUB) {
+            check_message(&op.message);
+        } else if (kind == TRP_NATS_OP_CONNECT &&
+                   trp_nats_parse_connect(op.message.body, &connect)) {
+            TRP_ASSERT(strlen(connect.password) < sizeof(connect.password));
+        }
+    }
+}

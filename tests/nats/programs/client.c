@@ -1,0 +1,62 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The C client's part in test_clients.py:  client URL [CA_FILE] */
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <nats/nats.h>
+
+#define WAIT_MS 20000
+
+static void must(natsStatus status)
+{
+    if (status != NATS_OK) {
+        nats_PrintLastErrorStack(stderr);
+        abort();
+    }
+}
+
+static void print(natsMsg *message)
+{
+    printf("%s\n", natsMsg_GetData(message));
+    fflush(stdout);
+    natsMsg_Destroy(message);
+}
+
+int main(int argc, char **argv)
+{
+    natsOptions *options = NULL;
+    natsConnection *connection = NULL;
+    natsSubscription *jobs = NULL;
+    natsSubscription *questions = NULL;
+    natsMsg *message = NULL;
+    must(natsOptions_Create(&options));
+    must(natsOptions_SetURL(options, argv[1]));
+    must(natsOptions_SetTimeout(options, WAIT_MS));
+    if (argc > 2) {
+        must(natsOptions_SetSecure(options, true));
+        must(natsOptions_LoadCATrustedCertificates(options, argv[2]));
+    }
+    must(natsConnection_Connect(&connection, options));
+    must(natsConnection_QueueSubscribeSync(&jobs, connection, "jobs", "workers"));
+    must(natsConnection_SubscribeSync(&questions, connection, "questions"));
+    must(natsConnection_RequestString(&message, connection, "c.echo", "hello", WAIT_MS));
+    print(message);
+    puts(natsConnection_RequestString(&message, connection, "nobody", "", WAIT_MS) ==
+                 NATS_NO_RESPONDERS
+             ? "no responders"
+             : "?");
+    must(natsSubscription_NextMsg(&message, questions, WAIT_MS));
+    must(natsConnection_PublishString(connection, natsMsg_GetReply(message), "an answer"));
+    print(message);
+    must(natsSubscription_NextMsg(&message, jobs, WAIT_MS));
+    print(message);
+    natsSubscription_Destroy(jobs);
+    natsSubscription_Destroy(questions);
+    natsConnection_Destroy(connection);
+    natsOptions_Destroy(options);
+    must(nats_CloseAndWait(WAIT_MS));
+    return EXIT_SUCCESS;
+}

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: The Troupe authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The Go client's part in test_clients.py:  client URL [roll]
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+const wait = 20 * time.Second
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// Sends requests until standard input ends, and names each server that it uses.
+func roll(connection *nats.Conn) {
+	var isOver atomic.Bool
+	go func() {
+		must(io.ReadAll(os.Stdin))
+		isOver.Store(true)
+	}()
+	for server := ""; !isOver.Load(); time.Sleep(time.Millisecond) {
+		must(connection.Request("c.echo", nil, wait))
+		if now := connection.ConnectedAddr(); now != "" && now != server {
+			server = now
+			fmt.Println(server)
+		}
+	}
+}
+
+func main() {
+	connection := must(nats.Connect(os.Args[1], nats.Timeout(wait)))
+	if len(os.Args) > 2 {
+		roll(connection)
+		return
+	}
+	jobs := must(connection.QueueSubscribeSync("jobs", "workers"))
+	questions := must(connection.SubscribeSync("questions"))
+	fmt.Println(string(must(connection.Request("c.echo", []byte("hello"), wait)).Data))
+	if _, err := connection.Request("nobody", nil, wait); err == nats.ErrNoResponders {
+		fmt.Println("no responders")
+	}
+	question := must(questions.NextMsg(wait))
+	must(0, question.Respond([]byte("an answer")))
+	fmt.Println(string(question.Data))
+	fmt.Println(string(must(jobs.NextMsg(wait)).Data))
+	connection.Close()
+}

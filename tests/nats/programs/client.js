@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: The Troupe authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll]
+
+import { createRequire } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect, wsconnect } from "@nats-io/transport-node";
+
+const [servers, options, roll] = process.argv.slice(2);
+const timeout = 20000;
+if (servers.startsWith("ws")) {
+    globalThis.WebSocket ??= createRequire(import.meta.url)("/usr/share/nodejs/ws");
+}
+const connection = await (servers.startsWith("ws") ? wsconnect : connect)({ servers, ...JSON.parse(options) });
+if (roll) {
+    process.stdin.resume();
+    for (let server = ""; !process.stdin.readableEnded; await sleep(1)) {
+        await connection.request("c.echo", "", { timeout });
+        if (connection.getServer() !== server) {
+            console.log(server = connection.getServer());
+        }
+    }
+} else {
+    const jobs = connection.subscribe("jobs", { queue: "workers", max: 1 });
+    const questions = connection.subscribe("questions", { max: 1 });
+    console.log((await connection.request("c.echo", "hello", { timeout })).string());
+    await connection.request("nobody", "", { timeout })
+        .catch((error) => console.log(error.isNoResponders() ? "no responders" : error));
+    for (const subscription of [questions, jobs]) {
+        for await (const message of subscription) {
+            message.respond("an answer");
+            console.log(message.string());
+        }
+    }
+}
+await connection.drain();
