@@ -115,6 +115,9 @@ static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
 bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
                           uint64_t *end_ns);
 
+/* Says that the next work will come from a socket, so the dispatcher does not wait awake for another one. */
+void trp_dispatcher_skip_spin(trp_dispatcher_t *d);
+
 /* ---- tasks ----------------------------------------------------------------------------------- */
 
 #define TRP_TASK_SIZE_MAX 208u

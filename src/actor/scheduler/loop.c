@@ -208,6 +208,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         return false;
     }
     trp_tsan_take(channel);
+    trp_core(d)->is_warm = trp_core(d)->is_warm || from < d->runtime->len;
     uint32_t len = ready < len_max ? ready : len_max;
     size_t backlog_max = backlog_mark(d, len_max);
     trp_channel_warm(channel, len);
@@ -253,7 +254,6 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         len++; /* Its empty places go with a message. */
     }
     trp_channel_release(channel, len);
-    trp_core(d)->is_warm = trp_core(d)->is_warm || from < d->runtime->len;
     /* Pairs with the fence in trp_channel_set_wants_room: either the producer sees the room, or we see
      * that it wants to be told of it. */
     atomic_thread_fence(memory_order_seq_cst);
@@ -481,6 +481,11 @@ static bool dispatcher_spin(trp_dispatcher_t *d)
         }
     } while (trp_clock_now() < end);
     return false;
+}
+
+void trp_dispatcher_skip_spin(trp_dispatcher_t *d)
+{
+    trp_core(d)->is_warm = false;
 }
 
 static int sleep_timeout_ms(trp_dispatcher_t *d)
