@@ -316,10 +316,8 @@ static uint32_t pubsub_hooks_place_once(void *context, uint8_t space, trp_view_t
     return place.pattern;
 }
 
-/* The pattern's only subscriber, if it takes the name without policy or flow control. The id may be another pattern's
- * by now. */
-static troupe_actor_t *pubsub_hooks_once_cell(trp_pubsub_shard_t *shard, uint32_t pattern,
-                                              trp_view_t name, uint32_t *ret_id)
+troupe_actor_t *trp_pubsub_hooks_once_cell(trp_pubsub_shard_t *shard, uint32_t pattern,
+                                           trp_view_t name, uint32_t *ret_id)
 {
     const uint64_t *value = trp_map_find(&shard->cache.patterns, pattern);
     trp_subscribers_t *list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
@@ -343,7 +341,7 @@ static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_vi
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     uint32_t id = 0;
     troupe_actor_t *cell = shard != NULL && in->body.size <= TRP_PUBLISH_INLINE_MAX
-                               ? pubsub_hooks_once_cell(shard, in->topic, name, &id)
+                               ? trp_pubsub_hooks_once_cell(shard, in->topic, name, &id)
                                : NULL;
     if (cell == NULL) {
         return false;

@@ -270,14 +270,15 @@ static void directory_only_matched(void *context, void *value)
     for (uint32_t i = 0; i < pattern->places.len; i++) {
         const trp_place_t *place = &pattern->places.items[i];
         if (only->is_here && place->node != 0) {
+            only->place.has_other_nodes = true;
             continue;
         }
         only->has_more = only->has_more || place->group != NULL ||
                          (place->node == 0) != only->is_here ||
                          (only->is_found && (only->is_here || place->node != only->place.node));
         only->is_found = true;
-        only->place =
-            (trp_only_place_t){only->is_here ? pattern->name->id : 0, place->cache, place->node};
+        only->place = (trp_only_place_t){only->is_here ? pattern->name->id : 0, place->cache,
+                                         only->place.has_other_nodes, place->node};
     }
 }
 

@@ -53,6 +53,7 @@ troupe_err_t trp_directory_resolve_id(trp_directory_t *directory, uint8_t cache,
 typedef struct trp_only_place {
     uint32_t pattern; /* Of a place on this node. */
     uint8_t cache;
+    bool has_other_nodes; /* With `is_here`: they want it too. */
     uint64_t node;
 } trp_only_place_t;
 

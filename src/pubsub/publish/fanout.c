@@ -139,13 +139,33 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
     return is_taken ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
+static TRP_NOINLINE bool fanout_sink(trp_pubsub_shard_t *shard,
+                                     const trp_route_cache_topic_t *topic,
+                                     const trp_subscription_t *subscription,
+                                     const trp_publication_t *what)
+{
+    troupe_actor_t *cell = trp_cell_find(shard->d, subscription->actor);
+    if (cell == NULL || !trp_spot_is_free(cell) || subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
+        trp_fanout_is_echo(shard, subscription, what) ||
+        !subscription->sink->take(subscription->sink, cell, trp_atom_view(topic->name), what)) {
+        return false;
+    }
+    trp_balance_enter(shard->d, TRP_USER, TRP_MADE);
+    trp_balance_take_many(shard->d, 1);
+    trp_fanout_count(shard, topic);
+    return true;
+}
+
 static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
                                           const trp_route_cache_topic_t *topic,
                                           const trp_subscriber_t *subscriber,
                                           const trp_publication_t *what)
 {
     if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
-        return fanout_special(shard, topic, subscriber, what, NULL);
+        const trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
+        return subscription->sink != NULL && fanout_sink(shard, topic, subscription, what)
+                   ? FANOUT_TAKEN
+                   : fanout_special(shard, topic, subscriber, what, NULL);
     }
     trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
     if (TRP_UNLIKELY(message == NULL)) {

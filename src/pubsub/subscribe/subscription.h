@@ -30,21 +30,30 @@ enum {
     TRP_AVOID_DRAINING = 1 << 2,
 };
 
+/* Takes a publication in place of an idle actor with an empty mailbox, which saves making a message. It runs in the
+ * middle of a fan-out, so it must not publish or change subscriptions. False: the actor gets the message. */
+struct trp_publication;
+typedef struct trp_subscription_sink {
+    bool (*take)(struct trp_subscription_sink *sink, troupe_actor_t *cell, trp_view_t topic,
+                 const struct trp_publication *what);
+} trp_subscription_sink_t;
+
 struct trp_subscription {
     uint64_t actor;
     const trp_atom_t *name;  /* A topic, path or pattern; referenced. */
     const trp_atom_t *group; /* NULL: plain; referenced. */
     trp_subscription_t *actor_next;
     trp_subscription_t *actor_prev;
-    void *op;               /* For the driver: what will acknowledge it. */
-    uint32_t at;            /* In its list of subscribers. */
-    uint32_t queue_len_max; /* With a slow policy. */
-    uint32_t number;        /* Another than any of its dispatcher's had lately. */
-    uint32_t id;            /* The actor's own, which tells its subscriptions apart. */
-    uint64_t untold;        /* Messages it was too slow for, of which nobody has been told yet. */
-    uint8_t state;          /* trp_subscription_state_t */
-    uint8_t slow;           /* troupe_slow_t */
-    uint8_t avoid;          /* TRP_AVOID_* */
+    trp_subscription_sink_t *sink; /* Borrowed; NULL: none. */
+    void *op;                      /* For the driver: what will acknowledge it. */
+    uint32_t at;                   /* In its list of subscribers. */
+    uint32_t queue_len_max;        /* With a slow policy. */
+    uint32_t number;               /* Another than any of its dispatcher's had lately. */
+    uint32_t id;                   /* The actor's own, which tells its subscriptions apart. */
+    uint64_t untold; /* Messages it was too slow for, of which nobody has been told yet. */
+    uint8_t state;   /* trp_subscription_state_t */
+    uint8_t slow;    /* troupe_slow_t */
+    uint8_t avoid;   /* TRP_AVOID_* */
     bool with_topic;
     bool no_echo;
     bool is_slow_told; /* In an episode of being too slow. */
