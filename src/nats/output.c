@@ -11,7 +11,6 @@
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session/bytes_readable.h"
 
-#define OUTPUT_BEHIND_SIZE (1u << 20)
 #define OUTPUT_CONNECT_NS (10 * TRP_NS_PER_S)
 #define OUTPUT_OPERATION_NS (30 * TRP_NS_PER_S)
 #define OUTPUT_WATCH_NS (100 * TRP_NS_PER_MS)
@@ -45,7 +44,7 @@ static void output_release(trp_gateway_session_t *session)
 
 static void output_on_sent(trp_gateway_session_t *session)
 {
-    if (session->output.size <= OUTPUT_BEHIND_SIZE / 2) {
+    if (session->output.size <= TRP_NATS_BEHIND_SIZE / 2) {
         output_release(session);
     }
 }
@@ -60,7 +59,7 @@ static void output_pace(trp_nats_client_t *client)
 {
     static const trp_company_t behind = {output_ignore, output_on_sent, output_ignore};
     trp_gateway_session_t *session = client->session;
-    if (TRP_LIKELY(session->output.size <= OUTPUT_BEHIND_SIZE) || client->is_closed ||
+    if (TRP_LIKELY(session->output.size <= TRP_NATS_BEHIND_SIZE) || client->is_closed ||
         client->is_stopping || !trp_is_here(client->self)) {
         return;
     }
@@ -226,9 +225,16 @@ static TRP_NOINLINE bool output_in_parts(trp_nats_client_t *client, trp_view_t s
                                    {message->headers.data, message->headers.size},
                                    {message->body.data, message->body.size},
                                    {"\r\n", 2}};
-    const bool is_sent =
-        troupe_session_send_parts(client->self, parts, TRP_ARRAY_LEN(parts)) == TROUPE_OK;
+    const trp_view_t views[] = {
+        {line, parts[0].size}, message->headers, message->body, TRP_NATS_TEXT("\r\n")};
+    const troupe_err_t err =
+        client->transport == TRP_NATS_TCP
+            ? trp_writer_leave(client->session,
+                               trp_writer_put_views(client->session, views, TRP_ARRAY_LEN(views)))
+            : troupe_session_send_parts(client->self, parts, TRP_ARRAY_LEN(parts));
+    const bool is_sent = err == TROUPE_OK;
     trp_nats_count(client, TRP_NATS_SENT, is_sent);
+    trp_dispatcher_skip_spin(client->self->dispatcher);
     output_pace(client);
     return is_sent;
 }

@@ -45,24 +45,47 @@ static trp_view_t protocol_cut(trp_view_t *rest, char separator)
 
 /* ---- operations ------------------------------------------------------------------------------ */
 
-static bool protocol_is_blank(uint8_t byte)
+/* The first byte below `bound`, which is at most 128, or `end`. Looks at eight bytes at a time. */
+static inline const uint8_t *protocol_find_below(const uint8_t *at, const uint8_t *end,
+                                                 uint8_t bound)
 {
-    return byte <= ' ' && (byte == ' ' || byte == '\t' || byte == '\r');
-}
-
-static size_t protocol_split(const uint8_t *at, const uint8_t *end, trp_view_t *words)
-{
-    size_t len = 0;
-    for (; at < end && len < PROTOCOL_WORDS_MAX; at++) {
-        const uint8_t *start = at;
-        while (at < end && !protocol_is_blank(*at)) {
-            at++;
-        }
-        if (at > start) {
-            words[len++] = trp_view_make(start, (size_t)(at - start));
+    const uint64_t ones = UINT64_C(0x0101010101010101);
+    for (; end - at >= 8; at += 8) {
+        const uint64_t bytes = trp_load_le64(at);
+        const uint64_t found = (bytes - ones * bound) & ~bytes & ones << 7;
+        if (found != 0) {
+            return at + __builtin_ctzll(found) / 8;
         }
     }
-    return len;
+    while (at < end && *at >= bound) {
+        at++;
+    }
+    return at;
+}
+
+/* Splits the first line into words. Returns its line feed, or NULL. */
+static const uint8_t *protocol_split(const uint8_t *start, size_t size, trp_view_t *words,
+                                     size_t *ret_len)
+{
+    const uint8_t *end = start + size;
+    size_t len = 0;
+    for (const uint8_t *at = start; (at = protocol_find_below(at, end, ' ' + 1)) < end; at++) {
+        if (*at != ' ' && *at != '\r' && *at != '\n' && *at != '\t') {
+            continue;
+        }
+        if (at > start && len < PROTOCOL_WORDS_MAX) {
+            words[len++] = trp_view_make(start, (size_t)(at - start));
+        }
+        if (*at == '\r' && at + 1 < end && at[1] == '\n') {
+            at++;
+        }
+        if (*at == '\n') {
+            *ret_len = len;
+            return at;
+        }
+        start = at + 1;
+    }
+    return NULL;
 }
 
 static inline bool protocol_is(trp_view_t word, const char *name)
@@ -161,15 +184,16 @@ static trp_nats_op_kind_t protocol_other(const trp_view_t *words, size_t len, co
 trp_nats_op_kind_t trp_nats_parse(trp_view_t input, trp_nats_op_t *ret_op)
 {
     trp_view_t words[PROTOCOL_WORDS_MAX];
-    const uint8_t *end = input.size > 0
-                             ? memchr(input.data, '\n', trp_min(input.size, TRP_NATS_LINE_SIZE_MAX))
-                             : NULL;
+    size_t len = 0;
+    const uint8_t *end =
+        input.size > 0
+            ? protocol_split(input.data, trp_min(input.size, TRP_NATS_LINE_SIZE_MAX), words, &len)
+            : NULL;
     if (end == NULL) {
         return input.size < TRP_NATS_LINE_SIZE_MAX ? TRP_NATS_OP_PARTIAL
                                                    : protocol_bad(ret_op, TRP_NATS_ERROR_LINE);
     }
     ret_op->size = (size_t)(end - input.data) + 1;
-    const size_t len = protocol_split(input.data, end, words);
     if (len == 0) {
         return protocol_bad(ret_op, TRP_NATS_ERROR_OPERATION);
     }
@@ -360,21 +384,24 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
     if (subject.size == 0 || subject.size > TROUPE_TOPIC_SIZE_MAX) {
         return TRP_NATS_SUBJECT_INVALID;
     }
-    for (size_t at = 0; at <= subject.size; at++) {
-        const size_t start = at;
-        while (at < subject.size && subject.data[at] != '.' && subject.data[at] > ' ') {
-            at++;
+    const uint8_t *end = subject.data + subject.size;
+    for (const uint8_t *start = subject.data, *at = start;; at++) {
+        at = protocol_find_below(at, end, '.' + 1);
+        if (at<end && * at> ' ' && *at != '.') {
+            continue;
         }
-        const trp_view_t token = {subject.data + start, at - start};
-        if (token.size == 0 ||
-            (at < subject.size && (subject.data[at] != '.' || protocol_token_is(token, '>')))) {
+        const trp_view_t token = {start, (size_t)(at - start)};
+        if (token.size == 0 || (at < end && (*at != '.' || protocol_token_is(token, '>')))) {
             return TRP_NATS_SUBJECT_INVALID;
         }
         if (protocol_token_is(token, '*') || protocol_token_is(token, '>')) {
             kind = TRP_NATS_SUBJECT_PATTERN;
         }
+        if (at == end) {
+            return kind;
+        }
+        start = at + 1;
     }
-    return kind;
 }
 
 bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
+#include "pubsub/publish/once.h"
 #include "pubsub/publish/request.h"
 
 #define PUBLISH_TEXT_SIZE 512u
@@ -20,6 +21,8 @@ typedef struct publish {
     uint64_t sender;
     uint64_t
         requester; /* Its node gets a reply even if no subscriber is known there yet. 0: none. */
+    bool
+        is_first_reply; /* To a requester on this node. Its subject is probably never used again. */
 } publish_t;
 
 static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_view_t subject)
@@ -44,20 +47,43 @@ static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_d
                  trp_nats_type_of(publish->body).id);
 }
 
-static void publish_send(trp_nats_client_t *client, const publish_t *publish)
+static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish,
+                             trp_publication_t *what)
 {
     static const trp_choice_t choice = {.routing = TROUPE_ROUTING_RANDOM};
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
     trp_route_cache_topic_t *topic = publish_resolve(client, publish->subject);
-    trp_publication_t what = {.sender = publish->sender,
-                              .data = publish->body.data,
-                              .size = (uint32_t)publish->body.size,
-                              .type = trp_nats_type_of(publish->body).id};
     if (topic == NULL || trp_publish_is_closed(shard, topic)) {
         publish_drop(d, publish, topic == NULL ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_STOPPED);
         return;
     }
+    /* Without a deadline: only the client knows how long it waits. */
+    if (trp_id_is_ask(what->sender)) {
+        what->sender = trp_topic_request_begin(shard, topic, what->sender, false);
+    }
+    /* Unlike an actor, a client need not wait for its answers. So requests are paced too. */
+    if (what->sender != 0) {
+        trp_publish_pace(shard, topic, TROUPE_TO_ALL, client->self->id);
+    }
+    const trp_snapshot_t *targets = topic->targets;
+    const bool is_unknown = publish->requester != 0 && publish->requester != d->uid &&
+                            !trp_array_has(targets->nodes, targets->node_len, publish->requester);
+    if (is_unknown) {
+        (void)trp_publish_remote(shard, topic, publish->requester, what, NULL);
+    }
+    if (!is_unknown || targets->node_len + targets->cache_len + targets->group_len > 0) {
+        trp_publish_to(shard, topic, what, TROUPE_TO_ALL, &choice);
+    }
+}
+
+static void publish_send(trp_nats_client_t *client, const publish_t *publish)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    trp_publication_t what = {.sender = publish->sender,
+                              .data = publish->body.data,
+                              .size = (uint32_t)publish->body.size,
+                              .type = trp_nats_type_of(publish->body).id};
     if (publish->headers.size > 0 || what.size > TRP_PUBLISH_INLINE_MAX) {
         what.shared = trp_publish_headers_body_copy(d->runtime->depot, what.type, publish->body,
                                                     publish->headers);
@@ -66,22 +92,9 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
             return;
         }
     }
-    if (trp_id_is_ask(
-            what.sender)) { /* Without a deadline: only the client knows how long it waits. */
-        what.sender = trp_topic_request_begin(shard, topic, what.sender, false);
-    }
-    if (what.sender !=
-        0) { /* Unlike an actor, a client need not wait for its answers. So requests are paced too. */
-        trp_publish_pace(shard, topic, TROUPE_TO_ALL, client->self->id);
-    }
-    const trp_snapshot_t *targets = topic->targets;
-    const bool is_unknown = publish->requester != 0 && publish->requester != d->uid &&
-                            !trp_array_has(targets->nodes, targets->node_len, publish->requester);
-    if (is_unknown) {
-        (void)trp_publish_remote(shard, topic, publish->requester, &what, NULL);
-    }
-    if (!is_unknown || targets->node_len + targets->cache_len + targets->group_len > 0) {
-        trp_publish_to(shard, topic, &what, TROUPE_TO_ALL, &choice);
+    if (!publish->is_first_reply ||
+        !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
+        publish_to_topic(client, publish, &what);
     }
     if (what.shared != NULL) {
         trp_body_unref(what.shared);
@@ -127,15 +140,17 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
                                    trp_view_from_string(troupe_err_name(error)));
     }
-    publish_send(client,
-                 &(publish_t){.subject = reply, .headers = trp_buf_view(&headers), .body = body});
+    publish_send(client, &(publish_t){.subject = reply,
+                                      .headers = trp_buf_view(&headers),
+                                      .body = body,
+                                      .is_first_reply = true});
 }
 
 static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
                                const troupe_message_t *message)
 {
     trp_message_t *cell = client->self->dispatcher->message;
-    publish_t publish = {.subject = subject};
+    publish_t publish = {.subject = subject, .is_first_reply = true};
     trp_buf_t json;
     if ((cell->flags & TRP_MESSAGE_SHARED) != 0) {
         publish.headers = trp_publish_headers_of(trp_message_body(cell));
@@ -241,9 +256,11 @@ static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
         trp_nats_fail(client, TRP_NATS_ERROR_HEADERS);
         return;
     }
-    publish_t publish = {message->subject, trp_buf_view(&headers), message->body, client->self->id,
-                         0};
+    publish_t publish = {
+        message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false};
     if (answered != NULL) {
+        publish.is_first_reply = !answered->is_answered && message->reply.size == 0 &&
+                                 answered->asker.node == client->nats->options.uid;
         answered->is_answered = true;
         publish.requester = answered->asker.node;
     }

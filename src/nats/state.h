@@ -24,6 +24,7 @@
 #define TRP_NATS_PEERS_MAX 128u
 #define TRP_NATS_GREETING_SIZE 1024u
 #define TRP_NATS_RETRY_MS 10u
+#define TRP_NATS_BEHIND_SIZE (1u << 20) /* Output beyond which a client slows its publishers. */
 
 typedef enum trp_nats_transport {
     TRP_NATS_TCP,
@@ -117,7 +118,6 @@ typedef struct trp_nats_client {
     uint64_t taken_ns;
 
     trp_map_t subscriptions; /* By id, and by the hash of the sid. */
-    struct trp_nats_subscription *last_subscription;
     uint32_t subscription_len;
     uint32_t last_id;
     uint32_t topic_id; /* Of the last publish, as is the next. */
@@ -145,7 +145,7 @@ static inline troupe_type_t trp_nats_type_of(trp_view_t body)
     return body.size > TROUPE_BODY_SIZE_MAX ? TROUPE_TYPE_BLOB : TROUPE_TYPE_BYTES;
 }
 
-/* ---- output.c: also outside callbacks, except the last --------------------------------------- */
+/* ---- output.c: also outside callbacks, except the last over WebSocket ------------------------ */
 
 void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                    trp_nats_note_t note);

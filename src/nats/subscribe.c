@@ -19,6 +19,7 @@
 
 /* It stays until its end is acknowledged, since mail for it may wait until then. */
 typedef struct trp_nats_subscription {
+    trp_subscription_sink_t sink;
     trp_view_t sid;
     trp_view_t subject;
     trp_view_t group; /* Empty: none. */
@@ -29,6 +30,9 @@ typedef struct trp_nats_subscription {
     bool is_ending;
     uint8_t bytes[];
 } subscription_t;
+
+static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, trp_view_t subject,
+                           const trp_publication_t *what);
 
 static subscription_t *subscribe_find(const trp_nats_client_t *client, uint64_t key)
 {
@@ -75,7 +79,6 @@ static void subscribe_free(trp_nats_client_t *client, subscription_t *subscripti
         (void)trp_map_remove(&client->subscriptions, key, NULL);
     }
     (void)trp_map_remove(&client->subscriptions, subscription->id, NULL);
-    client->last_subscription = NULL;
     client->subscription_len--;
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
     trp_free(subscription);
@@ -111,6 +114,12 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     if (err != TROUPE_OK) {
         subscribe_free(client, added);
         return err;
+    }
+    if (client->transport == TRP_NATS_TCP) { /* An actor's first subscription is its newest. */
+        added->sink.take = subscribe_take;
+        trp_subscription_first(&trp_pubsub_shard_of(client->self->dispatcher)->cache,
+                               client->self->id)
+            ->sink = &added->sink;
     }
     client->acks_due++;
     return TROUPE_OK;
@@ -165,7 +174,8 @@ void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
 void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
 {
     subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
-    if (subscription == NULL) {
+    if (subscription == NULL ||
+        (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
         return;
     }
     if (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED) {
@@ -268,15 +278,13 @@ static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, trou
 static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
                                                     subscription_t *subscription,
                                                     const troupe_message_t *message,
-                                                    trp_view_t subject)
+                                                    trp_view_t subject, const trp_body_t *shared)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_nats_message_t out = {.subject = subject};
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
     char invented[32];
-    if ((d->message->flags & TRP_MESSAGE_SHARED) != 0 &&
-        !trp_nats_headers_write(trp_publish_headers_of(trp_message_body(d->message)), headers,
-                                &out)) {
+    if (!trp_nats_headers_write(trp_publish_headers_of(shared), headers, &out)) {
         return TROUPE_DROP_BAD_BODY;
     }
     out.headers.size = client->modes.has_headers ? out.headers.size : 0;
@@ -313,49 +321,79 @@ static void subscribe_give_back(trp_nats_client_t *client, subscription_t *subsc
     }
 }
 
-/* A message on the reply subject of a request is its answer, unless several requests share the subject. */
-static void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subject)
+/* A message on the reply subject of a request is its answer, unless several requests share the subject. What this
+ * module publishes for an ask that has ended has no sender. */
+static inline void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subject, uint64_t sender)
 {
-    trp_nats_request_t *request = trp_nats_requests_find(&client->asked, subject);
+    trp_nats_request_t *request = client->asked.len > 0 && sender != 0
+                                      ? trp_nats_requests_find(&client->asked, subject)
+                                      : NULL;
     if (request != NULL && !request->is_shared) {
         trp_ask_cancel(client->self->dispatcher, request->asker.id);
         trp_nats_requests_remove(&client->asked, request);
     }
 }
 
+static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
+                                                      subscription_t *subscription,
+                                                      const troupe_message_t *message,
+                                                      trp_view_t subject, const trp_body_t *shared)
+{
+    if (subscription->is_pattern && !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject)) {
+        return TROUPE_DROP_NO_SUBSCRIBER;
+    }
+    if (subscription->is_pattern && trp_nats_subject_kind(subject) == TRP_NATS_SUBJECT_INVALID) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    if (shared != NULL || trp_id_is_ask(message->sender.id) || !subscribe_is_bytes(message->type)) {
+        return subscribe_convert(client, subscription, message, subject, shared);
+    }
+    const trp_nats_message_t plain = {
+        subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
+    return subscribe_send(client, subscription, &plain);
+}
+
+/* Outside the actor's callbacks, so it leaves to the actor whatever would end a subscription, park, or drop. */
+static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, trp_view_t subject,
+                           const trp_publication_t *what)
+{
+    subscription_t *subscription = TRP_CONTAINER_OF(sink, subscription_t, sink);
+    trp_nats_client_t *client = (void *)cell->state;
+    const trp_gateway_session_t *session = client->session;
+    if (subscription->delivered + 1 >= subscription->deliveries_max || session->is_ended ||
+        session->is_mute || session->output.size > TRP_NATS_BEHIND_SIZE ||
+        !subscribe_is_bytes((troupe_type_t){what->type})) {
+        return false;
+    }
+    const troupe_message_t message = {
+        {what->sender_node != 0 ? what->sender_node : cell->dispatcher->uid, what->sender},
+        what->shared != NULL ? trp_body_bytes(what->shared) : what->data,
+        what->size,
+        {what->type},
+        false};
+    subscribe_end_ask(client, subject, what->sender);
+    return subscribe_pass(client, subscription, &message, subject, what->shared) == TROUPE_DROP_LEN;
+}
+
 void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message)
 {
+    const trp_gateway_session_t *session = client->session;
     trp_message_t *cell = client->self->dispatcher->message;
     trp_space_t space = TRP_SPACE_TOPIC;
     const trp_view_t subject = trp_published_name(cell, &space);
-    subscription_t *subscription = client->last_subscription;
-    if (subscription == NULL || subscription->id != trp_published_id(subject)) {
-        subscription = client->last_subscription =
-            subscribe_find(client, trp_published_id(subject));
-    }
-    if (client->asked.len > 0 &&
-        message->sender.id != 0) { /* This module's own answers have no sender. */
-        subscribe_end_ask(client, subject);
-    }
-    troupe_drop_t reason = TROUPE_DROP_LEN;
-    if (subscription == NULL ||
-        (subscription->is_pattern && !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject))) {
-        reason = TROUPE_DROP_NO_SUBSCRIBER;
-    } else if (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
-               client->session->is_mute ||
-               (client->session->is_ended && !client->session->is_half_closed &&
-                subscription->group.size > 0)) {
+    subscription_t *subscription = subscribe_find(client, trp_published_id(subject));
+    troupe_drop_t reason = TROUPE_DROP_NO_SUBSCRIBER;
+    subscribe_end_ask(client, subject, message->sender.id);
+    if (subscription != NULL &&
+        (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
+         session->is_mute || (session->is_ended && subscription->group.size > 0))) {
         subscribe_give_back(client, subscription);
-    } else if (subscription->is_pattern &&
-               trp_nats_subject_kind(subject) == TRP_NATS_SUBJECT_INVALID) {
-        reason = TROUPE_DROP_BAD_BODY;
-    } else if ((cell->flags & TRP_MESSAGE_SHARED) != 0 || trp_id_is_ask(message->sender.id) ||
-               !subscribe_is_bytes(message->type)) {
-        reason = subscribe_convert(client, subscription, message, subject);
-    } else {
-        const trp_nats_message_t plain = {
-            subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
-        reason = subscribe_send(client, subscription, &plain);
+        return;
+    }
+    if (subscription != NULL) {
+        reason =
+            subscribe_pass(client, subscription, message, subject,
+                           (cell->flags & TRP_MESSAGE_SHARED) != 0 ? trp_message_body(cell) : NULL);
     }
     if (reason != TROUPE_DROP_LEN) {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);

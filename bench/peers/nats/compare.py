@@ -14,10 +14,10 @@ import subprocess
 import sys
 
 CASES = {
-    "one": ("fan 1 3000000", "ns of processor time for a message to 1 subscriber"),
-    "ten": ("fan 10 700000", "ns of processor time for a delivery to 1 of 10"),
-    "requests": ("request 64 200000", "ns of processor time for a request, 64 in flight"),
-    "trip": ("trip 1 10000", "ns for the round trip of a request, p50"),
+    "one": ("fan 1 2000000", "ns of processor time for a message to 1 subscriber"),
+    "ten": ("fan 10 400000", "ns of processor time for a delivery to 1 of 10"),
+    "requests": ("request 64 100000", "ns of processor time for a request, 64 in flight"),
+    "trip": ("trip 1 5000", "ns for the round trip of a request, p50"),
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
 }
 
