@@ -202,6 +202,33 @@ static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t 
     return READER_LATER;
 }
 
+static void reader_call(troupe_actor_t *self, void *message)
+{
+    (void)!self->receive(self, self->state, message);
+}
+
+void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame)
+{
+    troupe_message_t message = {
+        .body = frame.data, .size = frame.size, .type = TROUPE_TYPE_BYTES, .is_frame = true};
+    if ((session->cell->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(session->shard->d, session->cell, true, reader_call, &message);
+    }
+}
+
+static TRP_NOINLINE reader_verdict_t reader_overtake_all(trp_gateway_session_t *session,
+                                                         trp_view_t *bytes)
+{
+    reader_verdict_t verdict = READER_LATER;
+    trp_view_t body;
+    while (!session->is_paused && !reader_is_over(session) &&
+           (verdict = reader_next(session, bytes, false, &body)) == READER_LATER) {
+        trp_balance_pass_many(session->shard->d, 1);
+        trp_reader_overtake(session, body);
+    }
+    return reader_is_over(session) ? READER_OVER : verdict;
+}
+
 /* Handles frames until there are no more, or others wait for the dispatcher. */
 static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t *bytes)
 {
@@ -213,7 +240,9 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
         }
         if (!trp_spot_is_free(session->cell) ||
             trp_mail_mark_is_reached(&session->source->rules.mail, session->cell)) {
-            return reader_queue(session, bytes);
+            return session->is_duplex && (session->cell->flags & TRP_CELL_STOPPING) == 0
+                       ? reader_overtake_all(session, bytes)
+                       : reader_queue(session, bytes);
         }
         verdict = session->source->framer.opcode == 0 ? reader_hand_over_bytes(session, bytes)
                                                       : reader_hand_over_typed(session, bytes);

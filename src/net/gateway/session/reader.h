@@ -13,6 +13,11 @@
  * Outside callbacks. */
 void trp_reader_run(trp_gateway_session_t *session);
 
+/* Gives the actor a frame at once, whatever mail waits, and even if it is held, parked or paused. So a client that is
+ * behind with its output is still heard. The dispatcher has no `message` meanwhile. The actor must not fail or stop,
+ * and bounds its input with trp_gateway_session_hold. Outside callbacks. */
+void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame);
+
 /* The actor room's hook: it may have less mail than when its client had to wait. */
 void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 

@@ -70,6 +70,7 @@ struct trp_gateway_session {
     bool is_upgrade_counted : 1;  /* In its limit for WebSockets. */
     bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
     bool had_backlog : 1;         /* Output waited before the last heartbeat. */
+    bool is_duplex : 1;           /* Its frames overtake the mailbox: see trp_reader_overtake. */
     bool is_broken;               /* Nothing can be sent any more. */
     bool is_shut;                 /* The client was told that all was sent. */
     bool is_leaving;              /* drain.c ends it, in order, */
