@@ -18,7 +18,7 @@ FOLDER = ROOT / "docs/reference/api"
 NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
 
 SUBJECTS = {
-    "Nodes": "node config main cluster lookup",
+    "Nodes": "node node_options config main cluster lookup",
     "Actors": "actor ref type ask timer offload router",
     "Topics": "pubsub publish history",
     "Threads": "inbox topics",

@@ -64,7 +64,7 @@ static troupe_err_t login_hashed(troupe_actor_t *self, void *state, troupe_err_t
         login_set_user(state, login->users, login->user);
         trp_nats_login_renew(state);
         troupe_release(self);
-        trp_nats_note(login->nats, self->dispatcher, self->id, TRP_NATS_NOTE_RESUME);
+        trp_nats_resume(state);
     }
     atomic_fetch_sub(&login->nats->logins, 1);
     trp_nats_users_unref(&login->users);

@@ -10,6 +10,7 @@
 #include "nats/state.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session/bytes_readable.h"
+#include "net/gateway/session/reader.h"
 
 #define OUTPUT_CONNECT_NS (10 * TRP_NS_PER_S)
 #define OUTPUT_OPERATION_NS (30 * TRP_NS_PER_S)
@@ -24,6 +25,15 @@ void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                                               .data = &note,
                                               .size = sizeof(note),
                                               .type = nats->note_type.id});
+    }
+}
+
+void trp_nats_resume(trp_nats_client_t *client)
+{
+    if (!client->is_resuming) {
+        client->is_resuming = true;
+        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
+                      TRP_NATS_NOTE_RESUME);
     }
 }
 
@@ -89,6 +99,10 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, alarm);
     trp_gateway_session_t *session = client->session;
+    if (client->is_waiting &&
+        session->is_duplex) { /* Its note may wait behind mail, or have been dropped. */
+        trp_reader_overtake(session, TRP_NATS_TEXT(""));
+    }
     const bool has_input = client->input.size > 0 || client->is_waiting;
     if (session->company != NULL) {
         output_on_sent(session); /* A broken connection has lost its output without a write. */

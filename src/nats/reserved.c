@@ -124,8 +124,7 @@ static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
     trp_list_remove(&pending->link);
     trp_free(pending);
     if (client->is_waiting || client->is_ended) {
-        trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
-                      TRP_NATS_NOTE_RESUME);
+        trp_nats_resume(client);
     }
 }
 
@@ -203,7 +202,7 @@ static troupe_err_t reserved_described(troupe_actor_t *self, void *state, troupe
     if (self != NULL) {
         client->targets->is_describing = false;
         client->targets->describe_error = result;
-        trp_nats_note(client->nats, self->dispatcher, self->id, TRP_NATS_NOTE_RESUME);
+        trp_nats_resume(client);
     }
     return TROUPE_OK;
 }

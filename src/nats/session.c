@@ -11,6 +11,8 @@
 #define SESSION_TURN_SIZE                                                                          \
     (32u << 10) /* Input that one callback handles, and that may wait before reading pauses. */
 #define SESSION_ACKS_MAX 256u
+#define SESSION_MAIL_SHARE                                                                         \
+    2u /* From this part of a full mailbox on, input waits behind the mail. */
 #define SESSION_ANSWER_NS                                                                          \
     (1500 * TRP_NS_PER_MS) /* The longest that each of the last three phases takes. */
 #define SESSION_AWAIT_NS (500 * TRP_NS_PER_MS)
@@ -89,6 +91,10 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
         !trp_nats_connect(client, TRP_NATS_TEXT("{}"))) {
         return false;
     }
+    /* The PONG of a client that is behind waits for its reading, which may wait for these publishes. */
+    if (client->markers_due > 0 && (kind != TRP_NATS_OP_PUB || client->session->company == NULL)) {
+        return false;
+    }
     if (kind == TRP_NATS_OP_PUB) {
         return client->acks_due == 0 && session_publish(client, &op->message);
     }
@@ -112,23 +118,36 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
     return true;
 }
 
+/* Input overtakes the mail, and goes on while the client is behind. It does not while flow control stops the actor, or
+ * while the client may be flooding itself. */
+static bool session_must_wait(const trp_nats_client_t *client)
+{
+    const troupe_actor_t *self = client->self;
+    const uint32_t own = client->parking.len > 0 ? TRP_CELL_PARKED : 0;
+    return !client->is_stopping &&
+           ((self->flags & TRP_CELL_BLOCKED & ~own) != 0 ||
+            (self->dispatcher->message == NULL &&
+             (self->mail_len > TRP_MAILBOX_LEN_MAX / SESSION_MAIL_SHARE ||
+              self->mail_size > TRP_MAILBOX_SIZE_MAX / SESSION_MAIL_SHARE)));
+}
+
 /* Returns the bytes that it has handled. */
 static size_t session_parse(trp_nats_client_t *client, const uint8_t *data, size_t size)
 {
+    const size_t turn_size = session_must_wait(client) ? 0 : SESSION_TURN_SIZE;
     size_t at = 0;
     client->is_waiting = true;
-    while (!client->is_closed && client->markers_due == 0) {
+    while (!client->is_closed) {
         trp_nats_op_t op;
         const trp_nats_op_kind_t kind =
             at < size ? trp_nats_parse(trp_view_make(data + at, size - at), &op)
                       : TRP_NATS_OP_PARTIAL;
         if (kind == TRP_NATS_OP_PARTIAL) {
-            client->is_waiting = false;
+            client->is_waiting = client->markers_due > 0;
             break;
         }
-        if (at >= SESSION_TURN_SIZE && !client->is_stopping) {
-            trp_nats_note(client->nats, client->self->dispatcher, client->self->id,
-                          TRP_NATS_NOTE_RESUME);
+        if (at >= turn_size && !client->is_stopping) {
+            trp_nats_resume(client);
             break;
         }
         const uint64_t lines = client->session->frames_out;
@@ -246,9 +265,7 @@ static void session_linger(trp_nats_client_t *client)
 static void session_run(trp_nats_client_t *client, trp_view_t frame)
 {
     trp_gateway_session_t *session = client->session;
-    if (frame.size > 0 || (client->self->flags & TRP_CELL_HELD) == 0) {
-        session_take(client, frame);
-    }
+    session_take(client, frame);
     const size_t left = client->input.size - client->parsed_size;
     if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
         (void)trp_nats_connect(client,
@@ -271,7 +288,9 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
 
 static void session_on_note(trp_nats_client_t *client, trp_nats_note_t note)
 {
-    if (note == TRP_NATS_NOTE_FLUSHED && --client->markers_due == 0) {
+    if (note == TRP_NATS_NOTE_RESUME) {
+        client->is_resuming = false;
+    } else if (note == TRP_NATS_NOTE_FLUSHED && --client->markers_due == 0) {
         session_pong(client);
     } else if (note == TRP_NATS_NOTE_CHANGED) {
         trp_nats_login_renew(client);
@@ -286,6 +305,13 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
     trp_nats_client_t *client = state;
+    if (message->is_frame) {
+        /* The first frames may have been queued before init, and must not be overtaken. */
+        client->session->is_duplex =
+            client->session->is_duplex || ++client->frames_taken == client->session->frames_in;
+        session_run(client, trp_view_make(message->body, message->size));
+        return TROUPE_OK;
+    }
     if ((self->dispatcher->message->flags & TRP_MESSAGE_PUBLISHED) != 0) {
         trp_nats_deliver(client, message);
         return TROUPE_OK;
@@ -295,10 +321,10 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id &&
                message->size == sizeof(troupe_pubsub_ack_t)) {
         trp_nats_subscriptions_acked(client, message->body);
-    } else if (!message->is_frame) { /* Such as a reply to a publish that was no request. */
+    } else { /* Such as a reply to a publish that was no request. */
         trp_drop_taken(self, message, TROUPE_DROP_NO_SUBSCRIBER);
     }
-    session_run(client, trp_view_make(message->body, message->is_frame ? message->size : 0));
+    session_run(client, TRP_NATS_TEXT(""));
     return TROUPE_OK;
 }
 

@@ -101,12 +101,14 @@ typedef struct trp_nats_client {
     trp_input_t input; /* An operation that is incomplete or has to wait, and what follows it. */
     size_t parsed_size;
     uint64_t parsed_ns; /* When the input last advanced, or began. */
+    uint32_t frames_taken;
     uint32_t acks_due;
     uint32_t markers_due;
     bool is_admitted;
-    bool is_waiting; /* The input has more than an incomplete operation. */
-    bool is_ended;   /* The client sends nothing more. */
-    bool is_closed;  /* No more input is handled. */
+    bool is_waiting;  /* The input has more than an incomplete operation. */
+    bool is_resuming; /* TRP_NATS_NOTE_RESUME is in the mailbox. */
+    bool is_ended;    /* The client sends nothing more. */
+    bool is_closed;   /* No more input is handled. */
     bool is_stopping;
     bool has_published; /* Since the last PING. */
     bool has_ponged;
@@ -149,6 +151,8 @@ static inline troupe_type_t trp_nats_type_of(trp_view_t body)
 
 void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                    trp_nats_note_t note);
+/* The input is tried again behind the mail. */
+void trp_nats_resume(trp_nats_client_t *client);
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text);
 /* Sends -ERR, and counts and logs it. `subject` may be empty. */
 void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject);

@@ -132,6 +132,26 @@ def test_a_slow_client_gets_all_of_a_flood(a, b):
         equal(reader.flush(), [])
 
 
+def test_a_client_that_is_behind_is_still_heard(a, _):
+    """The worker reads only when its write has ended."""
+    worker, reader = subscriber(a, "SUB raw 1\r\n"), subscriber(a, "SUB done 1\r\n")
+    writing = POOL.submit(Client(a).send, pub("raw", "x" * 10000) * 3000)
+    reading = POOL.submit(read_bytes, reader, 3000 * (len("MSG done 1 20000\r\n\r\n") + 20000))
+    for i in range(3000):
+        job = until(lambda: getattr(worker.read(), "body", None))
+        worker.send(pub("done", job * 2) + "PING\r\n" * (i == 500))
+    writing.result()
+    reading.result()
+
+
+def test_a_client_that_floods_itself_loses_nothing(a, _):
+    client = subscriber(a, "SUB self 1\r\n")
+    reading = POOL.submit(read_bytes, client, 12000 * (len("MSG self 1 10000\r\n\r\n") + 10000), 80e6)
+    for _ in range(120):
+        client.send(pub("self", "x" * 10000) * 100)
+    reading.result()
+
+
 def test_a_slow_queue_member_slows_a_thread(a, b):
     reader = subscriber(a, "SUB h q 1\r\n", b)
     reading = POOL.submit(read_bytes, reader, 10000 * (len("MSG h 1 10000\r\n\r\n") + 10000), 40e6)
