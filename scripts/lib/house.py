@@ -29,7 +29,7 @@ FOREIGN = [
     (r"hiredis/", r"src/hub/backplane/redis_connection\.c|bench/|tests/"),
     (r"sqlite3\.h", r"src/store/sqlite/|bench/|tests/"),
     (r"libpq-fe\.h", r"src/store/postgres/|bench/|tests/"),
-    (r"nats/", r"examples/nats_backplane/|bench/peers/|tests/nats/"),
+    (r"nats/nats\.h", r"examples/nats_backplane/|bench/peers/|tests/nats/"),
     (r"crypt\.h", r"src/nats/users\.c"),
     (r"zenoh\.h", r"bench/peers/"),
     (r"uthash\.h", r"src/base/table\.h"),

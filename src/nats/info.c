@@ -8,6 +8,7 @@
 #include "base/address.h"
 #include "base/json_writer.h"
 #include "base/text.h"
+#include "nats/listener.h"
 #include "nats/state.h"
 #include "net/link/link.h"
 

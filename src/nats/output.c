@@ -99,8 +99,8 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, alarm);
     trp_gateway_session_t *session = client->session;
-    if (client->is_waiting &&
-        session->is_duplex) { /* Its note may wait behind mail, or have been dropped. */
+    /* Its note may wait behind mail, or have been dropped. */
+    if (client->is_waiting && session->is_duplex) {
         trp_reader_overtake(session, TRP_NATS_TEXT(""));
     }
     const bool has_input = client->input.size > 0 || client->is_waiting;
@@ -140,8 +140,8 @@ void trp_nats_send(trp_nats_client_t *client, trp_view_t text)
         return;
     }
     if (trp_writer_leave(session, trp_writer_put(session, text)) != TROUPE_OK) {
-        trp_gateway_session_end(session,
-                                TROUPE_SESSION_OVERLOAD); /* The client would wait for this line. */
+        /* The client would wait for this line. */
+        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
     }
     output_pace(client);
 }

@@ -11,7 +11,6 @@
 #include "pubsub/publish/request.h"
 
 #define PUBLISH_TEXT_SIZE 512u
-#define PUBLISH_MOVE_NS (1500 * TRP_NS_PER_MS) /* For a client to subscribe on its next node. */
 
 /* A message on its way into a topic. */
 typedef struct publish {
@@ -19,10 +18,10 @@ typedef struct publish {
     trp_view_t headers; /* In the form of pubsub/publish/headers.h. */
     trp_view_t body;
     uint64_t sender;
-    uint64_t
-        requester; /* Its node gets a reply even if no subscriber is known there yet. 0: none. */
-    bool
-        is_first_reply; /* To a requester on this node. Its subject is probably never used again. */
+    /* Its node gets a reply even if no subscriber is known there yet. 0: none. */
+    uint64_t requester;
+    /* To a requester on this node. Its subject is probably never used again. */
+    bool is_first_reply;
 } publish_t;
 
 static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_view_t subject)
@@ -239,7 +238,7 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
     }
     const trp_route_cache_topic_t *topic = publish_resolve(client, reply);
     return topic == NULL || topic->targets->node_len > 0 || client->nats->options.link == NULL ||
-           client->self->dispatcher->now - client->phase_since_ns >= PUBLISH_MOVE_NS ||
+           client->self->dispatcher->now - client->phase_since_ns >= TRP_NATS_MOVE_NS ||
            troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
 

@@ -17,8 +17,8 @@
 #include "base/view.h"
 
 #define TRP_NATS_REQUEST_MS 30000u
-#define TRP_NATS_REQUESTS_SIZE_MAX                                                                 \
-    (8u << 20) /* The owner of a table removes the oldest beyond this. */
+/* The owner of a table removes the oldest beyond this. */
+#define TRP_NATS_REQUESTS_SIZE_MAX (8u << 20)
 
 typedef struct trp_nats_request {
     trp_node_link_t link;
@@ -27,8 +27,8 @@ typedef struct trp_nats_request {
     uint64_t since_ns;
     uint16_t size;
     bool is_shared; /* An older request had the same reply subject. */
-    bool
-        is_invented; /* The session made up the reply subject, for an asker that is no NATS client. */
+    /* The session made up the reply subject, for an asker that is no NATS client. */
+    bool is_invented;
     bool is_answered;
     uint8_t reply[];
 } trp_nats_request_t;

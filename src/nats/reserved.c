@@ -344,8 +344,8 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
     const size_t size = trp_text_format(json, sizeof(json), "{\"seq\":%llu}",
                                         (unsigned long long)troupe_producer_seq(reply));
     (void)self;
-    if (reply->error ==
-        TROUPE_ENOACTOR) { /* The producer has given up. The next entry gets a new one. */
+    /* The producer has given up. The next entry gets a new one. */
+    if (reply->error == TROUPE_ENOACTOR) {
         pending->target->producer = troupe_ref_none();
     }
     trp_nats_answer(state, pending->reply, reply->error,

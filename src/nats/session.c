@@ -8,17 +8,18 @@
 #include "nats/state.h"
 #include "net/gateway/output/writer.h"
 
-#define SESSION_TURN_SIZE                                                                          \
-    (32u << 10) /* Input that one callback handles, and that may wait before reading pauses. */
+/* Input that one callback handles, and that may wait before reading pauses. */
+#define SESSION_TURN_SIZE (32u << 10)
 #define SESSION_ACKS_MAX 256u
-#define SESSION_MAIL_SHARE                                                                         \
-    2u /* From this part of a full mailbox on, input waits behind the mail. */
-#define SESSION_ANSWER_NS                                                                          \
-    (1500 * TRP_NS_PER_MS) /* The longest that each of the last three phases takes. */
+/* From this part of a full mailbox on, input waits behind the mail. */
+#define SESSION_MAIL_SHARE 2u
+/* How long a node that stops waits for a client's replies, and for replies to the client. */
+#define SESSION_ANSWER_NS (1500 * TRP_NS_PER_MS)
 #define SESSION_AWAIT_NS (500 * TRP_NS_PER_MS)
-#define SESSION_MOVE_NS (2 * TRP_NS_PER_S)
-#define SESSION_RECONNECT_MS                                                                       \
-    200u /* In this time, most clients have reconnected, and most actors have replied. */
+/* It takes an older request for abandoned. */
+#define SESSION_REQUEST_NS (3 * TRP_NS_PER_S)
+/* In this time, most clients have reconnected, and most actors have replied. */
+#define SESSION_RECONNECT_MS 200u
 
 /* ---- PING ------------------------------------------------------------------------------------ */
 
@@ -196,9 +197,9 @@ static void session_take(trp_nats_client_t *client, trp_view_t frame)
 static bool session_phase_is_over(const trp_nats_client_t *client, uint64_t now)
 {
     const uint64_t spent_ns = now - client->phase_since_ns;
-    const bool is_asking = trp_nats_requests_has_open(&client->asked, now, 2 * SESSION_MOVE_NS) ||
+    const bool is_asking = trp_nats_requests_has_open(&client->asked, now, SESSION_REQUEST_NS) ||
                            trp_nats_targets_are_busy(client);
-    const bool is_owing = trp_nats_requests_has_open(&client->given, now, 2 * SESSION_MOVE_NS) ||
+    const bool is_owing = trp_nats_requests_has_open(&client->given, now, SESSION_REQUEST_NS) ||
                           client->self->head != NULL;
     switch (client->phase) {
     case TRP_NATS_SERVING:
@@ -210,8 +211,9 @@ static bool session_phase_is_over(const trp_nats_client_t *client, uint64_t now)
     case TRP_NATS_AWAITING: /* A client that waits for a reply is least likely to write while it closes. */
         return spent_ns >= SESSION_AWAIT_NS || (client->is_waiting && !is_asking && !is_owing);
     default:
-        return spent_ns >= SESSION_MOVE_NS ||
-               (client->is_ended && !client->is_waiting && !is_asking);
+        return spent_ns >= TRP_NATS_MOVE_NS + SESSION_AWAIT_NS ||
+               (!client->is_waiting && !is_asking &&
+                (client->is_ended || spent_ns >= SESSION_AWAIT_NS));
     }
 }
 
@@ -268,8 +270,8 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
     session_take(client, frame);
     const size_t left = client->input.size - client->parsed_size;
     if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
-        (void)trp_nats_connect(client,
-                               TRP_NATS_TEXT("{}")); /* A stranger gets no room for a payload. */
+        /* A stranger gets no room for a payload. */
+        (void)trp_nats_connect(client, TRP_NATS_TEXT("{}"));
     }
     const bool is_held = client->is_waiting && left > SESSION_TURN_SIZE;
     if (is_held != session->is_held) {

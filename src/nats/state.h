@@ -16,7 +16,7 @@
 #include "actor/api/send.h"
 #include "base/counter.h"
 #include "base/log.h"
-#include "nats/nats.h"
+#include "nats/options.h"
 #include "nats/requests.h"
 #include "nats/users.h"
 #include "net/gateway/session/session.h"
@@ -24,6 +24,8 @@
 #define TRP_NATS_PEERS_MAX 128u
 #define TRP_NATS_GREETING_SIZE 1024u
 #define TRP_NATS_RETRY_MS 10u
+/* For a client to subscribe on its next node. Libraries may pause for 2 s before they connect. */
+#define TRP_NATS_MOVE_NS (3 * TRP_NS_PER_S)
 #define TRP_NATS_BEHIND_SIZE (1u << 20) /* Output beyond which a client slows its publishers. */
 
 typedef enum trp_nats_transport {

@@ -14,8 +14,8 @@
 
 #define SUBSCRIBE_LEN_MAX 65536u
 #define SUBSCRIBE_SID_BIT (UINT64_C(1) << 63) /* Sets the keys of sids apart from ids. */
-#define SUBSCRIBE_GIVEN_LEN                                                                        \
-    4096u /* Requests that are remembered even if they are answered or old. */
+/* Requests that are remembered even if they are answered or old. */
+#define SUBSCRIBE_GIVEN_LEN 4096u
 
 /* It stays until its end is acknowledged, since mail for it may wait until then. */
 typedef struct trp_nats_subscription {

@@ -13,6 +13,7 @@
 #include "base/arena.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "pubsub/subscribe/pattern.h"
 
 #define USERS_FILE_SIZE_MAX (4u << 20)
@@ -318,8 +319,7 @@ void trp_nats_users_unref(trp_nats_users_t **users_p)
 {
     trp_nats_users_t *users = *users_p;
     *users_p = NULL;
-    /* Acquire and release: pairs with the other holders' drops, whose reads precede the free. */
-    if (users != NULL && atomic_fetch_sub_explicit(&users->refs, 1, memory_order_acq_rel) == 1) {
+    if (users != NULL && trp_refs_drop(&users->refs)) {
         trp_arena_fini(&users->arena);
         trp_free(users);
     }

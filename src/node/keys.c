@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "nats/nats.h"
+#include "nats/listener.h"
 #include "node/node_private.h"
 
 static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *ret_problem)

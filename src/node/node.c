@@ -17,7 +17,7 @@
 #include "base/thread.h"
 #include "durable/durable.h"
 #include "durable/owner/topic.h"
-#include "nats/nats.h"
+#include "nats/listener.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
 #include "node/config/nats_settings.h"

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
-#include "nats/nats.h"
+#include "nats/listener.h"
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"

@@ -29,7 +29,7 @@ def go_client():
         raise skips.Skip("the Go client is not installed")
     program = os.path.join(PROGRAMS, "troupe-nats-client-go")
     subprocess.run([skips.need("go"), "build", "-o", program, os.path.join(HERE, "programs", "client.go")], check=True,
-                   env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "GOCACHE": program + "-cache"})
+                   env=os.environ | {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode", "GOCACHE": program + ".d"})
     return program
 
 

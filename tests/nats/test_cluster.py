@@ -69,7 +69,8 @@ def test_a_first_reply_crosses_nodes(a, b):
     client, server = Client(a), subscriber(b, "SUB service 1\r\n", a)
     with load(a, b):
         for i in range(count(1000)):
-            client.send(f"UNSUB {i - 1}\r\nSUB in.{i}{'.*' if i % 2 else '.r'} {i}\r\n" + pub("service", "", f"in.{i}.r"))
+            client.send(f"UNSUB {i - 1}\r\nSUB in.{i}{'.*' if i % 2 else '.r'} {i}\r\n" +
+                        pub("service", "", f"in.{i}.r"))
             server.send(pub(server.read().reply, str(i)))
             equal(client.read().body, str(i))
 
@@ -221,7 +222,8 @@ def test_a_client_calls_a_service(a, b):
             return client.request("troupe.call.desk.front." + method, *more)
         equal(json.loads(call("who", "", block("trace: 7", "Troupe-Key: k", "principal: x")).body), {"words": ";k;7;"})
         note = '{"words":"hi"}'
-        equal([each[3:] for each in (call("repeat", note), client.read(), client.read())], [("", note)] * 2 + [("", "")])
+        equal([each[3:] for each in (call("repeat", note), client.read(), client.read())],
+              [("", note)] * 2 + [("", "")])
         equal((call("shout", note).headers, shouts.read().body), ("", "hi"))
         equal(json.loads(call("knock").body), {"hours": 3})
         for method, body, wanted in [("knock", "", "Error: desk.closed"), ("audit", "", "Code: 403"),

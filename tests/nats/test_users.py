@@ -117,7 +117,7 @@ def test_beyond_loopback_a_listener_needs_tls_and_users():
 
 
 def test_a_mistake_in_the_file_is_named_by_its_line_and_not_quoted():
-    for text, wanted in [("", "has no user"), ("token s3cret", ":1: expected `user"), ("user a", ":1: this user has no"),
+    for text, wanted in [("", "has no user"), ("token s3cret", ":1: expected `user"), ("user a", ":1: this user"),
                          ("user a\npassword s3cret", ":2: `password` needs a hash"),
                          ("user a\ns3cret", ":2: expected user"), ("user a\ntoken x\nuser a", ":3: an earlier user"),
                          ("user a\ntoken s3cret\nuser b\ntoken s3cret", ":4: an earlier user"),

@@ -50,7 +50,8 @@ def main() -> None:
         sys.exit("nats-server is not installed: run scripts/bootstrap")
     descriptors = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (descriptors, descriptors))
-    commands = [[os.path.join(arguments.programs, "troupe"), "node", "--nats.address=127.0.0.1:0", "--admin.socket=none"],
+    troupe = os.path.join(arguments.programs, "troupe")
+    commands = [[troupe, "node", "--nats.address=127.0.0.1:0", "--admin.socket=none"],
                 [reference, "-a", "127.0.0.1", "-p", "-1"]]
     load = os.path.join(arguments.programs, "troupe-bench-nats")
     rows = []

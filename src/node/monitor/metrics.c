@@ -13,7 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/durable.h"
-#include "nats/nats.h"
+#include "nats/listener.h"
 #include "net/gateway/stats/traffic.h"
 #include "node/monitor/prometheus.h"
 #include "node/monitor/report.h"

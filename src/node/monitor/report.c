@@ -8,7 +8,7 @@
 
 #include "base/json_writer.h"
 #include "base/memory.h"
-#include "nats/nats.h"
+#include "nats/listener.h"
 #include "node/monitor/entity_report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/worker.h"

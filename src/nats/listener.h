@@ -5,34 +5,12 @@
  *
  * Thread rule: any thread but a dispatcher's. */
 
-#ifndef TROUPE_NATS_NATS_H
-#define TROUPE_NATS_NATS_H
+#ifndef TROUPE_NATS_LISTENER_H
+#define TROUPE_NATS_LISTENER_H
 
-#include <troupe/node.h>
 #include <troupe/tls.h>
 
-#include "nats/protocol.h"
-
-typedef struct trp_nats trp_nats_t;
-
-typedef struct trp_nats_options {
-    troupe_node_t *node;
-    const troupe_node_options_t *settings; /* Checked, and with their defaults. All is borrowed. */
-    struct trp_link *link;                 /* Not yet started; NULL: none. */
-    const char *host;                      /* At which other members reach this node. */
-    const _Atomic uint32_t *state;         /* The node's troupe_node_state_t. */
-    uint64_t uid;
-} trp_nats_options_t;
-
-/* The entries below these count errors, by trp_nats_error_t. */
-enum {
-    TRP_NATS_CLIENTS = TRP_NATS_ERROR_LEN,
-    TRP_NATS_SUBSCRIPTIONS,
-    TRP_NATS_RECEIVED,
-    TRP_NATS_SENT,
-    TRP_NATS_WITHHELD,
-    TRP_NATS_COUNTER_LEN,
-};
+#include "nats/options.h"
 
 #ifndef TRP_WITHOUT_NATS
 /* Before the runtime starts. Also after an error, `ret_nats` needs trp_nats_destroy, once the runtime has ended. */

@@ -3,7 +3,7 @@
 
 /* The module's life: its listeners, its users and its counters. */
 
-#include "nats/nats.h"
+#include "nats/listener.h"
 
 #include <troupe/gateway.h>
 #include <troupe/websocket.h>
@@ -14,16 +14,16 @@
 #include "base/text.h"
 #include "nats/state.h"
 
-#define NATS_FRAME_SIZE_MAX (8u << 20) /* A WebSocket message may hold many operations. */
-#define NATS_PING_MS 60000u
-#define NATS_PONG_MS 120000u
-#define NATS_HALF_CLOSED_MS 15000u
-#define NATS_PROBLEM_SIZE 512u
+#define LISTENER_FRAME_SIZE_MAX (8u << 20) /* A WebSocket message may hold many operations. */
+#define LISTENER_PING_MS 60000u
+#define LISTENER_PONG_MS 120000u
+#define LISTENER_HALF_CLOSED_MS 15000u
+#define LISTENER_PROBLEM_SIZE 512u
 
-static troupe_err_t nats_read_users(trp_nats_t *nats)
+static troupe_err_t listener_read_users(trp_nats_t *nats)
 {
     const troupe_node_options_t *settings = nats->options.settings;
-    char problem[NATS_PROBLEM_SIZE];
+    char problem[LISTENER_PROBLEM_SIZE];
     trp_nats_users_t *users = NULL;
     troupe_err_t err =
         trp_nats_users_read(settings->nats_users_file, settings->nats_ca_file != NULL, problem,
@@ -62,7 +62,7 @@ troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret
                                        &nats->note_type);
     }
     if (err == TROUPE_OK && options->settings->nats_users_file != NULL) {
-        err = nats_read_users(nats);
+        err = listener_read_users(nats);
     }
     return err == TROUPE_OK && options->link != NULL ? trp_nats_info_register(nats) : err;
 }
@@ -81,7 +81,7 @@ void trp_nats_destroy(trp_nats_t **nats_p)
 
 /* ---- listening ------------------------------------------------------------------------------- */
 
-static void nats_advertise(trp_nats_t *nats, trp_nats_transport_t transport, const char *bound)
+static void listener_advertise(trp_nats_t *nats, trp_nats_transport_t transport, const char *bound)
 {
     const troupe_node_options_t *settings = nats->options.settings;
     const char *given =
@@ -96,8 +96,8 @@ static void nats_advertise(trp_nats_t *nats, trp_nats_transport_t transport, con
     pthread_mutex_unlock(&nats->mutex);
 }
 
-static troupe_err_t nats_open(trp_nats_t *nats, trp_nats_transport_t transport,
-                              troupe_listener_options_t *options)
+static troupe_err_t listener_open(trp_nats_t *nats, trp_nats_transport_t transport,
+                                  troupe_listener_options_t *options)
 {
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
@@ -105,7 +105,7 @@ static troupe_err_t nats_open(trp_nats_t *nats, trp_nats_transport_t transport,
     if (options->address == NULL) {
         return TROUPE_OK;
     }
-    nats_advertise(nats, transport, options->address);
+    listener_advertise(nats, transport, options->address);
     if (options->tls != NULL && transport == TRP_NATS_TCP &&
         !nats->options.settings->nats_tls_first) {
         trp_buf_t line = trp_buf_fixed((uint8_t *)nats->greeting, sizeof(nats->greeting) - 1);
@@ -120,13 +120,13 @@ static troupe_err_t nats_open(trp_nats_t *nats, trp_nats_transport_t transport,
         return err;
     }
     static const char *const schemes[TRP_NATS_TRANSPORT_LEN][2] = {{"nats", "tls"}, {"ws", "wss"}};
-    nats_advertise(nats, transport, info.address);
+    listener_advertise(nats, transport, info.address);
     TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "nats.listen", "url=%s://%s",
             schemes[transport][options->tls != NULL], info.address);
     return TROUPE_OK;
 }
 
-static uint32_t nats_usher(const struct sockaddr *client, size_t size, void *context)
+static uint32_t listener_usher(const struct sockaddr *client, size_t size, void *context)
 {
     trp_nats_t *nats = context;
     (void)client;
@@ -142,15 +142,15 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls)
     troupe_listener_options_t tcp = TROUPE_LISTENER_OPTIONS_INIT;
     tcp.tls = tls;
     tcp.spread = TROUPE_SPREAD_IN_TURN;
-    tcp.usher = nats_usher;
+    tcp.usher = listener_usher;
     tcp.usher_context = nats;
     tcp.session.behavior = &trp_nats_session_behavior;
     tcp.session.args = &nats;
     tcp.session.args_size = sizeof(trp_nats_t *);
     tcp.session.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
-    tcp.session.framing.frame_size_max = NATS_FRAME_SIZE_MAX;
+    tcp.session.framing.frame_size_max = LISTENER_FRAME_SIZE_MAX;
     tcp.session.heartbeat =
-        (troupe_heartbeat_t){NATS_PING_MS, NATS_PONG_MS, "PING\r\n", strlen("PING\r\n")};
+        (troupe_heartbeat_t){LISTENER_PING_MS, LISTENER_PONG_MS, "PING\r\n", strlen("PING\r\n")};
 
     troupe_websocket_options_t upgrade = TROUPE_WEBSOCKET_OPTIONS_INIT;
     troupe_listener_options_t websocket = tcp;
@@ -162,9 +162,9 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls)
 
     tcp.address = nats->options.settings->nats_address;
     tcp.name = "nats";
-    tcp.session.half_closed_ms = NATS_HALF_CLOSED_MS;
-    const troupe_err_t err = nats_open(nats, TRP_NATS_TCP, &tcp);
-    return err == TROUPE_OK ? nats_open(nats, TRP_NATS_WEBSOCKET, &websocket) : err;
+    tcp.session.half_closed_ms = LISTENER_HALF_CLOSED_MS;
+    const troupe_err_t err = listener_open(nats, TRP_NATS_TCP, &tcp);
+    return err == TROUPE_OK ? listener_open(nats, TRP_NATS_WEBSOCKET, &websocket) : err;
 }
 
 /* ---- while it runs --------------------------------------------------------------------------- */
@@ -174,7 +174,7 @@ troupe_err_t trp_nats_reload(trp_nats_t *nats)
     if (nats == NULL || nats->options.settings->nats_users_file == NULL) {
         return TROUPE_OK;
     }
-    const troupe_err_t err = nats_read_users(nats);
+    const troupe_err_t err = listener_read_users(nats);
     if (err == TROUPE_OK) {
         trp_nats_tell_changed(nats);
         TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "nats.users_reloaded",
