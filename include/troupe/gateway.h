@@ -85,15 +85,12 @@ typedef struct troupe_listener_options {
      * oldest (TROUPE_SESSION_REPLACED), so a flood cannot evict confirmed clients. Use it only if
      * sessions call troupe_session_confirm. 0: no limit. */
     uint32_t unconfirmed_max;
-    /* With `tls`: a text of at most 1,024 bytes that each client gets in the clear, before the handshake. Must outlive
-     * the listener. NULL: none. Since 0.3. */
-    const char *tls_greeting;
 } troupe_listener_options_t;
 
 #define TROUPE_LISTENER_OPTIONS_INIT                                                               \
     {                                                                                              \
         sizeof(troupe_listener_options_t), 0, 0, TROUPE_SESSION_OPTIONS_INIT, 0, 0, 0, 0, 0, 0,    \
-            TROUPE_SPREAD_BY_KERNEL, 0, 0, 0, false, 0, 0, 0                                       \
+            TROUPE_SPREAD_BY_KERNEL, 0, 0, 0, false, 0, 0                                          \
     }
 
 typedef struct troupe_listener_info {

@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "nats/state.h"
+#include "net/gateway/listener/peek_placement.h"
 
 #define LISTENER_FRAME_SIZE_MAX (8u << 20) /* A WebSocket message may hold many operations. */
 #define LISTENER_PING_MS 60000u
@@ -97,10 +98,11 @@ static void listener_advertise(trp_nats_t *nats, trp_nats_transport_t transport,
 }
 
 static troupe_err_t listener_open(trp_nats_t *nats, trp_nats_transport_t transport,
-                                  troupe_listener_options_t *options)
+                                  const troupe_listener_options_t *options)
 {
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
+    const char *greeting = NULL;
     troupe_err_t err = TROUPE_OK;
     if (options->address == NULL) {
         return TROUPE_OK;
@@ -110,9 +112,11 @@ static troupe_err_t listener_open(trp_nats_t *nats, trp_nats_transport_t transpo
         !nats->options.settings->nats_tls_first) {
         trp_buf_t line = trp_buf_fixed((uint8_t *)nats->greeting, sizeof(nats->greeting) - 1);
         err = trp_nats_info_write(nats, NULL, &line);
-        options->tls_greeting = nats->greeting;
+        greeting = nats->greeting;
     }
-    err = err == TROUPE_OK ? troupe_node_listen(nats->options.node, options, &listener) : err;
+    err = err == TROUPE_OK
+              ? trp_gateway_listen(nats->options.node, options, NULL, greeting, &listener)
+              : err;
     err = err == TROUPE_OK ? troupe_listener_get(nats->options.node, listener, &info) : err;
     if (err != TROUPE_OK) {
         TRP_LOG(nats->runtime->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "nats.listen_failed",

@@ -79,7 +79,8 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
 }
 
 troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
-                                const trp_peek_t *peek, troupe_ref_t *ret_listener)
+                                const trp_peek_t *peek, const char *tls_greeting,
+                                troupe_ref_t *ret_listener)
 {
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
@@ -91,6 +92,7 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
     if (err == TROUPE_OK && peek != NULL) {
         args.config.peek = *peek;
     }
+    args.config.rules.tls_greeting = tls_greeting;
     return err == TROUPE_OK
                ? trp_runtime_spawn(runtime, runtime->guardian_user, &trp_gateway_listener_behavior,
                                    &spawn, ret_listener)
@@ -115,7 +117,7 @@ troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
 troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_options_t *options,
                                 troupe_ref_t *ret_listener)
 {
-    return trp_gateway_listen(node, options, NULL, ret_listener);
+    return trp_gateway_listen(node, options, NULL, NULL, ret_listener);
 }
 
 troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,

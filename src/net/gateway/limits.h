@@ -12,8 +12,6 @@
 #define TRP_GATEWAY_HEADROOM_SIZE (4u * 1024u)
 /* Reads of one session before the others have their turn. */
 #define TRP_GATEWAY_READS_MAX 4u
-/* The smallest buffer of a new socket takes so much at once. */
-#define TRP_GATEWAY_GREETING_SIZE_MAX 1024u
 /* Pieces of output that one system call takes. */
 #define TRP_GATEWAY_PIECES_MAX 16u
 /* What may wait for all clients together, by default: this part of the node's message memory. */

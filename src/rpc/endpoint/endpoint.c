@@ -264,7 +264,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
     const trp_peek_t peek = {affinity_place, trp_rpc_of(node), AFFINITY_CLIENTS_MAX};
     bool is_free = peek.context != NULL && listener.tls == NULL && listener.usher == NULL &&
                    listener.spread == TROUPE_SPREAD_BY_KERNEL;
-    return trp_gateway_listen(node, &listener, is_free ? &peek : NULL, ret_listener);
+    return trp_gateway_listen(node, &listener, is_free ? &peek : NULL, NULL, ret_listener);
 }
 
 /* ---- placing a session ----------------------------------------------------------------------- */

@@ -41,10 +41,6 @@ static const char *stream_complain(const troupe_listener_options_t *options)
         return "amplification_max and unconfirmed_max are of datagrams: a stream's client has "
                "answered";
     }
-    if (options->tls_greeting != NULL &&
-        (options->tls == NULL || strlen(options->tls_greeting) > TRP_GATEWAY_GREETING_SIZE_MAX)) {
-        return "tls_greeting needs tls, and has at most 1,024 bytes";
-    }
     return options->replaces_silent
                ? "replaces_silent is of datagrams: a stream says when its client goes"
                : NULL;
@@ -139,7 +135,6 @@ static void config_set(const troupe_listener_options_t *options,
     config->protocol = options->protocol;
     config->rules.has_tls = options->tls != NULL;
     config_set_timeouts(&options->session, &config->rules.timeouts);
-    config->rules.tls_greeting = options->tls_greeting;
 }
 
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,

@@ -22,8 +22,11 @@ typedef struct trp_peek {
     uint32_t connections_max; /* Beyond that it matters more that all dispatchers have clients. */
 } trp_peek_t;
 
-/* Listens as troupe_node_listen does, to streams that aren't encrypted, and hears their clients. Any thread but a dispatcher's. */
+/* Listens as troupe_node_listen does. `peek` hears the clients of streams that aren't encrypted. `tls_greeting` is sent
+ * in the clear before each TLS handshake: it has at most 1,024 bytes, so that a new socket takes it at once, and
+ * outlives the listener. Either may be NULL. Any thread but a dispatcher's. */
 troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
-                                const trp_peek_t *peek, troupe_ref_t *ret_listener);
+                                const trp_peek_t *peek, const char *tls_greeting,
+                                troupe_ref_t *ret_listener);
 
 #endif
