@@ -113,6 +113,11 @@ def test_clients_may_publish_and_close(a, b):
             equal([reader.read().body for _ in range(6)], [str(i)] * 6)
 
 
+def test_similar_sids_are_different_subscriptions(a, _):
+    got = Client(a).flush("SUB sids 1000\r\nSUB sids 10000\r\n" + pub("sids"))
+    equal(sorted(message.sid for message in got), ["1000", "10000"])
+
+
 def test_overlapping_subscriptions_keep_the_order(a, b):
     for node in a, b:
         reader = subscriber(node, "SUB o.* 1\r\nSUB o.0 2\r\nSUB o.1 3\r\nSUB o.> 4\r\n", a)
