@@ -6,7 +6,7 @@
 include(CMakePackageConfigHelpers)
 
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/troupe" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}"
-        FILES_MATCHING PATTERN "*.h")
+        FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
 if(NOT TROUPE_SANITIZE)
     install(TARGETS troupe_shared ${troupe_engines} EXPORT troupe-shared
             LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}")

@@ -71,7 +71,7 @@ def files(*folders):
     found = []
     for folder in folders:
         root = pathlib.Path(folder)
-        found += [p for p in root.rglob("*.[ch]")] + [p for p in root.rglob("*.cpp")]
+        found += [p for p in root.rglob("*.[ch]")] + [p for p in root.rglob("*.[ch]pp")]
     return sorted(found)
 
 
@@ -91,7 +91,7 @@ def check_heads(errors):
         lines = text.split("\n")
         if "SPDX-FileCopyrightText:" not in lines[0] or "SPDX-License-Identifier:" not in lines[1]:
             errors.append(f"{path}: the first two lines must be the SPDX lines")
-        if path.suffix == ".h" and path.parts[0] in ("include", "src"):
+        if path.suffix in (".h", ".hpp") and path.parts[0] in ("include", "src"):
             guard = guard_of(path)
             if f"#ifndef {guard}\n#define {guard}\n" not in text:
                 errors.append(f"{path}: the guard must be {guard}")

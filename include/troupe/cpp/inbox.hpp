@@ -1,0 +1,218 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Ports, inboxes and letters, for threads that are not actors. Copies of a port or an inbox share one C handle, and any
+ * thread may use them. Since 0.3. */
+
+#ifndef TROUPE_CPP_INBOX_HPP
+#define TROUPE_CPP_INBOX_HPP
+
+#include <troupe/cpp/instance.hpp>
+
+namespace troupe
+{
+
+/* How long a thread's send waits for a receiver that is behind, before it throws EFULL. */
+inline constexpr duration send_timeout{10000};
+
+/* A received message, or none. */
+class letter
+{
+public:
+    letter(troupe_letter_t *taken, detail::shared_node node) : node_(std::move(node)), raw_(taken)
+    {
+    }
+    troupe_letter_t *raw() const { return raw_.get(); }
+    explicit operator bool() const { return raw() != nullptr; }
+    template <class M> bool is() const
+    {
+        return raw_ && detail::holds<M>(message(), detail::type_cache(node_.get()).get<M>());
+    }
+    /* ETYPE: it is another message. ETIMEOUT: there is none. */
+    template <class M> M as() const
+    {
+        if constexpr (!std::is_void_v<M>) {
+            check(!raw_ || is<M>() ? TROUPE_OK : TROUPE_ETYPE);
+            return detail::decode<M>(message());
+        }
+    }
+    ref<> sender() const { return ref<>(message().sender); }
+    /* Empty if the message was not published. */
+    std::string topic() const
+    {
+        size_t size = 0;
+        const char *name = raw_ ? troupe_letter_topic(raw(), &size) : nullptr;
+        return name != nullptr ? std::string(name, size) : std::string();
+    }
+
+private:
+    struct deleter {
+        void operator()(troupe_letter_t *taken) const { troupe_letter_free(&taken); }
+    };
+    const troupe_message_t &message() const
+    {
+        check(raw_ ? TROUPE_OK : TROUPE_ETIMEOUT);
+        return *troupe_letter_message(raw());
+    }
+    detail::shared_node node_;
+    std::unique_ptr<troupe_letter_t, deleter> raw_;
+};
+
+class port
+{
+public:
+    /* See node::open_port. */
+    explicit port(const detail::shared_node &node) : types_(node.get())
+    {
+        troupe_port_t *made = nullptr;
+        check(troupe_port_open(node.get(), &made));
+        raw_ = detail::share(made, troupe_port_close, node);
+    }
+    troupe_port_t *raw() const { return raw_.get(); }
+    template <class P, class M>
+    void tell(ref<P> to, const M &message, duration timeout = send_timeout)
+    {
+        detail::expect<P, M>();
+        send(message, timeout, troupe_port_tell, to.raw(), troupe_ref_none());
+    }
+    template <class M>
+    void publish(const std::string &topic, const M &message, duration timeout = send_timeout)
+    {
+        send(message, timeout, troupe_port_publish, topic.c_str());
+    }
+    template <class M>
+    void publish(std::string_view topic, const M &message, const troupe_publish_options_t &options,
+                 duration timeout = send_timeout)
+    {
+        send(message, timeout, troupe_port_publish_with,
+             detail::open_topic(types_.node(), topic).raw, &options);
+    }
+    /* Stops the actor after what this port has told it. */
+    void poison(ref<> who) { troupe_port_poison(raw(), who.raw()); }
+    void kill(ref<> who) { troupe_port_kill(raw(), who.raw()); }
+
+private:
+    template <class M, class F, class... Target>
+    void send(const M &message, duration timeout, F function, Target... target)
+    {
+        const auto body = types_.encode(message);
+        check(function(raw(), target..., body.type, body.data(), body.size(), detail::ms(timeout)));
+    }
+    detail::type_cache types_;
+    std::shared_ptr<troupe_port_t> raw_;
+};
+
+class inbox
+{
+public:
+    /* See node::open_inbox. */
+    explicit inbox(const detail::shared_node &node,
+                   const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
+        : node_(node), types_(node.get())
+    {
+        troupe_inbox_t *made = nullptr;
+        check(troupe_inbox_open(node.get(), &options, &made));
+        raw_ = detail::share(made, troupe_inbox_close, node);
+    }
+    troupe_inbox_t *raw() const { return raw_.get(); }
+    /* Registers the messages, so that they can arrive from other nodes, and gives a reference that takes them. */
+    template <class... Ms> ref<takes<Ms...>> accept()
+    {
+        detail::type_numbers<takes<Ms...>>{types_};
+        return ref<takes<Ms...>>(troupe_inbox_ref(raw()));
+    }
+    /* The letter is false if no message came in time. */
+    letter receive(duration timeout)
+    {
+        troupe_letter_t *taken = nullptr;
+        const troupe_err_t err = troupe_inbox_receive(raw(), detail::ms(timeout), &taken);
+        check(err == TROUPE_ETIMEOUT || err == TROUPE_EAGAIN ? TROUPE_OK : err);
+        return {taken, node_};
+    }
+    /* Both also accept the messages. */
+    template <class... Ms>
+    detail::subscription_id subscribe(const std::string &topic,
+                                      const subscribe_options &options = {})
+    {
+        accept<Ms...>();
+        return detail::subscription_id{nullptr, raw_, topic, false, options}.begin();
+    }
+    template <class... Ms>
+    detail::subscription_id subscribe_pattern(const std::string &pattern,
+                                              const subscribe_options &options = {})
+    {
+        accept<Ms...>();
+        return detail::subscription_id{nullptr, raw_, pattern, true, options}.begin();
+    }
+
+    template <class P, class M>
+    void tell(ref<P> to, const M &message, duration timeout = send_timeout)
+    {
+        detail::expect<P, M>();
+        send(message, timeout, troupe_inbox_tell, to.raw());
+    }
+    template <class P, class M>
+    void tell(const entity<P> &to, const M &message, duration timeout = send_timeout)
+    {
+        detail::expect<P, M>();
+        send(message, timeout, troupe_inbox_entity_tell, to.raw());
+    }
+    template <class P, class M>
+    detail::reply_to<P, M> ask(ref<P> to, const M &message, duration timeout)
+    {
+        detail::expect<P, M, true>();
+        return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_inbox_ask, to.raw());
+    }
+    template <class P, class M>
+    detail::reply_to<P, M> ask(const entity<P> &to, const M &message, duration timeout)
+    {
+        detail::expect<P, M, true>();
+        return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_inbox_entity_ask,
+                                                to.raw());
+    }
+    /* The first answer, which is an R, or by default the message's `reply`. */
+    template <class R = void, class M>
+    detail::reply_or<R, M>
+    request(const std::string &topic, const M &message, duration timeout,
+            const troupe_request_options_t &options = TROUPE_REQUEST_OPTIONS_INIT)
+    {
+        const auto first = [&](troupe_inbox_t *from, const char *name, auto... rest) {
+            size_t len = 1;
+            return troupe_inbox_request(from, name, &options, rest..., &len);
+        };
+        return send_ask<detail::reply_or<R, M>>(message, timeout, first, topic.c_str());
+    }
+    /* These two answer the sender of a letter. */
+    template <class M> void reply(ref<> to, const M &message, duration timeout = send_timeout)
+    {
+        send(message, timeout, troupe_inbox_reply, to.raw());
+    }
+    void fail(ref<> asker, troupe_err_t err)
+    {
+        check(troupe_inbox_reply_error(raw(), asker.raw(), err));
+    }
+
+private:
+    template <class M, class F, class Target, class... Out>
+    void send(const M &message, duration timeout, F function, Target target, Out... out)
+    {
+        const auto body = types_.encode(message);
+        check(function(raw(), target, body.type, body.data(), body.size(), detail::ms(timeout),
+                       out...));
+    }
+    template <class R, class M, class F, class Target>
+    R send_ask(const M &message, duration timeout, F function, Target target)
+    {
+        types_.get<R>(); /* A node drops a reply whose type it does not know. */
+        troupe_letter_t *answer = nullptr;
+        send(message, timeout, function, target, &answer);
+        return letter(answer, node_).as<R>();
+    }
+    detail::shared_node node_;
+    detail::type_cache types_;
+    std::shared_ptr<troupe_inbox_t> raw_;
+};
+
+} // namespace troupe
+
+#endif

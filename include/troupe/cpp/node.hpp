@@ -1,0 +1,212 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A running node. Any thread but a dispatcher. Since 0.3. */
+
+#ifndef TROUPE_CPP_NODE_HPP
+#define TROUPE_CPP_NODE_HPP
+
+#include <troupe/cpp/inbox.hpp>
+#include <troupe/cpp/servant.hpp>
+
+namespace troupe
+{
+
+/* An option of docs/configuration.md, such as {"cluster.seeds", "a:7000,b:7000"}. */
+struct setting {
+    std::string_view key;
+    std::string_view value;
+};
+
+/* A node has a port and an inbox of its own, so a thread can send through it. */
+class node : port, inbox, detail::pinned
+{
+public:
+    static constexpr duration join_timeout{30000};
+    static constexpr duration stop_timeout{10000};
+
+    /* Starts a node, and waits until it is up, unless `timeout` is 0. */
+    explicit node(const troupe_node_options_t &options = TROUPE_NODE_OPTIONS_INIT,
+                  duration timeout = join_timeout)
+        : node(start(options, timeout), true)
+    {
+    }
+    /* ECONFIG comes with a text that names the option. */
+    node(std::initializer_list<setting> settings, duration timeout = join_timeout)
+        : node(start(settings, timeout), true)
+    {
+    }
+    /* Borrows a started node, such as one of the test kit. Its actors may outlive this object. */
+    explicit node(troupe_node_t *borrowed)
+        : node(detail::shared_node(detail::shared_node(), borrowed), false)
+    {
+    }
+    ~node()
+    {
+        if (is_owner_) {
+            stop();
+        }
+    }
+
+    /* Returns false if the stop was cut short. */
+    bool stop(duration timeout = stop_timeout) noexcept
+    {
+        return troupe_node_stop(raw(), detail::ms(timeout)) == TROUPE_OK;
+    }
+    troupe_node_t *raw() const { return handle_.get(); }
+    const char *address() const { return troupe_node_address(raw()); }
+
+    using inbox::ask;
+    using inbox::request;
+    using inbox::tell;
+    using port::kill;
+    using port::publish;
+
+    troupe::port open_port() { return troupe::port(handle_); }
+    troupe::inbox open_inbox(const troupe_inbox_options_t &options = TROUPE_INBOX_OPTIONS_INIT)
+    {
+        return troupe::inbox(handle_, options);
+    }
+
+    /* Makes an actor from copies of the arguments, and again at each restart. */
+    template <class A, class... Args> ref<detail::protocol_t<A>> spawn(Args... args)
+    {
+        return spawn_with<A>(TROUPE_SPAWN_OPTIONS_INIT, std::move(args)...);
+    }
+    template <class A, class... Args>
+    ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options, Args... args)
+    {
+        detail::recipe<A, Args...> recipe(&options, std::move(args)...);
+        troupe_ref_t made{};
+        check(troupe_node_spawn(raw(), recipe.behavior(), &recipe.options, &made));
+        keep_arguments(recipe, made);
+        return ref<detail::protocol_t<A>>(made);
+    }
+
+    /* Offers entities of class A. They are durable if A has a `snapshot` or `events`. */
+    template <class A, class... Args>
+    kind<detail::protocol_t<A>> offer(const std::string &name, Args... args)
+    {
+        troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+        options.name = name.c_str();
+        options.is_durable = detail::has_snapshot<A> || detail::has_events<A>;
+        return offer_with<A>(options, std::move(args)...);
+    }
+    template <class A, class... Args>
+    kind<detail::protocol_t<A>> offer_with(troupe_kind_options_t options, Args... args)
+    {
+        detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
+        detail::instance<A>::describe(raw(), options);
+        options.behavior = recipe.behavior(options);
+        options.spawn = &recipe.options;
+        troupe_kind_t *made = nullptr;
+        check(troupe_kind_offer(raw(), &options, &made));
+        keep_arguments(recipe, troupe_ref_none()); /* A kind lasts as long as its node. */
+        return kind<detail::protocol_t<A>>(made);
+    }
+    /* A kind that any node may offer. The caller vouches for the protocol. */
+    template <class Protocol> kind<Protocol> open_kind(const std::string &name)
+    {
+        troupe_kind_t *found = nullptr;
+        check(troupe_kind_open(raw(), name.c_str(), &found));
+        return kind<Protocol>(found);
+    }
+
+    /* Serves `A::service`. */
+    template <class A, class... Args> ref<detail::protocol_t<A>> serve(Args... args)
+    {
+        return serve_with<A>(TROUPE_SERVE_OPTIONS_INIT, std::move(args)...);
+    }
+    template <class A, class... Args>
+    ref<detail::protocol_t<A>> serve_with(troupe_serve_options_t options, Args... args)
+    {
+        using service = detail::service_of<typename A::service>;
+        detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
+        troupe_kind_options_t keyed = TROUPE_KIND_OPTIONS_INIT;
+        if (options.kind != nullptr) {
+            keyed = *std::exchange(options.kind, &keyed);
+            detail::instance<A>::describe(raw(), keyed);
+        }
+        options.spawn = &recipe.options;
+        const troupe_method_fn *functions = detail::method_table<A>(typename service::methods());
+        const troupe_servant_t servant = {sizeof(servant), service::table,         functions,
+                                          functions,       recipe.behavior(keyed), nullptr};
+        troupe_ref_t made{};
+        check(troupe_serve(raw(), &servant, &options, &made));
+        keep_arguments(recipe, made);
+        return ref<detail::protocol_t<A>>(made);
+    }
+    template <class Service>
+    proxy<Service> connect(const troupe_proxy_options_t &options = TROUPE_PROXY_OPTIONS_INIT)
+    {
+        return proxy<Service>(options, handle_);
+    }
+
+private:
+    /* Nobody reads the inbox, so it drops the replies to tells, and never holds up their senders. */
+    node(const detail::shared_node &handle, bool is_owner)
+        : port(handle), inbox(handle, {sizeof(troupe_inbox_options_t), nullptr, 1, 0}),
+          handle_(handle), is_owner_(is_owner)
+    {
+    }
+
+    static detail::shared_node start(const troupe_node_options_t &options, duration timeout)
+    {
+        troupe_node_t *made = nullptr;
+        check(troupe_node_create(&options, &made));
+        auto handle = detail::share(made, troupe_node_destroy);
+        check(troupe_node_start(made));
+        check(timeout.count() > 0 ? troupe_node_wait_up(made, detail::ms(timeout)) : TROUPE_OK);
+        return handle;
+    }
+
+    static detail::shared_node start(std::initializer_list<setting> settings, duration timeout)
+    {
+        troupe_config_t *config = nullptr;
+        check(troupe_config_create(&config));
+        const auto owner = detail::share(config, troupe_config_destroy);
+        for (const auto &[key, value] : settings) {
+            if (auto err = troupe_config_set(config, TROUPE_CONFIG_FLAG, std::string(key).c_str(),
+                                             std::string(value).c_str())) {
+                detail::fail(err, troupe_config_errors(config));
+            }
+        }
+        if (auto err = troupe_config_check(config)) {
+            detail::fail(err, troupe_config_errors(config));
+        }
+        return start(*troupe_config_node_options(config), timeout);
+    }
+
+    template <class Recipe, class Owner = detail::arguments_owner>
+    void keep_arguments(Recipe &recipe, troupe_ref_t user)
+    {
+        if constexpr (!Recipe::is_bytes) {
+            const detail::arguments_id id = recipe.owner.release();
+            if (const auto thrown = detail::attempt([&] { spawn<Owner>(user, id); })) {
+                kill(ref<>(user));
+                id.cancel();
+                std::rethrow_exception(thrown);
+            }
+        }
+    }
+
+    detail::shared_node handle_;
+    bool is_owner_;
+};
+
+/* troupe_main: flags, a log, signals and rejoining. Calls `setup(node &)` for each new node, and returns the exit code.
+ * The reference is valid for the call. */
+template <class F> int run(int argc, char **argv, F setup)
+{
+    const auto call = [](troupe_node_t *raw, troupe_config_t *, void *user) {
+        return detail::guard(raw, [&] {
+            node borrowed(raw);
+            (*static_cast<F *>(user))(borrowed);
+        });
+    };
+    return troupe_main(argc, argv, call, &setup);
+}
+
+} // namespace troupe
+
+#endif

@@ -1,0 +1,138 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Calling the services of a contract, with the rules of <troupe/call.h>. Since 0.3. */
+
+#ifndef TROUPE_CPP_PROXY_HPP
+#define TROUPE_CPP_PROXY_HPP
+
+#include <troupe/cpp/scoped.hpp>
+
+namespace troupe
+{
+
+/* An error that the contract declares. A servant throws it, and the caller catches it. */
+template <class E> class raised : public error
+{
+public:
+    explicit raised(E given)
+        : error(TROUPE_ERAISED, detail::message_of<E>::name), data(std::move(given))
+    {
+    }
+    E data;
+};
+
+namespace detail
+{
+
+inline constexpr troupe_call_options_t call_defaults = TROUPE_CALL_OPTIONS_INIT;
+
+template <class M> using call_reply = typename method_of<M>::reply;
+
+template <class S, uint32_t form, class M>
+troupe_request_t make_request(troupe_proxy_t *proxy, const M &method,
+                              const troupe_call_options_t &options, to_c &convert)
+{
+    static_assert(std::is_same_v<typename method_of<M>::service, S>,
+                  "troupe: the service has no such method");
+    static_assert(method_of<M>::form == form,
+                  "troupe: use send if one-way, stream for a stream, or else call");
+    troupe_request_t request{proxy, &service_of<S>::table->methods[method_of<M>::index], nullptr,
+                             &options};
+    if constexpr (!std::is_empty_v<M>) {
+        request.message = convert.view(method.request);
+    }
+    return request;
+}
+
+template <class E> void throw_if_raised(const troupe_result_t &result)
+{
+    if (result.error == TROUPE_ERAISED && result.raised == message_of<E>::layout->error_number) {
+        throw raised<E>(result.reply != nullptr ? own<E>(result.reply) : E());
+    }
+}
+
+template <class M> call_reply<M> read_result(const troupe_result_t &result)
+{
+    if (result.error != TROUPE_OK) {
+        [&]<class... Es>(list<Es...>) {
+            (throw_if_raised<Es>(result), ...);
+        }(typename method_of<M>::errors());
+        fail(result.error, result.text);
+    }
+    if constexpr (!std::is_void_v<call_reply<M>>) {
+        return own<call_reply<M>>(result.reply);
+    }
+}
+
+struct thread_call : pinned {
+    to_c convert;
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_t *slot = nullptr;
+    ~thread_call()
+    {
+        troupe_result_free(&result);
+        troupe_slot_cancel(&slot);
+    }
+};
+
+} // namespace detail
+
+/* Copies share one C proxy, and may go to any thread or actor of the node. An actor calls with context::call. */
+template <class Service> class proxy
+{
+public:
+    /* Without a node, the address must be an endpoint's. See also node::connect. */
+    explicit proxy(troupe_proxy_options_t options, const detail::shared_node &node = {})
+    {
+        troupe_proxy_t *made = nullptr;
+        options.service = detail::service_of<Service>::table;
+        check(troupe_proxy_open(node.get(), &options, &made));
+        raw_ = detail::share(made, troupe_proxy_close, node);
+    }
+    troupe_proxy_t *raw() const { return raw_.get(); }
+    void wait(duration timeout) const { check(troupe_proxy_wait(raw(), detail::ms(timeout))); }
+
+    template <class M>
+    detail::call_reply<M> call(const M &method,
+                               const troupe_call_options_t &options = detail::call_defaults) const
+    {
+        detail::thread_call state;
+        const auto request =
+            detail::make_request<Service, 0>(raw(), method, options, state.convert);
+        state.result.error = troupe_proxy_call(&request, &state.result);
+        return detail::read_result<M>(state.result);
+    }
+
+    /* Calls a one-way method, also from an actor. */
+    template <class M>
+    void send(const M &method, const troupe_call_options_t &options = detail::call_defaults) const
+    {
+        detail::to_c convert;
+        const auto request =
+            detail::make_request<Service, TROUPE_METHOD_ONEWAY>(raw(), method, options, convert);
+        check(troupe_proxy_send(&request));
+    }
+
+    /* Calls `each(reply)` until the stream ends. `timeout` is for each reply. An exception cancels the stream. */
+    template <class M, class F>
+    void stream(const M &method, duration timeout, F each,
+                const troupe_call_options_t &options = detail::call_defaults) const
+    {
+        detail::thread_call state;
+        const auto request = detail::make_request<Service, TROUPE_METHOD_STREAM>(
+            raw(), method, options, state.convert);
+        check(troupe_proxy_begin(&request, &state.slot));
+        while ((state.result.error = troupe_slot_next(state.slot, detail::ms(timeout),
+                                                      &state.result)) != TROUPE_EEND) {
+            each(detail::read_result<M>(state.result));
+        }
+    }
+
+private:
+    std::shared_ptr<troupe_proxy_t> raw_;
+};
+
+} // namespace troupe
+
+#endif

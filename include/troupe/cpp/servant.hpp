@@ -1,0 +1,120 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The C functions that pass the calls of a service to the handlers of a class. Since 0.3. */
+
+#ifndef TROUPE_CPP_SERVANT_HPP
+#define TROUPE_CPP_SERVANT_HPP
+
+#include <troupe/cpp/spawn.hpp>
+
+namespace troupe::detail
+{
+
+/* Here and below, `call` is null if a deferred call has ended. */
+template <class R> void reply_call(troupe_call_t *call, const R &reply)
+{
+    if (call != nullptr) {
+        check(troupe_call_reply(call, to_c().view(reply)));
+    }
+}
+
+/* Answers with the exception if the method declares it, and rethrows it otherwise. */
+inline void raise_call(troupe_call_t *, const std::exception_ptr &thrown, list<>)
+{
+    std::rethrow_exception(thrown);
+}
+
+template <class E, class... Es>
+void raise_call(troupe_call_t *call, const std::exception_ptr &thrown, list<E, Es...>)
+{
+    std::optional<E> data;
+    try {
+        raise_call(call, thrown, list<Es...>());
+    } catch (const raised<E> &caught) {
+        data.emplace(caught.data);
+    }
+    if (data && call != nullptr) {
+        check(troupe_call_raise(call, message_of<E>::layout, to_c().view(*data)));
+    }
+}
+
+template <class A, class M> task<> await_method(instance<A> &it, M method, troupe_due_t due)
+{
+    const auto call = [&] { return due.id != 0 ? troupe_call_due(it.self.raw(), due) : nullptr; };
+    std::exception_ptr thrown;
+    try {
+        if constexpr (std::is_void_v<call_reply<M>>) {
+            co_await it.actor.on(it.self, std::move(method));
+            check(call() != nullptr ? troupe_call_reply(call(), nullptr) : TROUPE_OK);
+        } else {
+            const auto reply = co_await it.actor.on(it.self, std::move(method));
+            reply_call(call(), reply);
+        }
+    } catch (...) {
+        thrown = std::current_exception();
+    }
+    if (thrown) {
+        raise_call(call(), thrown, typename method_of<M>::errors());
+    }
+}
+
+template <class A, class M>
+void run_method(instance<A> &it, [[maybe_unused]] troupe_call_t *call,
+                [[maybe_unused]] const void *request, [[maybe_unused]] troupe_due_t &due)
+{
+    expect_handler<A, M, call_reply<M>>();
+    M method{};
+    if constexpr (!std::is_empty_v<M>) {
+        method.request = own<decltype(method.request)>(request);
+    }
+    if constexpr (answers<A, M, task<call_reply<M>>>) {
+        if (method_of<M>::form != TROUPE_METHOD_ONEWAY) {
+            check(troupe_call_defer(call, &due));
+        }
+        it.begin(await_method(it, std::move(method), due), troupe_ref_none(), due);
+    } else if constexpr (answers<A, M, void>) {
+        it.actor.on(it.self, std::move(method));
+    } else if constexpr (answers<A, M, call_reply<M>>) {
+        reply_call(call, it.actor.on(it.self, std::move(method)));
+    }
+}
+
+template <class A, class M>
+troupe_err_t serve_method(troupe_actor_t *self, void *state, troupe_call_t *call,
+                          const void *request) noexcept
+{
+    troupe_due_t due{};
+    auto thrown = attempt([&] {
+        if constexpr (method_of<M>::form == TROUPE_METHOD_STREAM) {
+            static_assert(!handles<A, M>, "troupe: serve streams with <troupe/service.h>");
+            throw refusal(TROUPE_EMETHOD, "a C++ servant serves no streams");
+        } else {
+            run_method<A, M>(instance<A>::at(state), call, request, due);
+        }
+    });
+    if (thrown) {
+        call = due.id != 0 ? troupe_call_due(self, due) : call;
+        thrown = attempt([&] { raise_call(call, thrown, typename method_of<M>::errors()); });
+    }
+    if (!thrown) {
+        return TROUPE_OK;
+    }
+    const failure failed(thrown);
+    fail_call(call, failed.code, failed.text);
+    if (failed.is_refusal) {
+        return TROUPE_OK;
+    }
+    /* Only a fault takes a servant to its supervisor. */
+    return failed.log(troupe_actor_node(self)) >= TROUPE_ENOMEM ? failed.code : TROUPE_EINTERNAL;
+}
+
+template <class A, class... Ms> const troupe_method_fn *method_table(list<Ms...>)
+{
+    static constexpr troupe_method_fn functions[] = {serve_method<A, Ms>..., nullptr};
+    return functions;
+}
+
+} // namespace troupe::detail
+
+#endif
