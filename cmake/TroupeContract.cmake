@@ -3,26 +3,31 @@
 
 # Contracts in a build, in this tree and in projects that find an installed Troupe:
 #
-#     troupe_contract(TARGET CONTRACT... [IMPORT FOLDER...])
+#     troupe_contract(TARGET CONTRACT... [CPP] [IMPORT FOLDER...])
 #
 # generates C for each contract (a path from the current folder), builds it into the target, and lets the
 # target and those that link it include the headers: "bank.troupe.h" for bank.troupe,
 # "api/bank.troupe.h" for api/bank.troupe. IMPORT names folders in which imports are looked for, besides
 # that of the contract. An imported contract is listed, too, here or for a target that this one links.
 # Changes of imported files are noticed (with make from CMake 3.20 on).
+# CPP also generates "bank.troupe.hpp", and asks for C++20.
 
 function(troupe_contract target)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "IMPORT")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "CPP" "" "IMPORT")
     if(NOT CMAKE_C_COMPILER)
         message(FATAL_ERROR "troupe_contract generates C: add it to the LANGUAGES of the project")
     endif()
     if(NOT TARGET troupe::troupec)
         message(FATAL_ERROR "troupe_contract needs troupec, which needs flex 2.6 and bison 3.8 to build")
     endif()
-    set(folders "")
+    set(flags "")
+    if(arg_CPP)
+        set(flags --cpp)
+        target_compile_features(${target} PUBLIC cxx_std_20)
+    endif()
     foreach(folder IN LISTS arg_IMPORT)
         get_filename_component(folder "${folder}" ABSOLUTE)
-        list(APPEND folders --import "${folder}")
+        list(APPEND flags --import "${folder}")
     endforeach()
     # A folder for each target: two may have contracts of one name.
     set(top "${CMAKE_CURRENT_BINARY_DIR}/contracts/${target}")
@@ -35,17 +40,21 @@ function(troupe_contract target)
         endif()
         set(out "${top}/${below}")
         file(MAKE_DIRECTORY "${out}")
+        set(outputs "${out}/${name}.h" "${out}/${name}.c")
+        if(arg_CPP)
+            list(APPEND outputs "${out}/${name}.hpp")
+        endif()
         set(depfile "")
         if(CMAKE_GENERATOR MATCHES "Ninja" OR NOT CMAKE_VERSION VERSION_LESS 3.20)
             set(depfile DEPFILE "${out}/${name}.d")
         endif()
         add_custom_command(
-            OUTPUT "${out}/${name}.h" "${out}/${name}.c"
-            COMMAND troupe::troupec c --out "${out}" --depfile "${out}/${name}.d" ${folders} "${path}"
+            OUTPUT ${outputs}
+            COMMAND troupe::troupec c --out "${out}" --depfile "${out}/${name}.d" ${flags} "${path}"
             DEPENDS "${path}" troupe::troupec ${depfile}
             COMMENT "Compiling contract ${contract}"
             VERBATIM)
-        target_sources(${target} PRIVATE "${out}/${name}.h" "${out}/${name}.c")
+        target_sources(${target} PRIVATE ${outputs})
     endforeach()
     target_include_directories(${target} PUBLIC "$<BUILD_INTERFACE:${top}>")
 endfunction()

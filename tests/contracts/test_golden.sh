@@ -10,11 +10,11 @@
 
 cd "$(dirname "$0")" || exit 1
 for contract in *.troupe; do
-    run 0 "${TROUPEC:?}" c --out "$WORK" "$contract"
+    run 0 "${TROUPEC:?}" c --cpp --out "$WORK" "$contract"
     run 0 "$TROUPEC" json "$contract"
     cp "$WORK/out" "$WORK/$contract.json"
     run 0 "$TROUPEC" fmt --check "$contract"
-    for file in "$contract.h" "$contract.c" "$contract.json"; do
+    for file in "$contract.h" "$contract.hpp" "$contract.c" "$contract.json"; do
         [ "${1:-}" = --renew ] && cp "$WORK/$file" golden/
         CHECKS=$((CHECKS + 1))
         diff -u "golden/$file" "$WORK/$file" | head -n 40

@@ -75,6 +75,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         fuzz_format(&session, session.contracts, &json);
         trc_generate_header(&session, session.contracts, &code);
         trc_generate_source(&session, session.contracts, &code);
+        trc_generate_cpp(&session, session.contracts, &code);
     } else {
         FILE *nowhere = fopen("/dev/null", "we");
         fuzz_require(nowhere != NULL);

@@ -26,6 +26,9 @@ void trc_check_sizes(trc_session_t *session, trc_contract_t *contract);
 /* The generated code has no name twice, and none that a system header defines. */
 void trc_check_generated(trc_session_t *session, const trc_contract_t *contract);
 
+/* Whether C, C++ or a standard header has another use for the name. */
+bool trc_name_is_keyword(const char *name);
+
 /* Finds what a path names; NULL, with an error, when there is none. */
 trc_declaration_t *trc_resolve(trc_session_t *session, const trc_contract_t *contract,
                                trc_path_t *path, const char *what);

@@ -92,17 +92,25 @@ static void names_check_spelling(trc_session_t *session, const trc_name_t *name)
     }
 }
 
+bool trc_name_is_keyword(const char *name)
+{
+    for (size_t i = 0; i < TRP_ARRAY_LEN(names_taken); i++) {
+        if (strcmp(names_taken[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Fields and methods become members of structs. */
 static void names_check_member(trc_session_t *session, const trc_name_t *name)
 {
     names_check_spelling(session, name);
-    for (size_t i = 0; i < TRP_ARRAY_LEN(names_taken); i++) {
-        if (strcmp(names_taken[i], name->text) == 0) {
-            trc_report_error(&session->report, name->place,
-                             "`%s` means something in C or C++, whose code could not use it",
-                             name->text);
-            trc_report_hint(&session->report, "take another name, such as `%s_value`", name->text);
-        }
+    if (trc_name_is_keyword(name->text)) {
+        trc_report_error(&session->report, name->place,
+                         "`%s` means something in C or C++, whose code could not use it",
+                         name->text);
+        trc_report_hint(&session->report, "take another name, such as `%s_value`", name->text);
     }
 }
 

@@ -29,6 +29,7 @@ typedef struct trc_arguments {
     const char *out;     /* --out; NULL: not given. */
     const char *depfile; /* --depfile */
     bool is_check;       /* --check */
+    bool is_cpp;         /* --cpp */
 } trc_arguments_t;
 
 typedef struct trc_command {

@@ -51,10 +51,27 @@ static bool command_c_generate(trc_session_t *session, const trc_contract_t *con
     return is_good;
 }
 
-/* For make and ninja: the source depends on all files that were read. Spaces in names are escaped. */
-static void command_c_depend(const trc_session_t *session, const char *base, trc_out_t *depfile)
+static bool command_c_generate_cpp(trc_session_t *session, const trc_contract_t *contract,
+                                   const char *base)
 {
-    trc_out_format(depfile, "%s.h %s.c:", base, base);
+    trc_out_t header;
+    trc_out_init(&header);
+    trc_generate_cpp(session, contract, &header);
+    bool is_good =
+        command_c_save(session, &header, trc_arena_format(&session->arena, "%s.hpp", base));
+    trc_out_fini(&header);
+    return is_good;
+}
+
+/* For make and ninja: the source depends on all files that were read. Spaces in names are escaped. */
+static void command_c_depend(const trc_session_t *session, const char *base, bool is_cpp,
+                             trc_out_t *depfile)
+{
+    trc_out_format(depfile, "%s.h %s.c", base, base);
+    if (is_cpp) {
+        trc_out_format(depfile, " %s.hpp", base);
+    }
+    trc_out_put(depfile, ":");
     for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
         trc_out_put(depfile, " \\\n  ");
         const char *path = at->identity != NULL ? at->identity : at->source->path;
@@ -74,8 +91,9 @@ static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *p
     const trc_contract_t *contract = trc_load_file(&session, path);
     if (contract != NULL) {
         const char *base = command_c_base(&session, arguments, contract);
-        if (command_c_generate(&session, contract, base)) {
-            command_c_depend(&session, base, depfile);
+        if (command_c_generate(&session, contract, base) &&
+            (!arguments->is_cpp || command_c_generate_cpp(&session, contract, base))) {
+            command_c_depend(&session, base, arguments->is_cpp, depfile);
         }
     }
     return trc_command_end(&session, TRC_EXIT_OK);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The generator of C: for bank.troupe the files bank.troupe.h and bank.troupe.c.
+/* The generator of C: for bank.troupe the files bank.troupe.h and bank.troupe.c, and for C++ bank.troupe.hpp.
  *
  * Thread rule: works on its session. */
 
@@ -20,6 +20,11 @@ typedef struct trc_generator {
 /* Writes the header and the source to their outputs. The same contract gives the same bytes. */
 void trc_generate_header(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out);
 void trc_generate_source(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out);
+/* Comes after trc_generate_header. */
+void trc_generate_cpp(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out);
+
+/* A field's default as a C expression. */
+const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *field);
 
 /* The first lines of a generated file. They also keep formatters away from it. */
 void trc_generate_begin(const trc_generator_t *generator);

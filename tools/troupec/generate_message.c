@@ -123,7 +123,7 @@ static const char *message_text(trp_arena_t *arena, const trc_constant_t *preset
     return text;
 }
 
-static const char *message_preset(trc_generator_t *generator, const trc_member_t *field)
+const char *trc_generate_preset(trc_generator_t *generator, const trc_member_t *field)
 {
     trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
@@ -156,7 +156,7 @@ static size_t message_values(trc_generator_t *generator, const trc_member_t *fie
 {
     const trc_type_t *type = field->type;
     if (type->form == TRC_FORM_PLAIN) {
-        ret_values[0] = field->preset != NULL ? message_preset(generator, field)
+        ret_values[0] = field->preset != NULL ? trc_generate_preset(generator, field)
                                               : message_blank(generator, type);
         return 1;
     }

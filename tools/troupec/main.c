@@ -14,9 +14,10 @@
 #include "command.h"
 
 static const trc_command_t main_commands[] = {
-    {"c", "[--out DIR] [--import DIR] [--depfile FILE] CONTRACT...",
-     "writes CONTRACT.h and CONTRACT.c beside the contract, or into DIR", "out import depfile ", 1,
-     TRC_ARGUMENTS_MAX, trc_command_c},
+    {"c", "[--cpp] [--out DIR] [--import DIR] [--depfile FILE] CONTRACT...",
+     "writes CONTRACT.h and CONTRACT.c beside the contract, or into DIR;\n"
+     "           with --cpp also CONTRACT.hpp, for C++20",
+     "cpp out import depfile ", 1, TRC_ARGUMENTS_MAX, trc_command_c},
     {"check", "[--import DIR] CONTRACT [NEW]",
      "says whether the contract is right; with NEW, whether programs with either version\n"
      "           work together, so that one can be rolled over to the other",
@@ -88,6 +89,10 @@ static bool main_take_flag(const trc_command_t *command, char **argv, int *at,
         arguments->is_check = true;
         return true;
     }
+    if (strcmp(flag, "cpp") == 0 && strstr(command->flags, "cpp ") != NULL) {
+        arguments->is_cpp = true;
+        return true;
+    }
     const char **value = main_find_value(command, flag, arguments);
     if (value == NULL || argv[*at + 1] == NULL) {
         (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
@@ -137,7 +142,8 @@ int main(int argc, char **argv)
         (void)printf("troupec %s\n", troupe_version_text());
         return TRC_EXIT_OK;
     }
-    const trc_command_t *command = main_find(argv[1]);
+    arguments.is_cpp = strcmp(argv[1], "--cpp") == 0; /* Short for `c --cpp`. */
+    const trc_command_t *command = main_find(arguments.is_cpp ? "c" : argv[1]);
     if (command == NULL || !main_read(command, argv + 2, &arguments)) {
         return TRC_EXIT_USAGE;
     }

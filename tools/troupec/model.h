@@ -138,7 +138,8 @@ struct trc_declaration {
     uint32_t nesting_below; /* Levels of messages by value in it. */
     uint32_t nesting;       /* The same and itself; 0: not known yet. */
     bool is_visited;
-    bool is_written; /* To the generated header. */
+    bool is_written;  /* To the generated header. */
+    bool is_complete; /* Its C++ struct holds no message that comes later. */
     /* What it is at run time, by trc_layout_make. */
     troupe_layout_t *layout;
     troupe_layout_enum_t *choices;
