@@ -65,6 +65,8 @@ def read_figures(path):
 def command_words(program: str, command: str) -> list[str]:
     """What to run for a command of the table. `peers` and `nats` are scripts, whose programs lie beside the benchmark."""
     first, *rest = command.split()
+    if first == "cpp":
+        return [f"{program}-cpp", *rest]
     folder = {"peers": "topics", "nats": "nats"}.get(first)
     if folder is None:
         return [program, first, *rest]

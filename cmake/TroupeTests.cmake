@@ -57,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)

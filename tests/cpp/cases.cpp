@@ -1,0 +1,512 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* <troupe/troupe.hpp> on real nodes. The cases share few classes, because each one takes long to compile. */
+
+#include <troupe/troupe.hpp>
+
+#include <unistd.h>
+
+#include "bank.troupe.hpp"
+#include "expect.hpp"
+
+using namespace std::chrono_literals;
+using std::string;
+using troupe::context;
+using troupe::task;
+
+namespace
+{
+
+constexpr auto patience = 20s;
+
+#define EVENTUALLY(condition)                                                                      \
+    for (int tries = 0; !(condition); tries++, usleep(1000)) {                                     \
+        expect(tries < 20000, __FILE__, __LINE__, #condition);                                     \
+    }
+
+struct Number {
+    static constexpr auto name = "test.number";
+    using reply = Number;
+    double value;
+};
+struct Tick {
+    static constexpr auto name = "test.tick";
+};
+struct Padded {
+    static constexpr auto name = "test.padded";
+    char first;
+    double second;
+};
+struct Pointer {
+    static constexpr auto name = "test.pointer";
+    const char *text;
+};
+static_assert(!troupe::detail::sendable<Padded> && !troupe::detail::sendable<Pointer> &&
+              !troupe::detail::sendable<int>);
+
+using Talks = troupe::takes<string(string)>;
+using Peer = troupe::ref<Talks>;
+using Token = std::shared_ptr<int>;
+static_assert(!std::is_convertible_v<Peer, troupe::ref<troupe::takes<Tick>>>);
+
+/* Writes to a member of the actor when its coroutine or callback is destroyed. */
+struct Local {
+    Token &token;
+    ~Local() { ++*token; }
+};
+
+std::atomic<uint64_t> acknowledged; /* The last subscription's tag, or else its actor. */
+
+/* Does what a text says. Its peer is the test's inbox, so the test decides when an ask ends. */
+struct Puppet {
+    using protocol = troupe::takes<string(string), Number, Tick, bank::entry(bank::account)>;
+    Peer peer;
+    Token token;
+    troupe::proxy<bank::teller> teller;
+    troupe::kind<Talks> nowhere;
+    string notes{};
+    troupe::timer timer{};
+    troupe::subscription news{};
+
+    void start(context &self)
+    {
+        news = self.subscribe("news");
+        if (!peer) {
+            throw std::logic_error("no peer");
+        }
+    }
+    void subscribed(context &self, const troupe_pubsub_ack_t &ack)
+    {
+        acknowledged = ack.tag != 0 ? ack.tag : self.ref_of(this).raw().id;
+    }
+    void signal(context &, const troupe_signal_t &) { notes += "signal "; }
+    troupe_directive_t supervise(const troupe_failure_t &) const { return TROUPE_RESUME; }
+    void stop(context &, troupe_err_t) const
+    {
+        if (notes == "bad stop") {
+            throw 1;
+        }
+    }
+    void on(context &self, Tick) { self.tell(peer, "tick " + self.topic()); }
+    bank::entry on(context &, const bank::account &account) { return account.history.at(0); }
+    troupe::later on(context &self, Number number)
+    {
+        self.ask(peer, "callback", 1h)
+            .then([this, &self, number, asker = self.sender(), kept = token](auto answer) {
+                notes += "callback ";
+                answer ? self.reply(asker, number) : self.fail(asker, answer.code());
+            });
+        return {};
+    }
+    task<string> inner(context &self, bool waits)
+    {
+        const Local local{token};
+        if (waits) {
+            co_return co_await self.ask(peer, "inner", 1h);
+        }
+        co_return "";
+    }
+    task<string> on(context &self, const string &order)
+    {
+        const Local local{token};
+        string next = order;
+        if (order == "ask") {
+            next = co_await self.ask(peer, order, 1h);
+        } else if (order == "nested") {
+            next = co_await inner(self, true);
+        } else if (order == "request") {
+            next = co_await self.request<string>("help", order, 1h);
+        } else if (order == "entity") {
+            self.tell(peer, order);
+            next = co_await self.ask(nowhere["key"], order, 1h);
+        } else if (order == "call") {
+            const bank::teller::open open{{.id = 1}};
+            next = (co_await self.call(teller, open)).owner;
+        } else if (order == "both") {
+            auto first = self.ask(peer, "first", 1h);
+            auto second = self.ask(peer, "second", 1h);
+            next = co_await first;
+            next += co_await second;
+            EXPECT_ERROR(TROUPE_EINVAL, co_await second);
+        } else if (order == "itself") {
+            next = co_await self.ask(self.ref_of(this), order, 10ms);
+        }
+        for (int i = 0; order == "loop" && i < 100000; i++) {
+            co_await inner(self, false);
+        }
+        act(self, next);
+        co_return order == "notes" || next == "notes" ? notes : next;
+    }
+    void act(context &self, const string &order)
+    {
+        if (order == "throw") {
+            throw std::runtime_error("thrown");
+        } else if (order == "refuse") {
+            throw troupe::refusal(TROUPE_EPERM);
+        } else if (order == "note" || order == "bad stop") {
+            notes += order;
+        } else if (order == "timers") {
+            const troupe::timer cancelled = self.after(0ms, "note");
+            timer = self.every(1ms, "note");
+            timer = self.after(5ms, Tick{});
+        } else if (order == "again") {
+            news = self.subscribe("news");
+        } else if (order == "switch") {
+            news = self.subscribe_pattern("sport.*", {.tag = 1});
+        } else if (order == "publish") {
+            self.publish("help", order);
+        } else if (order == "child") {
+            self.tell(self.spawn<Puppet>(peer, token, teller, nowhere), Tick{});
+        }
+    }
+};
+
+struct Teller {
+    using service = bank::teller;
+    Peer peer;
+    int64_t sum = 0;
+
+    task<bank::account> on(context &self, service::open call)
+    {
+        if (call.request.id == 1) {
+            call.request.owner = co_await self.ask(peer, "owner", 1h);
+        }
+        if (call.request.owner == "poor") {
+            throw troupe::raised(bank::no_funds{5});
+        }
+        if (call.request.owner == "throw") {
+            throw std::runtime_error("thrown");
+        }
+        call.request.last.amount = sum;
+        co_return std::move(call.request);
+    }
+    void on(context &self, service::ping1) { self.tell(peer, "ping"); }
+    task<> on(context &, service::ping2) { co_return; }
+    void on(context &, const service::note &call)
+    {
+        if (call.request.amount < 0) {
+            throw troupe::raised(bank::not_allowed{});
+        }
+        sum += call.request.amount;
+    }
+};
+
+#if !defined(__clang__) && __GNUC__ < 13
+template <class M>
+concept can_ask = requires(context &self, troupe::ref<Puppet::protocol> to)
+{
+    self.ask(to, std::declval<M>(), 1s);
+};
+template <class M>
+concept can_call = requires(context &self, troupe::proxy<bank::teller> to)
+{
+    self.call(to, std::declval<M>());
+};
+static_assert(can_ask<bank::account &> && !can_ask<bank::account> && can_ask<string>);
+static_assert(can_call<bank::teller::ping2> && !can_call<bank::teller::open>);
+#endif
+
+struct Stage {
+    Token token = std::make_shared<int>();
+    troupe::node node{{"node.bind", "127.0.0.1:0"}};
+    troupe::inbox inbox = node.open_inbox();
+    Peer peer = inbox.accept<string(string)>();
+    troupe::ref<> servant = serve();
+    troupe::proxy<bank::teller> teller = node.connect<bank::teller>();
+    troupe::ref<Puppet::protocol> puppet = spawn(peer);
+
+    troupe::ref<> serve()
+    {
+        troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
+        options.permit = [](void *, troupe_text_t, const char *) { return true; };
+        return node.serve_with<Teller>(options, peer);
+    }
+    troupe::ref<Puppet::protocol> spawn(Peer with)
+    {
+        teller.wait(patience);
+        acknowledged = 0;
+        const auto made = node.spawn<Puppet>(with, token, teller, node.open_kind<Talks>("nowhere"));
+        EVENTUALLY(acknowledged == made.raw().id);
+        return made;
+    }
+    string ask(const string &order) { return node.ask(puppet, order, patience); }
+    string next() { return inbox.receive(patience).as<string>(); }
+    troupe::ref<> asker() { return inbox.receive(patience).sender(); }
+
+    /* Asks the puppet without waiting, and gives the puppet's own asker. `outcome` cannot be a timeout. */
+    troupe::port port = node.open_port();
+    troupe::inbox answers = node.open_inbox();
+    troupe::ref<> suspend(const string &order)
+    {
+        troupe::check(troupe_port_request(port.raw(), answers.raw(), "news", nullptr,
+                                          troupe::detail::text_type, order.data(), order.size(),
+                                          3600000));
+        const auto asked = inbox.receive(patience);
+        expect(bool(asked), __FILE__, __LINE__, asked ? "" : (order + ": " + outcome()).c_str());
+        return asked.sender();
+    }
+    string outcome()
+    {
+        const auto letter = answers.receive(patience);
+        troupe_err_t err = TROUPE_OK;
+        EXPECT(letter && troupe_letter_answer(letter.raw(), nullptr, &err));
+        return err == TROUPE_OK ? letter.as<string>() : troupe_err_name(err);
+    }
+    uint64_t dropped()
+    {
+        troupe_stats_t stats{};
+        stats.size = sizeof(stats);
+        troupe::check(troupe_node_stats(node.raw(), 20000, &stats));
+        return stats.user.dropped[TROUPE_DROP_NO_ACTOR];
+    }
+};
+
+void an_exception_restarts_and_a_refusal_does_not(Stage &s)
+{
+    s.ask("note");
+    EXPECT_ERROR(TROUPE_EPERM, s.ask("refuse"));
+    s.inbox.reply(s.suspend("ask"), "refuse");
+    EXPECT(s.outcome() == "TROUPE_EPERM" && s.ask("notes") == "note");
+    EXPECT_ERROR(TROUPE_EFAILED, s.ask("throw"));
+    EXPECT(s.ask("notes").empty());
+    s.ask("bad stop");
+    s.inbox.reply(s.suspend("nested"), "throw");
+    EXPECT(s.outcome() == "TROUPE_EFAILED" && s.ask("notes").empty());
+    EXPECT_ERROR(TROUPE_EFAILED, s.node.ask(s.puppet, bank::account{}, patience));
+}
+
+void co_await_gives_the_reply_or_throws(Stage &s)
+{
+    s.inbox.subscribe("help");
+    for (const char *order : {"ask", "nested", "request", "call"}) {
+        s.inbox.reply(s.suspend(order), "fine");
+        EXPECT(s.outcome() == "fine");
+        s.inbox.fail(s.suspend(order), TROUPE_EBUSY);
+        EXPECT(s.outcome() == "TROUPE_EBUSY");
+    }
+    s.inbox.reply(s.suspend("ask"), Tick{});
+    EXPECT(s.outcome() == "TROUPE_ETYPE");
+    const auto first = s.suspend("both");
+    s.inbox.reply(s.asker(), "2");
+    s.inbox.reply(first, "1");
+    EXPECT(s.outcome() == "12" && s.ask("loop") == "loop");
+    EXPECT_ERROR(TROUPE_ETIMEOUT, s.ask("itself"));
+}
+
+void nothing_changes_an_actor_while_it_awaits(Stage &s)
+{
+    s.ask("child");
+    const Peer child(s.asker().raw());
+    s.node.ask(child, "switch", patience);
+    EVENTUALLY(acknowledged == 1);
+    s.inbox.tell(s.puppet, Number{1.5});
+    const auto callback = s.asker();
+    const auto handler = s.suspend("ask");
+    const long owners = s.token.use_count();
+    s.node.kill(child);
+    EVENTUALLY(s.token.use_count() == owners - 2); /* The parent has freed the arguments. */
+    s.inbox.tell(s.puppet, "note");
+    s.inbox.reply(callback, "");
+    s.inbox.reply(handler, "notes");
+    EXPECT(s.outcome().empty() && s.inbox.receive(patience).as<Number>().value == 1.5);
+    EXPECT(s.next() == "note" && s.ask("notes") == "signal callback note");
+}
+
+void a_stop_in_each_suspended_state_frees_all(Stage &s)
+{
+    s.inbox.subscribe("help");
+    for (const string order : {"ask", "nested", "request", "call", "entity", "both"}) {
+        s.inbox.tell(s.puppet, Number{1});
+        s.inbox.tell(s.puppet, Number{2});
+        const auto postponed = s.asker();
+        const auto open = s.asker();
+        const auto handler = s.suspend(order);
+        EXPECT(order != "both" || s.next() == "second");
+        s.inbox.reply(postponed, "");
+        s.node.kill(s.puppet);
+        EXPECT(s.outcome() == "TROUPE_ESTOPPED");
+        EVENTUALLY(s.token.use_count() == 1);
+        EXPECT(std::exchange(*s.token, 0) == (order == "nested" ? 2 : 1));
+        s.inbox.reply(open, "late");
+        s.inbox.reply(handler, "late");
+        s.puppet = s.spawn(s.peer);
+    }
+    s.suspend("call");
+    s.node.kill(s.servant);
+    EXPECT(s.outcome() == "TROUPE_ESTOPPED");
+    s.suspend("nested");
+    s.node.stop(0ms);
+}
+
+void a_restart_frees_open_asks_and_a_resume_keeps_the_state(Stage &s)
+{
+    s.inbox.tell(s.puppet, Number{1});
+    const auto open = s.asker();
+    EXPECT_ERROR(TROUPE_EFAILED, s.ask("throw"));
+    s.ask("child");
+    s.puppet = decltype(s.puppet)(s.asker().raw());
+    s.inbox.reply(open, "late");
+    s.ask("note");
+    EXPECT_ERROR(TROUPE_ETIMEOUT, s.ask("itself"));
+    EXPECT(s.ask("notes") == "note");
+    EXPECT_ERROR(TROUPE_EFAILED, s.spawn(Peer()));
+}
+
+void timers_and_subscriptions_end_with_their_variables(Stage &s)
+{
+    s.ask("timers");
+    EXPECT(s.next() == "tick " && s.ask("notes").empty());
+    s.ask("again");
+    s.node.publish("news", Tick{});
+    EXPECT(s.next() == "tick news");
+    s.ask("switch");
+    EVENTUALLY(acknowledged == 1);
+    s.node.publish("news", Tick{});
+    s.node.publish("sport.chess", Tick{}, TROUPE_PUBLISH_OPTIONS_INIT);
+    EXPECT(s.next() == "tick sport.chess");
+    {
+        const troupe::subscription help = s.inbox.subscribe_pattern("*");
+        s.ask("publish");
+        EXPECT(s.inbox.receive(patience).topic() == "help");
+    }
+    EXPECT_ERROR(TROUPE_ENOSUBSCRIBER, s.node.request("help", Number{1}, patience));
+    EXPECT(!s.inbox.receive(-1ms));
+    const troupe::subscription outlives_inbox = s.node.open_inbox().subscribe("news");
+}
+
+void a_poison_comes_after_the_tells_of_its_port(Stage &s)
+{
+    for (int round = 0; round < 2; round++) {
+        for (int i = 0; i < 200; i++) {
+            s.port.tell(s.puppet, "");
+        }
+        s.port.poison(s.puppet);
+        EVENTUALLY(s.token.use_count() == 1);
+        EXPECT(std::exchange(*s.token, 0) == 200);
+        s.puppet = s.spawn(s.peer);
+    }
+    for (int i = 0; i < 10; i++) {
+        s.node.tell(s.puppet, "note");
+    } /* Nobody reads the replies. */
+    EXPECT(s.ask("notes").size() == 40);
+}
+
+void a_foreign_message_is_refused_or_counted(Stage &s)
+{
+    const troupe::ref<troupe::takes<Tick(bank::entry), troupe::bytes(troupe::bytes)>> wrong(
+        s.puppet.raw());
+    s.ask("note");
+    EXPECT_ERROR(TROUPE_ETYPE, s.node.ask(wrong, bank::entry{}, patience));
+    s.port.tell(wrong, bank::entry{});
+    EVENTUALLY(s.dropped() == 1);
+    troupe_type_t type{};
+    troupe_letter_t *none = nullptr;
+    troupe::check(troupe_type_find(s.node.raw(), "bank.account", &type));
+    EXPECT(troupe_inbox_ask(s.inbox.raw(), wrong.raw(), type, "\xc1", 1, 20000, &none) ==
+           TROUPE_EBODY);
+    EXPECT(s.node.ask(wrong, troupe::bytes(3), patience).size() == 3 && s.ask("notes") == "note");
+    EXPECT_ERROR(TROUPE_EBODY, s.node.tell(wrong, bank::entry{.text = string(101, 'x')}));
+    EXPECT_ERROR(TROUPE_EINVAL, s.node.ask(s.puppet, "", 9999h));
+    EXPECT_ERROR(TROUPE_ECONFIG, troupe::node({{"node.bnid", "x"}}));
+}
+
+void a_servant_replies_raises_and_restarts(Stage &s)
+{
+    using teller = bank::teller;
+    s.teller.call(teller::note{{.amount = 7}});
+    s.teller.call(teller::ping2{});
+    s.teller.send(teller::ping1{});
+    EXPECT(s.next() == "ping");
+    EXPECT_ERROR(TROUPE_ERAISED, s.teller.call(teller::note{{.amount = -1}}));
+    try {
+        s.teller.call(teller::open{{.owner = "poor"}});
+        EXPECT(false);
+    } catch (const troupe::raised<bank::no_funds> &raised) {
+        EXPECT(raised.data.missing == 5);
+    }
+    s.inbox.reply(s.suspend("call"), "poor");
+    EXPECT(s.outcome() == "TROUPE_ERAISED" && s.teller.call(teller::open{}).last.amount == 7);
+    EXPECT_ERROR(TROUPE_EFAILED, s.teller.call(teller::open{{.owner = "throw"}}));
+    EXPECT(s.teller.call(teller::open{}).last.amount == 0);
+}
+
+void a_thread_reads_the_stream_of_a_c_servant(Stage &s)
+{
+    static bank_teller_methods_t methods{};
+    methods.quotes = [](troupe_actor_t *, void *, troupe_call_t *call, const bank_query_t *) {
+        const market_quote_t quote = {TROUPE_TEXT("A"), 1, 2, MARKET_PLACE_FRANKFURT};
+        EXPECT(troupe_call_reply(call, &quote) == TROUPE_OK);
+        EXPECT(troupe_call_reply(call, &quote) == TROUPE_OK);
+        return troupe_call_end(call);
+    };
+    string symbols;
+    const auto add = [&](const market::quote &quote) { symbols += quote.symbol; };
+    EXPECT_ERROR(TROUPE_EMETHOD, s.teller.stream(bank::teller::quotes{}, patience, add));
+    troupe::node other;
+    const troupe_servant_t servant = bank_teller_servant(&methods, nullptr);
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    troupe::check(troupe_serve(other.raw(), &servant, nullptr, &options.servant));
+    s.teller = other.connect<bank::teller>(options); /* This proxy outlives its node. */
+    s.teller.stream(bank::teller::quotes{}, patience, add);
+    EXPECT(symbols == "AA");
+}
+
+/* The other node has the contract's message as a C object, and other type numbers. */
+void messages_cross_to_a_c_actor_and_back(Stage &s)
+{
+    static troupe_behavior_t echo{};
+    echo.size = sizeof(echo);
+    echo.name = "echo";
+    echo.receive = [](troupe_actor_t *self, void *, const troupe_message_t *message) {
+        bank_account_t account = *static_cast<const bank_account_t *>(message->body);
+        account.id = account.limits[0].key.size + account.parent->id;
+        return bank_account_tell(self, message->sender, message->type, &account);
+    };
+    troupe::node other{{"node.bind", "127.0.0.1:0"}, {"cluster.seeds", s.node.address()}};
+    troupe_type_t type{};
+    troupe_ref_t made{};
+    troupe::check(bank_account_type(other.raw(), &type));
+    troupe::check(troupe_node_spawn(other.raw(), &echo, nullptr, &made));
+    const troupe::ref<troupe::takes<bank::account(bank::account)>> remote(made);
+    bank::account account{.note = string(999, 'n'), .parent = bank::account{.id = 4}};
+    account.limits["day"] = 9;
+    account.history.resize(2);
+    const auto back = s.node.ask(remote, account, patience);
+    EXPECT(back.id == 7 && back.note == account.note && back.limits.at("day") == 9);
+    EXPECT(back.history.at(1).text == "none" && !back.parent->parent && !back.parent->note);
+    EXPECT_ERROR(TROUPE_EEXIST, other.tell(remote, account));
+    other.tell(s.puppet, Tick{});
+    EXPECT(s.next() == "tick ");
+}
+
+void run(const char *name, void (*body)(Stage &))
+{
+    std::fprintf(stderr, "%s\n", name);
+    std::weak_ptr<int> token;
+    {
+        Stage stage;
+        token = stage.token;
+        body(stage);
+    }
+    EXPECT(token.expired());
+}
+
+} // namespace
+
+#define RUN(name) run(#name, name)
+
+int main()
+{
+    RUN(an_exception_restarts_and_a_refusal_does_not);
+    RUN(co_await_gives_the_reply_or_throws);
+    RUN(nothing_changes_an_actor_while_it_awaits);
+    RUN(a_stop_in_each_suspended_state_frees_all);
+    RUN(a_restart_frees_open_asks_and_a_resume_keeps_the_state);
+    RUN(timers_and_subscriptions_end_with_their_variables);
+    RUN(a_poison_comes_after_the_tells_of_its_port);
+    RUN(a_foreign_message_is_refused_or_counted);
+    RUN(a_servant_replies_raises_and_restarts);
+    RUN(a_thread_reads_the_stream_of_a_c_servant);
+    RUN(messages_cross_to_a_c_actor_and_back);
+}

@@ -1,0 +1,129 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# <troupe/troupe.hpp>, the output of `troupec --cpp`, and the C++ of the documents. C++ compiles slowly, so the quick
+# run uses one compiler, and AddressSanitizer only for cases.cpp. The full run uses gcc and clang, sanitizes all,
+# and adds an optimized build, structs.cpp and all of wrong.cpp.
+
+# shellcheck source=/dev/null
+. "$(dirname "$0")/../cli/common.sh"
+
+readonly source=${TROUPE_SOURCE_DIR:?} build=${TROUPE_BUILD_DIR:?} full=${TROUPE_TEST_FULL:-}
+readonly here=$source/tests/cpp built_with=${TROUPE_TEST_SANITIZER:-}
+readonly sanitize=("-fsanitize=address${full:+,undefined}" -fno-sanitize-recover=all)
+readonly language=(-std=c++20 -I. "-I$source/include")
+read -ra dependencies < <(pkg-config --libs "$build/troupe-sim.pc" | sed 's/-ltroupe-sim//')
+library=("-L$build" -ltroupe "-Wl,-rpath,$build" "${dependencies[@]}")
+! grep -qs '^TROUPE_COVERAGE:BOOL=ON' "$build/CMakeCache.txt" || library+=(--coverage)
+cd "$WORK" || exit 1
+
+extract() {
+    sed -n "/<!-- $1: begin/,/<!-- $1: end/{/^<!--/d;/^\`\`\`/d;p}" "$source/README.md" "$source"/docs/{cpp,tutorial}.md
+}
+
+prepare() {
+    local name
+    extract stock.troupe >stock.troupe
+    run 0 "${TROUPEC:?}" --cpp --out . stock.troupe "$here/time.troupe" "$source"/tests/contracts/*.troupe
+    run 0 cc -c "-I$source/include" ./*.troupe.c
+    [ "$(extract first.cpp | wc -l)" -le 12 ] || fail "the first program has more than 12 lines"
+    for name in shop.cpp counter.cpp worker.cpp guide.inc readme.inc; do
+        extract "$name" | sed '/^int main/,$d'
+    done >documents.inc
+    # One executable holds the five programs, and runs the one that it is named after.
+    {
+        printf '#include <%s>\n' troupe/troupe.hpp cstdio map
+        for name in first shop counter worker client; do
+            ln -s programs "$name"
+            echo "namespace $name {"
+            extract "$name.cpp" | sed '/^#include/d; s/^int main()/int main(int, char **)/; $s/^}$/return 0; }/'
+            echo "}"
+        done
+        echo 'int main(int argc, char **argv) {'
+        for name in first shop counter worker client; do
+            echo "if (strcmp(argv[0], \"./$name\") == 0) return $name::main(argc, argv);"
+        done
+        echo 'return 99; }'
+    } >programs.cpp
+}
+
+# compile SOURCE COMPILER OPTION...
+compile() {
+    local program
+    program=$(basename "$1" .cpp)
+    rm -f "$program"
+    run 0 "$2" "${language[@]}" -Wall -Wextra -Wpedantic -Wshadow -Wconversion ${TROUPE_TEST_WERROR:+-Werror} \
+        "$1" ./*.troupe.o -o "$program" "${@:3}"
+    [ -x "$program" ]
+}
+
+# Each of the following takes COMPILER OPTION...
+cases_pass() {
+    compile "$here/cases.cpp" "$@" "${library[@]}" && run 0 ./cases
+}
+
+structs_round_trip() {
+    compile "$here/structs.cpp" "$@" "${library[@]}" && run 0 ./structs
+}
+
+actors_run_in_the_test_kit() {
+    compile "$here/simulated.cpp" "$@" "$build/libtroupe-sim.a" "${dependencies[@]}" && run 0 ./simulated
+}
+
+# start_worker NAME OPTION...: sets `worker` and `address`.
+start_worker() {
+    ./worker --node.bind=127.0.0.1:0 "--admin.socket=$WORK/$1.sock" --log.level=error "${@:2}" &
+    worker=$!
+    NODES+=("$worker")
+    run 0 "$TROUPE" ping --up --timeout 20000 --socket "$WORK/$1.sock"
+    address=$("$TROUPE" info --socket "$WORK/$1.sock" | sed -n 's/^address *//p')
+}
+
+programs_do_what_the_documents_say() {
+    compile programs.cpp "$@" "${library[@]}" || return
+    run 0 ./shop && has OUT 750
+    run 0 ./counter && has OUT 'word 1 is "hello"'
+    run 1 ./client "" cat.png && has ERR "nobody is subscribed"
+    start_worker one
+    local founder=$worker
+    run 0 ./first "$address" && has OUT hello
+    start_worker two "--cluster.seeds=$address"
+    run 0 ./client "$address" cat.png dog.png && has OUT "dog.png done at"
+    kill "$founder" && ended 0 "$founder"
+    run 0 ./client "$address" fox.png && has OUT "fox.png done at $address"
+    kill "$worker" && ended 0 "$worker"
+}
+
+mistakes_get_short_errors() {
+    local number text
+    while read -r number text; do
+        run 1 "$1" "${language[@]}" -fsyntax-only "-DMISTAKE=$number" "$here/wrong.cpp"
+        has ERR "$text"
+        [ "$(wc -l <err)" -lt 20 ] || fail "$1 has $(wc -l <err) lines for mistake $number: $(cat err)"
+        [ -n "$full" ] || break
+    done < <(sed -n 's|.*MISTAKE == \([0-9]*\) */\* \(.*\) \*/|\1 \2|p' "$here/wrong.cpp")
+}
+
+prepare
+if [ -n "$built_with" ]; then # The library decides on the compiler and the sanitizers.
+    compiler=c++
+    ! grep -q '^CMAKE_C_COMPILER:.*clang' "$build/CMakeCache.txt" || compiler=clang++
+    cases_pass "$compiler" "-fsanitize=$built_with"
+elif [ -z "$full" ]; then
+    cases_pass c++ "${sanitize[@]}"
+    programs_do_what_the_documents_say c++
+    actors_run_in_the_test_kit c++
+    mistakes_get_short_errors c++
+else
+    for compiler in g++ clang++; do
+        is_installed "$compiler" "the C++ header under $compiler" || continue
+        cases_pass "$compiler" "${sanitize[@]}"
+        structs_round_trip "$compiler" "${sanitize[@]}"
+        programs_do_what_the_documents_say "$compiler" "${sanitize[@]}"
+        actors_run_in_the_test_kit "$compiler" "${sanitize[@]}"
+        actors_run_in_the_test_kit "$compiler" -O2
+        mistakes_get_short_errors "$compiler"
+    done
+fi
+finish

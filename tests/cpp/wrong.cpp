@@ -1,0 +1,43 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Mistakes that must not compile. Each comment is part of the error message. */
+
+#include <troupe/troupe.hpp>
+
+struct Ping {
+    static constexpr auto name = "ping";
+};
+struct Quiz {
+    static constexpr auto name = "quiz";
+    using reply = Ping;
+};
+struct Padded {
+    static constexpr auto name = "padded";
+    char first;
+    int second;
+};
+struct Deaf {
+    using protocol = troupe::takes<Ping>;
+};
+struct Mute {
+    using protocol = troupe::takes<Quiz>;
+    void on(troupe::context &, Quiz);
+};
+
+void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protocol> to)
+{
+#if MISTAKE == 1 /* does not take this message */
+    node.ask(to, Quiz{}, troupe::duration(1));
+#elif MISTAKE == 2 /* does not take this message */
+    self.tell(to, "text");
+#elif MISTAKE == 3 /* has no reply */
+    auto reply = self.ask(to, Ping{}, troupe::duration(1));
+#elif MISTAKE == 4 /* no padding */
+    node.publish("topic", Padded{});
+#elif MISTAKE == 5 /* the actor lacks on */
+    node.spawn<Deaf>();
+#elif MISTAKE == 6 /* must return the reply */
+    node.spawn<Mute>();
+#endif
+}
