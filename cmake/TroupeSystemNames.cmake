@@ -35,6 +35,11 @@ function(troupe_system_names headers_file folder)
     list(TRANSFORM names REPLACE "^.* " "")
     troupe_system_table("${folder}/system_names.inc" "${names}")
 
+    # Functions and tags of any length, which a C++ namespace collides with.
+    string(REGEX MATCHALL "(struct|union|enum) [a-z][a-z0-9_]*|[ *][a-z][a-z0-9_]* \\(" globals "${text}")
+    list(TRANSFORM globals REPLACE "^[a-z]*[ *]([a-z0-9_]+).*$" "\\1")
+    troupe_system_table("${folder}/system_globals.inc" "${globals}")
+
     # Lower-case macros without parameters, unless they expand to one identifier.
     string(REGEX MATCHALL "#define [a-z][a-z0-9_]* [^\n]*" macros "${text}")
     list(FILTER macros EXCLUDE REGEX "^#define [^ ]+ [A-Za-z_][A-Za-z0-9_]* *$")

@@ -25,7 +25,7 @@ static const char *cpp_namespace(trc_generator_t *generator, const trc_contract_
 {
     const char *name = contract->name.text;
     return cpp_name(generator, name,
-                    trc_system_has_name(name) || strcmp(name, "std") == 0 ||
+                    trc_system_breaks_namespace(name) || strcmp(name, "std") == 0 ||
                         strcmp(name, "main") == 0 || strcmp(name, "troupe") == 0);
 }
 

@@ -9,9 +9,12 @@
 
 #include "base/attr.h"
 
-/* Both tables are sorted, and begin with "" so that they are never empty. */
+/* The tables are sorted, and begin with "" so that they are never empty. */
 static const char *const system_names[] = {
 #include "system_names.inc"
+};
+static const char *const system_globals[] = {
+#include "system_globals.inc"
 };
 static const char *const system_member_macros[] = {
 #include "system_member_macros.inc"
@@ -26,6 +29,12 @@ bool trc_system_has_name(const char *name)
 {
     return bsearch(name, system_names, TRP_ARRAY_LEN(system_names), sizeof(system_names[0]),
                    system_compare) != NULL;
+}
+
+bool trc_system_breaks_namespace(const char *name)
+{
+    return trc_system_has_name(name) || bsearch(name, system_globals, TRP_ARRAY_LEN(system_globals),
+                                                sizeof(system_globals[0]), system_compare) != NULL;
 }
 
 bool trc_system_breaks_member(const char *name)
