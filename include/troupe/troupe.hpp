@@ -12,7 +12,22 @@
 #if __cplusplus < 202002L
 #error "<troupe/troupe.hpp> needs C++20: compile with -std=c++20"
 #else
+/* Each part comes after those that it needs, so that a compiler's errors list no chain of includes. */
+/* clang-format off */
+#include <troupe/cpp/error.hpp>
+#include <troupe/cpp/contract.hpp>
+#include <troupe/cpp/message.hpp>
+#include <troupe/cpp/ref.hpp>
+#include <troupe/cpp/task.hpp>
+#include <troupe/cpp/scoped.hpp>
+#include <troupe/cpp/proxy.hpp>
+#include <troupe/cpp/context.hpp>
+#include <troupe/cpp/instance.hpp>
+#include <troupe/cpp/spawn.hpp>
+#include <troupe/cpp/servant.hpp>
+#include <troupe/cpp/inbox.hpp>
 #include <troupe/cpp/node.hpp>
+/* clang-format on */
 #endif
 
 #endif

@@ -35,7 +35,7 @@ FOREIGN = [
     (r"uthash\.h", r"src/base/table\.h"),
     (r"libfyaml\.h", r"src/node/"),
     (r"cjson/", r"src/node/|src/net/protocol/|tools/|bench/|tests/|examples/"),
-    (r"troupe/troupe\.h", r"examples/|tests/|tools/|bench/|README"),
+    (r"troupe/troupe\.h", r"examples/|tests/|tools/|bench/|include/troupe/cpp/|README"),
 ]
 
 FUNCTION_LINES_MAX = 70
@@ -153,6 +153,8 @@ def check_tags(errors: list[str]) -> None:
     """A struct, union or enum tag has one meaning, so that a search or a debugger finds the right type."""
     places: dict[str, list[str]] = {}
     for path in files("include", "src"):
+        if path.suffix == ".hpp":
+            continue  # Its types are in a namespace.
         for tag in re.findall(r"\b(?:struct|union|enum) (\w+) \{", strip(path.read_text())):
             places.setdefault(tag, []).append(str(path))
     errors += [f"{tag} is defined more than once: {' '.join(paths)}" for tag, paths in places.items() if len(paths) > 1]

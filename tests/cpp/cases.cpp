@@ -496,7 +496,7 @@ void run(const char *name, void (*body)(Stage &))
 
 #define RUN(name) run(#name, name)
 
-int main()
+int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
 {
     RUN(an_exception_restarts_and_a_refusal_does_not);
     RUN(co_await_gives_the_reply_or_throws);

@@ -24,6 +24,7 @@ extract() {
 
 prepare() {
     local name
+    # shellcheck disable=SC2094 # The argument names a mark.
     extract stock.troupe >stock.troupe
     run 0 "${TROUPEC:?}" --cpp --out . stock.troupe "$here/time.troupe" "$source"/tests/contracts/*.troupe
     run 0 cc -c "-I$source/include" ./*.troupe.c

@@ -16,6 +16,7 @@ namespace detail
 {
 template <class A> struct instance;
 template <class A, class... Args> class recipe;
+template <class A, class... Es> void expect_handlers(takes<Es...>);
 template <class M>
 concept owning = std::is_aggregate_v<M> && !std::is_trivially_destructible_v<M>;
 } // namespace detail
@@ -47,6 +48,7 @@ public:
     template <class A, class... Args>
     ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options, Args... args)
     {
+        detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(&options, std::move(args)...);
         troupe_ref_t child{};
         check(troupe_spawn(raw(), recipe.behavior(), &recipe.options, &child));

@@ -45,14 +45,17 @@ concept dense = std::bool_constant < has_only_values<M>()
 > ::value;
 template <class M>
 concept plain = named<M> && std::is_trivially_copyable_v<M> &&(std::is_empty_v<M> || dense<M>);
-template <class M>
-concept sendable = predefined<M> || generated<M> || plain<M>;
+template <class M> constexpr bool sendable = predefined<M> || generated<M> || plain<M>;
 
 template <class M> constexpr size_t fixed_size = plain<M> && !std::is_empty_v<M> ? sizeof(M) : 0;
 
-template <class M> constexpr const char *name_of()
+template <class M> void expect_message()
 {
     static_assert(sendable<M>, "troupe: a message needs a name, and no padding or pointers");
+}
+
+template <class M> constexpr const char *name_of()
+{
     if constexpr (generated<M>) {
         return message_of<M>::name;
     } else if constexpr (plain<M>) {
@@ -67,6 +70,7 @@ template <class M> constexpr const char *name_of()
 template <class M> [[gnu::noinline]] troupe_type_t register_type(troupe_node_t *node)
 {
     static_assert(std::endian::native == std::endian::little || !plain<M>);
+    expect_message<M>();
     static std::atomic<uint16_t> last; /* Relaxed: only a guess. */
     troupe_type_t type{last.load(std::memory_order_relaxed)};
     const char *name = troupe_type_name(node, type);
@@ -158,6 +162,7 @@ public:
 
     template <class M> auto encode(const M &message)
     {
+        expect_message<stored<M>>();
         using borrowed = encoded<std::string_view>;
         const troupe_type_t type = get<stored<M>>();
         if constexpr (generated<M>) {

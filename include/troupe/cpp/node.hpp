@@ -76,6 +76,7 @@ public:
     template <class A, class... Args>
     ref<detail::protocol_t<A>> spawn_with(const troupe_spawn_options_t &options, Args... args)
     {
+        detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(&options, std::move(args)...);
         troupe_ref_t made{};
         check(troupe_node_spawn(raw(), recipe.behavior(), &recipe.options, &made));
@@ -95,6 +96,7 @@ public:
     template <class A, class... Args>
     kind<detail::protocol_t<A>> offer_with(troupe_kind_options_t options, Args... args)
     {
+        detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
         detail::instance<A>::describe(raw(), options);
         options.behavior = recipe.behavior(options);
@@ -121,6 +123,7 @@ public:
     ref<detail::protocol_t<A>> serve_with(troupe_serve_options_t options, Args... args)
     {
         using service = detail::service_of<typename A::service>;
+        detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
         troupe_kind_options_t keyed = TROUPE_KIND_OPTIONS_INIT;
         if (options.kind != nullptr) {

@@ -13,10 +13,11 @@ namespace troupe::detail
 
 template <class A, class M, class R> void expect_handler()
 {
-    static_assert(handles<A, M>, "troupe: the actor lacks on(troupe::context &, M)");
-    static_assert(!handles<A, M> || answers<A, M, R> || answers<A, M, task<R>> ||
-                      (answers<A, M, later> && std::is_void_v<typename method_of<M>::service>),
-                  "troupe: the handler must return the reply R, or a task of it");
+    constexpr bool exists = handles<A, M>; /* Asserting a concept gives long errors. */
+    static_assert(exists, "troupe: the actor lacks on(troupe::context &, M)");
+    constexpr bool fits = answers<A, M, R> || answers<A, M, task<R>> ||
+                          (answers<A, M, later> && std::is_void_v<typename method_of<M>::service>);
+    static_assert(!exists || fits, "troupe: the handler must return the reply R, or a task of it");
 }
 
 template <class A, class... Es> void expect_handlers(takes<Es...>)
@@ -68,7 +69,6 @@ public:
     explicit recipe(const troupe_spawn_options_t *given, Args... args)
         : make_(make_factory<A>(std::move(args)...))
     {
-        expect_handlers<A>(protocol_t<A>());
         options = given != nullptr ? *given : options;
         if constexpr (is_bytes) {
             options.args = &make_;
