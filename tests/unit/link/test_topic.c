@@ -3,6 +3,7 @@
 
 /* Publishes across a link: names that become numbers, routes, tokens, order with tells. */
 
+#include "actor/api/actor.h"
 #include "actor/scheduler/dispatcher.h"
 #include "scene.h"
 
@@ -97,12 +98,13 @@ static void room_unwanted(void *context, trp_dispatcher_t *d, const trp_link_top
     atomic_fetch_add(&room->unwanted, 1);
 }
 
-static uint64_t room_direct(void *context, trp_dispatcher_t *d, uint32_t topic)
+static troupe_actor_t *room_direct(void *context, trp_dispatcher_t *d, uint32_t topic)
 {
     topic_room_t *room = context;
     CHECK_EQ_U64(topic, 700);
     CHECK_EQ_U64(d->index, 1);
-    return atomic_load(&room->subscriber);
+    const uint64_t id = atomic_load(&room->subscriber);
+    return id != 0 ? trp_cell_find(d, id) : NULL;
 }
 
 /* What the sending actor publishes. */
