@@ -43,7 +43,7 @@ static inline void hash_load_tail(const uint8_t *data, size_t size, uint64_t *re
     }
 }
 
-uint64_t trp_hash_bytes(const void *data, size_t size, uint64_t seed)
+uint64_t trp_hash_stable(const void *data, size_t size, uint64_t seed)
 {
     TRP_ASSERT_DEBUG(data != NULL || size == 0);
     const uint8_t *at = data;

@@ -13,7 +13,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-uint64_t trp_hash_bytes(const void *data, size_t size, uint64_t seed);
+/* For shards and tags, which are stored or sent: its values never change. Some inputs of different sizes, such as "1000"
+ * and "10000", collide under every seed. */
+uint64_t trp_hash_stable(const void *data, size_t size, uint64_t seed);
+
+/* For everything else. Each size has its own seed, so inputs collide only by chance. */
+static inline uint64_t trp_hash_bytes(const void *data, size_t size, uint64_t seed)
+{
+    return trp_hash_stable(data, size, seed + size * UINT64_C(0x9e3779b97f4a7c15));
+}
 
 /* Spreads a number over all 64 bits; a bijection. Not keyed. */
 static inline uint64_t trp_hash_u64(uint64_t x)

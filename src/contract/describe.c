@@ -324,5 +324,5 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
 
 uint64_t troupe_description_hash(const void *description, size_t size)
 {
-    return trp_hash_bytes(description, size, 0);
+    return trp_hash_stable(description, size, 0);
 }

@@ -18,7 +18,7 @@
 
 _Static_assert(1u << TRP_SHARD_BITS == TROUPE_KIND_SHARDS, "a shard is the top of a hash");
 
-/* `hash` is trp_hash_bytes of a key that is not empty, with the seed 0. Its lowest bit does not matter. */
+/* `hash` is trp_hash_stable of a key that is not empty, with the seed 0. Its lowest bit does not matter. */
 static inline uint32_t trp_shard_of_hash(uint64_t hash)
 {
     return (uint32_t)(hash >> (64u - TRP_SHARD_BITS));
@@ -27,7 +27,7 @@ static inline uint32_t trp_shard_of_hash(uint64_t hash)
 /* The empty key has shard 0, which is a singleton's only one. */
 static inline uint32_t trp_shard_of_key(troupe_text_t key)
 {
-    return key.size == 0 ? 0 : trp_shard_of_hash(trp_hash_bytes(key.data, key.size, 0));
+    return key.size == 0 ? 0 : trp_shard_of_hash(trp_hash_stable(key.data, key.size, 0));
 }
 
 /* The node with the highest rank wants the shard (rendezvous hashing). Never 0. */
@@ -39,7 +39,7 @@ static inline uint64_t trp_shard_rank(uint32_t shard, uint64_t node)
 /* The id of a kind, which is also that of its shard 0 in the store. */
 static inline uint64_t trp_shard_first_id(const void *name, size_t size)
 {
-    return trp_hash_bytes(name, size, 0) >> (TRP_SHARD_BITS + 2u) << TRP_SHARD_BITS;
+    return trp_hash_stable(name, size, 0) >> (TRP_SHARD_BITS + 2u) << TRP_SHARD_BITS;
 }
 
 typedef struct trp_shard_set {

@@ -9,7 +9,7 @@
 
 static uint64_t requests_hash(const trp_nats_requests_t *requests, trp_view_t reply)
 {
-    return trp_nats_key(reply, requests->seed) | 1;
+    return trp_hash_bytes(reply.data, reply.size, requests->seed) | 1;
 }
 
 void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed)

@@ -42,12 +42,6 @@ typedef struct trp_nats_requests {
     uint32_t size;
 } trp_nats_requests_t;
 
-/* A number that stands for a text. Each size has its own seed, since with one seed "1000" and "10000" hash alike. */
-static inline uint64_t trp_nats_key(trp_view_t text, uint64_t seed)
-{
-    return trp_hash_bytes(text.data, text.size, seed + trp_hash_u64(text.size));
-}
-
 void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed);
 void trp_nats_requests_fini(trp_nats_requests_t *requests);
 /* NULL: no memory. */

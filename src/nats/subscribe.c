@@ -42,7 +42,7 @@ static subscription_t *subscribe_find(const trp_nats_client_t *client, uint64_t 
 
 static uint64_t subscribe_sid_key(const trp_nats_client_t *client, trp_view_t sid)
 {
-    return trp_nats_key(sid, client->nats->seed) | SUBSCRIBE_SID_BIT;
+    return trp_hash_bytes(sid.data, sid.size, client->nats->seed) | SUBSCRIBE_SID_BIT;
 }
 
 /* ---- subscribing ----------------------------------------------------------------------------- */

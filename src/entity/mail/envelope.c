@@ -59,7 +59,7 @@ trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_
 static uint64_t envelope_tag(const trp_type_t *type)
 {
     uint64_t version = type->layout != NULL ? 0 : type->version;
-    return trp_hash_bytes(type->name, strlen(type->name), version) | 1u;
+    return trp_hash_stable(type->name, strlen(type->name), version) | 1u;
 }
 
 /* Adds the types that were registered since the last call, as far as there is memory. */

@@ -97,7 +97,7 @@ static inline bool trp_error_is_loss(troupe_err_t error)
 /* What a key is to all functions here; not 0. */
 static inline uint64_t trp_key_hash(const void *key, size_t size)
 {
-    return trp_hash_bytes(key, size, 0) | 1u;
+    return trp_hash_stable(key, size, 0) | 1u;
 }
 
 /* How high a servant ranks for a key: the highest gets its calls (rendezvous hashing: Thaler and Ravishankar, 1998).

@@ -97,6 +97,18 @@ static void names_in_a_row_hardly_collide(void)
     free(hashes);
 }
 
+/* Ids of durable entries, timers and addresses are told apart by their hashes alone. */
+static void a_number_and_its_tenfold_do_not_collide(void)
+{
+    for (unsigned i = 1; i < 20000; i++) {
+        char text[32];
+        const size_t len = (size_t)snprintf(text, sizeof(text), "%u0000000000000000", i);
+        for (size_t size = 1; size < len; size++) {
+            REQUIRE(trp_hash_bytes(text, size, 5) != trp_hash_bytes(text, size + 1, 5));
+        }
+    }
+}
+
 /* Were one factor of a product free of the seed, these inputs would all collide. */
 static void inputs_against_known_constants_do_not_collide(void)
 {
@@ -120,9 +132,9 @@ static void inputs_against_known_constants_do_not_collide(void)
 /* Recorded: nodes of different machines compare hashes. */
 static void the_values_are_the_same_everywhere(void)
 {
-    CHECK_EQ_U64(trp_hash_bytes("", 0, 0), UINT64_C(0xc31df9f51b91bc36));
-    CHECK_EQ_U64(trp_hash_bytes("topic", 5, 1), UINT64_C(0xb57662d0bc46901d));
-    CHECK_EQ_U64(trp_hash_bytes("a name of more than sixteen bytes", 33, 2),
+    CHECK_EQ_U64(trp_hash_stable("", 0, 0), UINT64_C(0xc31df9f51b91bc36));
+    CHECK_EQ_U64(trp_hash_stable("topic", 5, 1), UINT64_C(0xb57662d0bc46901d));
+    CHECK_EQ_U64(trp_hash_stable("a name of more than sixteen bytes", 33, 2),
                  UINT64_C(0x8edcfc62d5acda13));
     CHECK_EQ_U64(trp_hash_u64(1), UINT64_C(0x8c785fc1cc2f970c));
 }
@@ -140,6 +152,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(size_seed_and_every_byte_count),
     CHECK_CASE(the_place_of_the_bytes_does_not_count),
     CHECK_CASE(names_in_a_row_hardly_collide),
+    CHECK_CASE(a_number_and_its_tenfold_do_not_collide),
     CHECK_CASE(inputs_against_known_constants_do_not_collide),
     CHECK_CASE(the_values_are_the_same_everywhere),
     CHECK_CASE(numbers_are_spread),
