@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The libraries that Troupe stands on; docs/dependencies.md says why each. scripts/bootstrap installs
+# The libraries that Troupe stands on; docs/internals/dependencies.md says why each. scripts/bootstrap installs
 # their packages.
 
 find_package(PkgConfig REQUIRED)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Alert rules for Prometheus. They expect the scrape job to be called "troupe". docs/operations.md says what to do.
+# Alert rules for Prometheus. They expect the scrape job to be called "troupe". docs/operate/monitoring.md says what to do.
 groups:
   - name: troupe
     rules:

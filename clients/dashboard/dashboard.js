@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Shows cluster.json (docs/operations.md) once a second. Every name enters the page as a text node.
+// Shows cluster.json (docs/operate/monitoring.md) once a second. Every name enters the page as a text node.
 
 /**
  * @typedef {Record<string, any>} Row

@@ -7,7 +7,7 @@
  * it. `cluster.name` is the key `name` under `cluster` in a file, TROUPE_CLUSTER_NAME in the
  * environment, --cluster.name=... on the command line. A stronger source wins whatever the order of
  * loading: defaults < file < environment < flags. All errors of a source are gathered, each a line
- * "origin: key: what is wrong; what to do". docs/configuration.md has all of it.
+ * "origin: key: what is wrong; what to do". docs/reference/options.md has all of it.
  *
  * Thread rule: a configuration belongs to one thread at a time. Since 0.1. */
 

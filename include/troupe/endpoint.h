@@ -10,7 +10,7 @@
  *     err = troupe_endpoint_open(node, &options, &endpoint);
  *
  * Clients open a proxy (<troupe/call.h>) to "troupe+tcp://host:7000" or "troupe+tls://...", and
- * need no node. docs/wire-rpc.md specifies the protocol. Any client that may connect can list the
+ * need no node. docs/reference/wire/rpc.md specifies the protocol. Any client that may connect can list the
  * services and read their contracts.
  *
  * The listener's limits and `calls_max` apply to each client. A request or reply above

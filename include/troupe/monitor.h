@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The HTTP monitor: /alive, /ready, /metrics and a dashboard, at the node's `monitor_address`. A program can add its
- * own checks to /ready and its own metrics to /metrics. docs/operations.md describes the rest.
+ * own checks to /ready and its own metrics to /metrics. docs/operate/monitoring.md describes the rest.
  *
  * Thread rule: any thread, before or after the node's start. The callbacks run on the monitor's thread, one at a time,
  * until the node has stopped. They must not block, and their `user` must live that long. Since 0.2. */

@@ -18,7 +18,7 @@
  * in one process; they share nothing. A node installs no signal handler, never exits, prints nothing
  * (give it a log sink) and raises no SIGPIPE; only an assertion that fails, which is a fault of the
  * library's own, writes to standard error and aborts. Every option is described in
- * docs/configuration.md, under the name of its key in configuration files. Since 0.1. */
+ * docs/reference/options.md, under the name of its key in configuration files. Since 0.1. */
 
 #ifndef TROUPE_NODE_H
 #define TROUPE_NODE_H
@@ -48,7 +48,7 @@ TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
 /* Stops in order: ends the sessions of clients, withdraws the node's subscriptions, finishes accepted work, stops /user,
- * leaves the cluster, and joins the threads (docs/embedding.md). Accepted work is mail, offloads, holds, stashes, open
+ * leaves the cluster, and joins the threads (docs/guide/threads.md). Accepted work is mail, offloads, holds, stashes, open
  * asks, inbox queues and declared work. After that work, the sends of threads fail with ESTOPPED. What a `stop`
  * callback sends still reaches other nodes.
  *

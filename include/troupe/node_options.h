@@ -135,7 +135,7 @@ typedef struct troupe_node_options {
     uint32_t endpoint_calls_max;
     uint32_t endpoint_idle_ms;
     /* How services are called by proxies without settings of their own, each "name=address" or "name.setting=value":
-     * docs/configuration.md, Services. */
+     * docs/reference/options.md, Services. */
     troupe_string_list_t service_addresses;
     uint32_t service_dispatch_timeout_ms; /* For proxies that set none. */
     const char *endpoint_crl_file;        /* Certificates that those authorities have revoked. */
@@ -174,7 +174,7 @@ typedef struct troupe_node_options {
     bool strict_founding; /* Only an operator overrules the memory of a lost split. Since 0.3. */
     uint8_t cluster_reserved[7];
 
-    const char *nats_address; /* The listener for NATS clients (docs/nats.md). Since 0.3. */
+    const char *nats_address; /* The listener for NATS clients (docs/guide/nats.md). Since 0.3. */
     const char *nats_advertise;
     const char *nats_websocket_address;
     const char *nats_websocket_advertise;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The store: where durable entities and durable topics keep their data (docs/store.md).
+/* The store: where durable entities and durable topics keep their data (docs/operate/store.md).
  *
  * Most programs only set the option `store.url`, and the node loads the engine that the URL names. This header is for
  * those who link an engine themselves, or write one. tests/store has the conformance suite.

@@ -14,7 +14,7 @@
  *
  * Link the test with troupe::sim instead of troupe::troupe. That library is the same code, but its
  * threads, clocks, network, name service and files are simulated. Time passes while the test waits,
- * in a function of this header or in any blocking function of Troupe. See docs/testing.md.
+ * in a function of this header or in any blocking function of Troupe. See docs/guide/testing.md.
  *
  * Nodes are numbered from 0. Node 0 has the host name "node0" and the address 10.0.0.1:7000. A
  * function that is given NULL or the number of no node returns TROUPE_EINVAL. If memory runs out,
@@ -181,7 +181,7 @@ TROUPE_API troupe_err_t troupe_sim_store_restore(troupe_sim_t *sim);
 
 /* ---- random plans of faults ------------------------------------------------------------------ */
 
-/* A plan is a text with up to 32 faults, such as "crash@9000+500:2/=0 delay@4200+15000:0/12=40". docs/testing.md
+/* A plan is a text with up to 32 faults, such as "crash@9000+500:2/=0 delay@4200+15000:0/12=40". docs/guide/testing.md
  * explains it. Since 0.3. */
 #define TROUPE_SIM_PLAN_SIZE 2048u
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Typed actors for C++20, on the public C API. docs/cpp.md is the guide.
+/* Typed actors for C++20, on the public C API. docs/guide/cpp.md is the guide.
  *
  * A failed call throws troupe::error. Thread rules are those of the C functions, and `raw()` gives the C handle for
  * whatever is not wrapped. Include this header, not its parts. Since 0.3. */

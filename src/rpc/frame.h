@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bytes of requests and answers, the same on all ways (docs/wire-rpc.md specifies them for others).
+/* The bytes of requests and answers, the same on all ways (docs/reference/wire/rpc.md specifies them for others).
  *
  *     request: kind | flags | method | headers size | time left | contract | call id    32 bytes, headers, body
  *     answer:  1    | flags | status | headers size | call id   | detail                24 bytes, headers, body

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The steps of docs/store.md: backup, restore, and the move from SQLite to PostgreSQL, behind PgBouncer or TLS.
+# The steps of docs/operate/store.md: backup, restore, and the move from SQLite to PostgreSQL, behind PgBouncer or TLS.
 
 # shellcheck source=tests/cli/common.sh
 . "$(dirname "$0")/common.sh"

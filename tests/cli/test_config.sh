@@ -74,13 +74,13 @@ run 2 "$TROUPE" node --check --node.bind=127.0.0.1:0 "--security.secret_key_file
 has ERR "there is no key in the file"
 
 # ---- the documentation is that of the table
-page=${TROUPE_SOURCE_DIR:?}/docs/configuration.md
+page=${TROUPE_SOURCE_DIR:?}/docs/reference/options.md
 run 2 "$TROUPE" config --markdown --json
 run 0 "$TROUPE" config --markdown
 sed -n '/^<!-- options: begin/,/^<!-- options: end/p' "$page" | sed '1d;$d' >"$WORK/page"
 CHECKS=$((CHECKS + 1))
 if ! diff -u "$WORK/page" "$WORK/out" >"$WORK/diff"; then
-    fail "docs/configuration.md isn't what \`troupe config --markdown\` writes"
+    fail "docs/reference/options.md isn't what \`troupe config --markdown\` writes"
     cat "$WORK/diff"
 fi
 

@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The procedures of docs/cluster.md for adding, rotating and revoking keys, with real processes."""
+"""The procedures of docs/operate/cluster.md for adding, rotating and revoking keys, with real processes."""
 
 import os
 import signal

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actors of the README, the tutorial and docs/cpp.md in the test kit. test_header.sh extracts them. */
+/* The actors of the README, the tutorial and docs/guide/cpp.md in the test kit. test_header.sh extracts them. */
 
 #include <troupe/troupe.hpp>
 

@@ -70,7 +70,7 @@ the_shell_session_works() {
     is_built troupe || return 0
     local first second
     read -r first second < <(free_ports)
-    between docs/configuration.md "shell session" | sed -n 's/^    \$ //p' |
+    between docs/reference/options.md "shell session" | sed -n 's/^    \$ //p' |
         sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g" >"$scratch/session"
     sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session" # Nothing goes on after a failure.
     sed -i "/^kill/i until grep -q '\"id\": 7' '$scratch/printed'; do sleep 0.05; done" "$scratch/session"
@@ -103,7 +103,7 @@ the_tutorial_works() {
 
 # The program around it asks both questions as a client would.
 late_answers_arrive() {
-    between docs/protocols.md "answering later" | sed '/^```/d' >"$scratch/later.inc"
+    between docs/guide/protocols.md "answering later" | sed '/^```/d' >"$scratch/later.inc"
     is_built libtroupe.so || return 0
     cc -std=gnu11 -Wall -Wextra $werror -Iinclude -I"$scratch" tests/docs/later.c -o "$scratch/later" \
         -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "the late answers do not compile" && return; }
@@ -111,7 +111,7 @@ late_answers_arrive() {
 }
 
 the_first_hub_compiles() {
-    between docs/hub.md "first hub" | sed '/^```/d' |
+    between docs/guide/hub.md "first hub" | sed '/^```/d' |
         cc -std=c11 -Wall -Wextra -Wpedantic $werror -fsyntax-only -Iinclude -x c - || fail "the first hub does not compile"
 }
 
@@ -122,7 +122,7 @@ anchors() {
 
 links_lead_somewhere() {
     local file link path fragment
-    for file in ./*.md docs/*.md docs/internals/*.md; do
+    for file in ./*.md docs/*.md docs/*/*.md docs/reference/wire/*.md; do
         while read -r link; do
             case $link in http*) continue ;; esac
             path=${link%%#*}
@@ -138,9 +138,9 @@ links_lead_somewhere() {
 
 drop_reasons_are_those_of_the_header() {
     sed -n 's/^ *X(\([A-Z_]*\), "\([^"]*\)").*/TROUPE_DROP_\1|\2/p' include/troupe/events.h >"$scratch/header"
-    between docs/guarantees.md "drop reasons" |
+    between docs/reference/guarantees.md "drop reasons" |
         sed -n 's/^| `\([A-Z_]*\)` | \([^|]*\) |.*/\1|\2/p' >"$scratch/table"
-    diff -u "$scratch/header" "$scratch/table" || fail "docs/guarantees.md has other drop reasons than events.h"
+    diff -u "$scratch/header" "$scratch/table" || fail "docs/reference/guarantees.md has other drop reasons than events.h"
 }
 
 headers_are_all_listed() {

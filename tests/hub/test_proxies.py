@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Listeners behind proxies: real nginx and HAProxy with the configurations of docs/proxies.md, and what else a proxy
+"""Listeners behind proxies: real nginx and HAProxy with the configurations of docs/operate/proxies.md, and what else a proxy
 or a client may send."""
 
 import contextlib
@@ -23,7 +23,7 @@ from hubgate import Client, Hubgate  # noqa: E402
 from rawsocket import RawSocket, check, upgrade  # noqa: E402
 from skips import Skip, need  # noqa: E402
 
-PAGE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"], "docs", "proxies.md").read_text()
+PAGE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"], "docs", "operate", "proxies.md").read_text()
 STREAM_MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so"
 SIGNATURE = b"\r\n\r\n\0\r\nQUIT\n"
 HEALTH = b"GET /healthz HTTP/1.0\r\n\r\n"

@@ -156,7 +156,7 @@ static bool can_talk(const life_t *a, const life_t *b)
             !trp_world.hosts[b->host].routes[a->host].is_cut);
 }
 
-/* Applies the table of strategies in docs/cluster.md to the network as it really is. */
+/* Applies the table of strategies in docs/operate/cluster.md to the network as it really is. */
 static bool loses_among(const life_t *life, bool counts_downed)
 {
     const life_t *lowest = life;

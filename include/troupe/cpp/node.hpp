@@ -12,7 +12,7 @@
 namespace troupe
 {
 
-/* An option of docs/configuration.md, such as {"cluster.seeds", "a:7000,b:7000"}. */
+/* An option of docs/reference/options.md, such as {"cluster.seeds", "a:7000,b:7000"}. */
 struct setting {
     std::string_view key;
     std::string_view value;

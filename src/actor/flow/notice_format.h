@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notices: what a congested receiver and the nodes of its senders tell each other. docs/wire.md
+/* Notices: what a congested receiver and the nodes of its senders tell each other. docs/reference/wire/link.md
  * specifies them.
  *
  * Thread rule: owner dispatcher. */

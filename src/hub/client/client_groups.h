@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The groups of a client, and where it stands in their histories: the rules of
- * docs/hub-protocol.md, "History", by which it sees each broadcast once and in order.
+ * docs/reference/wire/hub.md, "History", by which it sees each broadcast once and in order.
  *
  * Thread rule: they belong to their thread. */
 

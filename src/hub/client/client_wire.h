@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a client says, and what it makes of what it hears: docs/hub-protocol.md. MessagePack is
+/* What a client says, and what it makes of what it hears: docs/reference/wire/hub.md. MessagePack is
  * transcoded here, so that the rest of the client knows JSON alone.
  *
  * Thread rule: sending, the client's dispatcher; reading is pure. */

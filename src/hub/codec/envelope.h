@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The envelopes of docs/hub-protocol.md, in JSON. Thread rule: pure. */
+/* The envelopes of docs/reference/wire/hub.md, in JSON. Thread rule: pure. */
 
 #ifndef TROUPE_HUB_CODEC_ENVELOPE_H
 #define TROUPE_HUB_CODEC_ENVELOPE_H

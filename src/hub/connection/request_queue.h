@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bounds on a connection's work (docs/hub-protocol.md). What a client says begins at once, out
+/* The bounds on a connection's work (docs/reference/wire/hub.md). What a client says begins at once, out
  * of the read buffer, if it can; else it waits in one queue, requests and commands alike.
  *
  * Thread rule: in the connection's callbacks, outside the program's functions. */

@@ -35,7 +35,7 @@ troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presenc
 
 /* ---- formatting ------------------------------------------------------------------------------ */
 
-/* The forms in which presence is told: JSON for clients (docs/hub-protocol.md), structs for the
+/* The forms in which presence is told: JSON for clients (docs/reference/wire/hub.md), structs for the
  * program. Thread rule: pure. */
 
 #define TRP_PRESENCE_ACTION "@presence"

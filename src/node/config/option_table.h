@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The one table of options. YAML keys, TROUPE_* variables, --flags, defaults, validation, help and
- * docs/configuration.md all come from these lines.
+ * docs/reference/options.md all come from these lines.
  *
  * X(key, KIND, field of trp_option_values_t, default, min, max, choices, help)
  *

@@ -119,7 +119,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
         trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
                         near != NULL ? "there is no such setting; did you mean %s?"
                                      : "there is no such setting; see %s",
-                        near != NULL ? near : "docs/configuration.md, Services");
+                        near != NULL ? near : "docs/reference/options.md, Services");
     } else if (setting->is_text) {
         memcpy((char *)target + setting->offset, &value, sizeof(value));
     } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK &&

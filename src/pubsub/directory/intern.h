@@ -76,7 +76,7 @@ void trp_intern_fini(trp_intern_t *names);
 /* Hash of a name, as its entry has it. Takes no lock. */
 uint64_t trp_intern_hash(const trp_intern_t *names, trp_space_t space, trp_view_t bytes);
 
-/* A hash that all nodes compute alike (docs/wire-pubsub.md). */
+/* A hash that all nodes compute alike (docs/reference/wire/pubsub.md). */
 uint64_t trp_intern_wire_hash(trp_view_t bytes);
 
 /* The name of these bytes with one more reference, made when there is none.

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Notes: all that is said about histories, within a node and between nodes. They have one layout,
- * which docs/wire-pubsub.md specifies:
+ * which docs/reference/wire/pubsub.md specifies:
  *
  *     head | topic | entry | entry | ...        entry = head | name of its type | body
  *

@@ -17,7 +17,7 @@
  *
  * By a key it is rendezvous hashing: each candidate has a score for the key, and the highest wins. The
  * score depends on nothing but the key's hash, who the candidate is and its weight, so that all nodes
- * choose alike, and only the keys of a candidate that goes move. docs/wire-pubsub.md specifies it.
+ * choose alike, and only the keys of a candidate that goes move. docs/reference/wire/pubsub.md specifies it.
  *
  * Thread rule: the shard's dispatcher. */
 

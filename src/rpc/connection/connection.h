@@ -44,7 +44,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p);
 /* Whose calls its answers end. */
 trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection);
 
-/* Sends a request (docs/wire-rpc.md). Waits for a connection and for room until the deadline. 0: not at all; a call whose slot has
+/* Sends a request (docs/reference/wire/rpc.md). Waits for a connection and for room until the deadline. 0: not at all; a call whose slot has
  * its request is sent once there is a connection. EFULL; EUNREACHABLE and what connecting has failed with: it certainly wasn't
  * sent. */
 troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection, trp_view_t frame,

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What this node serves, and telling the others: all of it, whenever a session with one begins and whenever it changes
- * (docs/wire-rpc.md has the bytes).
+ * (docs/reference/wire/rpc.md has the bytes).
  *
  *     servants of this node --own--> system dispatcher --control service--> peers --> their directory
  *
@@ -42,7 +42,7 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
 
 /* ---- the wire format ------------------------------------------------------------------------- */
 
-/* An offer: the bytes in which a node tells its peers all that it serves (docs/wire-rpc.md).
+/* An offer: the bytes in which a node tells its peers all that it serves (docs/reference/wire/rpc.md).
  *
  * Thread rule: pure. */
 

@@ -127,7 +127,7 @@ bool trp_pending_table_is_unused(trp_pending_table_t *pending);
 
 /* ---- chunked replies ------------------------------------------------------------------------- */
 
-/* Answers that come in pieces (docs/wire-rpc.md).
+/* Answers that come in pieces (docs/reference/wire/rpc.md).
  *
  * Thread rule: with the lock of the slot's shard held. */
 

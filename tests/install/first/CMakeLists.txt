@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A user's project for the README's first program, as docs/install.md shows it. first_program.sh adds first.c.
+# A user's project for the README's first program, as docs/operate/install.md shows it. first_program.sh adds first.c.
 
 cmake_minimum_required(VERSION 3.25)
 project(first LANGUAGES C)

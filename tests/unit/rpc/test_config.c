@@ -124,7 +124,7 @@ static void errors_say_what_and_where(void)
                     "t.yaml:1: services.serve: calc.desk.idle_ms: is no whole number above 0\n");
     CHECK_COMPLAINT("services.serve: {calc.desk: key, calc.desk.idle: 5}\n",
                     "t.yaml:1: services.serve: calc.desk.idle: there is no such setting; see "
-                    "docs/configuration.md, Services\n");
+                    "docs/reference/options.md, Services\n");
     CHECK_COMPLAINT("services.serve: {calc.desk.idle_ms: 5}\n",
                     "t.yaml:1: services.serve: calc.desk has settings, but isn't to be served; add "
                     "calc.desk: single\n");
