@@ -25,7 +25,7 @@ ALLOCATIONS_MAX = 0.001
 ALLOCATORS = {"trp_alloc", "trp_calloc", "trp_realloc", "trp_alloc_aligned", "trp_calloc_aligned", "trp_alloc_large",
               "trp_memdup"}
 # The simulator digests each packet with this function of the library.
-DIGEST = "trp_hash_bytes"
+DIGEST = "trp_hash_stable"
 
 
 @dataclasses.dataclass
