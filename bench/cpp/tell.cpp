@@ -96,7 +96,7 @@ double nanoseconds(troupe::inbox &inbox, Peer first, Peer second)
 }
 
 /* The runs alternate, because the machine's speed drifts. */
-void compare(const char *name, uint64_t batch, const char *tail)
+void compare(const char *name, uint64_t batch)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     options.dispatchers = 1;
@@ -114,16 +114,22 @@ void compare(const char *name, uint64_t batch, const char *tail)
     }
     std::sort(times.begin(), times.end());
     std::sort(ratios.begin(), ratios.end());
-    std::printf(R"({"bench": "cpp", "case": "%s", "params": {}, "unit": "ns", "runs": %zu, )"
-                R"("median": %.2f, "min": %.2f, "max": %.2f, "ratio": %.3f}%s)",
-                name, runs, times[runs / 2], times.front(), times.back(), ratios[runs / 2], tail);
+    std::printf(R"([{"bench": "cpp", "case": "%s", "params": {}, "unit": "ns", "runs": %zu, )"
+                R"("median": %.2f, "min": %.2f, "max": %.2f, "ratio": %.3f}])"
+                "\n",
+                name, runs, times[runs / 2], times.front(), times.back(), ratios[runs / 2]);
 }
 
 } // namespace
 
-int main()
+int main(int argc, char **argv)
 {
-    std::puts("[");
-    compare("ping-pong", 1, ",\n");
-    compare("batches", 100, "\n]\n");
+    const std::string_view name = argc > 2 && std::string_view(argv[1]) == "--case" ? argv[2] : "";
+    const bool wants_help = std::string_view(argv[argc - 1]) == "--help";
+    if (wants_help || (name != "ping-pong" && name != "batches")) {
+        std::puts("Usage: troupe-bench-cpp --case NAME\n\nCases:\n"
+                  "  ping-pong  one message at a time\n  batches    100 at a time");
+        return wants_help ? 0 : 2;
+    }
+    compare(argv[2], name == "batches" ? 100 : 1);
 }

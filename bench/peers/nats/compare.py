@@ -39,12 +39,16 @@ def run_once(command: list[str], load: str, case: str) -> float:
 
 def main() -> None:
     """Prints the medians and their ratio. A run that fails ends the program."""
-    parser = argparse.ArgumentParser(description=__doc__)
+    listed = "Cases:\n" + "".join(f"  {case:10} {summary}\n" for case, (_, summary) in CASES.items())
+    parser = argparse.ArgumentParser(description=__doc__, epilog=listed, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--programs", required=True, help="the build folder")
-    parser.add_argument("--case", choices=CASES, action="append")
+    parser.add_argument("--case", metavar="NAME,...", default=",".join(CASES))
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--json", action="store_true")
     arguments = parser.parse_args()
+    cases = arguments.case.split(",")
+    if not set(cases) <= set(CASES):
+        parser.error(f"the cases are: {', '.join(CASES)}")
     reference = shutil.which("nats-server", path=os.environ["PATH"] + ":/usr/sbin")
     if reference is None:
         sys.exit("nats-server is not installed: run scripts/bootstrap")
@@ -55,7 +59,7 @@ def main() -> None:
                 [reference, "-a", "127.0.0.1", "-p", "-1"]]
     load = os.path.join(arguments.programs, "troupe-bench-nats")
     rows = []
-    for case in arguments.case or CASES:
+    for case in cases:
         own, other = zip(*([run_once(command, load, case) for command in commands] for _ in range(arguments.runs)))
         median, baseline = statistics.median(own), statistics.median(other)
         rows.append({"bench": "nats", "case": case, "params": {}, "runs": len(own), "median": median, "min": min(own),

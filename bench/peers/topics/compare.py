@@ -303,7 +303,7 @@ CASES = {
     "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": [], "0.2.0": []}),
     "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
     "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [],
-                   {"0.1.0": [], "zenoh": [], "tcp": []}),
+                   {"0.1.0": [], "zenoh": [], "zeromq": [], "nats": [], "tcp": []}),
     "many-topics": Case("a flood of 32 B to 16 topics in turn", functools.partial(load_flood, size=32),
                         ["many-topics"], {"0.2.0": ["many-topics"]}),
     "encrypted": Case("an encrypted flood of 1 KiB", functools.partial(load_flood, size=1024), ["encrypted"],

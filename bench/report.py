@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the figures, and writes their tables and a chart into the manual.
+
+Results are kept beside the program until it is built again, so the groups can run one at a time. The manual is written
+once every figure has been measured with the same build.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+from typing import Any
+
+import figures
+
+Figure = dict[str, Any]
+Results = dict[str, list[dict[str, Any]]]  # The rows of each command.
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+PAGE = ROOT / "docs/reference/benchmarks.md"
+HEADLINES = {
+    "pub/sub one-way, one node, each pair across dispatchers": "topics within a node | {} messages/s",
+    "pub/sub one-way across two processes, over raw ZeroMQ": "topics between actors of two processes | {} times raw ZeroMQ",
+    "thread to thread, 32 B, over raw ZeroMQ": "topics between threads of two processes | {} times raw ZeroMQ",
+    "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's": "median latency between them, for actors | {} times raw ZeroMQ's",
+    "two-way calls in turn over TCP, over gRPC": "typed calls over TCP, one at a time | {} times gRPC",
+}
+SYSTEMS = {"none": "Troupe", "zenoh": "Zenoh", "zeromq": "ZeroMQ", "nats": "NATS"}
+SIZES = {32: "32 B", 256: "256 B", 1024: "1 KiB", 16384: "16 KiB"}
+
+
+def number(value: float) -> str:
+    if value >= 1e6:
+        return f"{value / 1e6:.3g} M"
+    return f"{value:,.0f}" if value >= 1000 else f"{value:.3g}"
+
+
+def judged(figure: Figure, results: Results) -> tuple[bool, float, str]:
+    """Whether the figure holds, its bound on this machine, and its value."""
+    holds, bound, worst = figures.judge(figure, results[figure["command"]])
+    return holds, bound if figure["bound"] else 0, number(worst[figure["field"]])
+
+
+def table(group: list[Figure], results: Results) -> str:
+    """Counts of losses and of malloc calls get a row only if they miss their target of zero."""
+    lines = ["| Figure | Target | Result |", "|---|---|---|"]
+    for figure in group:
+        holds, bound, value = judged(figure, results)
+        if holds and bound == 0 and figure["field"] in ("lost", "allocs_per_msg"):
+            continue
+        sign = figure["comparison"].replace(">=", "≥").replace("<=", "≤")
+        target = f"{sign} {number(bound)} " if figure["is_judged"] else ""
+        lines.append(f"| {figure['name']} | {target}| {value if holds else f'**{value}**'} |")
+    return "\n".join(lines)
+
+
+def replace(path: pathlib.Path, mark: str, text: str) -> None:
+    pattern = rf"(<!-- {mark}: begin -->\n).*(<!-- {mark}: end -->)"
+    page, count = re.subn(pattern, lambda found: f"{found[1]}{text}\n{found[2]}", path.read_text(), flags=re.S)
+    if count != 1:
+        sys.exit(f"{path} has no place for '{mark}'")
+    path.write_text(page)
+
+
+def draw(results: Results) -> None:
+    rates = {(row["params"]["metric"], row["params"]["peer"]): row["baseline"] or row["median"]
+             for row in results["peers --case actors"] if not row["skipped"]}
+    data = [" ".join([f'"{label}"', *(str(rates[f"msg/s-{size}", peer] * size / 1e6) for peer in SYSTEMS)])
+            for size, label in SIZES.items()]
+    script = ["$rates << END", " ".join(["size", *SYSTEMS.values()]), *data, "END",
+              "set terminal svg size 720,340 font 'sans,13' background 'white'",
+              "set title 'One topic between two processes'; set ylabel 'MB/s'; set xlabel 'message size'",
+              "set style data histograms; set style fill solid; set key top left; set grid ytics; set yrange [0:]",
+              "set border 3; set tics nomirror; set xrange [-0.5:3.6]",
+              f"plot for [i=2:{len(SYSTEMS) + 1}] $rates using i:xtic(1) title columnheader"]
+    (ROOT / "docs/peers.svg").write_text(subprocess.check_output(["gnuplot"], input="\n".join(script), text=True))
+
+
+def write(listed: list[Figure], machine: str, results: Results) -> None:
+    replace(PAGE, "machine", machine)
+    for group in {figure["group"] for figure in listed}:
+        replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results))
+    values = {figure["name"]: judged(figure, results)[2] for figure in listed}
+    rows = [f"| {row.format(values[name])} |" for name, row in HEADLINES.items()]
+    replace(ROOT / "README.md", "figures", "\n".join(["| Work | Result |", "|---|---|", *rows]))
+    draw(results)
+
+
+def describe_machine() -> str:
+    commit = subprocess.check_output(["git", "-C", ROOT, "describe", "--always", "--dirty"], text=True).strip()
+    models = re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [os.uname().machine]
+    return f"The tables are of one run of commit `{commit}`, on {len(os.sched_getaffinity(0))} cores ({models[0]})."
+
+
+def measure(program: str, command: str, own: list[Figure], results: Results) -> None:
+    """Keeps the command's rows only if it has measured all of its figures."""
+    rows, error = figures.run_command(program, command)
+    verdicts = [figures.judge(figure, rows or []) for figure in own]
+    for figure, verdict in zip(own, verdicts):
+        figures.show(figure, *verdict)
+    if error or any(worst is None for _, _, worst in verdicts):
+        print(f"{command}: {error or 'a figure is missing'}", file=sys.stderr)
+    else:
+        results[command] = rows
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("groups", nargs="*", metavar="GROUP", help="groups to run now (all)")
+    parser.add_argument("--program", required=True, type=pathlib.Path, help="the benchmark program")
+    arguments = parser.parse_args()
+    listed = figures.read_figures(ROOT / "bench/figures.tsv")
+    program = arguments.program.resolve()
+    saved = program.with_name(f"figures-{hashlib.sha256(program.read_bytes()).hexdigest()[:12]}.json")
+    machine, results = json.loads(saved.read_text()) if saved.exists() else (describe_machine(), {})
+    groups = {figure["command"]: figure["group"] for figure in listed}
+    for command, group in groups.items():
+        if command not in results and group in (arguments.groups or [group]):
+            measure(str(program), command, [figure for figure in listed if figure["command"] == command], results)
+            saved.write_text(json.dumps([machine, results]))
+    if missing := {group for command, group in groups.items() if command not in results}:
+        sys.exit(f"The manual is unchanged. Still to measure: {' '.join(sorted(missing))}")
+    write(listed, machine, results)
+
+
+if __name__ == "__main__":
+    main()
