@@ -85,7 +85,7 @@ int main(void)
     make_protocol();
     must(troupe_node_create(&options, &node) == TROUPE_OK, "create");
     must(troupe_node_start(node) == TROUPE_OK, "start");
-    must(troupe_node_spawn(node, &shop_behavior, NULL, &shop) == TROUPE_OK, "spawn");
+    must(troupe_node_spawn(node, &shop_behavior, NULL, &seller) == TROUPE_OK, "spawn");
     door.address = "127.0.0.1:0";
     door.session.behavior = &guest_behavior;
     door.session.framing.kind = TROUPE_FRAMING_LENGTH;

@@ -70,7 +70,7 @@ the_shell_session_works() {
     is_built troupe || return 0
     local first second
     read -r first second < <(free_ports)
-    between docs/reference/options.md "shell session" | sed -n 's/^    \$ //p' |
+    between docs/reference/commands.md "shell session" | sed -n 's/^    \$ //p' |
         sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g" >"$scratch/session"
     sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session" # Nothing goes on after a failure.
     sed -i "/^kill/i until grep -q '\"id\": 7' '$scratch/printed'; do sleep 0.05; done" "$scratch/session"

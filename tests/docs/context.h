@@ -1,0 +1,61 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The names that the manual's examples leave to the reader's program. */
+
+#ifndef TROUPE_TESTS_DOCS_CONTEXT_H
+#define TROUPE_TESTS_DOCS_CONTEXT_H
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <troupe/troupe.h>
+
+#define MINUTE_MS 60000
+
+typedef struct account {
+    int64_t cents;
+} account_t;
+
+extern troupe_err_t err;
+extern troupe_node_t *node;
+extern troupe_actor_t *self;
+extern troupe_port_t *port;
+extern troupe_inbox_t *inbox;
+extern troupe_hub_t *hub;
+extern troupe_hub_request_t *request;
+extern troupe_kind_t *carts;
+extern troupe_slot_t *slot;
+extern troupe_result_t result;
+extern troupe_servant_t servant;
+extern troupe_due_t due;
+extern troupe_ref_t ref, listener;
+extern troupe_topic_t topic;
+extern troupe_type_t type, order_type;
+extern const troupe_message_t *message;
+extern const troupe_behavior_t admin_behavior, cart_behavior, chat_behavior, echo_behavior,
+    ticker_behavior;
+extern troupe_reply_fn on_reply;
+extern troupe_receive_fn restore;
+extern troupe_log_fn my_log;
+extern void *state, *order, *shop, *job, *line;
+extern const char *token, **seeds, page[64];
+extern char **environ;
+extern size_t size, seeds_len;
+extern uint64_t order_id;
+
+troupe_err_t charge(const void *body, size_t body_size);
+void finish_order(uint64_t id, troupe_err_t error, const troupe_message_t *answer);
+void handle(const char *name, const troupe_message_t *received);
+bool is_good(troupe_text_t ticket);
+bool my_quota_take(void *context, troupe_text_t tenant, char *ret_left);
+bool orders_add_up(void);
+void process(void *work);
+void serve(troupe_node_t *created);
+bool shop_is_connected(void *context);
+uint64_t shop_orders(void *context);
+void show(const void *quote);
+
+#endif
