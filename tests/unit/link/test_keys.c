@@ -127,7 +127,10 @@ static void another_allowed_key_cannot_take_over_an_incarnation(void)
     other.options.advertise = trp_link_address(b.link);
     REQUIRE_OK(pair_start(&other));
     CHECK_OK(trp_link_dial(a.link, trp_link_bound(other.link), 0));
-    CHECK_EVENTUALLY(atomic_load(&a.last_reason) == TROUPE_ETIMEOUT, PAIR_WAIT_MS);
+    /* Both ends time out. If the other end is first, it refuses. */
+    CHECK_EVENTUALLY(atomic_load(&a.last_reason) == TROUPE_ETIMEOUT ||
+                         atomic_load(&a.last_reason) == TROUPE_EUNREACHABLE,
+                     PAIR_WAIT_MS);
     CHECK_OK(pair_send(&a, UID_B, 1));
     CHECK_EVENTUALLY(atomic_load(&b.received) == 1, PAIR_WAIT_MS);
     CHECK_EQ_U64(pair_events(&other, TRP_LINK_EVENT_UP), 0);
