@@ -106,6 +106,21 @@ static void a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The announcement of the new cluster reaches a sleeper before any answer of its own members. */
+static void a_majority_that_wakes_up_keeps_all_its_members(void)
+{
+    start(7, false);
+    const uint64_t uids[] = {uid_of(3), uid_of(4), uid_of(5), uid_of(6)};
+    REQUIRE_OK(troupe_sim_plan_run(sim, "replace@100+500:012/=0 pause@0+9000:3456/=0"));
+    CHECK_EQ_U64(members_of(0), 3);
+    troupe_sim_sleep(sim, 40000);
+    CHECK_EQ_U64(members_of(0), 7);
+    for (uint32_t i = 0; i < 4; i++) {
+        CHECK_EQ_U64(uid_of(3 + i), uids[i]);
+    }
+    troupe_sim_destroy(&sim);
+}
+
 static void a_set_that_is_scaled_to_one_survives_a_restart(void)
 {
     start(3, false);
@@ -213,6 +228,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(pods_that_cannot_be_dialled_back_wait_for_the_serving_one),
     CHECK_CASE(a_larger_new_cluster_gives_way_to_the_serving_one),
     CHECK_CASE(a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up),
+    CHECK_CASE(a_majority_that_wakes_up_keeps_all_its_members),
     CHECK_CASE(a_set_that_is_scaled_to_one_survives_a_restart),
     CHECK_CASE(a_confirmed_publish_names_the_member_without_a_link),
     CHECK_CASE(the_queues_of_dead_members_share_half_of_the_ceiling),

@@ -696,8 +696,9 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
         return;
     }
     if (cluster_merge_is_weaker(core, wire)) {
-        /* A newcomer may only seem weak, and its whole cluster would give way with it. */
-        if (trp_voters_are_known(core)) {
+        /* A newcomer may only seem weak. So may a node that has just woken up, until it has probed its members. */
+        if (trp_voters_are_known(core) &&
+            (!cluster_merge_is_alone(core) || trp_detector_is_deaf(core))) {
             cluster_merge_yield(core);
         }
         return;
