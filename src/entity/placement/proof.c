@@ -10,6 +10,8 @@
 #define PROOF_FIRST_NS                                                                             \
     (250 * TRP_NS_PER_MS) /* Between two challenges, before the first proof and after it. */
 #define PROOF_AGAIN_NS (3 * TRP_NS_PER_S)
+#define PROOF_RETRY_NS                                                                             \
+    TRP_NS_PER_S /* Without an answer: a broken session loses control messages. */
 
 static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer, const char *text)
 {
@@ -67,7 +69,7 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     }
     if (now >= proof->ask_at) {
         proof->witness = witness->uid;
-        proof->ask_at = now + (proof->is_admitted ? PROOF_AGAIN_NS : PROOF_FIRST_NS);
+        proof->ask_at = now + (proof->is_admitted ? PROOF_RETRY_NS : PROOF_FIRST_NS);
         trp_peers_send(entities, witness->uid, &challenge);
     }
     return proof->ask_at;
@@ -125,6 +127,9 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     }
     proof->denials = answer->flags != 0 ? 0 : proof->denials + 1;
     proof->is_admitted |= answer->flags != 0;
+    if (proof->is_admitted) {
+        proof->ask_at = trp_clock_now() + PROOF_AGAIN_NS;
+    }
     if (proof->denials > proof->is_admitted) {
         proof->denied_writer = id;
         proof->denied_turn = turn + 2;
