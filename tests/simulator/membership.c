@@ -216,7 +216,7 @@ static void follow_side(life_t *life, uint64_t elapsed_ms)
                     !can_talk(life, record.lives[i]);
     }
     life->split_for_ms = is_split ? life->split_for_ms + elapsed_ms : 0;
-    if (life->split_for_ms >= MEMBERSHIP_SPLIT_MS && is_on_losing_side(life)) {
+    if (life->split_for_ms >= MEMBERSHIP_SPLIT_MS && (is_on_losing_side(life) || is_orphan(life))) {
         life->must_lose_ms = record_now();
     }
 }

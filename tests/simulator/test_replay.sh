@@ -51,3 +51,6 @@ grep -E '^durable +0 +1 +0$' <<<"$report"
 # A partition waives the check, but a losing side that stops needs no excuse.
 report=$("$program" --plan "$setup partition@8000+20000:2/01=0")
 grep -A 1 -E '^needless-down +0 +1 +0$' <<<"$report" | grep -E '^  a partition or a cut +1 +0$'
+# Neither does a new cluster that meets the last member of the old one.
+"$program" --strict needless-down --plan "seed=742000889 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=2 names=1 \
+peers_file=0 store=1 program=0 crash@7141+9024:0/=0 partition@10162+9631:2/01=0" >/dev/null

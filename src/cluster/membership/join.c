@@ -620,9 +620,11 @@ static bool cluster_merge_is_alone(const trp_cluster_core_t *core)
            (core->detector.was_away || trp_detector_is_deaf(core));
 }
 
+/* One member out of three or more loses every split, so it is weaker than any founder. */
 static uint64_t cluster_merge_strength(const trp_cluster_core_t *core)
 {
-    return cluster_merge_is_alone(core) ? 1 : core->totals.live_settled_len;
+    const uint64_t len = cluster_merge_is_alone(core) ? 1 : core->totals.live_settled_len;
+    return len == 1 && core->settle.settled.len > 2 ? 0 : len;
 }
 
 /* A node that has lost most of its cluster, or was stalled, may be all that is left of one that has ended. */
@@ -678,7 +680,7 @@ void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64
 
 static void cluster_merge_yield(trp_cluster_core_t *core)
 {
-    if (!cluster_merge_is_alone(core)) {
+    if (!cluster_merge_is_alone(core) && cluster_merge_strength(core) > 0) {
         trp_gossip_send_all(core, TRP_WIRE_YIELD);
     }
     trp_gossip_send_stop(core, TRP_STOP_YIELDED);
