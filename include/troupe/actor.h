@@ -145,10 +145,12 @@ typedef struct troupe_spawn_options {
 TROUPE_API troupe_err_t troupe_spawn(troupe_actor_t *self, const troupe_behavior_t *behavior,
                                      const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
 
+/* The actor's own reference, and its parent's. */
 TROUPE_API troupe_ref_t troupe_self(const troupe_actor_t *self);
 TROUPE_API troupe_ref_t troupe_parent(const troupe_actor_t *self);
 /* The sender of the message being handled; none outside receive. */
 TROUPE_API troupe_ref_t troupe_sender(const troupe_actor_t *self);
+/* The number of the actor's children. */
 TROUPE_API size_t troupe_children_len(const troupe_actor_t *self);
 /* Copies up to `capacity` children to `ret_refs`; returns how many. */
 TROUPE_API size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_refs,
@@ -156,6 +158,7 @@ TROUPE_API size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_
 /* Whether the caller is in a callback of this actor. `self` is not dereferenced, so the actor may
  * have ended. Any thread. */
 TROUPE_API bool troupe_is_inside(const troupe_actor_t *self);
+/* The node that runs the actor. */
 TROUPE_API troupe_node_t *troupe_actor_node(const troupe_actor_t *self);
 /* The index of the dispatcher that runs this actor. */
 TROUPE_API uint32_t troupe_dispatcher(const troupe_actor_t *self);
@@ -187,6 +190,7 @@ TROUPE_API troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t t
 /* Creates a shared body from an object. Ownership and errors as troupe_tell_object. */
 TROUPE_API troupe_err_t troupe_body_create_object(troupe_actor_t *self, troupe_type_t type,
                                                   void **object, troupe_body_t **ret_body);
+/* Adds one reference, and returns `body`. Any thread. */
 TROUPE_API troupe_body_t *troupe_body_ref(troupe_body_t *body);
 /* Drops one reference and nulls the pointer. NULL is allowed. Any thread. */
 TROUPE_API void troupe_body_unref(troupe_body_t **body);

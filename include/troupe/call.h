@@ -185,6 +185,7 @@ typedef struct troupe_slot troupe_slot_t;
 TROUPE_API troupe_err_t troupe_proxy_begin(const troupe_request_t *request,
                                            troupe_slot_t **ret_slot);
 
+/* Whether the call has its result. */
 TROUPE_API bool troupe_slot_is_done(troupe_slot_t *slot);
 /* Waits until `done_min` of them are done (0: all). ETIMEOUT. A slot may be in one wait at a time, and only
  * once in it: EINVAL. Not on a dispatcher. */

@@ -40,12 +40,14 @@ typedef struct troupe_key {
     const char *name;
 } troupe_key_t;
 
+/* A key for a protocol whose keys are numbers. */
 static inline troupe_key_t troupe_key_number(uint32_t number)
 {
     troupe_key_t key = {number, 0};
     return key;
 }
 
+/* A key for a protocol whose keys are names. The name is not copied. */
 static inline troupe_key_t troupe_key_name(const char *name)
 {
     troupe_key_t key = {0, name};

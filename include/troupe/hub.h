@@ -143,6 +143,7 @@ typedef struct troupe_hub_options {
 } troupe_hub_options_t;
 
 #ifdef __cplusplus
+/* The value of TROUPE_HUB_OPTIONS_INIT. */
 static inline troupe_hub_options_t troupe_hub_options_make(void)
 {
     troupe_hub_options_t options = troupe_hub_options_t();

@@ -142,6 +142,7 @@ typedef struct troupe_hub_client_info {
     uint64_t lost_events;  /* See TROUPE_HUB_EVENT_OVERFLOW. */
 } troupe_hub_client_info_t;
 
+/* Reads the client's state and counters. */
 TROUPE_API troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client,
                                               troupe_hub_client_info_t *ret_info);
 

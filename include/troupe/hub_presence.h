@@ -77,6 +77,7 @@ typedef struct troupe_hub_presence_info {
     uint64_t expired;   /* Nodes that fell silent. */
 } troupe_hub_presence_info_t;
 
+/* Reads this node's counters of presence. */
 TROUPE_API troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub,
                                                 troupe_hub_presence_info_t *ret_info);
 

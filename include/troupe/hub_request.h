@@ -32,12 +32,14 @@ typedef struct troupe_hub_data {
     const void *message;
 } troupe_hub_data_t;
 
+/* Data that is JSON text. The text is not copied. */
 static inline troupe_hub_data_t troupe_hub_json(troupe_text_t json)
 {
     troupe_hub_data_t data = {json, NULL, NULL};
     return data;
 }
 
+/* Data that is a contract's message. The message is not copied. */
 static inline troupe_hub_data_t troupe_hub_message(const troupe_layout_t *layout,
                                                    const void *message)
 {
@@ -45,6 +47,7 @@ static inline troupe_hub_data_t troupe_hub_message(const troupe_layout_t *layout
     return data;
 }
 
+/* For an answer or a broadcast without data. */
 static inline troupe_hub_data_t troupe_hub_no_data(void)
 {
     return troupe_hub_message(NULL, NULL);

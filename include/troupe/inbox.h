@@ -23,7 +23,9 @@ typedef struct troupe_inbox troupe_inbox_t;
 
 /* ---- ports ----------------------------------------------------------------------------------- */
 
+/* Opens a port on a started node. */
 TROUPE_API troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port);
+/* Nulls the pointer. What the port has accepted is still sent. */
 TROUPE_API void troupe_port_close(troupe_port_t **port);
 /* Sends like troupe_tell, with `from` (which may be none) as the sender. Messages with the same
  * `from` stay in order. If the receiver's dispatcher or node, or the dispatcher of `from`, is
@@ -32,6 +34,7 @@ TROUPE_API void troupe_port_close(troupe_port_t **port);
 TROUPE_API troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
                                          troupe_type_t type, const void *body, size_t size,
                                          uint32_t timeout_ms);
+/* As troupe_poison and troupe_kill. */
 TROUPE_API void troupe_port_poison(troupe_port_t *port, troupe_ref_t who);
 TROUPE_API void troupe_port_kill(troupe_port_t *port, troupe_ref_t who);
 
@@ -51,11 +54,13 @@ typedef struct troupe_inbox_options {
         sizeof(troupe_inbox_options_t), 0, 0, 0                                                    \
     }
 
+/* Opens an inbox on a started node. `options` may be NULL. */
 TROUPE_API troupe_err_t troupe_inbox_open(troupe_node_t *node,
                                           const troupe_inbox_options_t *options,
                                           troupe_inbox_t **ret_inbox);
 /* Unread messages are dropped as "stopped with mail". */
 TROUPE_API void troupe_inbox_close(troupe_inbox_t **inbox);
+/* The reference to which actors and ports send. */
 TROUPE_API troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox);
 /* Readable while a message waits. Owned by the inbox; poll it, don't read it. */
 TROUPE_API int troupe_inbox_fd(const troupe_inbox_t *inbox);

@@ -60,6 +60,7 @@ static inline troupe_text_t troupe_text_from(const char *string)
     return text;
 }
 
+/* Whether both have the same bytes. */
 static inline bool troupe_text_equal(troupe_text_t a, troupe_text_t b)
 {
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);

@@ -190,6 +190,7 @@ typedef struct troupe_node_options {
 } troupe_node_options_t;
 
 #ifdef __cplusplus
+/* The value of TROUPE_NODE_OPTIONS_INIT. */
 static inline troupe_node_options_t troupe_node_options_make(void)
 {
     troupe_node_options_t options = troupe_node_options_t();

@@ -34,11 +34,13 @@ static inline troupe_ref_t troupe_ref_none(void)
     return none;
 }
 
+/* Whether the reference names nobody. */
 static inline bool troupe_ref_is_none(troupe_ref_t ref)
 {
     return ref.node == 0;
 }
 
+/* Whether both name the same actor. */
 static inline bool troupe_ref_equal(troupe_ref_t a, troupe_ref_t b)
 {
     return a.node == b.node && a.id == b.id;

@@ -75,6 +75,7 @@ typedef troupe_err_t (*troupe_due_fn)(troupe_actor_t *self, void *state, troupe_
 
 /* ---- what a call brings along ---------------------------------------------------------------- */
 
+/* The method that was called. */
 TROUPE_API const troupe_method_t *troupe_call_method(const troupe_call_t *call);
 /* The program's struct of functions. For generated code. */
 TROUPE_API const void *troupe_call_methods(const troupe_call_t *call);

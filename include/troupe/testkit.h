@@ -87,6 +87,7 @@ typedef struct troupe_sim_stats {
     uint64_t bytes_hash; /* Of all bytes sent. */
 } troupe_sim_stats_t;
 
+/* Reads the simulation's counters. */
 TROUPE_API troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_stats);
 
 /* ---- nodes ----------------------------------------------------------------------------------- */

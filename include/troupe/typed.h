@@ -66,6 +66,7 @@ static inline troupe_err_t troupe_message_body(troupe_actor_t *self, troupe_type
     return err;
 }
 
+/* As troupe_tell, with a copy of the message. */
 static inline troupe_err_t troupe_message_tell(troupe_actor_t *self, troupe_ref_t to,
                                                troupe_type_t type, const troupe_layout_t *layout,
                                                const void *message)

@@ -139,6 +139,7 @@ typedef struct troupe_websocket_info {
     troupe_text_t close_reason; /* Valid in this callback. */
 } troupe_websocket_info_t;
 
+/* Reads what was negotiated, and the peer's close frame. */
 TROUPE_API troupe_err_t troupe_websocket_get(troupe_actor_t *self,
                                              troupe_websocket_info_t *ret_info);
 
