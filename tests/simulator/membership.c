@@ -16,6 +16,7 @@
 #define MEMBERSHIP_VERDICT_MS 1500u    /* For the votes to come in, or for a verdict to spread. */
 #define MEMBERSHIP_SPLIT_MS 3000u      /* A shorter split is no reason for a verdict. */
 #define MEMBERSHIP_AFTERMATH_MS 45000u /* After a fault, for a node that waits out a blackout. */
+#define MEMBERSHIP_HANDSHAKE_MS 3000u
 #define MEMBERSHIP_HEAD_START_MS 2000u /* Clusters that are founded within it are of one age. */
 
 static bool has_second_cluster;
@@ -86,9 +87,11 @@ static bool may_not_know(const life_t *founder, const life_t *other)
                                (!life->was_up || cluster_of(life) == cluster_of(founder) ||
                                 (is_other_new && cluster_of(life) == cluster_of(other))));
     }
-    /* A cluster without a seed is found only if its members can call. */
+    /* A cluster without a seed is found only if its members can call. So is one that is younger than the founder's
+     * last attempt to connect. */
+    const bool is_just_up = record_now() < other->up_ms + MEMBERSHIP_HANDSHAKE_MS;
     return has_uninformed && (record.hosts[founder->host].blind_until_ms > founder->began_ms ||
-                              (!has_seed(founder, other) &&
+                              ((is_just_up || !has_seed(founder, other)) &&
                                record.hosts[other->host].blind_until_ms > founder->began_ms));
 }
 
