@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a link tells of its peers: how they stand, and events. Thread rule: an event belongs to the call that it
- * is given in. */
+/* Peer states and link events. Thread rule: an event is valid only during its callback. */
 
 #ifndef TROUPE_LINK_EVENT_H
 #define TROUPE_LINK_EVENT_H
@@ -22,17 +21,17 @@ typedef enum trp_link_state {
 } trp_link_state_t;
 
 typedef enum trp_link_event_kind {
-    TRP_LINK_EVENT_UP = 1,   /* A session stands. No LOST need come before it. */
-    TRP_LINK_EVENT_LOST,     /* It doesn't any more; `reason` says why. */
+    TRP_LINK_EVENT_UP = 1,   /* A session has begun. No LOST need precede it. */
+    TRP_LINK_EVENT_LOST,     /* The session has ended; see `reason`. */
     TRP_LINK_EVENT_REPLACED, /* Another incarnation listens at its address: it is gone for good. */
-    TRP_LINK_EVENT_GONE, /* It was lost, nobody had asked for it, and it can't be reached: forgotten. */
-    TRP_LINK_EVENT_BYE,     /* It said that it stops. */
-    TRP_LINK_EVENT_REFUSED, /* A handshake was refused, by them or by us. */
-    TRP_LINK_EVENT_FAILED,  /* An address could not be reached; dialled again later. */
-    TRP_LINK_EVENT_STALLED, /* It takes nothing any more; once an episode. */
+    TRP_LINK_EVENT_GONE,     /* A lost, unreachable peer that no module wants was forgotten. */
+    TRP_LINK_EVENT_BYE,      /* The peer announced its shutdown. */
+    TRP_LINK_EVENT_REFUSED,  /* A handshake was refused, by them or by us. */
+    TRP_LINK_EVENT_FAILED,   /* An address could not be reached; dialled again later. */
+    TRP_LINK_EVENT_STALLED,  /* The peer accepts no more data. Reported once per stall. */
     TRP_LINK_EVENT_RESUMED,
-    TRP_LINK_EVENT_DIALLED, /* Whoever was dialled at `address` is `uid`, maybe this node itself. */
-    /* While this node has no cluster: a handshake shows that `uid` is a member of `cluster`. Without `address`, it called. */
+    TRP_LINK_EVENT_DIALLED, /* The node at `address` is `uid`, maybe this node itself. */
+    /* This node has no cluster yet, and `uid` is a member of `cluster`. `address` is empty if the peer dialled. */
     TRP_LINK_EVENT_MEMBER,
 } trp_link_event_kind_t;
 
@@ -41,10 +40,10 @@ typedef struct trp_link_event {
     troupe_err_t reason;
     uint64_t uid; /* 0 when not known. */
     uint64_t cluster;
-    bool by_us;      /* REFUSED: we refused them. */
-    bool is_repeat;  /* LOST, UP: a session that stood is replaced, or a STALLED lane is retried. */
-    uint64_t missed; /* Events before it that were not told: no memory, or too many refusals. */
-    char name[64];   /* The node's, cut off. */
+    bool by_us;     /* REFUSED: we refused them. */
+    bool is_repeat; /* LOST, UP: a session that was up is replaced, or a STALLED lane is retried. */
+    uint64_t missed;   /* Earlier events that were dropped: no memory, or too many refusals. */
+    char name[64];     /* The node's name, truncated. */
     char address[304]; /* Advertised, or the one dialled. */
     char text[208];    /* For people, printable. */
 } trp_link_event_t;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Telling the rooms above what happens on links, and the log with it.
+/* Reports link events to higher modules and to the log.
  *
  * Thread rule: the link thread. */
 
@@ -36,10 +36,10 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
 /* An address could not be reached. */
 void trp_events_failed(trp_link_t *link, const char *address, troupe_err_t reason, trp_view_t text);
 
-/* Whoever listens at an address refuses us. */
+/* The node at `address` has refused this node. */
 void trp_events_refused_by(trp_link_t *link, const char *address, const trp_refusal_t *refusal);
 
-/* It is known now who listens at an address that was dialled. */
+/* Reports the uid of the node at a dialled address. */
 void trp_events_dialled(trp_link_t *link, const char *address, uint64_t uid);
 void trp_events_member(trp_link_t *link, const char *address, uint64_t uid, uint64_t cluster);
 

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The parts that a link is made of: its sockets and connections, frames that have come, and what other
- * threads ask of it. Private to the room.
+/* The link's private types: sockets, connections, received frames and commands.
  *
  * Thread rule: the link thread, unless a field says otherwise. */
 
@@ -25,7 +24,7 @@
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
-/* What the link thread waits for. */
+/* The event sources of the link thread. */
 typedef enum trp_watch_kind {
     TRP_WATCH_WAKER,
     TRP_WATCH_ROUTER,
@@ -46,13 +45,13 @@ typedef struct trp_watch {
 struct trp_socket {
     void *dealer; /* NULL: not open. */
     void *monitor;
-    trp_outbound_t *conn; /* Whose it is. */
+    trp_outbound_t *conn; /* The owner. */
     trp_watch_t monitor_watch;
     trp_watch_t reply_watch;
-    int fd;           /* Of its TCP connection, which ZeroMQ may have closed since; -1: none yet. */
-    uint32_t steps;   /* Of making its connection that are done. */
-    uint32_t replies; /* Messages that came back on it. */
-    uint64_t progress; /* Of a data lane: what the peer had taken at the last check, */
+    int fd;            /* The TCP socket, which ZeroMQ may have closed since; -1: none yet. */
+    uint32_t steps;    /* Completed steps of connecting. */
+    uint32_t replies;  /* Messages that came back on it. */
+    uint64_t progress; /* Data lanes: the peer's progress at the last check, */
     uint64_t used_ns;  /* and when that last changed. */
     uint8_t lane;
 };
@@ -64,8 +63,8 @@ typedef enum trp_outbound_step {
     TRP_OUTBOUND_HANDSHAKE,
 } trp_outbound_step_t;
 
-/* The connections that this node has made to a peer, a DEALER a lane. The control lane's comes first and
- * does the handshake; the others follow when they are needed. */
+/* This node's connections to a peer, one DEALER per lane. The control lane opens first and does the handshake. The
+ * others open on demand. */
 struct trp_outbound {
     trp_node_link_t link; /* In conns or in graveyard. */
     trp_socket_t lanes[TRP_LANE_LEN];
@@ -74,7 +73,7 @@ struct trp_outbound {
         unread; /* In the link's list, from a send on the control lane until it is read. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     char target[TRP_LINK_TARGET_SIZE];    /* The numeric address that all lanes connect to. */
-    uint32_t targets_len, targets_failed; /* Of a name: its addresses, and those tried in vain. */
+    uint32_t targets_len, targets_failed; /* A host name's addresses, and how many failed. */
     trp_outbound_step_t step;
     uint64_t begun_ns; /* When the lookup, or the connection to the target, was begun. */
     uint64_t due_ns;   /* When the step times out. */
@@ -82,12 +81,12 @@ struct trp_outbound {
     uint64_t expect;
     uint64_t partner;          /* Nonce of the peer's connection that it answers; 0: it is free. */
     uint64_t answered;         /* The peer's nonce that was echoed on it; 0: none yet. */
-    uint64_t generation;       /* As it was said with the echo. */
+    uint64_t generation;       /* The value sent with the echo. */
     trp_peer_t *peer;          /* NULL until it is known. Reference. */
-    trp_dial_t *dial;          /* Whose attempt it is; NULL: it answers the peer's. */
+    trp_dial_t *dial;          /* The dial that started it; NULL: it answers the peer. */
     trp_link_key_t server_key; /* With CURVE: the key expected there. */
     trp_timer_t deadline;
-    bool is_session; /* The present session stands on it. */
+    bool is_session; /* The current session uses it. */
     bool is_closed;
 };
 
@@ -101,11 +100,11 @@ typedef struct trp_in {
     uint8_t lane;
     int fd;           /* ZeroMQ's, which may be closed since. */
     trp_peer_t *peer; /* Reference. */
-    uint64_t nonce;   /* Of the peer's control connection that it belongs to. */
+    uint64_t nonce;   /* Identifies the peer's control connection. */
     uint64_t session; /* Id of its session; 0: not proved yet. */
     uint64_t since_ns;
     bool is_proved;                      /* A session has begun with it, though it may be over. */
-    bool has_strayed;                    /* A ping came on it, though no session stands on it. */
+    bool has_strayed;                    /* A ping arrived on it while it had no session. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* The peer's public key, with CURVE. */
 } trp_in_t;
 
@@ -133,30 +132,30 @@ typedef struct trp_received {
     _Atomic uint32_t refs;
     trp_link_t *link;
     trp_peer_t *peer;    /* Reference. */
-    uint64_t session_id; /* On which credit for it is given. */
+    uint64_t session_id; /* The session that gets the credit. */
     uint32_t size;
     uint32_t credit; /* Bytes that the peer gets back for it: none on the control lane. */
-    uint32_t first;  /* The dispatcher that counts what is nobody's. */
+    uint32_t first;  /* The dispatcher that counts envelopes without a receiver. */
     uint8_t turn;    /* See trp_ids_in_frame_posted. */
     uint8_t *data;
     zmq_msg_t message;
     struct trp_received *next_free;
-    /* Of its publishes that are not for one dispatcher. What is left when all are done with the frame came
-     * to nobody: no single dispatcher can know that. */
+    /* Tracks publishes for several dispatchers. No single dispatcher can tell that a publish reached no subscriber,
+     * so the last one checks here. */
     trp_seen_t seen;
-    trp_object_row_t objects; /* Those that have been decoded, by the number of their publish. */
-    trp_frame_index_t index;  /* Of a frame for several dispatchers. */
+    trp_object_row_t objects; /* Decoded objects, by publish number. */
+    trp_frame_index_t index;  /* Only if the frame is for several dispatchers. */
 } trp_received_t;
 
 /* See shared_read.c. */
 typedef struct trp_shared_read {
-    trp_poll_t poll;    /* Of the ROUTER. */
+    trp_poll_t poll;    /* Polls the ROUTER. */
     int wait_fd;        /* The epoll set of a waiting application thread, or -1. */
     uint32_t index;     /* The dispatcher that reads. */
     uint32_t misses;    /* Reads since its last frame. */
     uint32_t candidate; /* The dispatcher that had the last `streak` frames. */
     uint32_t streak;
-    uint64_t sleeps_until; /* The link thread. */
+    uint64_t sleeps_until; /* When the link thread wakes up. */
     bool is_open;
     bool is_blind;   /* The link thread's own set lacks the descriptor. */
     bool is_telling; /* The link thread uses its channel set without the lock. */
@@ -169,18 +168,18 @@ typedef struct trp_event_task {
     trp_link_event_fn fn;
     void *context;
     trp_link_event_t event;
-    bool is_spare;         /* One of the link's own. */
-    _Atomic bool is_taken; /* Of a spare one: the dispatcher gives it back. */
+    bool is_spare;         /* Preallocated by the link. */
+    _Atomic bool is_taken; /* A spare is in use. The dispatcher clears this. */
 } trp_event_task_t;
 
-/* ---- other threads' wishes ------------------------------------------------------------------- */
+/* ---- cross-thread commands ------------------------------------------------------------------- */
 
 typedef enum trp_command_kind {
     TRP_COMMAND_DIAL,
     TRP_COMMAND_HANGUP,
     TRP_COMMAND_REDIAL,
     TRP_COMMAND_RECHECK,
-    TRP_COMMAND_COUNT, /* In flight; the caller waits. */
+    TRP_COMMAND_COUNT, /* Counts messages in flight; the caller waits. */
     TRP_COMMAND_KEYS,  /* The caller waits, too. */
 } trp_command_kind_t;
 
@@ -189,8 +188,8 @@ typedef struct trp_command {
     trp_command_kind_t kind;
     uint64_t uid;
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    trp_link_key_t key;  /* Of DIAL. */
-    trp_key_set_t *keys; /* Of KEYS; the link thread takes them. */
+    trp_link_key_t key;  /* For DIAL. */
+    trp_key_set_t *keys; /* For KEYS; the link thread takes ownership. */
     troupe_err_t result;
     uint64_t user; /* Answer of COUNT. */
     uint64_t system;
@@ -201,7 +200,7 @@ typedef struct trp_command {
 typedef struct trp_service_out {
     trp_work_item_t item;
     trp_peer_t *peer; /* Reference. */
-    uint32_t size;    /* Of the data, which is a whole frame. */
+    uint32_t size;    /* Bytes in `data`, which is a whole frame. */
     uint8_t data[];
 } trp_service_out_t;
 

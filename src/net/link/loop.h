@@ -11,18 +11,18 @@
 /* The thread's main function; the argument is the link. */
 void *trp_loop_main(void *argument);
 
-/* Takes what other threads have handed over. True when there was something. The link thread, or whoever
- * ends the link after it. */
+/* Processes the work queue. Returns false if it was empty. Runs on the link thread, or after that has ended. */
 bool trp_loop_take(trp_link_t *link);
 
-/* Lets go of all that is left, after the thread and the dispatchers have ended. */
+/* Frees all that is left, after the thread and the dispatchers have ended. */
 void trp_link_end(trp_link_t *link);
 
-/* In flight, from any thread: waits for the link thread's count. ETIMEOUT, ENOMEM: there is none. */
+/* Waits for the link thread to count the messages in flight. ETIMEOUT; ENOMEM. Any thread. */
 troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
                                 uint64_t *ret_system);
 
-/* Counts what waits for peers, in all places but the hand-over: after trp_loop_take. The link thread, or while there is none. */
+/* Counts messages queued for peers. Skips the work queue, so call trp_loop_take first. Runs on the link thread, or
+ * while there is none. */
 void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
 
 /* Lets dispatchers and waiting threads read the ROUTER too, and ends that. The link thread. */

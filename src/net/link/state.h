@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The inside of a link: what the files of this room share. Private to the room.
+/* The link's private state.
  *
- * Thread rule: the link thread, unless a field or function says otherwise; while it waits, who has its
- * lock (thread_lock.h). */
+ * Thread rule: the link thread, unless a field or function says otherwise. While that thread waits, the holder of
+ * its lock (thread_lock.h). */
 
 #ifndef TROUPE_LINK_STATE_H
 #define TROUPE_LINK_STATE_H
@@ -36,12 +36,12 @@
 
 #define TRP_LINK_LISTENERS_MAX 8u
 #define TRP_LINK_SPARE_EVENTS 32u  /* Kept for when there is no memory. */
-#define TRP_LINK_LOG_SUBJECTS 128u /* That have a rate limit of their own. */
+#define TRP_LINK_LOG_SUBJECTS 128u /* Subjects with their own rate limit. */
 #define TRP_LINK_POLL_MAX 64       /* Descriptors looked at in one go. */
 
 /* ---- the link -------------------------------------------------------------------------------- */
 
-/* Outboxes that plain threads share (send/external_outbox.h), when some room has opened them. */
+/* Outboxes that plain threads share (send/external_outbox.h), when a module has opened them. */
 typedef struct trp_external_outbox_port {
     struct trp_external_outboxes *externals; /* NULL: there are none. */
     /* An item of theirs has come. The link thread. */
@@ -87,7 +87,7 @@ struct trp_link {
     uint64_t window;
     uint64_t queue_max;
     uint64_t queued_max; /* The share of the ceiling that all queues together may take. */
-    uint64_t park_mark;  /* Outstanding bytes that park, and at which they go on. */
+    uint64_t park_mark;  /* Outstanding bytes at which senders park, and resume. */
     uint64_t park_low;
     uint64_t stall_ns;
     uint64_t silent_ns;
@@ -118,7 +118,7 @@ struct trp_link {
     pthread_cond_t wait_cond;
     pthread_t thread;
     bool has_thread;
-    trp_thread_lock_t thread_lock; /* Who has it may touch what follows (thread_lock.h). */
+    trp_thread_lock_t thread_lock; /* Guards the fields below. */
     /* ---- the link thread's own ---- */
     trp_key_set_t *keys;   /* NULL without CURVE. */
     trp_waker_t own_waker; /* Without a runtime. */
@@ -164,9 +164,9 @@ struct trp_link {
     uint32_t intake_reads; /* Messages to read before unverified connections are checked again. */
     trp_log_limit_t log_limit; /* For debug lines. */
     trp_log_budget_t log_budgets[TRP_LINK_LOG_SUBJECTS];
-    trp_log_budget_t log_budget; /* Of all subjects together. */
+    trp_log_budget_t log_budget; /* Shared by all subjects. */
     bool has_met;                /* A session has begun at some time. */
-    uint64_t refusals_since_ns;  /* Of unverified peers, in the present second. */
+    uint64_t refusals_since_ns;  /* Start of the second that `refusals` counts. */
     uint32_t refusals;
     uint32_t unverified_max;
     trp_timer_t unverified_timer;

@@ -23,7 +23,7 @@
 
 #define TRP_TASK_RETRY_LEN_MAX 256u
 #define TRP_TASK_RETRY_MS 10
-#define TRP_TASK_RETRY_SIZE_MAX 32u /* Of a payload. */
+#define TRP_TASK_RETRY_SIZE_MAX 32u /* Bytes of payload. */
 
 typedef struct trp_task_retry_task {
     trp_task_t task;                    /* Its payload is the one below. */
@@ -40,12 +40,12 @@ typedef struct trp_task_retry {
 
 void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channel_set);
 
-/* Gives the task to each dispatcher in the mask, now or later, behind those that are owed already. EFULL:
- * to none; too many are owed. */
+/* Posts the task to each dispatcher in the mask, behind any pending retries. EFULL: too many are pending, and
+ * nothing was posted. */
 troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
                                  const uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task);
 
-/* Gives what there is memory for by now; true when all is given. To be called every TRP_TASK_RETRY_MS. */
+/* Retries pending tasks. True: none is left. Call every TRP_TASK_RETRY_MS. */
 bool trp_task_retry_run(trp_task_retry_t *task_retry);
 
 /* The dispatchers have ended: abandons what they have not got. */

@@ -41,7 +41,7 @@ static inline void trp_thread_lock_fini(trp_thread_lock_t *lock)
     (void)pthread_mutex_destroy(&lock->mutex);
 }
 
-/* Waits for the lock. The link thread when it goes on working; another only while there is none. */
+/* Blocks. Only the link thread may call this, unless there is none. */
 static inline void trp_thread_lock_begin(trp_thread_lock_t *lock)
 {
     (void)pthread_mutex_lock(&lock->mutex);
@@ -53,7 +53,6 @@ static inline bool trp_thread_lock_try(trp_thread_lock_t *lock)
     return !trp_tsan_is_marked() && pthread_mutex_trylock(&lock->mutex) == 0;
 }
 
-/* Gives the lock back. Who has it. */
 static inline void trp_thread_lock_end(trp_thread_lock_t *lock)
 {
     (void)pthread_mutex_unlock(&lock->mutex);

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Credit and acknowledgements of a session: what the peer has taken and released, what we have, who is
- * parked meanwhile, and whether the peer is still there.
+/* A session's flow control: credit, acknowledgements, parked senders and pings.
  *
  * Thread rule: the link thread, unless a function says otherwise. */
 
@@ -15,12 +14,12 @@ void trp_credit_prepare(trp_peer_t *peer);
 void trp_credit_begin(trp_link_t *link, trp_peer_t *peer);
 /* Parked senders wait for another session, as long as they would for credit. */
 void trp_credit_end(trp_link_t *link, trp_peer_t *peer);
-/* The peer is gone for good: nobody waits. */
+/* Releases the parked senders of a dead peer. */
 void trp_credit_bury(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- what the peer says ---------------------------------------------------------------------- */
 
-/* The peer has taken all below these sequences: hands over what they cover. EPROTOCOL when it can't be. */
+/* Handles the acknowledgement of everything below these sequences. EPROTOCOL: a sequence is invalid. */
 troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
                              uint64_t control);
 troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_link_ack_t *ack);
@@ -28,16 +27,16 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
 troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark);
 void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark);
 
-/* Bytes of frames that may still be sent. */
+/* Whether the window allows another frame. */
 static inline bool trp_credit_has(const trp_session_t *session)
 {
     return session->sent - session->released < session->window;
 }
 
-/* The peer owes us something: looks after a while whether it has stalled. */
+/* Starts the stall timer, because the peer owes credit. */
 void trp_credit_wait(trp_link_t *link, trp_peer_t *peer);
 
-/* Takes a frame off what the peer may have under way; false: that was more than it was granted. */
+/* Charges a received frame to the peer's window. False: the peer has exceeded its credit. */
 static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *session, uint32_t size)
 {
     session->frame_came += size;
@@ -46,14 +45,14 @@ static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *sessi
 
 /* ---- what waits for dispatchers without credit ----------------------------------------------- */
 
-/* Whether something more of the control lane may wait. */
+/* Whether more control-lane data may be queued. */
 static inline bool trp_credit_may_hold(trp_peer_t *peer)
 {
     return atomic_load_explicit(&peer->control_held, memory_order_relaxed) <
            TRP_LINK_CONTROL_HELD_MAX;
 }
 
-/* It waits, and takes `size` bytes of memory until it is let go. */
+/* Accounts for `size` bytes of queued control-lane data. */
 static inline void trp_credit_hold(trp_peer_t *peer, size_t size)
 {
     atomic_fetch_add_explicit(&peer->control_held, size, memory_order_relaxed);
@@ -67,29 +66,29 @@ static inline void trp_credit_let_go(trp_peer_t *peer, size_t size)
 
 /* ---- what we say ----------------------------------------------------------------------------- */
 
-/* The peer was given an answer. EPROTOCOL: it has had too many and does not listen to them. */
+/* Counts an answer to the peer. EPROTOCOL: the peer has left too many answers unread. */
 troupe_err_t trp_credit_answered(trp_peer_t *peer);
 
-/* Frames have been let go; `size` bytes of them. */
+/* Dispatchers have released `size` bytes of frames. */
 void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size);
 /* A frame was taken: acknowledges it within TRP_LINK_ACK_MS, or TRP_LINK_ACK_FRAMES frames. */
 void trp_credit_took(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- large bodies that wait for dispatchers -------------------------------------------------- */
 
-/* Bytes of a chunk were taken in: they are released at once, or when dispatchers have taken what waits for
- * them, so that a peer which sends faster than these take is slowed down. EPROTOCOL: it doesn't listen. */
+/* Accounts for a received chunk. If dispatchers have a backlog of bodies, the credit is withheld to slow the peer
+ * down. EPROTOCOL: the peer ignores its window. */
 troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size);
 /* A whole body goes to its dispatchers; `size` bytes wait. */
 static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
 {
     atomic_fetch_add(&peer->late.size, size);
 }
-/* They have been taken. Any thread. */
+/* A dispatcher has consumed `size` of those bytes. Any thread. */
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size);
-/* The same, told to the link thread when it waits for room. */
+/* Handles the notice from trp_credit_bulk_taken that space is free. */
 void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer);
-/* Fewer whole bodies may wait now. */
+/* Checks whether the backlog of complete bodies has shrunk. */
 void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
@@ -134,7 +133,7 @@ static inline uint64_t trp_credit_bulk_mark(trp_peer_t *peer)
                                               : TRP_LINK_BULK_QUEUE_MARK;
 }
 
-/* Whether a dispatcher must park who sends what takes such room. Any thread. */
+/* Whether senders of this kind of data must be parked. Any thread. */
 static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     return wait == TRP_PARK_FRAMES
@@ -142,14 +141,14 @@ static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer,
                : atomic_load(&peer->bulk_outstanding) >= trp_credit_bulk_mark(peer);
 }
 
-/* Whether it has taken nothing for a while of what some are parked for. Any thread. */
+/* Whether the peer has stalled on frames or on bulk bodies. Any thread. */
 static inline bool trp_credit_is_stalled(trp_peer_t *peer)
 {
     return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
            atomic_load(&peer->is_stalled[TRP_PARK_BULK]);
 }
 
-/* Lets the parked go on when there is room again, or nothing to wait for. */
+/* Resumes parked senders if there is space again, or if waiting is pointless. */
 void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer);
 
 #endif

@@ -7,14 +7,14 @@
  *     A: in   <-HELLO(nonce b, echo a)----------- conn :B     A has proof: b answers for a
  *     A: conn --WELCOME(echo b)-----------------> in :B       B has proof: a answers for b
  *
- * When both dial at once, there may be several connections each way. Which of them are a pair is said by
- * one node, the leader, with the lower uid; a connection is never in two pairs. On a HELLO that answers
- * nothing the leader says WELCOME on a connection it has made already and that is free, or makes one. Who
- * follows only keeps such a connection in mind, as the leader has its HELLO, and says WELCOME when the
- * leader has chosen; one whose mate was chosen for another gets a new one.
+ * When both dial at once, there may be several connections each way. The node with the lower uid, the leader,
+ * chooses the pairs; a connection is never in two pairs. On a HELLO that answers
+ * nothing the leader says WELCOME on a connection it has made already and that is free, or makes one. The follower
+ * only records such a connection, as the leader has its HELLO, and says WELCOME when the
+ * leader has chosen; a connection whose partner was chosen for another gets a new one.
  *
  * A proved pair of connections is a session, named by both nonces; of two pairs with one peer the one
- * with the higher generation stands, then the one with the higher id, on both sides the same. Should they
+ * with the higher generation wins, then the one with the higher id, on both sides the same. Should they
  * disagree all the same, pings tell: one on a connection without a session is answered with a refusal.
  *
  * Thread rule: the link thread. */
@@ -36,13 +36,12 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, con
 /* Finds a new partner for the peer's connection with that nonce, if it still waits for one. */
 void trp_handshake_match_again(trp_link_t *link, uint64_t nonce);
 
-/* Tells a peer, on its own connection, that its session doesn't stand here any more, or (EFULL) that its
- * handshake is given up. */
+/* Tells a peer, on its own connection, that its session has ended here or (EFULL) that its handshake was abandoned. */
 void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-/* Who sent a frame, as far as ZeroMQ knows. */
+/* The sender of a frame, as ZeroMQ reports it. */
 typedef struct trp_sender {
     trp_view_t routing_id;
     const char *user_id; /* NULL: none. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A peer: one incarnation of another node. Above what senders share, below the link thread's own.
+/* A peer: one incarnation of another node. Shared fields come first, then the link thread's.
  *
  *     dispatcher's out --reference--> peer <--reference-- registry (while it may still be alive)
  *                                      ^-----reference--- frames, received frames, connections
@@ -42,28 +42,28 @@ typedef struct trp_timer {
     void *owner;
 } trp_timer_t;
 
-/* The wish for a session with an address. */
+/* A request to keep a session with an address. */
 typedef struct trp_dial {
     trp_node_link_t link; /* In the link's `dials`; a peer's own, in a list of waiting dials. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     uint64_t expect;      /* The incarnation looked for; 0: any. */
-    trp_peer_t *peer;     /* Whom it led to; the peer dials for itself then. Reference. */
-    trp_outbound_t *conn; /* The attempt that is on. */
+    trp_peer_t *peer;     /* The peer found there, which then redials itself. Reference. */
+    trp_outbound_t *conn; /* The attempt in progress. */
     trp_backoff_t backoff;
     trp_timer_t retry;
-    trp_link_key_t key;   /* That a member named, or that the address last had; "": none. */
+    trp_link_key_t key;   /* Named by a member, or last seen at the address; "": none. */
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
-    uint32_t keys_failed; /* One after the other. */
+    uint32_t keys_failed; /* Consecutive failures. */
     bool is_wanted;
     bool is_urgent;   /* It was asked for again while it waited for its turn. */
     bool is_recheck;  /* See trp_link_recheck. */
-    bool is_hung_up;  /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
+    bool is_hung_up;  /* A peer's own dial: it waits for the lost peer without dialling. */
     bool is_logged;   /* Its failure needs no further line in the log. */
     const char *told; /* The static text of the last FAILED event; NULL after any other result. */
     uint64_t failing_ns; /* Since when attempts fail; 0: they do not. */
 } trp_dial_t;
 
-/* The session that stands. */
+/* The current session. */
 typedef struct trp_session {
     bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
     bool is_closing;       /* The peer said good-bye. */
@@ -79,9 +79,9 @@ typedef struct trp_session {
     uint64_t bulk_fast_ns; /* Until then the bulk lane counts as fast. */
     bool keeps_bulk;       /* The peer gives no credit for chunks: its dispatchers are late. */
     uint64_t heard_ns;     /* When the last frame came on the control lane. */
-    int control_fd;        /* Of the connection on which it came. */
+    int control_fd;        /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
-    /* What we owe the peer. */
+    /* Credit owed to the peer. */
     uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
     uint64_t frame_bytes_told, chunk_bytes_told; /* Of these, what the last ack said. */
     uint64_t frame_came;                         /* Bytes of frames with credit that came on it. */
@@ -97,9 +97,9 @@ struct trp_peer {
     _Atomic uint32_t state;               /* trp_link_state_t; the link thread writes. */
     _Atomic uint32_t drop_reason;         /* troupe_drop_t of what is sent to the dead. */
     _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
-    _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
+    _Atomic bool is_terse, was_described; /* It accepts no type descriptions; it was sent one. */
     _Atomic bool takes_runs;
-    _Atomic bool counts_copies;      /* Of its questions: TRP_LINK_CAP_COPIES. */
+    _Atomic bool counts_copies;      /* TRP_LINK_CAP_COPIES. */
     _Atomic bool can_drain;          /* TRP_LINK_CAP_DRAIN. */
     _Atomic uint8_t notice_level;    /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
     _Atomic bool takes_requests;     /* TRP_LINK_CAP_REQUESTS. */
@@ -129,7 +129,7 @@ struct trp_peer {
     _Atomic uint64_t credit;
     _Atomic bool is_blocked;     /* A lane stays silent, although it has a new connection. */
     _Atomic uint64_t queue_full; /* Dispatchers write too. */
-    /* Bytes of services, sent and come there; its memory here, without credit and behind bodies. */
+    /* In bytes: service data sent, and seen by the peer; received data held without credit, and behind bulk bodies. */
     _Atomic uint64_t service_sent, service_seen, control_held, held_size;
     _Atomic uint64_t reserved[TRP_PARK_LEN]; /* Bytes from plain threads to dispatchers. */
     /* ---- under the registry's mutex ---- */
@@ -139,7 +139,7 @@ struct trp_peer {
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     trp_node_link_t unverified_peer; /* In the registry's list, while it has proved nothing. */
     uint64_t greeted_ns;             /* When it last said HELLO as an unverified peer. */
-    bool is_wanted;                  /* A room above has asked for it by its uid. */
+    bool is_wanted;                  /* A higher module has asked for it by its uid. */
     /* ---- the link thread's own ---- */
     trp_dial_t dial;
     trp_session_t session;
@@ -152,7 +152,7 @@ struct trp_peer {
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
-    uint64_t tables;                     /* Names our `numbers`, for the peer to know them again. */
+    uint64_t tables;                     /* Identifies our `numbers` to the peer across sessions. */
     uint64_t tables_theirs;              /* The same of the peer's; 0: not yet known. */
     trp_retransmit_t ordinary;
     trp_retransmit_t control;
@@ -183,7 +183,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed);
 
 static inline trp_link_state_t trp_peer_state(trp_peer_t *peer)
 {
-    /* Acquire: pairs with the release in trp_peer_set_state; who sees DEAD sees the reason. */
+    /* Acquire: pairs with the release in trp_peer_set_state; a thread that sees DEAD sees the reason. */
     return (trp_link_state_t)atomic_load_explicit(&peer->state, memory_order_acquire);
 }
 
@@ -192,7 +192,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
     atomic_store_explicit(&peer->state, (uint32_t)state, memory_order_release);
 }
 
-/* What it said in its HELLO; see wire/hello.h. */
+/* Stores the capabilities from the peer's HELLO; see wire/hello.h. */
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;

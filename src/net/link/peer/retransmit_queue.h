@@ -27,7 +27,7 @@ typedef struct trp_retransmit {
     trp_frame_t *unsent;    /* The first that was not sent on this session; NULL: all were. */
     uint64_t next_sequence; /* For the next frame that gets a number. */
     uint64_t acked;         /* The peer has taken all envelopes below it. */
-    uint64_t sent_size;     /* Bytes before `unsent`: under way on this session. */
+    uint64_t sent_size;     /* Bytes before `unsent`: in flight on this session. */
     uint64_t sent_len;      /* Frames of those. */
     uint64_t waiting_size;  /* Bytes from `unsent` on. */
     uint64_t user_len;      /* Envelopes in it, by kind. */
@@ -46,15 +46,15 @@ void trp_retransmit_init(trp_retransmit_t *stream);
 /* Takes over the caller's reference. */
 void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame);
 
-/* Adds the envelopes of a small frame to the last one, if that waits and was never sent, and takes over the
- * caller's reference. A frame takes pages of memory however little is in it, so what comes bit by bit for a peer
- * that takes nothing would take a hundred times its size. False: it has to be pushed. */
+/* Appends a small frame to the last one, if that was never sent, and takes the caller's reference. Each frame
+ * occupies whole pages, so a trickle to a stalled peer would otherwise use a hundred times its size. False: the
+ * caller must push the frame. */
 bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame);
 
 /* The next frame to send, numbered; it stays in the stream. NULL when nothing waits. */
 trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream);
 
-/* The peer has taken all below `taken`. Lets those frames go and adds them to the tally. EPROTOCOL when
+/* The peer has taken all below `taken`. Releases those frames and adds them to the tally. EPROTOCOL when
  * that is more than was sent, or in the middle of a frame. */
 troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
                                 trp_retransmit_tally_t *tally);
@@ -62,7 +62,7 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
 /* The session has ended: all frames wait again. Returns the bytes of those that had been sent. */
 uint64_t trp_retransmit_rewind(trp_retransmit_t *stream);
 
-/* Lets all frames go: into `sent` those that may have reached the peer, into `unsent` the others. */
+/* Releases all frames. `sent` counts those that may have reached the peer, and `unsent` the others. */
 void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent,
                           trp_retransmit_tally_t *unsent);
 

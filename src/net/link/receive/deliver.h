@@ -23,7 +23,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
                            const uint64_t mask[TRP_LINK_MASK_WORDS]);
 
-/* A frame that all dispatchers have let go has come back. */
+/* Takes back a frame that all dispatchers have released. */
 void trp_deliver_returned(trp_link_t *link, trp_received_t *received);
 /* Frees the cells of received frames. */
 void trp_deliver_fini(trp_link_t *link);
@@ -41,12 +41,12 @@ void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received)
 /* Delivers the frames that are next for a dispatcher that the caller has borrowed. */
 void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d);
 
-/* What a dispatcher gets of a bulk body. */
+/* The task that hands a bulk body to a dispatcher. */
 typedef struct trp_deliver_bulk {
     trp_peer_t *peer; /* Reference. */
     uint64_t bulk_id;
     trp_body_t *body; /* Reference; NULL: it will not come. */
-    uint64_t share;   /* Of what waits (trp_credit_bulk_waits): the same for each dispatcher. */
+    uint64_t share;   /* Each dispatcher's equal share of trp_credit_bulk_waits. */
 } trp_deliver_bulk_t;
 
 #endif

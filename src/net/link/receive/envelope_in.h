@@ -23,24 +23,22 @@
 
 typedef struct trp_envelope_in {
     uint64_t uid;     /* The sending link's node. */
-    trp_peer_t *peer; /* The same; NULL when it was put aside before, as it is only once. */
+    trp_peer_t *peer; /* NULL if the envelope was held before. */
     const trp_envelope_t *envelope;
     trp_view_t body;
-    trp_body_t *shared; /* Borrowed: holds the bytes; NULL: they lie in `body`. */
-    trp_received_t
-        *frame;      /* A publish's that others may have too; NULL: it is for this dispatcher. */
-    uint32_t number; /* In that frame. */
-    bool is_lost;    /* A bulk body that will not come. */
+    trp_body_t *shared;    /* Borrowed: holds the bytes; NULL: they lie in `body`. */
+    trp_received_t *frame; /* The frame of a shared publish; NULL: only for this dispatcher. */
+    uint32_t number;       /* In that frame. */
+    bool is_lost;          /* A bulk body that will not come. */
     bool is_first;
     bool is_alone; /* See trp_link_topic_in_t. */
 } trp_envelope_in_t;
 
 troupe_ref_t trp_envelope_in_sender(const trp_envelope_in_t *incoming);
-/* What the room above is to know of a publish. */
+/* Describes a publish for the topic hooks. */
 trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming);
 
-/* Delivers it or puts it aside. False: a publish that nobody here has taken; what is put aside is
- * accounted for later. */
+/* Delivers or holds the envelope. False: no subscriber here took the publish. Held envelopes are counted later. */
 bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *incoming);
 
 /* The body that a hold has waited for is here, or will not come (NULL). Frees the hold. */

@@ -36,7 +36,7 @@ typedef struct trp_frame_scan {
     uint32_t numbered;                  /* Envelopes that have a number. */
     uint32_t unknown_types;
     uint32_t topics;  /* Publishes for dispatchers. */
-    uint32_t callers; /* Answers for callers, who have none. */
+    uint32_t callers; /* Answers for blocking callers, which have no dispatcher. */
     bool has_publishes;
     bool has_standins;
     /* The definition of a name that is used once, until its publish has come. */
@@ -48,7 +48,7 @@ typedef struct trp_frame_scan {
     } placed[TRP_FRAME_SCAN_PLACED_LEN];
 } trp_frame_scan_t;
 
-/* Who takes a message for that target: its dispatcher, or the first when it is nobody's. */
+/* The target's dispatcher, or 0 if the target has no valid one. */
 static inline uint32_t trp_frame_scan_index(uint64_t target, uint32_t dispatchers)
 {
     uint32_t index = trp_id_dispatcher(target);
@@ -82,7 +82,7 @@ static inline trp_view_t trp_frame_scan_name(const uint8_t *at)
 }
 
 /* Whether a message is an answer for a caller (actor/api/hooks.h): a reply, or the news that there is
- * none. The link thread gives it to who waits, and no dispatcher takes it. */
+ * none. The link thread gives it to the waiting thread, and no dispatcher takes it. */
 static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
                                             uint64_t target)
 {
@@ -119,7 +119,7 @@ static inline uint32_t trp_frame_scan_first(const uint64_t mask[TRP_LINK_MASK_WO
 
 /* Which of a received frame's publishes have been accounted for. A publish goes to those dispatchers that
  * had subscribers when it came; each of them may find that its own have left since, and none can know of
- * the others. So each notes what it has accounted for, and who is last with the frame counts the rest.
+ * the others. So each notes what it has accounted for, and the last to finish counts the rest.
  *
  * Thread rule: a tally belongs to one dispatcher; what has been seen is shared. */
 
@@ -134,7 +134,7 @@ typedef struct trp_seen {
 /* Before the frame is given to dispatchers. */
 void trp_seen_init(trp_seen_t *seen, uint32_t publishes);
 
-/* For whoever is last with the frame. */
+/* For the last dispatcher to finish the frame. */
 bool trp_seen_has(const trp_seen_t *seen, uint32_t at);
 bool trp_seen_has_all(const trp_seen_t *seen);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What comes in on the ROUTER: whose it is, what it is, and to whom it goes.
+/* Reads frames from the ROUTER, identifies their peer and dispatches them.
  *
  * Thread rule: the link thread. */
 
@@ -10,7 +10,7 @@
 
 #include "net/link/state.h"
 
-/* Takes about `budget` bytes of messages, and returns them. Below the budget, the socket is empty. */
+/* Reads about `budget` bytes and returns the count. A smaller count means that the socket is empty. */
 size_t trp_receive_run(trp_link_t *link, size_t budget);
 
 /* Gives a message of a service to its handler. EFULL, ENOMEM: it can't be kept for the handler's

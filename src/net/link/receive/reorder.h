@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Holds: mail that waits on its receiver's dispatcher because an earlier message between the same two
- * actors has its body still under way in the bulk lane. Only that pair waits; everyone else's mail goes
+ * actors has its body still in flight in the bulk lane. Only that pair waits; everyone else's mail goes
  * on. A hold that begins while its pair is held already waits its turn behind it.
  *
  *     hold: [stand-in 7, S -> T] -- held: S->T, S->T, stand-in 9 (S->T) + body 9
@@ -36,13 +36,13 @@ typedef struct trp_held {
     trp_node_link_t link;
     trp_node_link_t standin; /* Among all held stand-ins, when it is one. */
     uint64_t uid;            /* The sending link's node. */
-    trp_peer_t *peer;        /* The same; whose share of the memory it is counted in. Reference. */
+    trp_peer_t *peer;        /* The peer that is charged for the memory. Reference. */
     uint64_t arrival;
     trp_envelope_t envelope;
     trp_body_t *bulk; /* A stand-in's: reference; NULL: not there, or it will not come. */
-    bool has_arrived; /* What is to be known of it is known. */
+    bool has_arrived; /* The bulk body has arrived or failed. */
     bool is_first;    /* See trp_link_topic_in_t. */
-    uint32_t size;    /* Of the body. */
+    uint32_t size;    /* Bytes in `body`. */
     uint8_t body[];
 } trp_held_t;
 
@@ -50,8 +50,8 @@ typedef struct trp_reorder_entry {
     trp_node_link_t link;
     uint64_t uid; /* The sending link's node. */
     uint64_t bulk_id;
-    uint64_t arrival;        /* Of the stand-in. */
-    trp_envelope_t envelope; /* The same. */
+    uint64_t arrival;        /* The stand-in's arrival number. */
+    trp_envelope_t envelope; /* The stand-in. */
     bool is_first;
     bool any_target; /* It or what waits behind it is a publish or a reply. */
     bool any_sender; /* It or what waits behind it is an ask. */
@@ -87,7 +87,7 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
 
 /* Takes out the hold that waits for that body; NULL: none does (yet). Free with trp_free. */
 trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id);
-/* The next envelope that was held behind it; NULL: no more. To be freed, or held anew. */
+/* The next envelope that was held behind it; NULL: no more. To be freed, or held again. */
 trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold);
 void trp_held_free(trp_held_t *held);
 

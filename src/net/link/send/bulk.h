@@ -33,7 +33,7 @@ typedef struct trp_bulk_out {
     trp_peer_t *peer; /* Reference. */
     trp_body_t *body; /* Reference; bytes. */
     uint64_t id;
-    uint64_t offset; /* Of the next chunk on this session. */
+    uint64_t offset; /* Where the next chunk starts on this session. */
 } trp_bulk_out_t;
 
 /* Bodies not yet confirmed, oldest first. */
@@ -76,7 +76,7 @@ typedef struct trp_bulk_in {
     trp_body_t *body; /* Reference. NULL before the first chunk and after it was given away. */
     trp_bulk_state_t state;
     bool has_standin;                   /* Its envelope has been seen. */
-    uint64_t look;                      /* At which its stand-in was last found; 0: never. */
+    uint64_t look;                      /* The last scan that found its stand-in; 0: none. */
     uint16_t type;                      /* As the envelope says. */
     uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that wait for it. */
 } trp_bulk_in_t;
@@ -84,17 +84,17 @@ typedef struct trp_bulk_in {
 typedef struct trp_bulk_set {
     trp_table_t table; /* In the order in which they were heard of. */
     size_t size;       /* Bytes reserved by open and whole bodies. */
-    size_t whole;      /* Of these, by whole ones, whose stand-ins are still to come. */
+    size_t whole;      /* The part in whole bodies that still lack a stand-in. */
     uint64_t look;     /* Number of the frame that is looked at for stand-ins. */
 } trp_bulk_set_t;
 
 /* Whole bodies of a peer that were given to dispatchers, which have yet to take them. */
 typedef struct trp_bulk_late {
-    _Atomic uint64_t size;   /* Of them all. */
-    _Atomic bool wants_room; /* Who takes one next gives `room` to the link thread. */
+    _Atomic uint64_t size;   /* Total bytes. */
+    _Atomic bool wants_room; /* The next dispatcher to take a body posts `space`. */
     trp_work_item_t room;    /* With a reference to the peer. */
-    bool is_asked; /* wants_room was set, and `room` has not come yet. The link thread's. */
-    uint64_t kept; /* Bytes of chunks that get no credit meanwhile. The same. */
+    bool is_asked;           /* `wants_space` was set, and `space` is pending. Link thread only. */
+    uint64_t kept;           /* Chunk bytes whose credit is withheld. Link thread only. */
 } trp_bulk_late_t;
 
 /* Where the memory of bodies comes from, and how much of it all peers may take: each gets its share of it
@@ -115,7 +115,7 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 const trp_chunk_t *chunk, trp_view_t bytes, trp_body_t *whole,
                                 trp_bulk_in_t **ret_bulk);
 
-/* Another frame is looked at, or the same one again. */
+/* Starts a new scan for stand-ins, maybe of the same frame. */
 static inline void trp_bulk_set_look(trp_bulk_set_t *set)
 {
     set->look++;

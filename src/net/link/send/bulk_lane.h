@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bulk lane of a peer: chunks out and in, and who is told when a body is whole.
+/* The bulk lane of a peer: sends and receives chunks, and notifies dispatchers when a body is whole.
  *
  * Thread rule: the link thread. */
 
@@ -17,7 +17,7 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out);
 void trp_bulk_lane_transmit(trp_link_t *link, trp_peer_t *peer);
 /* The receiver is done with a body. */
 void trp_bulk_lane_on_end(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id);
-/* Lets all go that waits. */
+/* Releases all queued bodies. */
 void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -31,7 +31,7 @@ troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
                                       const uint64_t mask[TRP_LINK_MASK_WORDS]);
 /* The peer is gone: whoever waits for a body of it is told that it will not come. */
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer);
-/* The same, of a peer that has forgotten this node and begins anew. */
+/* The same for a peer that has forgotten this node and starts over. */
 void trp_bulk_lane_renew(trp_link_t *link, trp_peer_t *peer);
 
 #endif

@@ -1,11 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* External outboxes: how plain threads send without a dispatcher. An external outbox is an outbox that is shared behind
+/* External outboxes: how plain threads send without a dispatcher. An external outbox is an outbox that is shared
+ * behind
  * a lock; a thread uses always the same one, so what it sends stays in order.
  *
  *     thread --writes--> external outbox's open frame
- *        `--item, unless one is under way--> link thread: takes all that was written meanwhile
+ *        `--item, unless one is in flight--> link thread: takes all that was written meanwhile
  *
  * An idle link is given each message at once, and a busy one whole frames. An external outbox that is *flooded* gives
  * no items: a link thread that came for each few messages would do little else. It comes by itself then, every 50 to
@@ -42,7 +43,7 @@ troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
  * thread. */
 void trp_external_outboxes_flush(trp_external_outboxes_t *externals);
 
-/* What is done with messages of one type as they come in. Before the link starts. */
+/* Call before the link starts. */
 void trp_link_set_deadline_hook(trp_link_t *link, const trp_deadline_hook_t *deadline_hook);
 
 #endif

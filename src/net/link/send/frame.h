@@ -7,7 +7,7 @@
  *
  *     dispatcher: take, write, seal --work queue--> link thread: number, send, keep --ack--> unref
  *
- * Thread rule: a frame belongs to who holds it; once sealed its bytes are only read, but for the header,
+ * Thread rule: a frame belongs to its holder; once sealed its bytes are only read, but for the header,
  * which the link thread fills before it sends the frame for the first time. */
 
 #ifndef TROUPE_LINK_SEND_FRAME_H
@@ -41,12 +41,12 @@ struct trp_frame {
     _Atomic uint32_t refs;
     trp_frame_pool_t *pool;
     trp_frame_t *next; /* In a stream or in the pool. */
-    trp_peer_t *peer;  /* Whom it is for; the frame holds a reference until it is queued. */
-    uint64_t sequence; /* Of its first envelope. */
+    trp_peer_t *peer;  /* The destination; the frame holds a reference until it is queued. */
+    uint64_t sequence; /* The number of its first envelope. */
     uint32_t size;     /* Bytes written, with the header. */
     uint32_t user_len; /* Numbered envelopes by kind. */
     uint32_t system_len;
-    uint32_t epoch; /* Of the definitions that it builds on. */
+    uint32_t epoch; /* The epoch of the definitions that it uses. */
     uint8_t lane;
     bool has_sequence;
     TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[TRP_LINK_FRAME_SIZE_MAX];

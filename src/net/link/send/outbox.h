@@ -4,7 +4,7 @@
 /* A dispatcher's outbox: what it keeps for each node that it sends to. Envelopes are written straight
  * into an open frame, which goes to the link thread when it is full and at the end of a round.
  *
- *     dispatcher -> outbox -> out (one a peer): open frame, what is defined, who is parked
+ *     dispatcher -> outbox -> out (one a peer): open frame, definitions sent, parked senders
  *
  * All envelopes of one dispatcher to one peer are in one stream, so what one actor sends to another
  * stays in order whatever it is: a tell, a publish, the news of its end.
@@ -26,7 +26,7 @@ typedef struct trp_plain {
     uint64_t sender;
     uint32_t size;
     uint32_t kind_word;
-    uint32_t generation; /* Of a topic. */
+    uint32_t generation; /* Topics only. */
 } trp_plain_t;
 
 /* See plain.h. All places are offsets in the open frame. */
@@ -46,7 +46,7 @@ struct trp_out {
     trp_out_t *next_dirty; /* In the list of those with an open frame. */
     bool is_dirty;
     uint32_t size_flushed; /* Size of the open frame when a flush left it open. */
-    uint32_t epoch;        /* Of the peer, as of the last look; what was defined before is void. */
+    uint32_t epoch;        /* The peer's epoch as last read. Older definitions are void. */
     trp_parking_t parking[TRP_PARK_LEN];
     _Atomic uint32_t open_user; /* Envelopes in the open frame; the link thread reads. */
     _Atomic uint32_t open_system;
@@ -73,7 +73,6 @@ typedef struct trp_outbox {
 /* Hooks and port of the runtime. */
 troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d);
 void trp_outbox_detach(void *context, trp_dispatcher_t *d);
-/* An outbox of the node that the link is of, and its end. */
 void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index);
 void trp_outbox_fini(trp_outbox_t *outbox);
 /* Takes a message, as the runtime's port does. */
@@ -105,7 +104,7 @@ static inline trp_out_t *trp_outbox_find(trp_outbox_t *outbox, uint64_t uid,
                : trp_outbox_find_slow(outbox, uid, ret_reason);
 }
 
-/* The peer was let go. True: it has come again, and `out` leads to it now. */
+/* Looks a forgotten peer up again. True: it has returned, and `out` now refers to it. */
 bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out);
 
 /* An open frame with room for the largest envelope and its definitions; NULL without memory. */
@@ -121,14 +120,13 @@ void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out);
 /* A dispatcher's task: what was sent last to the node of that uid is lost, though it lives. */
 void trp_outbox_on_reset(trp_dispatcher_t *d, void *uid, size_t size);
 
-/* Tells dispatchers to let go their senders that are parked for want of that room. EFULL. The link
- * thread. */
+/* Tells dispatchers to resume the senders that are parked for `wait`. EFULL. The link thread. */
 troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
                                      const uint64_t mask[TRP_LINK_MASK_WORDS]);
 
 /* ---- plain threads: any thread ------------------------------------------------------------------ */
 
-/* Waits until the peer takes more frames, or is stalled, so that waiting is no use. EFULL: neither until then. */
+/* Waits until the peer accepts more frames or stalls. EFULL: the deadline passed first. */
 troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns);
 /* The runtime's remote port: see there. A stalled peer that has no room is full at once. */
 troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,

@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The connection slots for connections of others, by their descriptors: who has one, and who has to leave. A connection
- * keeps its connection slot while it belongs to a session. Without one it may sit for a short time, and only as long as
- * no newcomer needs the connection slot.
+/* Limits inbound connections, by descriptor. A connection keeps its slot while it belongs to a session. Without a
+ * session it is evicted after a short time, or when a new connection needs the slot.
  *
- * Thread rule: connection slots belong to their thread. */
+ * Thread rule: the owning thread. */
 
 #ifndef TROUPE_LINK_SOCKET_CONNECTION_SLOTS_H
 #define TROUPE_LINK_SOCKET_CONNECTION_SLOTS_H
@@ -20,9 +19,9 @@
 
 typedef struct trp_connection_slots {
     trp_table_t table;     /* By descriptor. */
-    trp_list_t waiting;    /* Of these, those without a session; who waits for longest is first. */
-    trp_list_t unverified; /* Of those, the ones that never had a session. */
-    uint32_t len;          /* Without those that were told to leave, and are still there. */
+    trp_list_t waiting;    /* Connections without a session, oldest first. */
+    trp_list_t unverified; /* Waiting connections that never had a session. */
+    uint32_t len;          /* Excludes evicted connections that are still open. */
     uint32_t len_max;
 } trp_connection_slots_t;
 
@@ -41,7 +40,7 @@ static inline bool trp_connection_slots_is_full(const trp_connection_slots_t *co
 
 /* Since when the first has been waiting for a session; TRP_CLOCK_NEVER: nobody waits. */
 uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots);
-/* Tells the first to leave; returns its descriptor, to be shut down. -1: nobody waits. */
+/* Evicts the oldest waiting connection. Returns the descriptor to shut down, or -1. */
 int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
 
 /* Shuts down the connections that have sent too much without ever belonging to a session. Returns how many

@@ -24,13 +24,13 @@ bool trp_curve_is_allowed(const trp_link_t *link, const char *key);
 
 /* All do nothing when the link has no keys. */
 troupe_err_t trp_curve_server(trp_link_t *link, void *router);
-/* Gives a DEALER this node's keys and that of whom it connects to. ECONFIG: nobody is allowed. */
+/* Gives a DEALER this node's keys and the server's key. ECONFIG: nobody is allowed. */
 troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *conn);
 troupe_err_t trp_curve_open_zap(trp_link_t *link);
 /* Answers what ZeroMQ asks about keys. */
 void trp_curve_answer_zap(trp_link_t *link);
 
-/* After how many attempts each key that whoever listens at the address may have was tried. */
+/* The number of attempts needed to try every candidate key for the address. */
 uint32_t trp_curve_turns(const trp_link_t *link, const char *address);
 
 /* The dial's address does not have that key. Any other failure leaves the turn where it is. */

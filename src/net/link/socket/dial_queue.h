@@ -20,7 +20,7 @@ void trp_dial_queue_init(trp_dial_queue_t *queue);
 /* The dial may be waiting already. */
 void trp_dial_queue_add(trp_dial_queue_t *queue, trp_dial_t *dial);
 bool trp_dial_queue_has_any(const trp_dial_queue_t *queue);
-/* Of a queue that is not empty. The caller unlinks the dial. */
+/* The queue must not be empty. The caller unlinks the dial. */
 trp_dial_t *trp_dial_queue_next(trp_dial_queue_t *queue, trp_random_t *random);
 
 #endif

@@ -33,11 +33,10 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
                                char ret_bound[TRP_LINK_TARGET_SIZE]);
 void trp_listener_close(trp_listener_fd_t *listener);
 
-/* There are no descriptors left: accepts and closes who waits to be accepted, so that ZeroMQ does not
- * try in vain again and again. False: there was none for that either, as ZeroMQ, which tries all the
- * time, has got the reserve. */
+/* When descriptors run out, accepts and closes pending connections so that ZeroMQ does not spin on them. False:
+ * ZeroMQ has taken the reserve descriptor. */
 bool trp_listener_turn_away(trp_listener_fd_t *listener);
-/* Has a descriptor in reserve again. False: there is none yet. */
+/* Reopens the reserve descriptor. False: none is available yet. */
 bool trp_listener_restock(trp_listener_fd_t *listener);
 /* Shuts down a connection that ZeroMQ has accepted: it notices that, and closes it. */
 void trp_listener_refuse(const trp_listener_fd_t *listener, int fd);

@@ -14,7 +14,6 @@
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-/* Before all else. */
 void trp_outbound_init(trp_link_t *link, uint64_t seed);
 
 /* Connects to an address and says HELLO. `dial` may be NULL; `peer` (of which a reference is taken) is
@@ -55,10 +54,10 @@ bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address);
 /* Attempts that answer the peer's connections. */
 uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer);
 
-/* Closes the attempts whose partner is in a session without them. */
+/* Closes the other attempts that have the same peer and partner as `except`. */
 void trp_outbound_close_suitors(trp_link_t *link, const trp_outbound_t *except, trp_peer_t *peer);
 
-/* Whoever listens at the address has that key: attempts with another are in vain, and begin anew. */
+/* Restarts the attempts to `address` that expect a key other than `key`. */
 void trp_outbound_change_key(trp_link_t *link, const char *address, const char *key);
 
 /* The attempt has its TCP connection, or has passed ZeroMQ's handshake: the next step gets its own deadline. */
@@ -81,7 +80,7 @@ void trp_dial_later(trp_link_t *link, trp_dial_t *dial);
 /* An attempt has failed or was refused. If that lasts, it is logged once. */
 void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
                            trp_view_t text);
-/* Gives up the attempt that is on, and makes no more. */
+/* Gives up the attempt in progress, and makes no more. */
 void trp_dial_stop(trp_link_t *link, trp_dial_t *dial);
 /* The same, but a peer that is lost has as long to come back as if it were dialled. */
 void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial);

@@ -22,14 +22,12 @@ troupe_err_t trp_router_bind(trp_link_t *link);
  * the port stays open. Takes `fd`, a copy of the listening descriptor. ESYSTEM. */
 troupe_err_t trp_router_rebind(trp_link_t *link, int fd);
 
-/* Before all else. */
 void trp_router_init(trp_link_t *link);
 
 /* Takes what the ROUTER's monitor has told. */
 void trp_router_take_events(trp_link_t *link);
 
-/* A connection of a peer belongs to a session from now on, or to that no more: who belongs to none for long is
- * sent away. */
+/* Marks a connection as joining or leaving a session. A connection that stays without a session is closed. */
 void trp_router_hold(trp_link_t *link, const trp_in_t *in);
 void trp_router_release(trp_link_t *link, const trp_in_t *in);
 

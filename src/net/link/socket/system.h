@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the link asks the kernel because ZeroMQ does not tell: whether descriptors and threads are left, and how many
+/* Kernel queries for facts that ZeroMQ hides: whether descriptors and threads are left, and how many
  * bytes a TCP connection has moved.
  *
  * Thread rule: any thread. */

@@ -18,7 +18,7 @@
 #include "base/view.h"
 #include "net/link/limits.h"
 
-#define TRP_LINK_VERSION 1u     /* Of the protocol. */
+#define TRP_LINK_VERSION 1u
 #define TRP_LINK_VERSION_MIN 1u /* The oldest that this code still speaks. */
 
 /* Capabilities: a bit each. A node uses one only when both have it. */
@@ -32,8 +32,8 @@
 #define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128) /* Takes large chunks, and their window. */
 #define TRP_LINK_CAP_ENTITIES UINT64_C(256)     /* Takes part in the placement of entities. */
 #define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Takes credit, and publishes that never wait. */
-#define TRP_LINK_CAP_REQUESTS UINT64_C(1024)    /* Takes deadlines, headers, and a wish to leave. */
-#define TRP_LINK_CAP_DRAIN UINT64_C(2048)  /* Answers FLUSH, and takes declined confirmations. */
+#define TRP_LINK_CAP_REQUESTS UINT64_C(1024) /* Takes deadlines, headers, and a request to leave. */
+#define TRP_LINK_CAP_DRAIN UINT64_C(2048)    /* Answers FLUSH, and takes declined confirmations. */
 #define TRP_LINK_CAP_MEMBER UINT64_C(4096) /* Takes the notice that the dialled node is a member. */
 #define TRP_LINK_CAP_REOPEN UINT64_C(8192) /* Takes a new connection for a data lane. */
 #define TRP_LINK_CAP_RUNS UINT64_C(16384)  /* Takes runs, and chunks of 1 MiB. */
@@ -49,15 +49,15 @@ typedef struct trp_hello_section {
     trp_view_t data;
 } trp_hello_section_t;
 
-/* What both HELLO and WELCOME say of the pair of connections and of the streams. */
+/* The connection and stream state in both HELLO and WELCOME. */
 typedef struct trp_hello_pair {
-    uint64_t nonce;      /* Of the sender's control connection. */
+    uint64_t nonce;      /* Identifies the sender's control connection. */
     uint64_t echo;       /* Nonce of the receiver's, that this answers; 0 in a first HELLO. */
     uint64_t generation; /* Orders the sessions of two incarnations. */
     uint64_t tables;     /* Which tables of definitions the sender has for the receiver's stream. */
     uint64_t next_ordinary; /* First sequence that the sender has not taken yet. */
     uint64_t next_control;
-    uint64_t window; /* Bytes of frames that the sender lets be under way. */
+    uint64_t window; /* Bytes of frames that the sender allows in flight. */
 } trp_hello_pair_t;
 
 typedef struct trp_hello {
@@ -70,7 +70,7 @@ typedef struct trp_hello {
     uint64_t is_recheck; /* 1: the sender only asks who is there, if the two have a session. */
     trp_view_t cluster;
     trp_view_t name;
-    trp_view_t release; /* Of the library, for people. Release 0.1.0 sends none. */
+    trp_view_t release; /* The library version. Release 0.1.0 sends none. */
     trp_view_t address; /* Where the sender can be dialled back. */
     trp_hello_pair_t pair;
     trp_hello_section_t sections[TRP_LINK_SECTIONS_MAX];
@@ -79,7 +79,7 @@ typedef struct trp_hello {
 
 typedef struct trp_refusal {
     troupe_err_t reason;
-    uint64_t uid; /* Of the node that refuses; 0: it doesn't say. */
+    uint64_t uid; /* The refusing node; 0: not given. */
     trp_view_t text;
     /* Not 0: no refusal, but the notice that the node is a member of that cluster. */
     uint64_t member;

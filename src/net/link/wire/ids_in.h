@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a peer's type and topic numbers mean on this node. The peer defines a number before it uses it;
+/* Maps a peer's type and topic numbers to local ids. The peer defines a number before it uses it;
  * the tables are as long-lived as the incarnation, bounded, and take memory by what is defined, never by
  * what a number claims.
  *
@@ -23,8 +23,8 @@
 
 typedef struct trp_types trp_types_t;
 
-/* A type of the peer that this node doesn't have; asked for again at each use, as it may be registered later. One that it
- * has otherwise is refused for good: types never change. */
+/* A peer's type that this node lacks. It is looked up at each use, since it may be registered later. An incompatible
+ * type is refused for good, since types never change. */
 typedef struct trp_unknown_type {
     bool is_refused;
     uint32_t size;
@@ -50,8 +50,8 @@ typedef struct trp_ids_in {
     uint16_t *type_ids;   /* By the peer's number; 0: unknown. Made on first use. */
     uint16_t *type_named; /* By this node's id: the peer's number of that name, which is one. */
     trp_unknown_type_t **type_unknown;
-    size_t described_size; /* Of their descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
-    size_t compared_size;  /* Of all that were compared: TRP_LINK_COMPARED_MAX at most. */
+    size_t described_size; /* Bytes of descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
+    size_t compared_size;  /* Bytes compared: TRP_LINK_COMPARED_MAX at most. */
     uint32_t *pages[TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE]; /* Ids of names; made when used. */
     trp_ids_in_turn_t turns[2];
     uint8_t turn; /* The present one. */
@@ -118,7 +118,7 @@ typedef struct trp_definition {
     trp_view_t description; /* Empty: there is none. */
 } trp_definition_t;
 
-/* Parts the body of a TYPE envelope; borrowed. EPROTOCOL: it is none, or over a limit. */
+/* Parses a TYPE envelope's body into borrowed views. EPROTOCOL: malformed or over a limit. */
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition);
 
 /* Writes at most TRP_LINK_DESCRIPTION_SIZE_MAX bytes. ETOOBIG: there is more to say, so that only the same version is

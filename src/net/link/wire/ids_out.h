@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the peer of an out has been told: types and names cross once, in the frame of their first use and
+/* Tracks the definitions sent to a peer: types and names cross once, in the frame of their first use and
  * before it, and are numbers after that.
  *
  * Thread rule: the owner dispatcher. */
@@ -30,7 +30,7 @@ bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name);
  * the lane's bit set of types. */
 size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, uint8_t *at,
                         uint16_t id);
-/* It can be defined. */
+/* Requires trp_ids_out_can_name. */
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name);
 /* Writes a definition in any case. */
 size_t trp_ids_out_define(uint8_t *at, uint32_t number, const trp_link_name_t *name);

@@ -21,8 +21,7 @@
 
 #define TRP_OBJECT_LOCKS 16u
 
-/* Whoever makes a form has the lock that its source falls on; others who need it wait, as they would have had to
- * make it themselves. */
+/* A conversion holds the lock that its source maps to. Other threads wait instead of repeating the work. */
 typedef struct trp_objects {
     trp_depot_t *depot; /* Whose memory they take; NULL: there are none. */
     pthread_mutex_t locks[TRP_OBJECT_LOCKS];
@@ -37,18 +36,18 @@ typedef struct trp_object_row {
 void trp_objects_init(trp_objects_t *objects, trp_depot_t *depot);
 void trp_objects_fini(trp_objects_t *objects);
 
-/* All return TROUPE_DROP_LEN when it went well, and then give a reference out. */
+/* On success, these return TROUPE_DROP_LEN and a new reference. */
 
 troupe_drop_t trp_object_encode(trp_objects_t *objects, const trp_type_t *type, trp_body_t *object,
                                 trp_body_t **ret_bytes);
 
-/* Of bytes that nobody else decodes. */
+/* Decodes unshared bytes. */
 troupe_drop_t trp_object_decode(trp_objects_t *objects, const trp_type_t *type, trp_view_t bytes,
                                 trp_body_t **ret_object);
-/* Of bytes in a shared body. */
+/* Decodes a shared body. */
 troupe_drop_t trp_object_of_body(trp_objects_t *objects, const trp_type_t *type, trp_body_t *bytes,
                                  trp_body_t **ret_object);
-/* Of bytes with that number in a row, which is below its length. */
+/* Decodes entry `number`, which must be less than the row's length. */
 troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
                                 trp_object_row_t *row, uint32_t number, trp_view_t bytes,
                                 trp_body_t **ret_object);
