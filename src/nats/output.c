@@ -260,14 +260,14 @@ bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid,
     trp_gateway_session_t *session = client->session;
     const size_t size_max = OUTPUT_LINE_EXTRA + message->subject.size + sid.size +
                             message->reply.size + message->headers.size + message->body.size;
-    if (client->transport != TRP_NATS_TCP || !trp_writer_has_room(session, size_max)) {
+    if (client->transport != TRP_NATS_TCP || !trp_writer_has_space(session, size_max)) {
         return output_in_parts(client, sid, message);
     }
     uint8_t *start = session->output.last->data + session->output.last->end;
     uint8_t *at = output_line(start, sid, message);
     at = message->headers.size > 0 ? trp_nats_put(at, message->headers) : at;
     at = trp_nats_put(trp_nats_put(at, message->body), TRP_NATS_TEXT("\r\n"));
-    (void)trp_writer_take_room(session, (size_t)(at - start));
+    (void)trp_writer_take_space(session, (size_t)(at - start));
     trp_nats_count(client, TRP_NATS_SENT, 1);
     return true; /* The output was not empty, so its flush is due already. */
 }

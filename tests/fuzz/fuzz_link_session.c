@@ -188,7 +188,7 @@ static uint64_t fuzz_byte(trp_view_t bytes, size_t at)
 static void fuzz_begin_session(trp_view_t said)
 {
     trp_outbound_t *conn = fuzz_connect();
-    trp_in_t *ins[TRP_LANE_LEN];
+    trp_inbound_t *ins[TRP_LANE_LEN];
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         const uint64_t id = last_nonce << 8 | lane;
         const trp_sender_t sender = {trp_view_make(&id, sizeof(id)), NULL, -1};

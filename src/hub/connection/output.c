@@ -113,10 +113,10 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
     if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 ||
                      socket->shard->current != socket ||
                      size > connection->hub->options.limits.message_size_max ||
-                     !trp_writer_has_room(socket, frame_size))) {
+                     !trp_writer_has_space(socket, frame_size))) {
         return false;
     }
-    uint8_t *to = trp_writer_take_room(socket, frame_size);
+    uint8_t *to = trp_writer_take_space(socket, frame_size);
     to = trp_output_copy(to + trp_ws_head_put(to, TRP_WS_TEXT, size), before_id);
     trp_copy(to, id.data, id.size);
     to = trp_output_copy(to + id.size, before_data);

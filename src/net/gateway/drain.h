@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Draining: nobody is let in any more, and those who are there are seen through to their end.
+/* Draining: new clients are refused, and existing sessions end gracefully.
  *
  *     trp_drain --> a step on each dispatcher: entrances close, each session begins to leave
  *        |             session: reads what had come -> its actor handles it -> ends -> sends the rest

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The drain gate: all clients of a node's gateway pass it, in and out, whatever they came by. Who drains the
- * node, or a part of it, closes it and waits there. Thread rule: any, but for init and fini. */
+/* Counts all client connections of a gateway. A draining thread waits here for them to end. Thread rule: any, except
+ * for init and fini. */
 
 #ifndef TROUPE_GATEWAY_DRAIN_GATE_H
 #define TROUPE_GATEWAY_DRAIN_GATE_H
@@ -19,10 +19,10 @@ typedef struct trp_drain_gate {
     _Atomic uint64_t connections; /* Now. */
     uint32_t connections_max;     /* Set before the start; 0: no bound. */
     _Atomic bool is_closed;       /* The node stops: nobody comes in any more. */
-    _Atomic bool is_cut;          /* Those that are left have had their time. */
+    _Atomic bool is_cut;          /* The drain's deadline has passed. */
     pthread_mutex_t mutex;
-    pthread_cond_t changed; /* Something that somebody may wait for. On the monotonic clock. */
-    uint32_t steps;         /* Of drains, that dispatchers still have to take; under the mutex. */
+    pthread_cond_t changed; /* Uses the monotonic clock. */
+    uint32_t steps;         /* Drain steps pending on dispatchers; under the mutex. */
 } trp_drain_gate_t;
 
 void trp_drain_gate_init(trp_drain_gate_t *drain_gate, trp_runtime_t *runtime);
@@ -30,7 +30,7 @@ void trp_drain_gate_fini(trp_drain_gate_t *drain_gate);
 
 /* Steps begin (more than 0) or are done. */
 void trp_drain_gate_step(trp_drain_gate_t *drain_gate, int32_t more);
-/* Something has changed. */
+/* Wakes the waiting threads. */
 void trp_drain_gate_tell(trp_drain_gate_t *drain_gate);
 /* Waits until the test says yes; it is called under the mutex. ETIMEOUT. */
 troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,

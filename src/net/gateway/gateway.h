@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The gateway room of a node. Thread rule: each function says. */
+/* The gateway module of a node. Thread rule: each function says. */
 
 #ifndef TROUPE_GATEWAY_GATEWAY_H
 #define TROUPE_GATEWAY_GATEWAY_H
@@ -25,12 +25,12 @@ typedef struct trp_gateway {
     trp_list_t connectors;
     trp_drain_gate_t drain_gate;
     /* Reads the counters of a protocol, by troupe_outcome_t; set by the node before the start, since
-     * protocols are above this room. NULL: nobody does. */
+     * protocols are above this module. NULL: nobody does. */
     void (*read_protocol)(const struct troupe_protocol *protocol, uint64_t *ret_counts);
     trp_slow_clients_board_t slow_clients;
     /* Before the runtime's start: */
     size_t output_size_max; /* Bytes that may wait for all clients. */
-    uint64_t gather_ns_max; /* What clients are sent waits for more, at most. */
+    uint64_t gather_ns_max; /* The longest delay for batching output. */
     trp_trusted_proxies_t trusted_proxies;
 } trp_gateway_t;
 
@@ -51,7 +51,7 @@ troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
                                        const troupe_listener_options_t *options,
                                        trp_drain_gate_t *drain_gate, troupe_ref_t *ret_listener);
 
-/* A listener begins and ends to listen. Any thread. */
+/* Registers and unregisters a listener. Any thread. */
 void trp_gateway_enter(trp_gateway_t *gateway, trp_gateway_listener_t *listener);
 void trp_gateway_leave(trp_gateway_t *gateway, trp_gateway_listener_t *listener);
 /* A reference to the listener with that id; NULL. Any thread. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The gateway room's bounds and tunables in one place. */
+/* The gateway's limits and tunables. */
 
 #ifndef TROUPE_GATEWAY_LIMITS_H
 #define TROUPE_GATEWAY_LIMITS_H
@@ -14,15 +14,14 @@
 #define TRP_GATEWAY_READS_MAX 4u
 /* Pieces of output that one system call takes. */
 #define TRP_GATEWAY_PIECES_MAX 16u
-/* What may wait for all clients together, by default: this part of the node's message memory. */
+/* By default, output for all clients may use 1/N of the node's message memory. */
 #define TRP_GATEWAY_OUTPUT_SHARE 2u
-/* What is shorter is copied into a session's output, also where it is shared: as cheap as a reference, and a
+/* A shorter body is copied into a session's output, also where it is shared: as cheap as a reference, and a
  * slow client keeps no large block for a few bytes. */
 #define TRP_GATEWAY_SHARED_SIZE 2048u
-/* Of what waits aside with a key, so much joins the output at a time: the rest may still be replaced. */
+/* Bytes of conflated frames that join the output at a time. The rest can still be replaced. */
 #define TRP_GATEWAY_LATEST_SIZE (16u * 1024u)
-/* What sessions are sent waits for more while actors have their turn, by default for so long at most, and until one
- * session has so much. */
+/* While actors run, output is batched for at most this time (a default), or until a session has this many bytes. */
 #define TRP_GATEWAY_GATHER_US 200u
 #define TRP_GATEWAY_GATHER_SIZE (64u * 1024u)
 /* Connections taken from one listening socket in a row. */
@@ -30,7 +29,7 @@
 /* Mail of a session's actor at which its socket is no longer read, until the mailbox is empty. */
 #define TRP_GATEWAY_MAIL_LEN 1024u
 #define TRP_GATEWAY_MAIL_SIZE (1024u * 1024u)
-/* Without memory for what a client sent its session is not read for so long, so many times in a row. */
+/* Without memory for input, reading pauses for this time, at most this many times in a row. */
 #define TRP_GATEWAY_STARVED_MS 100u
 #define TRP_GATEWAY_STARVED_MAX 300u
 /* How long a closing session may take to send what is left, and then waits for the client to close. */
@@ -42,7 +41,7 @@
 #define TRP_GATEWAY_FIRST_MS 60000u
 /* How long what was sent may wait for a client's kernel, by default. */
 #define TRP_GATEWAY_STALL_MS 30000u
-/* Questions whether a silent client lives, from the first until it is given up: some may get lost. */
+/* Keepalive probes before a silent client is dropped. Some may get lost. */
 #define TRP_GATEWAY_KEEPALIVES 5u
 /* How long a client's first bytes are waited for where they tell which dispatcher suits it. */
 #define TRP_GATEWAY_PEEK_MS 1000u
@@ -61,11 +60,11 @@
 
 /* Buffers of a datagram socket, as far as the system allows: bursts wait there while actors work. */
 #define TRP_GATEWAY_DATAGRAMS_SIZE (4 * 1024 * 1024)
-/* What a client that is not confirmed may be sent, by default: so many times what came from its address. */
+/* By default, an unconfirmed client may be sent this multiple of the bytes received from its address. */
 #define TRP_GATEWAY_AMPLIFICATION 3u
 /* Silent sessions that are ended in a row. */
 #define TRP_GATEWAY_IDLE_LEN 256u
-/* A silent session lives longer by up to this part of its time: so seldom is a busy one's time noted. */
+/* An idle session may outlive its timeout by 1/N, so that busy sessions rarely update their timestamp. */
 #define TRP_GATEWAY_IDLE_SLACK 16u
 /* Datagrams of a batch after which the answers leave: their clients can work on them meanwhile. */
 #define TRP_GATEWAY_ANSWER_LEN 128u
@@ -74,34 +73,34 @@
 /* Activations for which datagrams wait so that more of them leave together. */
 #define TRP_GATEWAY_DELAYS_MAX 64u
 
-/* Bytes that wait for a member of a paced audience from which on it is behind, and the time, by default, in
- * which it has to take something so that senders wait for it. */
+/* A member of a paced audience is behind once this many bytes are queued. Senders wait for it only if it makes
+ * progress within this time (a default). */
 #define TRP_GATEWAY_BEHIND_SIZE ((size_t)256 * 1024)
 #define TRP_GATEWAY_PACE_MS 100u
 /* Members on one dispatcher that may be behind while senders go on: one in so many, and so many at most. */
 #define TRP_GATEWAY_STRAGGLER_SHARE 8u
 #define TRP_GATEWAY_STRAGGLERS_MAX 2u
 
-/* Of a drain: a session that still reads, or has asked somebody, is looked at again after this; mail that
- * others go on sending to it is waited for this long; and so long what is cut off has to go. */
+/* Draining: the interval for rechecking a busy session, the wait for mail that keeps arriving, and the wait for
+ * sessions that were cut off. */
 #define TRP_GATEWAY_LOOK_MS 5u
 #define TRP_GATEWAY_LEAVE_MS 1000u
 #define TRP_GATEWAY_CUT_MS 1000u
 /* Datagrams that go on coming are taken for so long then. */
 #define TRP_GATEWAY_CLOSING_MS 100u
 
-/* Between two looks at a listener's counters; and so many without news end an episode. */
+/* The interval for checking a listener's counters, and the number of quiet checks that ends an episode. */
 #define TRP_GATEWAY_MONITOR_MS 1000u
 #define TRP_GATEWAY_QUIET_LEN 10u
 
-/* Between two looks at the files of a listener's certificates, and between two tries to use the same ones. */
+/* The intervals for checking certificate files, and for retrying unchanged ones. */
 #define TRP_GATEWAY_FILES_MS 1000u
 #define TRP_GATEWAY_FILES_AGAIN_MS 60000u
 
-/* Single failures of a kind that a dispatcher tells of in a second. */
+/* Failures of one kind that a dispatcher reports per second. */
 #define TRP_GATEWAY_NEWS_PER_S 10u
 
-/* Of a connector: for one address, and between two attempts, by default. */
+/* A connector's default timeout and backoff. */
 #define TRP_GATEWAY_CONNECT_MS 10000u
 #define TRP_GATEWAY_BACKOFF_MIN_MS 100u
 #define TRP_GATEWAY_BACKOFF_MAX_MS 10000u

@@ -15,10 +15,10 @@
 #include "net/gateway/websocket/websocket_handshake.h"
 
 /* 0 is for ever as well. */
-static uint64_t wish_ns(uint32_t wish_ms)
+static uint64_t option_ns(uint32_t option_ms)
 {
-    return wish_ms != 0 && wish_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(wish_ms)
-                                                           : TRP_CLOCK_NEVER;
+    return option_ms != 0 && option_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(option_ms)
+                                                               : TRP_CLOCK_NEVER;
 }
 
 /* Which option can't mean anything, and why; NULL: none. */
@@ -146,9 +146,9 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->half_closed_ms = options->half_closed_ms;
     rules->frames =
         (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
-    rules->timeouts.idle_ns = wish_ns(options->idle_ms);
-    rules->timeouts.frame_ns = wish_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
-    rules->timeouts.first_ns = wish_ns(options->first_frame_ms);
+    rules->timeouts.idle_ns = option_ns(options->idle_ms);
+    rules->timeouts.frame_ns = option_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
+    rules->timeouts.first_ns = option_ns(options->first_frame_ms);
 }
 
 troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
@@ -203,8 +203,8 @@ void trp_session_origin_unref(trp_session_origin_t *source)
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-bool trp_session_origin_has_room(const trp_session_origin_t *source, uint32_t connections_max,
-                                 bool is_counted)
+bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max,
+                                  bool is_counted)
 {
     const trp_drain_gate_t *drain_gate = source->drain_gate;
     const uint64_t more = is_counted ? 0 : 1;

@@ -27,7 +27,7 @@
 typedef struct trp_session_origin trp_session_origin_t;
 typedef struct trp_gateway_session trp_gateway_session_t;
 
-/* What a session is, and how long and how much it bears. */
+/* The behavior, timeouts and limits of sessions. */
 typedef struct trp_session_rules {
     const troupe_behavior_t *behavior;
     uint32_t args_size;
@@ -38,16 +38,16 @@ typedef struct trp_session_rules {
     bool has_tls;
     const char *tls_greeting; /* Borrowed; NULL: none. */
     uint32_t handshake_ms;
-    uint32_t mail_len_max; /* 0: the actor room's; the same of the next. */
+    uint32_t mail_len_max; /* 0: the actor module's default, also for the next field. */
     size_t mail_size_max;
-    trp_mail_mark_t mail;           /* From which on the client waits. */
-    uint32_t socket_buffer_size;    /* 0: nobody's wish. */
+    trp_mail_mark_t mail;           /* Reading pauses at this mark. */
+    uint32_t socket_buffer_size;    /* 0: not configured. */
     trp_timeouts_limits_t timeouts; /* DATAGRAM: its idle_ns. */
     uint32_t stall_ms;
     uint32_t keepalive_ms; /* Less than stall_ms, or TROUPE_KEEPALIVE_NEVER. */
     troupe_slow_client_t slow_client;
     uint32_t half_closed_ms;   /* 0: the client's end is that of its session. */
-    trp_token_bucket_t frames; /* That a client may send. */
+    trp_token_bucket_t frames; /* The rate limit for a client's frames. */
     uint32_t heartbeat_size;
     unsigned char heartbeat[TROUPE_HEARTBEAT_SIZE_MAX];
     troupe_websocket_options_t websocket; /* With their defaults. */
@@ -72,7 +72,7 @@ typedef struct trp_gateway_drops {
 void trp_gateway_drops_get(const trp_gateway_drops_t *drops, troupe_datagram_drops_t *ret_drops);
 
 typedef struct trp_session_origin_ops {
-    /* Whose child the session's actor is; NULL: that one has ended. On the session's dispatcher. */
+    /* The parent for a session's actor; NULL if it has ended. On the session's dispatcher. */
     troupe_actor_t *(*parent)(trp_session_origin_t *source, trp_dispatcher_t *d);
     /* Puts TLS between the session and its socket. EOVERLOAD. */
     troupe_err_t (*encrypt)(trp_session_origin_t *source, trp_gateway_session_t *session);
@@ -93,7 +93,7 @@ typedef struct trp_session_origin_ops {
     void (*free)(trp_session_origin_t *source);
 } trp_session_origin_ops_t;
 
-/* Of sessions that have ended; as troupe_traffic_t. */
+/* Totals of sessions that have ended; as troupe_traffic_t. */
 typedef struct trp_session_origin_past {
     _Atomic uint64_t frames_in;
     _Atomic uint64_t frames_out;
@@ -108,13 +108,13 @@ typedef struct trp_session_origin_past {
 struct trp_session_origin {
     _Atomic uint32_t refs;
     _Atomic bool is_draining; /* See drain.h. */
-    _Atomic bool is_cut;      /* Its time for that is up. */
-    _Atomic bool is_closed;   /* So is its actor. */
+    _Atomic bool is_cut;      /* The drain's deadline has passed. */
+    _Atomic bool is_closed;   /* Its actor has ended. */
     trp_drain_gate_t *drain_gate;
     const trp_session_origin_ops_t *ops;
     trp_session_rules_t rules;
     trp_framer_t framer;
-    const char *host; /* Whom a connector's sessions talk to; NULL: it is a listener. */
+    const char *host;                         /* A connector's server; NULL for a listener. */
     char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* For people; a listener's with the real port. */
     _Atomic uint64_t connections;             /* Now. */
     _Atomic uint64_t refused;
@@ -140,13 +140,13 @@ void trp_session_origin_unref(trp_session_origin_t *source);
 
 /* Whether the gateway, and the source itself, may have this connection, which may be counted already. Any
  * thread. */
-bool trp_session_origin_has_room(const trp_session_origin_t *source, uint32_t connections_max,
-                                 bool is_counted);
+bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max,
+                                  bool is_counted);
 /* A connection of it comes and goes. Any thread. */
 void trp_session_origin_enter(trp_session_origin_t *source);
 void trp_session_origin_leave(trp_session_origin_t *source);
 
-/* What a session of it did that is about to leave. */
+/* Adds an ending session's traffic to the totals. */
 void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                  troupe_session_end_t end);
 /* The traffic of those that have left. */
@@ -155,7 +155,7 @@ void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffi
 /* Its actor has ended. */
 void trp_session_origin_close(trp_session_origin_t *source);
 
-/* Whether something is said before a session has an actor: see listener/handshake.h. */
+/* Whether a handshake runs before a session has an actor: see listener/handshake.h. */
 static inline bool trp_session_origin_greets(const trp_session_origin_t *source)
 {
     return source->rules.has_tls || source->framer.opcode != 0;

@@ -155,7 +155,7 @@ void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t ca
         struct sockaddr any;
         struct sockaddr_in in;
         struct sockaddr_in6 in6;
-        struct sockaddr_storage room;
+        struct sockaddr_storage storage;
     } own;
     socklen_t size = sizeof(own);
     memset(&own, 0, sizeof(own));
@@ -239,10 +239,10 @@ static void sockaddr_set_timeouts(uint32_t stall_ms, uint32_t keepalive_ms, int 
 
 void trp_sockaddr_set_buffers(int fd, uint32_t size)
 {
-    int wish = size < INT_MAX / 2 ? (int)size : INT_MAX / 2; /* The kernel doubles it. */
+    int requested = size < INT_MAX / 2 ? (int)size : INT_MAX / 2; /* The kernel doubles it. */
     if (size > 0) {
-        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &wish, sizeof(wish));
-        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &wish, sizeof(wish));
+        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &requested, sizeof(requested));
+        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &requested, sizeof(requested));
     }
 }
 

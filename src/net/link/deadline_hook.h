@@ -7,8 +7,7 @@
  *     0              8             16
  *
  * A nonzero time left (in ns) becomes a deadline on this node's clock. Messages of one kind are reported before
- * they reach a dispatcher, so a full mailbox does not delay the report.
- * */
+ * they reach a dispatcher, so a full mailbox does not delay the report. */
 
 #ifndef TROUPE_LINK_DEADLINE_HOOK_H
 #define TROUPE_LINK_DEADLINE_HOOK_H

@@ -92,7 +92,7 @@ struct trp_outbound {
 
 /* A connection that a peer has made to this node, by the routing id that the ROUTER gave it. */
 #define TRP_ROUTING_ID_SIZE_MAX 16u
-typedef struct trp_in {
+typedef struct trp_inbound {
     trp_table_entry_t entry; /* By routing id. */
     trp_node_link_t link;    /* In the order they came. */
     uint8_t routing_id[TRP_ROUTING_ID_SIZE_MAX];
@@ -106,7 +106,7 @@ typedef struct trp_in {
     bool is_proved;                      /* A session has begun with it, though it may be over. */
     bool has_strayed;                    /* A ping arrived on it while it had no session. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* The peer's public key, with CURVE. */
-} trp_in_t;
+} trp_inbound_t;
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 

@@ -132,7 +132,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
     link->own_waker.fd = -1;
     trp_memory_keep(link->window);
     link->budget = link_budget(link->runtime);
-    err = trp_space_wait_init(&link->room);
+    err = trp_space_wait_init(&link->space);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -157,7 +157,7 @@ static void link_free(trp_link_t *link)
     trp_objects_fini(&link->objects);
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
-    trp_space_wait_fini(&link->room);
+    trp_space_wait_fini(&link->space);
     trp_key_set_destroy(&link->keys);
     trp_free(link);
 }

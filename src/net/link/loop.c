@@ -67,9 +67,9 @@ static void loop_forget(trp_link_t *link, trp_peer_t *peer)
     trp_peer_unref(&peer);
 }
 
-static void loop_room(trp_link_t *link, trp_peer_t *peer)
+static void loop_space(trp_link_t *link, trp_peer_t *peer)
 {
-    trp_credit_on_room(link, peer);
+    trp_credit_on_space(link, peer);
     trp_peer_unref(&peer);
 }
 
@@ -121,8 +121,8 @@ static void loop_item(trp_link_t *link, trp_work_item_t *item)
     case TRP_WORK_ITEM_EXTERNAL:
         link->externals.take(link->externals.externals, item);
         break;
-    case TRP_WORK_ITEM_ROOM:
-        loop_room(link, TRP_CONTAINER_OF(item, trp_peer_t, late.room));
+    case TRP_WORK_ITEM_SPACE:
+        loop_space(link, TRP_CONTAINER_OF(item, trp_peer_t, late.space));
         break;
     case TRP_WORK_ITEM_FORGET:
         loop_forget(link, TRP_CONTAINER_OF(item, trp_peer_t, forget));

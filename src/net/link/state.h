@@ -105,7 +105,7 @@ struct trp_link {
     trp_link_peer_table_t registry;
     trp_external_outbox_port_t externals;
     trp_work_item_t *counts; /* Commands to count, which wait for the end of a take. */
-    trp_space_wait_t room;   /* Plain threads that wait for some peer. */
+    trp_space_wait_t space;  /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t member; /* The id of this node's cluster, or 0. Relaxed: it orders nothing. */

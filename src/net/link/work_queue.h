@@ -31,7 +31,7 @@ typedef enum trp_work_item_kind {
     TRP_WORK_ITEM_COMMAND,   /* trp_command_t: a call of another thread. */
     TRP_WORK_ITEM_FORGET,    /* trp_peer_t: it is gone for good. */
     TRP_WORK_ITEM_EXTERNAL,  /* trp_external_outbox_t: plain threads have written something. */
-    TRP_WORK_ITEM_ROOM,      /* trp_peer_t: dispatchers have taken large bodies of it. */
+    TRP_WORK_ITEM_SPACE,     /* trp_peer_t: dispatchers have taken large bodies of it. */
 } trp_work_item_kind_t;
 
 typedef struct trp_work_item {

@@ -25,7 +25,7 @@ static uint32_t fill(trp_batch_t *round)
 {
     uint32_t len = 0;
     size_t size = trp_random_below(&chance, 100);
-    while (len < FRAMES_MAX && size + TRP_BATCH_NOTE_SIZE <= trp_batch_room(round)) {
+    while (len < FRAMES_MAX && size + TRP_BATCH_NOTE_SIZE <= trp_batch_space(round)) {
         frames[len] = (frame_t){size, trp_random_next(&chance)};
         memset(round->body->data + round->size, (int)(len % 251), size);
         trp_batch_note(round, &frames[len].key, size);

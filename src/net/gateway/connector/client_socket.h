@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A connection to a server, over TCP or TLS, for threads that are no dispatchers.
+/* A TCP or TLS client connection for threads other than dispatchers.
  *
- * Thread rule: one thread reads, one writes, at the same time if they like; nobody does while it is opened or closed. */
+ * Thread rule: one reader and one writer may run concurrently, but not during open or close. */
 
 #ifndef TROUPE_GATEWAY_CONNECTOR_CLIENT_SOCKET_H
 #define TROUPE_GATEWAY_CONNECTOR_CLIENT_SOCKET_H
@@ -18,12 +18,12 @@
 #include "net/gateway/sockaddr.h"
 #include "net/gateway/tls/tls_client.h"
 
-#define TRP_CLIENT_SOCKET_TEXT_SIZE 256u /* Room for what went wrong, in words. */
+#define TRP_CLIENT_SOCKET_TEXT_SIZE 256u /* Size of an error text. */
 
 typedef struct trp_client_socket {
     int fd;                /* -1: it is closed. */
     SSL *ssl;              /* NULL: not encrypted. */
-    pthread_mutex_t mutex; /* Of `ssl`, which two threads must not use at once. */
+    pthread_mutex_t mutex; /* Guards `ssl`, which two threads must not use at once. */
     const _Atomic bool *is_over;
     const char
         *tls_problem; /* Why OpenSSL could not read, such as an alert; static. May be NULL. */
@@ -33,16 +33,17 @@ typedef struct trp_client_socket {
 void trp_client_socket_init(trp_client_socket_t *sock, const _Atomic bool *is_over);
 void trp_client_socket_fini(trp_client_socket_t *sock);
 
-/* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: it isn't who it should be; EPROTOCOL: the
+/* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: the server failed verification; EPROTOCOL:
+ * the
  * handshake has failed; ENOMEM. `ret_text` says more. */
 troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
                                     trp_tls_client_t *tls, uint64_t deadline_ns,
                                     char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
-/* Nothing is done for one that is closed. */
+/* Idempotent. */
 void trp_client_socket_close(trp_client_socket_t *sock);
 /* `to`, which is closed, gets the connection. */
 void trp_client_socket_move(trp_client_socket_t *to, trp_client_socket_t *from);
-/* Who reads finds the end, and who writes an error. Any thread, as long as nobody closes it. */
+/* Makes reads and writes fail. Any thread, but not concurrently with close. */
 void trp_client_socket_cut(const trp_client_socket_t *sock);
 
 /* Waits for bytes. ETIMEOUT: none came until the deadline, or for some ten milliseconds; EUNREACHABLE: it has ended. */

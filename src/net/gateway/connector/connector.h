@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A connector: what its actor, its session and those who ask for it share. */
+/* The state shared by a connector's actor, its session and the API. */
 
 #ifndef TROUPE_GATEWAY_CONNECTOR_CONNECTOR_H
 #define TROUPE_GATEWAY_CONNECTOR_CONNECTOR_H
@@ -21,7 +21,7 @@ typedef struct trp_connector_config {
     trp_gateway_t *gateway;
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
     trp_session_rules_t rules;
-    trp_resolve_t target; /* Of the address. */
+    trp_resolve_t target; /* The parsed address. */
     uint32_t connect_ms;
     uint32_t backoff_min_ms;
     uint32_t backoff_max_ms;
@@ -35,7 +35,7 @@ typedef struct trp_connector_args {
     trp_tls_client_config_t tls;
 } trp_connector_args_t;
 
-/* Of a failure; each has a counter. */
+/* Each kind has a counter. */
 typedef enum trp_connect_failure {
     TRP_CONNECT_UNRESOLVED,
     TRP_CONNECT_REFUSED,
@@ -44,22 +44,22 @@ typedef enum trp_connect_failure {
     TRP_CONNECT_OTHER,
 } trp_connect_failure_t;
 
-/* What an errno of connecting is. */
+/* Classifies an errno from connect. */
 trp_connect_failure_t trp_connect_failure_of(int error);
 
 typedef struct trp_connector {
     trp_session_origin_t source;
     trp_connector_config_t config;
     trp_tls_client_t *tls; /* NULL: not encrypted. */
-    uint64_t id;           /* Of the actor. */
-    int udp_error;         /* Of datagrams: see udp/client.h. The actor's dispatcher. */
+    uint64_t id;           /* The actor's id. */
+    int udp_error;         /* See udp/client.h. The actor's dispatcher. */
     _Atomic uint64_t accepted;
     _Atomic uint64_t errors;
     trp_gateway_drops_t drops;
     /* The actor's state, on its dispatcher; NULL: it has ended. */
     struct trp_connector_actor *actor;
     trp_node_link_t link;  /* In the gateway's list, under its mutex. */
-    pthread_mutex_t mutex; /* Of the info. */
+    pthread_mutex_t mutex; /* Guards `info`. */
     troupe_connector_info_t info;
 } trp_connector_t;
 
@@ -67,8 +67,7 @@ typedef struct trp_connector {
 troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
                                      trp_connector_args_t *ret_args, const char **ret_text);
 
-/* Before a connection: files that have changed are read anew. If they can't be, that is logged, and what was read
- * before serves on. */
+/* Reloads changed TLS files before connecting. A failure is logged, and the previous contents stay in use. */
 void trp_connector_renew_tls(trp_connector_t *connector);
 
 /* With one reference. Errors of trp_tls_client_create, which are logged. */
@@ -79,14 +78,14 @@ static inline trp_connector_t *trp_connector_of(trp_session_origin_t *source)
 {
     return TRP_CONTAINER_OF(source, trp_connector_t, source);
 }
-/* A reference to the source of the one with that id; NULL. Any thread. */
+/* Returns the connector with a reference to its source, or NULL. Any thread. */
 trp_connector_t *trp_connector_find(trp_gateway_t *gateway, uint64_t id);
 /* As troupe_connector_get. Any thread. */
 void trp_connector_get(trp_connector_t *connector, troupe_connector_info_t *ret_info);
 /* A trp_session_origin_ops_t's free. */
 void trp_connector_free(trp_session_origin_t *source);
 
-/* ---- what is known of it; the actor's dispatcher --------------------------------------------- */
+/* ---- status of connector; the actor's dispatcher --------------------------------------------- */
 
 void trp_connector_set_state(trp_connector_t *connector, troupe_connector_state_t state);
 void trp_connector_set_session(trp_connector_t *connector, troupe_ref_t session);

@@ -405,13 +405,13 @@ static void connector_close(trp_entrance_t *entrance)
 static troupe_err_t connector_init(troupe_actor_t *self, void *state, const void *args)
 {
     connector_t *own = state;
-    const trp_connector_args_t *wish = args;
-    const trp_connector_config_t *config = &wish->config;
+    const trp_connector_args_t *options = args;
+    const trp_connector_config_t *config = &options->config;
     trp_gateway_t *gateway = config->gateway;
     if (atomic_load_explicit(&gateway->drain_gate.is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err = trp_connector_create(wish, &connector_ops, &own->shared);
+    troupe_err_t err = trp_connector_create(options, &connector_ops, &own->shared);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -15,22 +15,21 @@ extern const troupe_behavior_t trp_connector_behavior;
 
 /* ---- one attempt to connect ------------------------------------------------------------------ */
 
-/* A stream's socket on its way to a server, one address after the other. They share the time of an attempt: each has
- * half of what is left, and the last one all of it. So one that swallows what it is sent does not use up the time of
- * the others, and what a quick refusal leaves is theirs. Thread rule: owner dispatcher. */
+/* Connects a stream socket, trying one address after another. Each address gets half of the remaining time and the
+ * last gets all of it, so a silent address cannot use up the whole attempt. Thread rule: owner dispatcher. */
 
 typedef struct trp_connect_attempt trp_connect_attempt_t;
 
-/* It is connected: `fd` is the callee's. Or it is not: -1, and `error` is an errno. */
+/* On success the callee owns `fd`. On failure `fd` is -1 and `error` is an errno. */
 typedef void (*trp_connect_attempt_fn)(trp_connect_attempt_t *outbound, int fd, int error);
 
 struct trp_connect_attempt {
     trp_dispatcher_t *d;
     trp_connect_attempt_fn done;
-    trp_poll_t poll; /* Its descriptor is -1 while nothing is under way. */
+    trp_poll_t poll; /* Its descriptor is -1 while idle. */
     trp_alarm_t deadline;
     uint64_t left_ns; /* For the addresses to come. */
-    uint64_t due_ns;  /* Of this one. */
+    uint64_t due_ns;  /* The deadline for the current address. */
 };
 
 void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d,
@@ -42,11 +41,11 @@ static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound,
     outbound->left_ns = ns;
 }
 
-/* 0: `done` will be called. Else it is an errno, and it won't. Nothing else is under way. */
+/* The attempt must be idle. Returns 0 if `done` will be called, or else an errno. */
 int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *place,
                               bool is_last, const trp_session_rules_t *rules);
 
-/* `done` won't be called. Nothing may be under way. */
+/* `done` won't be called. Safe on an idle attempt. */
 void trp_connect_attempt_cancel(trp_connect_attempt_t *outbound);
 
 #endif

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From where a connector connects to, in text, to addresses. Names are looked up by an errand: the
- * system's resolver blocks. */
+/* Resolves a connector's address. Names are looked up off the dispatcher, because the system's resolver blocks. */
 
 #ifndef TROUPE_GATEWAY_CONNECTOR_RESOLVE_H
 #define TROUPE_GATEWAY_CONNECTOR_RESOLVE_H
@@ -17,13 +16,13 @@
 typedef struct trp_resolve {
     char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */
     uint16_t port;
-    bool is_known;    /* No name, but an address: `places` has it. */
+    bool is_known;    /* A literal address, already in `places`. */
     const char *text; /* Why there are none; static. */
     uint32_t len;
     trp_sockaddr_t places[TRP_RESOLVE_PLACES_MAX];
 } trp_resolve_t;
 
-/* EINVAL: the address is none. */
+/* EINVAL: the address is malformed. */
 troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target);
 /* A troupe_work_fn: fills `places` of a name that was parsed. */
 troupe_err_t trp_resolve_lookup(void *target);

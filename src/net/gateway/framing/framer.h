@@ -36,10 +36,10 @@ typedef struct trp_framer {
     bool is_plain;         /* A little-endian length of 4 bytes that counts the body alone. */
     uint8_t inline_size;   /* The length's bytes if they are 2 or 4, else 0. */
     uint8_t length_size;
-    uint8_t counted_size; /* Of the length's bytes those that it counts: none or all. */
+    uint8_t counted_size; /* Prefix bytes that the length includes: none or all. */
     uint8_t delimiter_size;
     bool is_big_endian;
-    uint8_t opcode; /* Of the messages that a WebSocket is sent; 0: it is none. */
+    uint8_t opcode; /* For outgoing WebSocket messages; 0: not a WebSocket. */
     troupe_framing_kind_t kind;
     uint8_t delimiter[TROUPE_DELIMITER_SIZE_MAX]; /* LF for lines. */
     size_t fixed_size;
@@ -65,15 +65,15 @@ typedef enum trp_framer_result {
     TRP_FRAMER_FRAME,
     TRP_FRAMER_MORE, /* No whole frame is there. */
     TRP_FRAMER_TOO_LARGE,
-    TRP_FRAMER_BAD,   /* What is there is no frame, and can't become one. */
-    TRP_FRAMER_FAULT, /* The program's `cut` said what can't be; the peer may be innocent. */
+    TRP_FRAMER_BAD,   /* The bytes cannot start a valid frame. */
+    TRP_FRAMER_FAULT, /* The program's `cut` returned an invalid result. */
 } trp_framer_result_t;
 
 /* EINVAL: `ret_text` says which field is wrong and why; nothing else is written. */
 troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer,
                              const char **ret_text);
 
-/* Whether frames of the one are frames of the other. */
+/* Whether both use the same framing. */
 bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other);
 
 /* The most bytes that a frame takes besides its body. */
@@ -141,7 +141,7 @@ static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *fr
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
                              uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size);
 
-/* What goes behind each body; lies in the framer. */
+/* The bytes that follow each body, borrowed from the framer. */
 static inline trp_view_t trp_framer_tail(const trp_framer_t *framer)
 {
     return trp_view_make(framer->delimiter, framer->delimiter_size);

@@ -250,8 +250,8 @@ static const char *acceptor_objection(const acceptor_gift_t *gift)
         trp_session_origin_is_draining(&listener->source)) {
         return "the listener drains";
     }
-    if (!trp_session_origin_has_room(&listener->source, listener->config.connections_max,
-                                     gift->is_counted)) {
+    if (!trp_session_origin_has_space(&listener->source, listener->config.connections_max,
+                                      gift->is_counted)) {
         trp_counter_add_shared(&listener->source.refused_full, 1);
         return "see connections_max";
     }
@@ -390,7 +390,7 @@ static void proxy_begin(trp_dispatcher_t *d, const acceptor_gift_t *gift)
 {
     trp_session_origin_t *source = &gift->listener->source;
     trp_gateway_session_t *session = NULL;
-    if (!trp_session_origin_has_room(source, gift->listener->config.connections_max, false)) {
+    if (!trp_session_origin_has_space(source, gift->listener->config.connections_max, false)) {
         trp_counter_add_shared(&source->refused_full, 1);
         gift_refuse(d, gift, "see connections_max");
         return;
@@ -496,17 +496,17 @@ static void acceptor_close(trp_entrance_t *entrance)
 static troupe_err_t acceptor_init(troupe_actor_t *self, void *state, const void *args)
 {
     acceptor_t *acceptor = state;
-    const trp_acceptor_args_t *wish = args;
-    trp_gateway_listener_t *listener = trp_gateway_find(wish->gateway, wish->listener);
+    const trp_acceptor_args_t *options = args;
+    trp_gateway_listener_t *listener = trp_gateway_find(options->gateway, options->listener);
     if (listener == NULL) {
         return TROUPE_ESTOPPED;
     }
-    bool listens = wish->index < listener->sockets_len;
-    int fd = listens ? trp_gateway_listener_take_socket(listener, wish->index) : -1;
+    bool listens = options->index < listener->sockets_len;
+    int fd = listens ? trp_gateway_listener_take_socket(listener, options->index) : -1;
     acceptor->poll = (trp_poll_t){acceptor_on_event, fd};
     acceptor->shard = trp_gateway_shard_of(self->dispatcher);
     acceptor->listener = listener;
-    acceptor->index = wish->index;
+    acceptor->index = options->index;
     acceptor->entrance = (trp_entrance_t){.source = &listener->source, .close = acceptor_close};
     trp_list_push_back(&acceptor->shard->entrances, &acceptor->entrance.link);
     acceptor->pause.fn = acceptor_on_pause;
@@ -515,7 +515,7 @@ static troupe_err_t acceptor_init(troupe_actor_t *self, void *state, const void 
     if (fd >= 0) {
         acceptor_poll(self->dispatcher, acceptor);
     }
-    trp_acceptor_announce(listener, wish->index, troupe_self(self).id, &acceptor->entrance);
+    trp_acceptor_announce(listener, options->index, troupe_self(self).id, &acceptor->entrance);
     return TROUPE_OK;
 }
 

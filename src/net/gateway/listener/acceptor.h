@@ -14,7 +14,7 @@
 
 typedef struct trp_acceptor_args {
     trp_gateway_t *gateway;
-    /* Its id: when the acceptor begins it may have ended, or have had no memory to begin. */
+    /* An id, because the listener may have ended or failed before the acceptor starts. */
     uint64_t listener;
     uint32_t index; /* Among the acceptors. */
 } trp_acceptor_args_t;
@@ -31,7 +31,7 @@ static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint3
 }
 
 extern const troupe_behavior_t trp_acceptor_behavior;
-/* Of datagrams; see udp/udp.h. */
+/* The acceptor for datagrams; see udp/udp.h. */
 extern const troupe_behavior_t trp_datagram_socket_behavior;
 
 #endif

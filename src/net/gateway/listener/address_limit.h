@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How many connections come from each address, and a bound for it. Of IPv6 it is the network of 64 bits
- * that counts, since whoever has one address of it has them all; an IPv4 address in IPv6 clothes is the
- * IPv4 address. Unix sockets come from nowhere, and are not counted.
+/* Limits connections per address. IPv6 is counted by /64 network, since one client can own all of it. An IPv4-mapped
+ * address counts as IPv4. Unix sockets are not counted.
  *
- * Thread rule: any; it has a mutex, taken once for a connection that comes and one that goes. */
+ * Thread rule: any. A mutex is taken on each connect and disconnect. */
 
 #ifndef TROUPE_GATEWAY_LISTENER_ADDRESS_LIMIT_H
 #define TROUPE_GATEWAY_LISTENER_ADDRESS_LIMIT_H
@@ -20,8 +19,7 @@
 typedef struct trp_address_limit {
     pthread_mutex_t mutex;
     trp_peer_table_t table;
-    struct address_limit_entry
-        *spare; /* Of addresses that have gone; as many as there ever were at once. */
+    struct address_limit_entry *spare; /* Free entries. They are kept for reuse. */
     uint64_t seed;
     uint32_t max; /* Connections from an address; 0: any number, and nothing is counted. */
 } trp_address_limit_t;
@@ -31,7 +29,7 @@ void trp_address_limit_fini(trp_address_limit_t *address_limit);
 
 /* False: the address has as many as it may, or there is no memory to count it. */
 bool trp_address_limit_enter(trp_address_limit_t *address_limit, const struct sockaddr *address);
-/* One that had entered. */
+/* Undoes a successful enter. */
 void trp_address_limit_leave(trp_address_limit_t *address_limit, const struct sockaddr *address);
 
 #endif

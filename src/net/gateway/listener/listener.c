@@ -296,10 +296,10 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
                             &args->config.rules);
     (void)pthread_mutex_init(&listener->tls_mutex, NULL);
     const uint32_t max = args->config.connections_per_address_max;
-    const bool has_room = listener->source.framer.opcode != 0 && max > 0 &&
-                          max <= UINT32_MAX - TRP_GATEWAY_PLAIN_REQUESTS;
+    const bool has_space = listener->source.framer.opcode != 0 && max > 0 &&
+                           max <= UINT32_MAX - TRP_GATEWAY_PLAIN_REQUESTS;
     trp_address_limit_init(&listener->address_limit,
-                           has_room ? max + TRP_GATEWAY_PLAIN_REQUESTS : max);
+                           has_space ? max + TRP_GATEWAY_PLAIN_REQUESTS : max);
     trp_address_limit_init(&listener->upgrade_limit, max);
     listener->accepts.per_s = args->config.accepts_per_second_max;
     listener->handshakes.per_s = args->config.handshakes_per_second_max;

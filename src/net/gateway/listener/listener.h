@@ -67,7 +67,7 @@ typedef struct trp_gateway_listener {
     uint32_t sockets_len; /* One an acceptor, or one for all: then the first acceptor hands out. */
     _Atomic int sockets[TRP_DISPATCHERS_MAX];        /* -1: an acceptor has taken it over. */
     _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Ids; 0: not there (yet). */
-    uint64_t id;                                     /* Of the actor. */
+    uint64_t id;                                     /* The actor's id. */
     trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
     trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
@@ -75,7 +75,7 @@ typedef struct trp_gateway_listener {
      * from an address, and applies the limit itself to upgrades. */
     trp_address_limit_t address_limit;
     trp_address_limit_t upgrade_limit;
-    trp_shared_rate_t accepts; /* Of its acceptors together, as the next one. */
+    trp_shared_rate_t accepts; /* Both rates are shared by all acceptors. */
     trp_shared_rate_t handshakes;
     _Atomic uint64_t accepted;
     _Atomic uint64_t refused_address;
@@ -112,8 +112,7 @@ static inline trp_gateway_listener_t *trp_gateway_listener_ref(trp_gateway_liste
 /* Nulls the pointer; NULL is allowed. Any thread. */
 void trp_gateway_listener_unref(trp_gateway_listener_t **listener);
 
-/* Its socket of that number, which is the caller's from now on; -1: somebody has taken it, or there is none.
- * Any thread. */
+/* Transfers a socket to the caller. -1: already taken, or absent. Any thread. */
 int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index);
 /* Closes a socket of its streams that was taken; -1 is allowed. Any thread. */
 void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
@@ -122,7 +121,7 @@ void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
 void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
                               troupe_listener_info_t *ret_info);
 
-/* A reference to what the next connection's TLS is made of; NULL: it has none. Any thread. */
+/* A reference to the TLS context for new connections, or NULL. Any thread. */
 trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
 /* Connections to come use these certificates. Any thread. */
 troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,

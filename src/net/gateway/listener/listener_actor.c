@@ -95,13 +95,13 @@ static void listener_end(trp_gateway_listener_t *listener)
 static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void *args)
 {
     listener_state_t *own = state;
-    const trp_gateway_listener_args_t *wish = args;
-    const trp_gateway_listener_config_t *config = &wish->config;
+    const trp_gateway_listener_args_t *options = args;
+    const trp_gateway_listener_config_t *config = &options->config;
     trp_gateway_listener_t *listener = NULL;
     if (atomic_load_explicit(&config->drain_gate->is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err = trp_gateway_listener_create(wish, &listener);
+    troupe_err_t err = trp_gateway_listener_create(options, &listener);
     if (err != TROUPE_OK) {
         return err;
     }

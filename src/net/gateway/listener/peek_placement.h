@@ -1,10 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Peek: what a client says first may tell next to whom its session had better be. Its first bytes are looked at before
+/* Chooses a dispatcher from the data that a client sends. Its first bytes are looked at before
  * it has an actor, and stay in the socket; so it can still go to another acceptor.
  *
- *     acceptor --accepts--> peek --first bytes--> a session here, or the same connection to the acceptor that suits it
+ *     acceptor --accepts--> peek --first bytes--> a session here, or the same connection to the acceptor that suits
+ * it
  *
  * Thread rule: functions say so. */
 
@@ -16,7 +17,7 @@
 #include "base/view.h"
 
 typedef struct trp_peek {
-    /* The dispatcher for a client that begins so; it is on `own`. On any dispatcher. NULL: nobody is heard. */
+    /* Chooses the client's dispatcher; `own` is the current one. Runs on any dispatcher. NULL: no peeking. */
     uint32_t (*place)(void *context, trp_view_t first, uint32_t own);
     void *context;            /* Lives as long as the listener. */
     uint32_t connections_max; /* Beyond that it matters more that all dispatchers have clients. */

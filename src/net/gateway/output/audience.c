@@ -723,7 +723,7 @@ static troupe_err_t batch_put_large(trp_audience_part_t *part, const uint64_t *k
 static troupe_err_t batch_put(trp_audience_part_t *part, const uint64_t *key,
                               const trp_parts_t *parts, size_t size)
 {
-    if (part->round.body != NULL && size + TRP_BATCH_NOTE_SIZE > trp_batch_room(&part->round)) {
+    if (part->round.body != NULL && size + TRP_BATCH_NOTE_SIZE > trp_batch_space(&part->round)) {
         batch_seal(part, true);
     }
     if (part->round.body == NULL) {

@@ -33,7 +33,7 @@ typedef struct trp_audience_part {
     trp_list_t members;
     trp_batch_t round;     /* Frames that have not left. */
     trp_parking_t parking; /* Actors that have sent while members were behind. */
-    uint32_t behind_len;   /* Of its members. */
+    uint32_t behind_len;   /* Members that are behind. */
     trp_alarm_t patience;  /* While there are some. */
     uint32_t lag;          /* The sum of its members'. */
     bool is_waited_for;
@@ -50,12 +50,12 @@ struct troupe_audience {
     trp_framer_t framer;
     bool is_paced;
     _Atomic bool
-        has_datagrams; /* Of its members one was, ever: rounds keep the borders of frames. */
+        has_datagrams; /* A UDP session has ever joined, so rounds keep frame boundaries. */
     uint64_t patience; /* Nanoseconds for a member that takes nothing. */
     _Atomic uint32_t members_len;
     _Atomic uint32_t waited_len;  /* Parts that senders wait for. */
     _Atomic size_t underway_size; /* Bytes on their way to other dispatchers. */
-    _Atomic uint64_t write_ns;    /* What writing a round took one of them the last time. */
+    _Atomic uint64_t write_ns;    /* Duration of the last write of a round. */
     uint32_t parts_len;
     trp_audience_part_t parts[];
 };
@@ -78,17 +78,12 @@ static inline troupe_audience_t *trp_audience_ref(troupe_audience_t *audience)
     return audience;
 }
 
-/* Relaxed: who is told that somebody has joined was told by a message. */
+/* Relaxed: a sender learns of a join through a message, which orders the accesses. */
 static inline bool trp_audience_has_datagrams(const troupe_audience_t *audience)
 {
     return atomic_load_explicit(&audience->has_datagrams, memory_order_relaxed);
 }
 
-/* Of that dispatcher. */
 trp_audience_part_t *trp_audience_part(troupe_audience_t *audience, trp_dispatcher_t *d);
-
-/* ---- rounds ---------------------------------------------------------------------------------- */
-
-/* ---- pace ------------------------------------------------------------------------------------ */
 
 #endif

@@ -31,11 +31,11 @@ typedef struct trp_conflation {
     trp_piece_t *first;
     trp_piece_t *last;
     size_t size;
-    uint64_t seed;         /* Of the keys' hashes. */
+    uint64_t seed;         /* For hashing keys. */
     trp_peer_table_t keys; /* Their pieces. */
 } trp_conflation_t;
 
-/* NULL is one in which nothing waits; whatever puts and takes keeps to that. */
+/* An empty conflation is always NULL. */
 
 /* Frames. */
 static inline size_t trp_conflation_len(const trp_conflation_t *conflation)
@@ -47,7 +47,7 @@ size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key);
 /* Puts a copy of the frame aside, in the place of one with the same key. EOVERLOAD: all is as it was. */
 troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory,
                                 trp_random_t *random, uint64_t key, const trp_parts_t *parts);
-/* Takes the oldest out; there is one. */
+/* Removes the oldest frame, which must exist. */
 trp_piece_t *trp_conflation_take(trp_conflation_t **conflation);
 /* Frames join the output, the oldest first, until it has that size. */
 void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output,

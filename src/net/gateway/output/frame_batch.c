@@ -28,7 +28,7 @@ const trp_batch_key_t *trp_batch_key(const trp_batch_t *round, uint32_t index)
     return (trp_batch_key_t *)frame_batch_end(round) - 1 - index;
 }
 
-size_t trp_batch_room(const trp_batch_t *round)
+size_t trp_batch_space(const trp_batch_t *round)
 {
     size_t note = round->notes == TRP_BATCH_KEYS   ? sizeof(trp_batch_key_t)
                   : round->notes == TRP_BATCH_CUTS ? sizeof(frame_batch_cut_t)

@@ -97,7 +97,7 @@ void trp_output_keep_units(trp_output_queue_t *output, size_t size_max)
     }
 }
 
-static size_t output_room(const trp_output_queue_t *output)
+static size_t output_space(const trp_output_queue_t *output)
 {
     return output->last == NULL ? 0 : output->last->capacity - output->last->end;
 }
@@ -124,17 +124,17 @@ static void output_link(trp_output_queue_t *output, trp_piece_t *first)
 /* Makes sure of room for `size` bytes; the new pieces lie behind `last`. */
 static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size)
 {
-    size_t room = output_room(output);
+    size_t space = output_space(output);
     trp_piece_t *first = NULL;
     trp_piece_t **end = &first;
-    while (room < size) {
+    while (space < size) {
         trp_piece_t *piece = piece_new(output, memory);
         if (piece == NULL) {
             (void)pieces_free(first, memory);
             return false;
         }
-        piece->is_inner = room > 0;
-        room += piece->capacity;
+        piece->is_inner = space > 0;
+        space += piece->capacity;
         *end = piece;
         end = &piece->next;
     }
@@ -147,13 +147,13 @@ static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memo
 static void output_put(trp_output_queue_t *output, trp_view_t view)
 {
     while (view.size > 0) {
-        if (output_room(output) == 0) {
+        if (output_space(output) == 0) {
             output->last = output->last->next;
             TRP_ASSERT(output->last != NULL);
         }
         trp_piece_t *piece = output->last;
-        size_t room = piece->capacity - piece->end;
-        size_t size = view.size < room ? view.size : room;
+        size_t space = piece->capacity - piece->end;
+        size_t size = view.size < space ? view.size : space;
         memcpy(piece->data + piece->end, view.data, size);
         piece->end += (uint32_t)size;
         output->size += size;
@@ -174,7 +174,7 @@ static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memor
         output->frames_written += frames;
         return true;
     }
-    if (output_room(output) < size) {
+    if (output_space(output) < size) {
         output_end_unit(output);
         if (!output_reserve(output, memory, size)) {
             return false;

@@ -31,14 +31,14 @@
 typedef struct trp_piece {
     struct trp_piece *next;
     trp_body_t *body;     /* Reference; NULL: the bytes are its own. */
-    const uint8_t *bytes; /* Of `data`, or of the body. */
+    const uint8_t *bytes; /* Points into `data` or the body. */
     uint32_t begin;
     uint32_t end;
     uint32_t capacity;
-    uint32_t frames; /* That end in it. */
-    uint64_t key;    /* Of a frame that waits aside: see conflation.h. */
+    uint32_t frames; /* Frames that end in this piece. */
+    uint64_t key;    /* For conflated frames: see conflation.h. */
     uint8_t block;   /* The pool's class of its memory. */
-    bool is_inner;   /* Of the same unit as the piece before. */
+    bool is_inner;   /* Continues the previous piece's unit. */
     uint8_t data[];
 } trp_piece_t;
 
@@ -52,12 +52,12 @@ typedef struct trp_output_queue {
     uint32_t seen;      /* Frames that had been sent at the last look: see trp_timeouts_excuse. */
 } trp_output_queue_t;
 
-/* What is appended, as a whole or not at all. */
+/* Appended completely or not at all. */
 typedef struct trp_parts {
     trp_view_t head;
     trp_view_t body;
     trp_view_t tail;
-    uint32_t frames; /* That it consists of. */
+    uint32_t frames;
 } trp_parts_t;
 
 static inline size_t trp_parts_size(const trp_parts_t *parts)
@@ -117,7 +117,7 @@ size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_piece
 /* `size` bytes off the front are written. */
 void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size);
 
-/* The rest are told how many frames are affected. */
+/* The functions below return a number of frames. */
 
 /* Those that wait, counted by walking. */
 uint64_t trp_output_frames(const trp_output_queue_t *output);

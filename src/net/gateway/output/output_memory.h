@@ -24,10 +24,10 @@ typedef struct trp_output_memory {
     trp_pool_t *pool;
     ptrdiff_t untold; /* Bytes taken, less those given back, that the depot does not know of. */
     size_t size_max;  /* Bytes that all dispatchers may have together. */
-    bool is_crowded;  /* They had more when some was taken; memory_pressure.c sees to it. */
+    bool is_crowded;  /* An allocation exceeded `size_max`; see memory_pressure.c. */
 } trp_output_memory_t;
 
-/* What all dispatchers have together, as far as the depot knows. */
+/* The total of all dispatchers, as reported to the depot. */
 static inline size_t trp_output_memory_total(const trp_output_memory_t *memory)
 {
     return trp_depot_output(memory->pool->depot);

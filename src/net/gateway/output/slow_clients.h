@@ -29,18 +29,18 @@
 #define TRP_SLOW_CLIENT_RANKS 24u /* From the last one on, all sizes. */
 
 typedef enum trp_slow_client_kind {
-    TRP_SLOW_CLIENT_UDP = 0, /* Of datagrams. */
-    TRP_SLOW_CLIENT_SESSION, /* Of a stream. */
+    TRP_SLOW_CLIENT_UDP = 0,
+    TRP_SLOW_CLIENT_SESSION, /* A stream session. */
     TRP_SLOW_CLIENT_KINDS
 } trp_slow_client_kind_t;
 
-/* Of a node. */
+/* One per node. */
 typedef struct trp_slow_clients_board {
     _Atomic uint8_t tops[TRP_DISPATCHERS_MAX];
     _Atomic bool is_called; /* Another dispatcher was asked to let its top one pay. */
 } trp_slow_clients_board_t;
 
-/* Of one dispatcher. */
+/* One per dispatcher. */
 typedef struct trp_slow_clients {
     trp_slow_clients_board_t *board;
     uint32_t index; /* On the board. */
@@ -51,10 +51,10 @@ typedef struct trp_slow_clients {
 void trp_slow_clients_init(trp_slow_clients_t *slow_clients, trp_slow_clients_board_t *board,
                            uint32_t index);
 
-/* Moves who had `rank` (0: none) to where `size` waiting bytes belong, and returns that rank. */
+/* Moves a client from `rank` (0: none) to where `size` waiting bytes belong, and returns that rank. */
 uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client_kind_t kind,
                                trp_node_link_t *link, uint8_t rank, size_t size);
-/* One of that kind for whom the most waits, by the order of magnitude; NULL: none, or it is one of another kind. */
+/* A client of that kind in the highest occupied rank, or NULL. */
 trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients,
                                           trp_slow_client_kind_t kind);
 /* The dispatcher whose top is the highest of the node; this one, if it is one of them. */

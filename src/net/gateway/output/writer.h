@@ -13,12 +13,13 @@
 
 /* Puts a frame into the session's output. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
-/* The same of a kind that the framing does not say, which only a WebSocket tells apart. */
+/* The same with an explicit opcode, which only WebSocket uses. */
 troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                trp_view_t body);
 
 /* Whether a frame of that size can be written right behind the last one, with nothing before it. */
-static TRP_ALWAYS_INLINE bool trp_writer_has_room(const trp_gateway_session_t *session, size_t size)
+static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session,
+                                                   size_t size)
 {
     const trp_piece_t *piece = session->output.last;
     return !TRP_UNLIKELY(session->company != NULL || session->conflation != NULL ||
@@ -27,8 +28,8 @@ static TRP_ALWAYS_INLINE bool trp_writer_has_room(const trp_gateway_session_t *s
                          piece == NULL || piece->capacity - piece->end < size);
 }
 
-/* That room, which the caller fills at once. */
-static TRP_ALWAYS_INLINE uint8_t *trp_writer_take_room(trp_gateway_session_t *session, size_t size)
+/* Claims that space. The caller must fill it at once. */
+static TRP_ALWAYS_INLINE uint8_t *trp_writer_take_space(trp_gateway_session_t *session, size_t size)
 {
     trp_piece_t *piece = session->output.last;
     uint8_t *to = piece->data + piece->end;
@@ -39,8 +40,8 @@ static TRP_ALWAYS_INLINE uint8_t *trp_writer_take_room(trp_gateway_session_t *se
     return to;
 }
 
-/* As trp_writer_put, of what most answers are: a short body behind a plain length, with room and nothing before it. Makes no
- * call. False: it isn't, and nothing has happened. */
+/* Fast path of trp_writer_put for a short body with a plain length prefix. Makes no call. False: it does not apply,
+ * and nothing has changed. */
 static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *session, trp_view_t body)
 {
     const trp_session_origin_t *source = session->source;
@@ -49,10 +50,10 @@ static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *sessio
                      body.size > source->framer.frame_size_max)) {
         return false;
     }
-    if (TRP_UNLIKELY(!trp_writer_has_room(session, size))) {
+    if (TRP_UNLIKELY(!trp_writer_has_space(session, size))) {
         return false;
     }
-    uint8_t *to = trp_writer_take_room(session, size);
+    uint8_t *to = trp_writer_take_space(session, size);
     trp_store_le32(to, (uint32_t)body.size);
     trp_copy_short(to + sizeof(uint32_t), body.data, body.size);
     return true;
@@ -81,9 +82,8 @@ troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *b
 troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
                                  bool is_copied);
 
-/* Too much waits for all clients of the node together, as taking memory has shown: the kernel gets what it takes,
- * and if that is not enough, somebody pays. That may be any session of the shard, which is broken then, and
- * stays. (memory_pressure.c) */
+/* Called when an allocation exceeds the node's output limit. Writes what the kernel accepts, then sheds slow clients
+ * if needed. Any session of the shard may become broken, but none is freed. (memory_pressure.c) */
 void trp_memory_pressure_relieve(trp_gateway_shard_t *shard);
 
 /* After something was put: what waits for all clients stays within its bound also during a turn. */
@@ -94,8 +94,7 @@ static inline void trp_writer_keep_bound(trp_gateway_shard_t *shard)
     }
 }
 
-/* What was put leaves when the session has handled its input, or at the end of the turn. Returns `err`, with
- * which putting it has ended. */
+/* Schedules a flush after the session's input, or at the end of the turn. Returns `err`, the result of the put. */
 static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, troupe_err_t err)
 {
     if (err == TROUPE_OK && session->shard->current != session) {
@@ -109,12 +108,12 @@ static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, trou
  * Nobody else is told or pays. */
 void trp_writer_push(trp_gateway_session_t *session);
 
-/* One write, by who flushes soon. TLS takes one piece then: the few bytes that a read has caused beyond that would
+/* One write, for a caller that flushes soon. TLS takes one piece then: the few bytes that a read has caused beyond
+ * that would
  * be a record and a system call of their own. */
 void trp_writer_send_some(trp_gateway_session_t *session);
 
-/* A kernel has not taken all: it is looked at whether too much waits for all clients, and somebody pays for
- * it. That may be any session of the shard, which is broken then. (memory_pressure.c) */
+/* Checks the node's output limit after a partial write. May break any session of the shard. (memory_pressure.c) */
 void trp_memory_pressure_check(trp_gateway_shard_t *shard);
 
 /* Gives the kernel what it takes, and waits for the socket when it doesn't take all; goes on with

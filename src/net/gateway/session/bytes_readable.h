@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the kernel holds in a socket's queues. */
+/* The sizes of a socket's kernel queues. */
 
 #ifndef TROUPE_GATEWAY_SESSION_BYTES_READABLE_H
 #define TROUPE_GATEWAY_SESSION_BYTES_READABLE_H
@@ -17,7 +17,7 @@ static inline uint64_t trp_bytes_readable(int fd)
     return ioctl(fd, FIONREAD, &size) == 0 && size > 0 ? (uint64_t)size : 0;
 }
 
-/* What was written, and waits for room in the peer's window. 0 as above. */
+/* Bytes written but not yet sent; 0 if unknown. */
 static inline uint64_t trp_bytes_unsent(int fd)
 {
     int size = 0;

@@ -46,12 +46,12 @@ static size_t capacity_for(size_t size)
     return capacity;
 }
 
-static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room, bool is_pressing)
+static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space, bool is_pressing)
 {
-    if (input->capacity - input->size >= room) {
+    if (input->capacity - input->size >= space) {
         return true;
     }
-    size_t capacity = capacity_for(input->size + room);
+    size_t capacity = capacity_for(input->size + space);
     uint8_t *block = block_take(pool, capacity, is_pressing);
     if (block == NULL) {
         return false;
@@ -65,9 +65,9 @@ static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room, boo
     return true;
 }
 
-bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room)
+bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space)
 {
-    return input_reserve(input, pool, room, false);
+    return input_reserve(input, pool, space, false);
 }
 
 bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing)

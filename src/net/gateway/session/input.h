@@ -22,8 +22,8 @@ typedef struct trp_input {
     size_t capacity;
 } trp_input_t;
 
-/* Makes room for at least `room` more bytes. False: the ceiling is reached; nothing has changed. */
-bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room);
+/* Reserves at least `space` more bytes. False: the ceiling is reached; nothing has changed. */
+bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space);
 /* Appends a copy. False as above; `is_pressing`: it may take what is kept for system messages. */
 bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing);
 /* Takes bytes off the front; an empty input gives its block back. */

@@ -31,17 +31,15 @@ static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const t
            cell->mail_size + (bounds != NULL ? bounds->stashed_frames_size : 0) >= mark->size;
 }
 
-/* Whether there is room for another frame. What the actor has put aside may fill the mailbox before the mark is reached;
- * only those who have an extra part have that. */
-static inline bool trp_mail_mark_has_room(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
+/* Whether another frame fits. The stash can fill the mailbox below the mark; only actors with `extra` have one. */
+static inline bool trp_mail_mark_has_space(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
     return !trp_mail_mark_is_reached(mark, cell) &&
            (cell->extra == NULL || !trp_mailbox_is_full(cell));
 }
 
-/* Whether a client that had to wait is heard again. An empty mailbox is worth waiting for, as frames are handled on
- * the spot then. But others may always have something to say: so it is also when the next in turn is none of the
- * client's, of which there are few left then, or none. */
+/* Whether reading may resume. An empty mailbox is best, because frames are then handled inline. Other senders may
+ * keep it from emptying, so reading also resumes when the next message is not a frame. */
 static inline bool trp_mail_mark_has_eased(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
 {
     return (cell->head == NULL || (cell->head->flags & TRP_MESSAGE_FRAME) == 0) &&

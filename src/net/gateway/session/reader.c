@@ -152,7 +152,7 @@ static bool reader_holds_back(trp_gateway_session_t *session)
 {
     const trp_mail_mark_t *mark = &session->source->rules.mail;
     const troupe_actor_t *cell = session->cell;
-    if (TRP_LIKELY(trp_mail_mark_has_room(mark, cell))) {
+    if (TRP_LIKELY(trp_mail_mark_has_space(mark, cell))) {
         return false;
     }
     if (trp_mail_mark_is_reached(mark, cell)) {

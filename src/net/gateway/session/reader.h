@@ -18,7 +18,7 @@ void trp_reader_run(trp_gateway_session_t *session);
  * and bounds its input with trp_gateway_session_hold. Outside callbacks. */
 void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame);
 
-/* The actor room's hook: it may have less mail than when its client had to wait. */
+/* Called by the actor module when a paused session's mailbox may have shrunk. */
 void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 
 /* The actor has ended: frames that were read and that it has not taken become dead letters. */
@@ -28,7 +28,7 @@ void trp_reader_write_off(trp_gateway_session_t *session);
 
 /* The rate of a stream's frames. Thread rule: the session's dispatcher. */
 
-/* What is metered of one stream. */
+/* The metering state of one stream. */
 typedef struct trp_frame_rate {
     const trp_session_origin_t *source;
     trp_token_bucket_fill_t *tokens;

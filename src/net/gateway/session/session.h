@@ -41,22 +41,22 @@ typedef struct trp_session_origin trp_session_origin_t;
 typedef struct trp_tls trp_tls_t;
 typedef struct trp_membership trp_membership_t;
 
-/* Who has to do with the session's output besides its actor: the audiences that it is in. */
+/* Callbacks to the audiences that the session has joined. */
 typedef struct trp_company {
     void (*settle)(trp_gateway_session_t *session); /* The actor is about to send. */
     void (*sent)(trp_gateway_session_t *session);   /* The kernel has taken what it takes now. */
-    void (*ended)(trp_gateway_session_t *session);  /* So has the actor. */
+    void (*ended)(trp_gateway_session_t *session);  /* The actor has ended. */
 } trp_company_t;
 
 struct trp_gateway_session {
     trp_poll_t poll;
     const trp_transport_t *transport;
-    trp_tls_t *tls;       /* Of an encrypted one. */
+    trp_tls_t *tls;       /* NULL without TLS. */
     troupe_actor_t *cell; /* NULL: its actor has ended. */
-    uint64_t actor;       /* Its id, also then. */
+    uint64_t actor;       /* Stays set after the actor ends. */
     trp_gateway_shard_t *shard;
     trp_session_origin_t *source; /* Reference. */
-    uint8_t events;               /* That the dispatcher waits for; 0: not in its epoll set. */
+    uint8_t events;               /* Polled events; 0: not in the epoll set. */
     bool is_handshaking;          /* Its handshake is on; it has no actor yet. */
     bool wants_out;               /* The transport waits until it can write. */
     bool is_paused;               /* Enough mail waits in the mailbox. */
@@ -88,7 +88,7 @@ struct trp_gateway_session {
     trp_attribute_value_t *attributes;
     trp_node_link_t link; /* In the shard's list of all. */
     union {
-        struct { /* Of streams. */
+        struct { /* Streams only. */
             trp_input_t input;
             uint32_t metered_size;       /* Bytes at its front that `frame_rate` has counted. */
             uint32_t taken_at_beat;      /* Bytes that the client had at the heartbeat; wraps. */
@@ -101,18 +101,18 @@ struct trp_gateway_session {
             uint64_t resume_ns;
             trp_timeouts_t timeouts;
         };
-        trp_peer_facts_t peer; /* Of datagrams, which have nothing of that. */
+        trp_peer_facts_t peer; /* Datagrams only. */
     };
-    trp_alarm_t deadline; /* Of handshake, of the client's patience, of flushing and lingering. */
-    uint64_t since_ns;    /* It was opened. */
+    trp_alarm_t deadline; /* For the handshake, timeouts, flushing and lingering. */
+    uint64_t since_ns;    /* When it was opened. */
     uint64_t leave; /* Leaving: the bytes up to which it reads; then how long mail is waited for. */
-    trp_token_bucket_fill_t frame_rate; /* Of frames, where the client has a rate. */
+    trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
     uint64_t frames_in;
     uint64_t frames_out;
     uint64_t frames_refused;
     uint64_t frames_overtaken;
     uint64_t frames_replaced;
-    uint64_t frames_discarded; /* What waited when nothing could be sent any more. */
+    uint64_t frames_discarded; /* Frames still queued when sending became impossible. */
     uint64_t bytes_in;
     uint64_t bytes_out;
     socklen_t client_size;
@@ -130,7 +130,7 @@ typedef struct trp_gateway_client {
 troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_origin_t *source,
                                       const trp_gateway_client_t *client,
                                       trp_gateway_session_t **ret_session);
-/* Makes its actor, as a child of `acceptor`, and reads. No behavior is the source's. */
+/* Makes its actor, as a child of `acceptor`, and reads. A NULL behavior selects the source's. */
 troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *acceptor,
                                        const troupe_behavior_t *behavior);
 /* Ends one that has not started, in order: what the transport has said may still be read. */
@@ -148,7 +148,7 @@ void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_
 void trp_gateway_session_break(trp_gateway_session_t *session);
 /* The actor has nothing more to say: the client is told so once all has left. */
 void trp_gateway_session_shut(trp_gateway_session_t *session);
-/* What waits for the client is thrown away, for that reason. */
+/* Discards the queued output. */
 void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason);
 /* Nothing can be sent any more, as the client does not read; it goes on with ending when its output is flushed next. */
 void trp_gateway_session_send_away(trp_gateway_session_t *session);
@@ -157,10 +157,10 @@ void trp_gateway_session_finish(trp_gateway_session_t *session);
 /* Closes the connection at once. Its actor has ended. */
 void trp_gateway_session_free(trp_gateway_session_t *session);
 
-/* Bytes have come from the client, and none has: see timeouts.h. */
+/* Record a read with and without data: see timeouts.h. */
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial);
 void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
-/* Nothing is read for so long; it is read again. */
+/* Pause reading for `wait_ns`, and resume it. */
 void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns);
 void trp_gateway_session_resume(trp_gateway_session_t *session);
 
@@ -179,17 +179,17 @@ static inline bool trp_gateway_session_lags(const trp_gateway_session_t *session
 }
 /* Puts it among the slow clients, or takes it out, by what waits for it. */
 void trp_gateway_session_lag(trp_gateway_session_t *session);
-/* What it has done so far. The last is of one that has an actor, and leaves the address in text out. */
+/* Statistics. The last function requires an actor, and omits the address text. */
 troupe_traffic_t trp_gateway_session_traffic(const trp_gateway_session_t *session);
 troupe_datagram_drops_t trp_gateway_session_drops(const trp_gateway_session_t *session);
 troupe_session_info_t trp_gateway_session_info(const trp_gateway_session_t *session);
 
 /* Brings what the dispatcher waits for in line with the session's state. */
 void trp_gateway_session_watch(trp_gateway_session_t *session);
-/* The actor of a session calls; NULL when `self` is none. */
+/* NULL if `self` is not a session's actor. */
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self);
 
-/* ---- hooks of the actor room ----------------------------------------------------------------- */
+/* ---- hooks of the actor module ----------------------------------------------------------------- */
 
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment);
 

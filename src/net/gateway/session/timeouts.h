@@ -21,12 +21,12 @@
 
 typedef struct trp_timeouts_limits {
     uint64_t idle_ns;  /* TRP_CLOCK_NEVER: for ever. */
-    uint64_t frame_ns; /* The same, as the others. */
-    uint64_t beat_ns;  /* Silence after which it is asked. */
+    uint64_t frame_ns; /* TRP_CLOCK_NEVER disables any of these. */
+    uint64_t beat_ns;  /* Silence before a heartbeat is sent. */
     uint64_t answer_ns;
     uint64_t first_ns; /* Silence before the first frame; see trp_timeouts_silence. */
-    bool lets_listen;  /* That is for those alone who are told nothing. */
-    bool is_mutual;    /* So is `idle_ns`: see trp_timeouts_excuse. */
+    bool lets_listen;  /* `first_ns` applies only to clients that are sent nothing. */
+    bool is_mutual;    /* The same for `idle_ns`: see trp_timeouts_excuse. */
 } trp_timeouts_limits_t;
 
 typedef struct trp_timeouts {
@@ -67,15 +67,14 @@ static inline bool trp_timeouts_note(trp_timeouts_t *timeouts, uint64_t now, boo
     return true;
 }
 
-/* Since the client could not be heard it is not to blame. */
+/* Restarts the timeouts after a time in which the client was not read. */
 static inline void trp_timeouts_forgive(trp_timeouts_t *timeouts, uint64_t now)
 {
     timeouts->heard_ns = now;
     timeouts->partial_ns = 0;
 }
 
-/* How long a client may be silent that has sent a frame before, or not, and is told something, or not: it was sent a
- * frame, or is in an audience. */
+/* The allowed silence. `has_spoken`: the client has sent a frame. `is_told`: it was sent one, or is in an audience. */
 static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_spoken,
                                             bool is_told)
 {
@@ -115,9 +114,8 @@ static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts,
     return trp_clock_add(timeouts->heard_ns, limits->idle_ns);
 }
 
-/* When the alarm fires. By a mutual silence a client has its time again if there is a reason to keep it, or it was sent a
- * frame since it had it last: `frames` were sent by now, and *seen by then. What is sent is not looked at in between: so it may
- * be silent for twice as long. */
+/* Call when the alarm fires. With `is_mutual`, restarts the idle timeout if `is_kept`, or if the count of sent
+ * `frames` differs from `*seen`. Output is checked only here, so a silence may last up to twice the timeout. */
 static inline void trp_timeouts_excuse(trp_timeouts_t *timeouts,
                                        const trp_timeouts_limits_t *limits, uint64_t now,
                                        bool is_kept, uint32_t frames, uint32_t *seen)

@@ -20,14 +20,14 @@ typedef struct trp_gateway_session trp_gateway_session_t;
 typedef struct trp_batch trp_batch_t;
 struct trp_parts;
 
-/* A stream has what reads and writes, and nothing of the datagrams'; datagrams have only that. */
+/* Streams implement the first group of operations, and datagrams the second. */
 typedef struct trp_transport {
     /* Like read(2): 0 when the client has ended its side in order; -1 with EAGAIN when nothing is there,
      * or with another errno when the connection is broken. */
     ssize_t (*read)(trp_gateway_session_t *session, void *to, size_t capacity);
     /* Whether it holds bytes that the kernel does not tell of. NULL: it never does. */
     bool (*is_pending)(const trp_gateway_session_t *session);
-    /* Whether a part of something has come that gives no byte before its rest is there. NULL: never. */
+    /* Whether a partial record has arrived that yields no bytes yet. NULL: never. */
     bool (*is_amid)(const trp_gateway_session_t *session);
     /* WebSocket: makes a frame of `parts->body` in the framer's stead, with its head in `head`; the body may become
      * another, which is there until the next call. NULL: of all others. */

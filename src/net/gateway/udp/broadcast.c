@@ -30,7 +30,7 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body,
         return peer_copy(peer, piece->data, piece->cut, piece->frames);
     }
     if (!trp_amplification_allows(peer, size, piece->frames) ||
-        trp_datagram_check_room(peer, size) != TROUPE_OK) {
+        trp_datagram_check_space(peer, size) != TROUPE_OK) {
         return 0;
     }
     bool is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames) ||

@@ -49,10 +49,11 @@ static troupe_err_t client_open_session(trp_datagram_socket_t *udp_socket,
 static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *args)
 {
     trp_datagram_socket_t *udp_socket = state;
-    const client_args_t *wish = args;
-    trp_connector_t *connector = wish->connector;
+    const client_args_t *options = args;
+    trp_connector_t *connector = options->connector;
     const trp_datagram_plan_t plan = {
-        .fd = trp_datagram_socket_connect(&wish->place, connector->config.rules.socket_buffer_size),
+        .fd = trp_datagram_socket_connect(&options->place,
+                                          connector->config.rules.socket_buffer_size),
         .source = &connector->source,
         .accepted = &connector->accepted,
         .errors = &connector->errors,

@@ -96,7 +96,7 @@ void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size)
 /* ---- putting --------------------------------------------------------------------------------- */
 
 /* For `size` bytes, in the place of `before`. What is aside is the newest, but not for ever. */
-static troupe_err_t peer_make_room(trp_datagram_peer_t *peer, size_t size, size_t before)
+static troupe_err_t peer_make_space(trp_datagram_peer_t *peer, size_t size, size_t before)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
     size_t waiting =
@@ -107,7 +107,7 @@ static troupe_err_t peer_make_room(trp_datagram_peer_t *peer, size_t size, size_
     troupe_err_t err = rules->slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST
                            ? trp_datagram_join(peer, SIZE_MAX)
                            : TROUPE_EFULL;
-    return err == TROUPE_OK ? trp_datagram_make_room(peer, size) : err;
+    return err == TROUPE_OK ? trp_datagram_make_space(peer, size) : err;
 }
 
 troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
@@ -128,7 +128,7 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
         trp_gateway_shard_is_crowded(shard)) {
         return TROUPE_EOVERLOAD;
     }
-    troupe_err_t err = peer_make_room(peer, size, before);
+    troupe_err_t err = peer_make_space(peer, size, before);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -49,21 +49,21 @@ static bool udp_socket_replace(trp_datagram_socket_t *udp_socket, uint32_t conne
     const uint32_t more = connections_max / 8 + TRP_DATAGRAM_IN_LEN;
     const uint32_t most = connections_max < UINT32_MAX - more ? connections_max + more : UINT32_MAX;
     trp_node_link_t *silent = trp_list_first(&udp_socket->open);
-    if (silent == NULL || !trp_session_origin_has_room(udp_socket->plan.source, most, false)) {
+    if (silent == NULL || !trp_session_origin_has_space(udp_socket->plan.source, most, false)) {
         return false;
     }
     peer_replace(TRP_CONTAINER_OF(silent, trp_datagram_peer_t, session.link));
     return true;
 }
 
-static bool udp_socket_has_room(trp_datagram_socket_t *udp_socket)
+static bool udp_socket_has_space(trp_datagram_socket_t *udp_socket)
 {
     const trp_gateway_listener_config_t *config = &listener_of(udp_socket)->config;
-    bool has_room =
-        trp_session_origin_has_room(udp_socket->plan.source, config->connections_max, false) ||
+    bool has_space =
+        trp_session_origin_has_space(udp_socket->plan.source, config->connections_max, false) ||
         (config->replaces_silent && udp_socket_replace(udp_socket, config->connections_max));
-    udp_socket->tally.refused_full += has_room ? 0 : 1;
-    return has_room;
+    udp_socket->tally.refused_full += has_space ? 0 : 1;
+    return has_space;
 }
 
 static bool udp_socket_has_token(trp_datagram_socket_t *udp_socket)
@@ -93,7 +93,7 @@ static bool udp_socket_admits(trp_datagram_socket_t *udp_socket, const struct so
         udp_socket->tally.refused_address++;
         return false;
     }
-    if (!udp_socket_has_token(udp_socket) || !udp_socket_has_room(udp_socket)) {
+    if (!udp_socket_has_token(udp_socket) || !udp_socket_has_space(udp_socket)) {
         udp_socket_dismiss(udp_socket, address);
         return false;
     }
@@ -106,12 +106,12 @@ static bool udp_socket_admits(trp_datagram_socket_t *udp_socket, const struct so
 static troupe_err_t udp_socket_init(troupe_actor_t *self, void *state, const void *args)
 {
     udp_listener_t *own = state;
-    const trp_acceptor_args_t *wish = args;
-    trp_gateway_listener_t *listener = trp_gateway_find(wish->gateway, wish->listener);
+    const trp_acceptor_args_t *options = args;
+    trp_gateway_listener_t *listener = trp_gateway_find(options->gateway, options->listener);
     if (listener == NULL) {
         return TROUPE_ESTOPPED;
     }
-    int fd = trp_gateway_listener_take_socket(listener, wish->index);
+    int fd = trp_gateway_listener_take_socket(listener, options->index);
     const trp_datagram_plan_t plan = {.fd = fd,
                                       .source = &listener->source,
                                       .admits = udp_socket_admits,
@@ -128,7 +128,7 @@ static troupe_err_t udp_socket_init(troupe_actor_t *self, void *state, const voi
     troupe_err_t err =
         fd < 0 ? TROUPE_ESTOPPED : trp_datagram_socket_create(&own->udp_socket, self, &plan);
     if (err == TROUPE_OK) {
-        trp_acceptor_announce(listener, wish->index, troupe_self(self).id,
+        trp_acceptor_announce(listener, options->index, troupe_self(self).id,
                               &own->udp_socket.entrance);
     }
     trp_gateway_listener_unref(&listener); /* An open socket has its own. */

@@ -50,7 +50,7 @@ typedef struct trp_datagram_run {
     uint32_t size;
     uint32_t cut; /* Bytes of a datagram. */
     uint16_t len;
-    uint16_t room; /* Further datagrams of `cut` bytes that it takes; a shorter one is the last. */
+    uint16_t space; /* Further datagrams of `cut` bytes that it takes; a shorter one is the last. */
     bool is_shared;
 } trp_datagram_run_t;
 

@@ -139,7 +139,7 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
     const troupe_actor_t *cell = peer->session.cell;
     trp_view_t body;
     while (peer_next(peer, entry, &body)) {
-        if (!trp_mail_mark_has_room(&peer->session.source->rules.mail, cell)) {
+        if (!trp_mail_mark_has_space(&peer->session.source->rules.mail, cell)) {
             peer->session.peer.busy++;
             peer->udp_socket->tally.drops.busy++;
             continue;

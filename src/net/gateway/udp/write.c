@@ -21,20 +21,20 @@ static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *pe
 
 /* ---- room ------------------------------------------------------------------------------------ */
 
-static bool peer_has_room(const trp_datagram_peer_t *peer, size_t size)
+static bool peer_has_space(const trp_datagram_peer_t *peer, size_t size)
 {
     size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
     return waiting == 0 || TRP_LIKELY(waiting + size <= peer->session.source->rules.send_size_max);
 }
 
-TRP_NOINLINE troupe_err_t trp_datagram_make_room(trp_datagram_peer_t *peer, size_t size)
+TRP_NOINLINE troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
     trp_datagram_flush(peer->udp_socket); /* Within a turn the socket has not been asked yet. */
-    if (!peer_has_room(peer, size) && rules->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+    if (!peer_has_space(peer, size) && rules->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST) {
         return TROUPE_EFULL;
     }
-    while (!peer_has_room(peer, size)) {
+    while (!peer_has_space(peer, size)) {
         datagram_overtake(peer);
     }
     return TROUPE_OK;
@@ -71,7 +71,7 @@ void trp_datagram_lag(trp_datagram_socket_t *udp_socket)
 static inline bool run_takes(const trp_datagram_run_t *run, const trp_datagram_peer_t *peer,
                              size_t size)
 {
-    return TRP_LIKELY(run != NULL && run->peer == peer && run->room > 0 && run->cut == size);
+    return TRP_LIKELY(run != NULL && run->peer == peer && run->space > 0 && run->cut == size);
 }
 
 /* By a datagram. Returns where that is to be written. */
@@ -81,7 +81,7 @@ static inline uint8_t *run_grow(trp_datagram_run_t *run, trp_datagram_peer_t *pe
     run->piece->end += (uint32_t)size;
     run->size += (uint32_t)size;
     run->len++;
-    run->room--;
+    run->space--;
     peer->session.output.size += size;
     peer->udp_socket->queue.size += size;
     return to;
@@ -120,7 +120,7 @@ static inline troupe_err_t peer_put_parts(trp_datagram_peer_t *peer, const trp_p
     if (TRP_UNLIKELY(!trp_amplification_allows(peer, size, 1))) {
         return TROUPE_EPERM;
     }
-    troupe_err_t err = trp_datagram_check_room(peer, size);
+    troupe_err_t err = trp_datagram_check_space(peer, size);
     if (err == TROUPE_OK && TRP_UNLIKELY(!peer_append(peer, parts, size))) {
         err = peer_append_late(peer, parts, size);
     }
@@ -200,7 +200,7 @@ troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
     const trp_framer_t *framer = &session->source->framer;
     trp_datagram_run_t *run = peer->udp_socket->queue.run_last;
     if (TRP_UNLIKELY(framer->kind != TROUPE_FRAMING_NONE || body.size > framer->frame_size_max ||
-                     !run_takes(run, peer, body.size) || !peer_has_room(peer, body.size) ||
+                     !run_takes(run, peer, body.size) || !peer_has_space(peer, body.size) ||
                      !trp_amplification_covers(peer, body.size, 1))) {
         return session_put_any(session, body);
     }
@@ -273,7 +273,7 @@ static void piece_release(trp_datagram_socket_t *udp_socket, trp_datagram_piece_
 
 /* ---- runs ------------------------------------------------------------------------------------ */
 
-static uint16_t run_room(const trp_datagram_piece_t *piece, size_t size)
+static uint16_t run_space(const trp_datagram_piece_t *piece, size_t size)
 {
     if (size == 0) { /* There is nothing to cut. */
         return 1;
@@ -319,7 +319,7 @@ static void queue_remove(trp_datagram_queue_t *queue, trp_datagram_run_t *run)
         queue->run_first = run->next;
     } else {
         run->before->next = run->next;
-        run->before->room = 0;
+        run->before->space = 0;
     }
     if (run->next == NULL) {
         queue->run_last = run->before;
@@ -364,8 +364,8 @@ static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *pe
 {
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
     trp_datagram_run_t *last = udp_socket->queue.run_last;
-    if (last != NULL && last->peer == peer && last->room > 0 && size > 0 && size < last->cut) {
-        last->room = 1;
+    if (last != NULL && last->peer == peer && last->space > 0 && size > 0 && size < last->cut) {
+        last->space = 1;
         return last;
     }
     if (!piece_reserve(udp_socket, size)) {
@@ -380,7 +380,7 @@ static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *pe
     run->piece = piece;
     run->data = piece->data + piece->end;
     run->cut = (uint32_t)size;
-    run->room = run_room(piece, size);
+    run->space = run_space(piece, size);
     piece->runs_len++;
     return run;
 }

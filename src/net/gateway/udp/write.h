@@ -21,14 +21,14 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session);
 /* ---- the queue (write.c) -------------------------------------------------------------- */
 
 /* EFULL: there is no room for `size` bytes more, and `slow_client` lets none be made. */
-troupe_err_t trp_datagram_make_room(trp_datagram_peer_t *peer, size_t size);
+troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size);
 
 /* The same for who mostly has room. Runs count, too: datagrams may be empty. */
-static inline troupe_err_t trp_datagram_check_room(trp_datagram_peer_t *peer, size_t size)
+static inline troupe_err_t trp_datagram_check_space(trp_datagram_peer_t *peer, size_t size)
 {
     size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
     bool is_full = waiting > 0 && waiting + size > peer->session.source->rules.send_size_max;
-    return TRP_UNLIKELY(is_full) ? trp_datagram_make_room(peer, size) : TROUPE_OK;
+    return TRP_UNLIKELY(is_full) ? trp_datagram_make_space(peer, size) : TROUPE_OK;
 }
 
 /* Puts the socket among the slow clients while it is full, by what waits, or takes it out. */

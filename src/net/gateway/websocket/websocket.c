@@ -87,12 +87,12 @@ static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t 
 /* ---- to the reader --------------------------------------------------------------------------- */
 
 /* Returns how much of it had room. It may lie there already. */
-static size_t room_fill(trp_ws_bytes_t *room, trp_view_t bytes)
+static size_t buffer_fill(trp_ws_bytes_t *buffer, trp_view_t bytes)
 {
-    bytes.size = bytes.size < room->size ? bytes.size : room->size;
-    room->data =
-        bytes.data == room->data ? room->data + bytes.size : trp_output_copy(room->data, bytes);
-    room->size -= bytes.size;
+    bytes.size = bytes.size < buffer->size ? bytes.size : buffer->size;
+    buffer->data = bytes.data == buffer->data ? buffer->data + bytes.size
+                                              : trp_output_copy(buffer->data, bytes);
+    buffer->size -= bytes.size;
     return bytes.size;
 }
 
@@ -111,11 +111,11 @@ static TRP_NOINLINE troupe_err_t ws_keep(trp_gateway_session_t *session, trp_vie
                                                                        : TROUPE_EOVERLOAD;
 }
 
-static void ws_give_ready(trp_gateway_session_t *session, trp_ws_bytes_t *room)
+static void ws_give_ready(trp_gateway_session_t *session, trp_ws_bytes_t *buffer)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
-    ws->given += (uint32_t)room_fill(
-        room, trp_view_make(ws->ready.data + ws->given, ws->ready.size - ws->given));
+    ws->given += (uint32_t)buffer_fill(
+        buffer, trp_view_make(ws->ready.data + ws->given, ws->ready.size - ws->given));
     if (ws->given == ws->ready.size) {
         trp_input_clear(&ws->ready, pool_of(session));
     }
@@ -123,20 +123,20 @@ static void ws_give_ready(trp_gateway_session_t *session, trp_ws_bytes_t *room)
 
 /* There is room for its head. */
 static troupe_err_t ws_give(trp_gateway_session_t *session, const trp_ws_message_t *message,
-                            trp_ws_bytes_t *room)
+                            trp_ws_bytes_t *buffer)
 {
     const uint32_t kind = message->opcode == TRP_WS_TEXT ? TRP_FRAMER_TEXT : 0;
-    trp_store_le32(room->data, (uint32_t)message->body.size | kind);
-    room->data += sizeof(uint32_t);
-    room->size -= sizeof(uint32_t);
-    const size_t given = room_fill(room, message->body);
+    trp_store_le32(buffer->data, (uint32_t)message->body.size | kind);
+    buffer->data += sizeof(uint32_t);
+    buffer->size -= sizeof(uint32_t);
+    const size_t given = buffer_fill(buffer, message->body);
     return TRP_LIKELY(given == message->body.size) ? TROUPE_OK
                                                    : ws_keep(session, message->body, given);
 }
 
 /* EEND: nothing behind it counts. */
 static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message_t *message,
-                            trp_ws_bytes_t *room)
+                            trp_ws_bytes_t *buffer)
 {
     switch (message->opcode) {
     case TRP_WS_CLOSE:
@@ -148,14 +148,14 @@ static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message
     case TRP_WS_PONG:
         return TROUPE_OK; /* That something has come is all that a heartbeat asks. */
     default:
-        return ws_give(session, message, room);
+        return ws_give(session, message, buffer);
     }
 }
 
 /* Stops when the reader has no more room, so that a read inflates one large message at most. OK: so
  * it has. */
 static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws_bytes_t *raw,
-                                          trp_ws_bytes_t *room)
+                                          trp_ws_bytes_t *buffer)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
     const trp_session_origin_t *source = session->source;
@@ -168,12 +168,12 @@ static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws
         .pool = pool_of(session),
     };
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && room->size >= sizeof(uint32_t)) {
+    while (err == TROUPE_OK && buffer->size >= sizeof(uint32_t)) {
         trp_ws_message_t message = {
-            .place = {room->data + sizeof(uint32_t), room->size - sizeof(uint32_t)}};
+            .place = {buffer->data + sizeof(uint32_t), buffer->size - sizeof(uint32_t)}};
         err = trp_ws_decode(&ws->decoder, &rules, raw, &message);
         if (err == TROUPE_OK) {
-            err = ws_take(session, &message, room);
+            err = ws_take(session, &message, buffer);
         }
     }
     return err;
@@ -186,10 +186,10 @@ static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws
 static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
-    const size_t room = RAW_SIZE - raw->size;
-    const ssize_t got = room > 0 ? ws->below->read(session, raw->data + raw->size, room) : 0;
+    const size_t buffer = RAW_SIZE - raw->size;
+    const ssize_t got = buffer > 0 ? ws->below->read(session, raw->data + raw->size, buffer) : 0;
     ws->fetched = got > 0 ? (uint32_t)got : 0;
-    ws->may_read = got > 0 && (size_t)got == room;
+    ws->may_read = got > 0 && (size_t)got == buffer;
     if (got > 0) {
         raw->size += (size_t)got;
         session->bytes_in += (uint64_t)got;
@@ -199,18 +199,18 @@ static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
 }
 
 /* What a hasty client sends before it is accepted is kept, as far as one read holds it. */
-static void ws_advance(trp_gateway_session_t *session, trp_ws_bytes_t *room)
+static void ws_advance(trp_gateway_session_t *session, trp_ws_bytes_t *buffer)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
-    uint8_t buffer[RAW_SIZE];
-    trp_ws_bytes_t raw = {buffer, ws->rest.size};
-    TRP_ASSERT(raw.size <= sizeof(buffer));
-    (void)trp_output_copy(buffer, trp_view_make(ws->rest.data, raw.size));
+    uint8_t raw_bytes[RAW_SIZE];
+    trp_ws_bytes_t raw = {raw_bytes, ws->rest.size};
+    TRP_ASSERT(raw.size <= sizeof(raw_bytes));
+    (void)trp_output_copy(raw_bytes, trp_view_make(ws->rest.data, raw.size));
     trp_input_clear(&ws->rest, pool_of(session));
     if (!ws->is_behind) {
         ws_fetch(session, &raw);
     }
-    troupe_err_t err = ws->state == TRP_WS_OPEN ? ws_decode(session, &raw, room) : TROUPE_EAGAIN;
+    troupe_err_t err = ws->state == TRP_WS_OPEN ? ws_decode(session, &raw, buffer) : TROUPE_EAGAIN;
     ws->is_behind = err == TROUPE_OK;
     if (err == TROUPE_OK || err == TROUPE_EAGAIN) {
         const bool is_kept =
@@ -226,15 +226,15 @@ ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     const uint64_t bytes_in = session->bytes_in;
-    trp_ws_bytes_t room = {to, capacity};
+    trp_ws_bytes_t buffer = {to, capacity};
     if (ws->ready.size > 0) {
-        ws_give_ready(session, &room);
+        ws_give_ready(session, &buffer);
     }
     const bool was_behind = ws->is_behind;
     if (ws->ready.size == 0 && ws->end == TROUPE_SESSION_OPEN) {
-        ws_advance(session, &room);
+        ws_advance(session, &buffer);
     }
-    const size_t size = capacity - room.size;
+    const size_t size = capacity - buffer.size;
     if (size > 0) {
         /* The reader adds them, and what counts is what came by the wire. */
         session->bytes_in -= size;

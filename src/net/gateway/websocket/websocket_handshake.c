@@ -152,13 +152,13 @@ static bool path_matches(troupe_text_t path, troupe_text_t pattern)
     return pattern.data == NULL || troupe_text_equal(path, pattern);
 }
 
-static bool query_matches(const trp_http_head_t *request, troupe_text_t wish)
+static bool query_matches(const trp_http_head_t *request, troupe_text_t expected)
 {
-    if (wish.size == 0) {
+    if (expected.size == 0) {
         return true;
     }
-    const troupe_text_t value = trp_http_parameter(request, trp_http_take(&wish, '='));
-    return value.data != NULL && (wish.size == 0 || troupe_text_equal(value, wish));
+    const troupe_text_t value = trp_http_parameter(request, trp_http_take(&expected, '='));
+    return value.data != NULL && (expected.size == 0 || troupe_text_equal(value, expected));
 }
 
 static const troupe_websocket_route_t *route_find(const troupe_websocket_options_t *options,
@@ -315,26 +315,26 @@ trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
 size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t *terms,
                             char out[TRP_WS_ANSWER_SIZE])
 {
-    const size_t room = TRP_WS_ANSWER_SIZE;
+    const size_t space = TRP_WS_ANSWER_SIZE;
     char proof[PROOF_SIZE + 1];
     if (!key_prove(troupe_http_header(request, "Sec-WebSocket-Key").data, proof)) {
         return 0;
     }
     size_t size = trp_text_format(
-        out, room, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s",
+        out, space, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s",
         proof);
     if (terms->subprotocol.size > 0) {
-        size += trp_text_format(out + size, room - size, "\r\nSec-WebSocket-Protocol: %.*s",
+        size += trp_text_format(out + size, space - size, "\r\nSec-WebSocket-Protocol: %.*s",
                                 (int)terms->subprotocol.size, terms->subprotocol.data);
     }
     if (terms->inflates) {
-        size += trp_text_copy(out + size, room - size, "\r\n" DEFLATE_LINE);
+        size += trp_text_copy(out + size, space - size, "\r\n" DEFLATE_LINE);
     }
     if (terms->window_bits != 0) {
-        size += trp_text_format(out + size, room - size, "; server_max_window_bits=%u",
+        size += trp_text_format(out + size, space - size, "; server_max_window_bits=%u",
                                 terms->window_bits);
     }
-    return size + trp_text_copy(out + size, room - size, "\r\n\r\n");
+    return size + trp_text_copy(out + size, space - size, "\r\n\r\n");
 }
 
 /* Its name, and the headers that must go with it. */

@@ -90,29 +90,29 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
 /* ---- large bodies that wait for dispatchers -------------------------------------------------- */
 
 /* Whether few enough whole bodies of the peer wait for their stand-ins and for dispatchers. */
-static bool credit_has_room(const trp_link_t *link, trp_peer_t *peer)
+static bool credit_has_space(const trp_link_t *link, trp_peer_t *peer)
 {
     uint64_t max = TRP_LINK_BULK_WAIT_MAX(link->budget.size_max);
     return peer->bulk_in.whole + atomic_load(&peer->late.size) <= max;
 }
 
-static void credit_ask_for_room(trp_peer_t *peer)
+static void credit_ask_for_space(trp_peer_t *peer)
 {
     if (!peer->late.is_asked) {
         peer->late.is_asked = true;
         /* Sequentially consistent, as are the changes of what waits: either we see what a dispatcher has just
          * taken, or it sees the wish. */
-        atomic_store(&peer->late.wants_room, true);
+        atomic_store(&peer->late.wants_space, true);
     }
 }
 
 static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
-    if (!credit_has_room(link, peer)) {
-        credit_ask_for_room(peer);
+    if (!credit_has_space(link, peer)) {
+        credit_ask_for_space(peer);
     }
-    if (credit_has_room(link, peer)) {
+    if (credit_has_space(link, peer)) {
         session->chunk_bytes += peer->late.kept;
         peer->late.kept = 0;
     }
@@ -137,20 +137,20 @@ troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t 
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
 {
     atomic_fetch_sub(&peer->late.size, size);
-    if (atomic_load(&peer->late.wants_room) && atomic_exchange(&peer->late.wants_room, false)) {
+    if (atomic_load(&peer->late.wants_space) && atomic_exchange(&peer->late.wants_space, false)) {
         (void)trp_peer_ref(peer);
-        peer->late.room = (trp_work_item_t){NULL, TRP_WORK_ITEM_ROOM};
-        trp_work_queue_push(&peer->link->work_queue, &peer->late.room);
+        peer->late.space = (trp_work_item_t){NULL, TRP_WORK_ITEM_SPACE};
+        trp_work_queue_push(&peer->link->work_queue, &peer->late.space);
     }
 }
 
-void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer)
+void trp_credit_on_space(trp_link_t *link, trp_peer_t *peer)
 {
     peer->late.is_asked = false;
-    trp_credit_look_for_room(link, peer);
+    trp_credit_look_for_space(link, peer);
 }
 
-void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer)
+void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up && peer->late.kept > 0) {
         credit_release_chunks(link, peer);
@@ -507,12 +507,12 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
      * just set its bit sees the room, or we see the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
         atomic_load(&peer->outstanding) <= trp_credit_park_low(link, peer)) {
-        trp_space_wait_tell(&link->room);
+        trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_FRAMES);
     }
     if (atomic_load(&peer->is_stalled[TRP_PARK_BULK]) ||
         !trp_credit_is_short(link, peer, TRP_PARK_BULK)) {
-        trp_space_wait_tell(&link->room);
+        trp_space_wait_tell(&link->space);
         credit_release(link, peer, TRP_PARK_BULK);
     }
 }

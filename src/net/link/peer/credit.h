@@ -87,9 +87,9 @@ static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
 /* A dispatcher has consumed `size` of those bytes. Any thread. */
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size);
 /* Handles the notice from trp_credit_bulk_taken that space is free. */
-void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer);
+void trp_credit_on_space(trp_link_t *link, trp_peer_t *peer);
 /* Checks whether the backlog of complete bodies has shrunk. */
-void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
+void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 

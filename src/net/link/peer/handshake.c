@@ -176,7 +176,7 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 
 void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why)
 {
-    trp_in_t *in = trp_inbound_find_nonce(link, conn->partner);
+    trp_inbound_t *in = trp_inbound_find_nonce(link, conn->partner);
     if (in == NULL || in->session != 0) {
         return;
     }
@@ -281,7 +281,7 @@ static bool handshake_leads(const trp_link_t *link, const trp_peer_t *peer)
 }
 
 /* Connects back. A peer that asks again and again has no more than so many attempts made for it. */
-static void handshake_dial_back(trp_link_t *link, trp_in_t *in)
+static void handshake_dial_back(trp_link_t *link, trp_inbound_t *in)
 {
     trp_outbound_t *conn = NULL;
     trp_outbound_plan_t plan = {.address = in->peer->dial.address,
@@ -307,7 +307,7 @@ static void handshake_dial_back(trp_link_t *link, trp_in_t *in)
 /* Finds a partner for a connection of the peer's that has none: one of ours to the same address that is
  * free, or a new one. The peer hears of it from the leader; who does not lead only keeps it in mind, as
  * the leader has that connection's HELLO, or gets it soon. */
-static void handshake_match(trp_link_t *link, trp_in_t *in)
+static void handshake_match(trp_link_t *link, trp_inbound_t *in)
 {
     trp_outbound_t *conn = trp_outbound_find_free(link, in->peer->dial.address, in->peer);
     if (conn == NULL) {
@@ -325,7 +325,7 @@ static void handshake_match(trp_link_t *link, trp_in_t *in)
 
 void trp_handshake_match_again(trp_link_t *link, uint64_t nonce)
 {
-    trp_in_t *in = trp_inbound_find_nonce(link, nonce);
+    trp_inbound_t *in = trp_inbound_find_nonce(link, nonce);
     if (in != NULL && in->session == 0 && !link->is_ending &&
         trp_peer_state(in->peer) != TRP_LINK_DEAD) {
         handshake_match(link, in);
@@ -334,18 +334,18 @@ void trp_handshake_match_again(trp_link_t *link, uint64_t nonce)
 
 /* The pair is a session from now on. Who does not lead may have had the connection in mind for another of
  * the peer's, which needs a new partner then. */
-static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
+static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
                             const trp_hello_pair_t *theirs)
 {
-    trp_in_t *jilted =
+    trp_inbound_t *old_partner =
         conn->partner != in->nonce ? trp_inbound_find_nonce(link, conn->partner) : NULL;
     if (conn->peer == NULL) {
         conn->peer = trp_peer_ref(in->peer);
     }
     conn->partner = in->nonce;
-    trp_outbound_close_suitors(link, conn, in->peer);
-    if (jilted != NULL && jilted->session == 0 && jilted->peer == in->peer) {
-        handshake_match(link, jilted);
+    trp_outbound_close_duplicates(link, conn, in->peer);
+    if (old_partner != NULL && old_partner->session == 0 && old_partner->peer == in->peer) {
+        handshake_match(link, old_partner);
     }
     /* The peer must have its proof, too. */
     if (conn->answered == in->nonce ||
@@ -360,7 +360,8 @@ static bool handshake_has_new_key(const trp_peer_t *peer, const char *key)
 }
 
 /* The peer says that its connection `in` and `conn` are a pair. */
-static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn, const trp_in_t *in)
+static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn,
+                               const trp_inbound_t *in)
 {
     if (conn->is_session || (conn->peer != NULL && conn->peer != in->peer) ||
         conn->nonce == in->nonce ||
@@ -380,7 +381,7 @@ static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn, con
 /* ---- a HELLO has come ------------------------------------------------------------------------ */
 
 /* The HELLO answers a connection of ours. */
-static void handshake_answered(trp_link_t *link, trp_in_t *in, const trp_hello_t *hello)
+static void handshake_answered(trp_link_t *link, trp_inbound_t *in, const trp_hello_t *hello)
 {
     trp_outbound_t *conn = trp_outbound_find(link, hello->pair.echo);
     /* Else it is for an attempt that was given up meanwhile, or that has found another partner. */
@@ -422,7 +423,7 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
         trp_curve_learn(link, sender->user_id, peer->dial.address);
         trp_outbound_change_key(link, peer->dial.address, sender->user_id);
     }
-    trp_in_t *in = NULL;
+    trp_inbound_t *in = NULL;
     if (trp_inbound_add(link, sender, TRP_LANE_CONTROL, peer, hello->pair.nonce, &in) ==
         TROUPE_OK) {
         if (hello->pair.echo != 0) {
@@ -470,7 +471,7 @@ void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender)
 
 /* ---- a WELCOME has come ---------------------------------------------------------------------- */
 
-static void handshake_lost_lane(trp_link_t *link, const trp_in_t *control, troupe_err_t reason)
+static void handshake_lost_lane(trp_link_t *link, const trp_inbound_t *control, troupe_err_t reason)
 {
     trp_peer_t *peer = trp_peer_ref(control->peer);
     if (peer->session.is_up && peer->session.id == control->session) {
@@ -489,7 +490,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
     if (link->is_ending || trp_hello_get_pair(link->zone, body, &pair) != TROUPE_OK) {
         return;
     }
-    trp_in_t *control = trp_inbound_find_nonce(link, pair.nonce);
+    trp_inbound_t *control = trp_inbound_find_nonce(link, pair.nonce);
     trp_outbound_t *conn = trp_outbound_find(link, pair.echo);
     if (control == NULL && conn == NULL && lane != TRP_LANE_CONTROL) {
         /* A balancer has given another node's lane to this one. */
@@ -503,7 +504,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
                   : !handshake_may_pair(link, conn, control)) {
         return;
     }
-    trp_in_t *in = trp_inbound_find(link, sender->routing_id);
+    trp_inbound_t *in = trp_inbound_find(link, sender->routing_id);
     if (lane == TRP_LANE_CONTROL ? in != control : in != NULL) {
         return;
     }
@@ -622,7 +623,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
-        const trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->peer == peer) {
             trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size),
                                   TROUPE_EFULL);

@@ -195,7 +195,7 @@ static void session_replace(trp_link_t *link, const trp_peer_t *peer)
 /* Tells the peer, who may not have noticed anything. */
 static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason)
 {
-    const trp_in_t *in = trp_inbound_find_nonce(link, peer->session.peer_nonce);
+    const trp_inbound_t *in = trp_inbound_find_nonce(link, peer->session.peer_nonce);
     if (in != NULL) {
         trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size), reason);
     }
@@ -301,7 +301,7 @@ bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer)
 
 /* ---- a pair is proved ------------------------------------------------------------------------ */
 
-void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
+void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
                        const trp_hello_pair_t *theirs)
 {
     trp_peer_t *peer = conn->peer;

@@ -16,7 +16,7 @@ void trp_session_prepare(trp_link_t *link, trp_peer_t *peer);
 void trp_session_set_address(trp_link_t *link, trp_peer_t *peer, trp_view_t address);
 
 /* Begins a session on a proved pair, or closes the pair if a better one exists. `theirs` came with the peer's echo. */
-void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
+void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
                        const trp_hello_pair_t *theirs);
 
 /* Which of two pairs wins: by generation, then by id. */

@@ -189,7 +189,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
 }
 
 /* Whether the peer may have so much more at this node's dispatchers. */
-static troupe_err_t receive_admit(trp_link_t *link, const trp_in_t *in, uint32_t size)
+static troupe_err_t receive_admit(trp_link_t *link, const trp_inbound_t *in, uint32_t size)
 {
     if (in->lane == TRP_LANE_ORDINARY) {
         return trp_credit_admit(link, &in->peer->session, size) ? TROUPE_OK : TROUPE_EPROTOCOL;
@@ -197,7 +197,7 @@ static troupe_err_t receive_admit(trp_link_t *link, const trp_in_t *in, uint32_t
     return trp_credit_may_hold(in->peer) ? TROUPE_OK : TROUPE_EFULL;
 }
 
-static troupe_err_t receive_data(trp_link_t *link, trp_in_t *in, zmq_msg_t *message,
+static troupe_err_t receive_data(trp_link_t *link, trp_inbound_t *in, zmq_msg_t *message,
                                  const trp_frame_header_t *header)
 {
     trp_peer_t *peer = in->peer;
@@ -267,7 +267,7 @@ static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view
 }
 
 /* A frame of a session that stands. */
-static troupe_err_t receive_frame(trp_link_t *link, trp_in_t *in, receive_parts_t *parts,
+static troupe_err_t receive_frame(trp_link_t *link, trp_inbound_t *in, receive_parts_t *parts,
                                   const trp_frame_header_t *header)
 {
     if (in->lane == TRP_LANE_CONTROL) {
@@ -287,7 +287,7 @@ static troupe_err_t receive_frame(trp_link_t *link, trp_in_t *in, receive_parts_
 
 /* A frame on a connection that is not the session's. It may have crossed the beginning of a better one; or somebody
  * speaks for the peer who has not proved to be it. */
-static void receive_stray(trp_link_t *link, trp_in_t *in, const trp_frame_header_t *header)
+static void receive_stray(trp_link_t *link, trp_inbound_t *in, const trp_frame_header_t *header)
 {
     trp_counter_add(&in->peer->strays, 1);
     if (header->kind == TRP_FRAME_BYE && in->is_proved && in->peer->session.is_up) {
@@ -304,7 +304,7 @@ static void receive_stray(trp_link_t *link, trp_in_t *in, const trp_frame_header
     in->has_strayed = true;
 }
 
-static void receive_bound(trp_link_t *link, trp_in_t *in, receive_parts_t *parts,
+static void receive_bound(trp_link_t *link, trp_inbound_t *in, receive_parts_t *parts,
                           const trp_frame_header_t *header)
 {
     trp_peer_t *peer = trp_peer_ref(in->peer);
@@ -325,7 +325,7 @@ static void receive_bound(trp_link_t *link, trp_in_t *in, receive_parts_t *parts
 /* A frame of a kind that isn't known here, or no frame at all. */
 static void receive_skip(trp_link_t *link, trp_view_t routing_id)
 {
-    const trp_in_t *in = trp_inbound_find(link, routing_id);
+    const trp_inbound_t *in = trp_inbound_find(link, routing_id);
     if (in != NULL) {
         trp_counter_add(&in->peer->unknown_frames, 1);
     }
@@ -360,7 +360,7 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
         }
         return;
     }
-    trp_in_t *in = trp_inbound_find(link, sender.routing_id);
+    trp_inbound_t *in = trp_inbound_find(link, sender.routing_id);
     if (in != NULL) {
         receive_bound(link, in, parts, &header);
     } else if (header.kind == TRP_FRAME_PING) {

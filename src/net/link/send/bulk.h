@@ -90,11 +90,11 @@ typedef struct trp_bulk_set {
 
 /* Whole bodies of a peer that were given to dispatchers, which have yet to take them. */
 typedef struct trp_bulk_late {
-    _Atomic uint64_t size;   /* Total bytes. */
-    _Atomic bool wants_room; /* The next dispatcher to take a body posts `space`. */
-    trp_work_item_t room;    /* With a reference to the peer. */
-    bool is_asked;           /* `wants_space` was set, and `space` is pending. Link thread only. */
-    uint64_t kept;           /* Chunk bytes whose credit is withheld. Link thread only. */
+    _Atomic uint64_t size;    /* Total bytes. */
+    _Atomic bool wants_space; /* The next dispatcher to take a body posts `space`. */
+    trp_work_item_t space;    /* With a reference to the peer. */
+    bool is_asked;            /* `wants_space` was set, and `space` is pending. Link thread only. */
+    uint64_t kept;            /* Chunk bytes whose credit is withheld. Link thread only. */
 } trp_bulk_late_t;
 
 /* Where the memory of bodies comes from, and how much of it all peers may take: each gets its share of it

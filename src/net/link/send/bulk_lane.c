@@ -131,7 +131,7 @@ static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *
     }
     trp_body_t *body = trp_bulk_set_take(&peer->bulk_in, &link->budget, bulk);
     trp_deliver_post_bulk(link, peer, bulk->id, body, bulk->mask);
-    trp_credit_look_for_room(link, peer);
+    trp_credit_look_for_space(link, peer);
     trp_body_unref(body);
 }
 

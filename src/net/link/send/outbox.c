@@ -266,50 +266,51 @@ void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* What a plain thread wants to send: by a dispatcher or at an external outbox. What goes by a dispatcher is on its way there for a
  * while and no byte of `outstanding` yet; so a place is kept for it until it is. */
-typedef struct outbox_wish {
+typedef struct outbox_request {
     const trp_link_t *link;
     trp_peer_t *peer;
     trp_park_t wait;
-} outbox_wish_t;
+} outbox_request_t;
 
-static outbox_wish_t outbox_wish(trp_peer_t *peer, size_t size)
+static outbox_request_t outbox_request(trp_peer_t *peer, size_t size)
 {
     trp_park_t wait = size > TRP_LINK_ORDINARY_SIZE_MAX ? TRP_PARK_BULK : TRP_PARK_FRAMES;
-    return (outbox_wish_t){peer->link, peer, wait};
+    return (outbox_request_t){peer->link, peer, wait};
 }
 
 /* Bytes that a body takes of what is there. */
-static uint64_t outbox_cost(const outbox_wish_t *wish, size_t size)
+static uint64_t outbox_cost(const outbox_request_t *request, size_t size)
 {
-    return wish->wait == TRP_PARK_BULK ? size : trp_wire_envelope_size(0, size);
+    return request->wait == TRP_PARK_BULK ? size : trp_wire_envelope_size(0, size);
 }
 
 /* Whether as much is taken as makes actors wait, or that share of it. */
-static bool outbox_has_taken(const outbox_wish_t *wish, uint64_t share)
+static bool outbox_has_taken(const outbox_request_t *request, uint64_t share)
 {
-    trp_peer_t *peer = wish->peer;
-    bool is_bulk = wish->wait == TRP_PARK_BULK;
-    uint64_t mark = is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(wish->link, peer);
+    trp_peer_t *peer = request->peer;
+    bool is_bulk = request->wait == TRP_PARK_BULK;
+    uint64_t mark =
+        is_bulk ? trp_credit_bulk_mark(peer) : trp_credit_park_mark(request->link, peer);
     uint64_t taken =
         is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
-    return taken + atomic_load(&peer->reserved[wish->wait]) >= mark / share;
+    return taken + atomic_load(&peer->reserved[request->wait]) >= mark / share;
 }
 
-static bool outbox_is_full(const outbox_wish_t *wish)
+static bool outbox_is_full(const outbox_request_t *request)
 {
-    return outbox_has_taken(wish, 1) && trp_peer_state(wish->peer) != TRP_LINK_DEAD;
+    return outbox_has_taken(request, 1) && trp_peer_state(request->peer) != TRP_LINK_DEAD;
 }
 
 static bool outbox_must_wait(void *context)
 {
-    const outbox_wish_t *wish = context;
-    return outbox_is_full(wish) && !trp_credit_is_stalled(wish->peer);
+    const outbox_request_t *request = context;
+    return outbox_is_full(request) && !trp_credit_is_stalled(request->peer);
 }
 
 TRP_NOINLINE troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
 {
-    outbox_wish_t wish = outbox_wish(peer, 0);
-    troupe_err_t err = trp_space_wait_block(&link->room, outbox_must_wait, &wish, deadline_ns);
+    outbox_request_t request = outbox_request(peer, 0);
+    troupe_err_t err = trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns);
     return err == TROUPE_OK ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -322,17 +323,17 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
         *ret_place = NULL;
         return TROUPE_OK;
     }
-    outbox_wish_t wish = outbox_wish(peer, size);
-    if (TRP_UNLIKELY(outbox_is_full(&wish))) {
+    outbox_request_t request = outbox_request(peer, size);
+    if (TRP_UNLIKELY(outbox_is_full(&request))) {
         if (!trp_external_is_inside(link->runtime)) {
-            (void)trp_space_wait_block(&link->room, outbox_must_wait, &wish, deadline_ns);
+            (void)trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns);
         }
-        if (outbox_is_full(&wish)) { /* Of a stalled peer at once. */
+        if (outbox_is_full(&request)) { /* Of a stalled peer at once. */
             trp_peer_unref(&peer);
             return TROUPE_EFULL;
         }
     }
-    atomic_fetch_add(&peer->reserved[wish.wait], outbox_cost(&wish, size));
+    atomic_fetch_add(&peer->reserved[request.wait], outbox_cost(&request, size));
     *ret_place = peer;
     return TROUPE_OK;
 }
@@ -342,10 +343,10 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
 void trp_outbox_vacate(void *place, size_t size)
 {
     trp_peer_t *peer = place;
-    outbox_wish_t wish = outbox_wish(peer, size);
-    atomic_fetch_sub(&peer->reserved[wish.wait], outbox_cost(&wish, size));
-    if (!outbox_has_taken(&wish, 2)) {
-        trp_space_wait_tell(&peer->link->room);
+    outbox_request_t request = outbox_request(peer, size);
+    atomic_fetch_sub(&peer->reserved[request.wait], outbox_cost(&request, size));
+    if (!outbox_has_taken(&request, 2)) {
+        trp_space_wait_tell(&peer->link->space);
     }
     trp_peer_unref(&peer);
 }

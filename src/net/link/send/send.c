@@ -77,9 +77,9 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t
     uint32_t index = outbox->index;
     atomic_fetch_or(&peer->parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
     /* Sequentially consistent: pairs with trp_credit_unpark. */
-    bool has_room =
+    bool has_space =
         atomic_load(&peer->is_stalled[wait]) || !trp_credit_is_short(outbox->link, peer, wait);
-    return has_room ? NULL : &out->parking[wait];
+    return has_space ? NULL : &out->parking[wait];
 }
 
 /* Whether somebody there waits for it and nobody says it again: that an actor has ended, or that an ask has

@@ -13,16 +13,16 @@
 #include "base/text.h"
 #include "net/link/socket/router_socket.h"
 
-trp_in_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id)
+trp_inbound_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id)
 {
     trp_table_entry_t *entry = trp_table_find(&link->ins, routing_id.data, routing_id.size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_in_t, entry) : NULL;
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_inbound_t, entry) : NULL;
 }
 
-static trp_in_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
+static trp_inbound_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
-        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->nonce == nonce && in->lane == lane) {
             return in;
         }
@@ -30,7 +30,7 @@ static trp_in_t *inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lan
     return NULL;
 }
 
-trp_in_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
+trp_inbound_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
 {
     return inbound_find_lane(link, nonce, TRP_LANE_CONTROL);
 }
@@ -38,7 +38,7 @@ trp_in_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
 bool trp_inbound_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
-        const trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id && in->nonce != nonce) {
             return true;
         }
@@ -46,18 +46,18 @@ bool trp_inbound_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
     return false;
 }
 
-bool trp_inbound_is_same_user(const trp_in_t *in, const trp_sender_t *sender)
+bool trp_inbound_is_same_user(const trp_inbound_t *in, const trp_sender_t *sender)
 {
     return strcmp(in->user_id, sender->user_id != NULL ? sender->user_id : "") == 0;
 }
 
-void trp_inbound_join(trp_link_t *link, trp_in_t *in, uint64_t session_id)
+void trp_inbound_join(trp_link_t *link, trp_inbound_t *in, uint64_t session_id)
 {
     in->session = session_id;
     trp_router_hold(link, in);
 }
 
-static void inbound_drop(trp_link_t *link, trp_in_t *in)
+static void inbound_drop(trp_link_t *link, trp_inbound_t *in)
 {
     trp_router_release(link, in);
     trp_table_remove(&link->ins, &in->entry);
@@ -72,7 +72,7 @@ static void inbounds_sweep(trp_link_t *link)
 {
     uint64_t old = trp_clock_from_ms(2 * (uint64_t)TRP_LINK_HANDSHAKE_MS);
     TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
-        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (link->now - in->since_ns < old) {
             return;
         }
@@ -83,7 +83,7 @@ static void inbounds_sweep(trp_link_t *link)
 }
 
 troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
-                             trp_peer_t *peer, uint64_t nonce, trp_in_t **ret_in)
+                             trp_peer_t *peer, uint64_t nonce, trp_inbound_t **ret_in)
 {
     if (sender->routing_id.size > TRP_ROUTING_ID_SIZE_MAX) {
         return TROUPE_EPROTOCOL;
@@ -92,7 +92,7 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
         inbounds_sweep(
             link); /* For another lane the caller holds the control connection's entry. */
     }
-    trp_in_t *in = trp_calloc(1, sizeof(*in));
+    trp_inbound_t *in = trp_calloc(1, sizeof(*in));
     if (in == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -117,7 +117,7 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
 
 void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
-    trp_in_t *in = inbound_find_lane(link, nonce, lane);
+    trp_inbound_t *in = inbound_find_lane(link, nonce, lane);
     if (in != NULL) {
         inbound_drop(link, in);
     }
@@ -126,7 +126,7 @@ void trp_inbound_drop_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)
 {
     TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
-        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (peer == NULL || in->peer == peer) {
             inbound_drop(link, in);
         }
@@ -137,7 +137,7 @@ void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
 {
     TRP_ASSERT(session_id != 0);
     TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
-        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id) {
             inbound_drop(link, in);
         }
@@ -147,7 +147,7 @@ void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
 void trp_inbound_retire_session(trp_link_t *link, uint64_t session_id)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
-        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session == session_id) {
             in->session = 0;
             trp_router_release(link, in);

@@ -388,7 +388,7 @@ uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer)
     return count;
 }
 
-void trp_outbound_close_suitors(trp_link_t *link, const trp_outbound_t *except, trp_peer_t *peer)
+void trp_outbound_close_duplicates(trp_link_t *link, const trp_outbound_t *except, trp_peer_t *peer)
 {
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);

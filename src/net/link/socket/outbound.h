@@ -55,7 +55,8 @@ bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address);
 uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer);
 
 /* Closes the other attempts that have the same peer and partner as `except`. */
-void trp_outbound_close_suitors(trp_link_t *link, const trp_outbound_t *except, trp_peer_t *peer);
+void trp_outbound_close_duplicates(trp_link_t *link, const trp_outbound_t *except,
+                                   trp_peer_t *peer);
 
 /* Restarts the attempts to `address` that expect a key other than `key`. */
 void trp_outbound_change_key(trp_link_t *link, const char *address, const char *key);

@@ -268,13 +268,13 @@ void trp_router_take_events(trp_link_t *link)
     }
 }
 
-void trp_router_hold(trp_link_t *link, const trp_in_t *in)
+void trp_router_hold(trp_link_t *link, const trp_inbound_t *in)
 {
     trp_router_take_events(link); /* That it was accepted may still have to be told. */
     trp_connection_slots_hold(&link->connection_slots, in->fd, in);
 }
 
-void trp_router_release(trp_link_t *link, const trp_in_t *in)
+void trp_router_release(trp_link_t *link, const trp_inbound_t *in)
 {
     trp_connection_slots_release(&link->connection_slots, in->fd, in, link->now);
     router_watch_connection_slots(link);

@@ -28,7 +28,7 @@ void trp_router_init(trp_link_t *link);
 void trp_router_take_events(trp_link_t *link);
 
 /* Marks a connection as joining or leaving a session. A connection that stays without a session is closed. */
-void trp_router_hold(trp_link_t *link, const trp_in_t *in);
-void trp_router_release(trp_link_t *link, const trp_in_t *in);
+void trp_router_hold(trp_link_t *link, const trp_inbound_t *in);
+void trp_router_release(trp_link_t *link, const trp_inbound_t *in);
 
 #endif
