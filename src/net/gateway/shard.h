@@ -21,7 +21,7 @@ typedef struct trp_gateway trp_gateway_t;
 
 typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 
-/* What leaves for many sessions together: embedded in its owner. */
+/* Output that is sent for many sessions at once. Embedded in its owner. */
 typedef struct trp_gateway_outbox {
     trp_node_link_t link; /* In the shard's list. */
     void (*send)(struct trp_gateway_outbox *outbox);
@@ -33,7 +33,7 @@ typedef struct trp_gateway_outbox {
 typedef struct trp_entrance {
     trp_node_link_t link; /* In the shard's list. */
     trp_session_origin_t *source;
-    /* Lets nobody in any more. Twice is once. */
+    /* Stops admitting clients. Idempotent. */
     void (*close)(struct trp_entrance *entrance);
     /* Visits its sessions that are in no list of the shard; the one visited may go. NULL: there are none. */
     void (*visit)(struct trp_entrance *entrance, trp_session_fn fn, void *context);
@@ -44,30 +44,30 @@ struct trp_gateway_shard {
     trp_gateway_t *gateway;
     trp_drain_gate_t *drain_gate;   /* The gateway's. */
     trp_gateway_session_t *current; /* Whose input is being handled. */
-    trp_list_t sessions;            /* Of streams. */
-    trp_list_t leaving;             /* The same, those that drain.c sees through to their end. */
+    trp_list_t sessions;            /* Stream sessions. */
+    trp_list_t leaving;             /* Stream sessions that are draining. */
     trp_list_t entrances;
     trp_list_t dirty;
     trp_list_t resumes;
     trp_list_t outboxes;             /* That have something to send, */
     trp_list_t gatherers;            /* and those that wait for more of it, as `dirty` does. */
-    uint64_t gather_until;           /* So long; 0: nothing was put off. */
+    uint64_t gather_until;           /* End of the batching delay; 0: none. */
     uint64_t gather_ns_max;          /* The gateway's. */
     uint64_t write_ns;               /* What writing took the last time, or that. */
-    bool has_enough;                 /* Waits for a session: nothing is put off. */
+    bool has_enough;                 /* A session has a full batch, so output is not delayed. */
     trp_datagram_buffers_t *buffers; /* NULL: no datagrams so far. */
     trp_alarm_t retry;               /* When there was no memory for the task. */
     bool has_task;                   /* Posted, to look at the lists above. */
     bool is_late;     /* It came while a session was being handled, and comes again after that. */
-    trp_alarm_t step; /* Of drains: see drain.c. */
+    trp_alarm_t step; /* Runs drain steps: see drain.c. */
     uint32_t steps;
     trp_tls_idle_buffers_t idle_buffers;
-    trp_output_memory_t memory;      /* Of all that waits here for clients. */
-    trp_slow_clients_t slow_clients; /* The gateway begins them. */
+    trp_output_memory_t memory;      /* Accounts for all queued output. */
+    trp_slow_clients_t slow_clients; /* Initialized by the gateway. */
     trp_log_limit_t log_limit;
     trp_disconnect_log_t disconnects;
-    trp_failure_events_t handshakes; /* That failed, of clients; */
-    trp_failure_events_t attempts;   /* and those of connectors. */
+    trp_failure_events_t handshakes; /* Failed handshakes of clients. */
+    trp_failure_events_t attempts;   /* Failed attempts of connectors. */
     uint8_t *buffer;                 /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */
     trp_ws_buffers_t websockets;
 };
@@ -106,7 +106,7 @@ void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *
 /* Visits all sessions; the one visited may go. */
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context);
 
-/* What datagrams are received and sent with; NULL: no memory. */
+/* The buffers for datagram I/O; NULL: no memory. */
 trp_datagram_buffers_t *trp_gateway_shard_buffers(trp_gateway_shard_t *shard);
 
 #endif

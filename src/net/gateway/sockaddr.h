@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Where a listener listens, and where clients come from: between text and what the kernel takes. Pure,
- * but for the sockets themselves. Thread rule: any. */
+/* Parses and formats socket addresses, and opens stream sockets. Thread rule: any. */
 
 #ifndef TROUPE_GATEWAY_SOCKADDR_H
 #define TROUPE_GATEWAY_SOCKADDR_H
@@ -65,14 +64,14 @@ typedef struct trp_gateway_listening {
 troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *place, const trp_gateway_listening_t *how,
                                  int *ret_fd);
 
-/* A socket on its way to a listener: connected, or it is when it can be written to. -1: errno says why not. */
+/* Starts to connect. The socket becomes writable when that completes. -1: see errno. */
 int trp_sockaddr_connect(const trp_sockaddr_t *place, uint32_t stall_ms, uint32_t keepalive_ms,
                          uint32_t buffer_size);
 
-/* How much the kernel keeps of what comes to the socket, and of what leaves it. 0: nothing is set. */
+/* Sets the kernel's receive and send buffer sizes, unless `size` is 0. */
 void trp_sockaddr_set_buffers(int fd, uint32_t size);
 
-/* What errno says of a socket that can't be had there. */
+/* Translates errno after a socket could not be opened. */
 troupe_err_t trp_sockaddr_error(void);
 
 static inline bool trp_sockaddr_is_unix(const trp_sockaddr_t *place)

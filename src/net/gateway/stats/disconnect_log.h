@@ -24,7 +24,7 @@ typedef struct trp_disconnect {
     const struct sockaddr *client;
     troupe_session_end_t end;
     bool has_failed;     /* The session's actor. */
-    uint32_t close_code; /* Of a WebSocket; 0: none. */
+    uint32_t close_code; /* WebSocket only; 0: none. */
     troupe_text_t close_reason;
 } trp_disconnect_t;
 

@@ -13,21 +13,20 @@
 #include "actor/api/dispatcher.h"
 #include "base/token_bucket.h"
 
-/* Of one kind. Zeroed memory is one of which nothing was told. */
+/* The rate limit for one kind. Starts zeroed. */
 typedef struct trp_failure_events {
     trp_token_bucket_fill_t fill;
-    uint64_t untold; /* Since the last one that was. */
+    uint64_t untold; /* Suppressed since the last event. */
 } trp_failure_events_t;
 
-/* What is told. */
 typedef struct trp_failure_events_item {
     troupe_gateway_news_t kind;
-    uint64_t who;      /* The actor that it befell. */
+    uint64_t who;      /* The affected actor. */
     const char *other; /* The address of the other side, */
     const char *text;  /* and what is wrong. */
 } trp_failure_events_item_t;
 
-/* Tells it, or counts it if there are too many. `news` NULL: it is too rare to be too many. */
+/* Raises the event, or counts it if over the limit. A NULL `news` means no limit. */
 void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
                              const trp_failure_events_item_t *item);
 

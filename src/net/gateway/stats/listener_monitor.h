@@ -24,15 +24,13 @@ typedef struct trp_episode {
 typedef struct trp_listener_monitor {
     trp_alarm_t alarm;
     trp_dispatcher_t *d;
-    trp_gateway_listener_t *listener; /* Its owner's. */
+    trp_gateway_listener_t *listener; /* Borrowed. */
     trp_episode_t episodes[TRP_LISTENER_MONITOR_LEN];
     bool has_told_draining;
 } trp_listener_monitor_t;
 
-/* The listener listens. */
 void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_t *d,
                                 trp_gateway_listener_t *listener);
-/* It does not any more. */
 void trp_listener_monitor_end(trp_listener_monitor_t *monitor);
 
 #endif

@@ -21,7 +21,7 @@ typedef struct trp_top_sessions_row {
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* The listener's or connector's address. */
     troupe_ref_t who;                        /* None: its actor has ended, and its output leaves. */
-    uint64_t id;                             /* Of its actor, also then; 0: it has had none yet. */
+    uint64_t id; /* The actor's id, even after its end; 0: no actor yet. */
     uint64_t age_ns;
     troupe_traffic_t traffic;
     troupe_datagram_drops_t dropped;

@@ -21,22 +21,20 @@ typedef struct trp_tls {
     SSL *ssl;
     trp_tls_context_t *context; /* Reference: its callbacks are called during the handshake. */
     trp_tls_warmth_t warmth;
-    bool is_greeted; /* The handshake is through. */
+    bool is_greeted; /* The handshake is complete. */
     bool is_over;    /* What comes next from OpenSSL is the end or an error. */
     trp_token_bucket_fill_t key_updates;
-    trp_gateway_handshake_queue_t
-        *queue; /* That its handshake has to pass; NULL: it has, or there is none. */
+    trp_gateway_handshake_queue_t *queue; /* The queue still to be passed, or NULL. */
 } trp_tls_t;
 
-/* What became of a handshake. */
 typedef enum trp_tls_result {
     TRP_TLS_DONE,
     TRP_TLS_WAIT, /* For the socket. */
     TRP_TLS_FAILED,
 } trp_tls_result_t;
 
-/* Makes the session an encrypted one, by a connection of OpenSSL that it takes over (NULL: no memory), and
- * keeps a reference of what that was made of, or NULL. EOVERLOAD: no memory. */
+/* Encrypts the session. Takes ownership of `ssl` (NULL: no memory), and a reference to `context`, which may be NULL.
+ * EOVERLOAD: no memory. */
 troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context);
 
 /* Goes on with the handshake; `ret_text` says why it has failed, static. */

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The client's side of TLS: whom a connector believes, and who it is. Thread rule: the connector's
- * dispatcher; its end, any. */
+/* Client-side TLS: a connector's trusted CAs and its identity. Thread rule: the connector's dispatcher; any thread
+ * may destroy it. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_CLIENT_H
 #define TROUPE_GATEWAY_TLS_TLS_CLIENT_H
@@ -28,17 +28,17 @@ typedef struct trp_tls_client_config {
     uint32_t protocols_size; /* As ALPN has it on the wire. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
     troupe_tls_version_t version_min;
-    trp_tls_judge_t judge; /* Of the server. */
+    trp_tls_judge_t judge; /* Checks the server. */
 } trp_tls_client_config_t;
 
 typedef struct trp_tls_client {
     trp_tls_client_config_t config;
     pthread_mutex_t
-        mutex; /* Of the context and its ticket: an earlier connection may be read elsewhere. */
+        mutex; /* Guards the context and its ticket: an earlier connection may be read elsewhere. */
     SSL_CTX *context;
     char server_name[TROUPE_TLS_NAME_SIZE];
-    SSL_SESSION *ticket; /* Of the context's last session, to be resumed; NULL: none. */
-    uint64_t stamp;      /* Of the files, before they were read. */
+    SSL_SESSION *ticket; /* The last session, for resumption; or NULL. */
+    uint64_t stamp;      /* Taken before the files were read. */
 } trp_tls_client_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
@@ -48,13 +48,12 @@ troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options
 /* Reads the files, for a server of that name. Errors and text as trp_tls_context_create. */
 troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const char *server_name,
                                    char ret_text[TRP_TLS_TEXT_SIZE], trp_tls_client_t **ret_client);
-/* Before a connection: reads the files anew if one has changed. If they can't be used all stays as it was; errors
- * and text are the same. */
+/* Reloads changed files before connecting. On failure nothing changes. Errors as above. */
 troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TLS_TEXT_SIZE]);
 /* No connection is left. NULL is allowed; nulls the pointer. */
 void trp_tls_client_destroy(trp_tls_client_t **client);
 
-/* A connection's; NULL: no memory. */
+/* Creates a connection; NULL: no memory. */
 SSL *trp_tls_client_connect(trp_tls_client_t *client);
 
 #endif

@@ -18,7 +18,7 @@ typedef struct trp_tls_config_identity {
     char key_file[TROUPE_TLS_PATH_SIZE];
 } trp_tls_config_identity_t;
 
-/* Whom else a certificate has to please that an authority knows. */
+/* Further checks for a certificate that a CA has signed. */
 typedef struct trp_tls_judge {
     char crl_file[TROUPE_TLS_PATH_SIZE]; /* "": there is no list. */
     troupe_tls_verify_fn fn;             /* NULL: none. */
@@ -33,7 +33,7 @@ typedef struct trp_tls_config {
     troupe_tls_version_t version_min;
     uint32_t protocols_size; /* As ALPN has it on the wire: each behind its length. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
-    trp_tls_judge_t judge; /* Of clients. */
+    trp_tls_judge_t judge; /* Checks clients. */
 } trp_tls_config_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
@@ -50,21 +50,21 @@ const char *trp_tls_config_protocols(const char *list,
 const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
                                  bool is_verifying, trp_tls_judge_t *ret_judge);
 
-/* Whether the identity's name is, or covers, that of a client's wish. */
+/* Whether an identity's name covers the name that a client requested. */
 bool trp_tls_name_matches(const char *pattern, const char *name);
 
 /* ---- the files ------------------------------------------------------------------------------- */
 
 /* Files of certificates and keys, and what is wrong with them. Thread rule: any. */
 
-#define TRP_TLS_TEXT_SIZE 1024 /* Room for what is wrong, with the file and OpenSSL's words. */
+#define TRP_TLS_TEXT_SIZE 1024 /* Fits an error text with a path and OpenSSL's message. */
 
 /* Says what is wrong with what is in a file, in OpenSSL's words: EINVAL. */
 troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path);
 /* Whether a file can be read. */
 troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path);
-/* A number for how files are, to which this one is added: another one when any has changed, came or went. No path
- * ("") adds nothing. */
+/* Mixes a file's state into `stamp`, which changes if the file is modified, created or removed. Ignores an empty
+ * path. */
 uint64_t trp_tls_stamp_add(uint64_t stamp, const char *path);
 
 /* ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong); `ret_text` says what and where. */

@@ -20,12 +20,12 @@ typedef struct trp_tls_context {
     _Atomic uint32_t refs;
     trp_tls_config_t config;
     SSL_CTX *identities[TROUPE_TLS_IDENTITIES_MAX];
-    uint32_t fallback;          /* The identity for names that are nobody's. */
+    uint32_t fallback;          /* The identity for unmatched names. */
     trp_tls_tickets_t *tickets; /* Reference; of all identities. */
-    uint64_t stamp;             /* Of its files, before they were read. */
+    uint64_t stamp;             /* Taken before the files were read. */
 } trp_tls_context_t;
 
-/* Of TLS 1.2: forward secrecy and authenticated encryption only. Those of 1.3 are all good. */
+/* For TLS 1.2: forward secrecy and authenticated encryption only. Those of 1.3 are all good. */
 #define TRP_TLS_CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20"
 
 /* Reads the files. ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong), ENOMEM;
@@ -35,12 +35,12 @@ typedef struct trp_tls_context {
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
                                     char ret_text[TRP_TLS_TEXT_SIZE],
                                     trp_tls_context_t **ret_context);
-/* That of its files now. */
+/* The current stamp of the configured files. */
 uint64_t trp_tls_context_stamp(const trp_tls_config_t *config);
 trp_tls_context_t *trp_tls_context_ref(trp_tls_context_t *context);
 void trp_tls_context_unref(trp_tls_context_t **context);
 
-/* A connection's; NULL: no memory. */
+/* Creates a connection; NULL: no memory. */
 SSL *trp_tls_context_accept(const trp_tls_context_t *context);
 
 #endif

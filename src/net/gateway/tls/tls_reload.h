@@ -24,7 +24,7 @@ typedef struct trp_tls_watch {
     troupe_actor_t *self;
     trp_gateway_listener_t *listener; /* Its owner's. */
     uint64_t seen;                    /* The stamp of the files at the last look. */
-    uint64_t tried;                   /* Of those that were read last, */
+    uint64_t tried;                   /* The stamp last loaded, */
     uint64_t tried_ns;                /* and when. */
     bool is_reading;
     bool is_stale; /* The last look has found a list that is not valid. */

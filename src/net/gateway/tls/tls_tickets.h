@@ -19,7 +19,7 @@
 
 #include <openssl/ssl.h>
 
-#define TRP_TICKET_NAME_SIZE 16u /* What OpenSSL makes room for. */
+#define TRP_TICKET_NAME_SIZE 16u /* Fixed by OpenSSL. */
 #define TRP_TICKET_KEY_SIZE 32u
 
 typedef struct trp_ticket_key {

@@ -15,8 +15,7 @@
  * lives as long as they do. Errors and text as of tls_config.h. */
 troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE]);
-/* EINVAL: one of the lists that it has is not valid now: OpenSSL refuses everybody whom it would have to look for in
- * it. Any thread. */
+/* EINVAL: a CRL is not valid now, so OpenSSL rejects every certificate that it must check against it. Any thread. */
 troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);
 

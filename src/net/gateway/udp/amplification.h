@@ -18,7 +18,7 @@
 #define TRP_AMPLIFICATION_MAX                                                                      \
     (UINT64_C(1) << 62) /* Nobody sends so much; further it does not grow. */
 
-/* What so many datagrams cost the network, between this machine and that address. */
+/* The bytes on the wire for `len` datagrams of `size` bytes in total. */
 static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *address, size_t size,
                                               uint32_t len)
 {
@@ -27,7 +27,6 @@ static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *addre
     return size + (uint64_t)len * (is_ipv6 ? 48 : 28); /* The headers of IP and UDP. */
 }
 
-/* Some have come from its address. */
 static inline void trp_amplification_earn(trp_datagram_peer_t *peer, uint64_t credit)
 {
     if (peer->session.peer.credit < TRP_AMPLIFICATION_MAX) {
@@ -56,7 +55,6 @@ static inline bool trp_amplification_allows(trp_datagram_peer_t *peer, size_t si
     return false;
 }
 
-/* They were sent. */
 static inline void trp_amplification_spend(trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
     if (peer->session.peer.credit != TRP_AMPLIFICATION_ANY) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a dispatcher needs to receive and send datagrams by the batch: headers, addresses, control
+/* A dispatcher's memory to receive and send datagrams by the batch: headers, addresses, control
  * messages, and buffers for the largest datagrams. One for all its sockets. Thread rule: that dispatcher. */
 
 #ifndef TROUPE_GATEWAY_UDP_BATCH_BUFFERS_H

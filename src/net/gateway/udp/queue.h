@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the sessions of a datagram socket have sent and the kernel has not: runs, in the order of sending.
+/* The send queue of a datagram socket: runs, in the order of sending.
  *
  *     run_first -> [peer a: 64 datagrams of 32 B] <-> [peer b: 1] <-> [peer a: 3] <- run_last
  *                        |                                              ^

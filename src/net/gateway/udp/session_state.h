@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a session of datagrams has in the place of a stream: see udp.h. Thread rule: its
- * dispatcher. */
+/* The state specific to a UDP session: see udp.h. Thread rule: its dispatcher. */
 
 #ifndef TROUPE_GATEWAY_UDP_SESSION_STATE_H
 #define TROUPE_GATEWAY_UDP_SESSION_STATE_H
@@ -12,12 +11,12 @@
 #include "base/list.h"
 
 typedef struct trp_peer_facts {
-    uint64_t hash;                          /* Of its address. */
+    uint64_t hash;                          /* The hash of its address. */
     uint64_t seen;                          /* When it became the youngest of the socket's list. */
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
     uint64_t credit;                        /* Bytes that it may be sent: see amplification.h. */
-    trp_node_link_t unconfirmed_link;       /* Of its socket, until it is confirmed. */
-    struct trp_datagram_run *run_first;     /* What it sends: see queue.h. */
+    trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
+    struct trp_datagram_run *run_first;     /* Queued output: see queue.h. */
     struct trp_datagram_run *run_last;
     trp_node_link_t aside_link; /* Something waits in `conflation`. */
     uint32_t heard;             /* These are of peer.c: what had come and gone at the last look. */

@@ -25,29 +25,29 @@
 #include "net/gateway/udp/peer_table.h"
 #include "net/gateway/udp/queue.h"
 
-/* What a socket adds to its owner's counters once a turn. */
+/* Counts that are added to the owner's once per turn. */
 typedef struct trp_datagram_tally {
     troupe_datagram_drops_t drops;
     uint64_t refused;
-    uint64_t refused_full; /* Of these, as the next two. */
+    uint64_t refused_full; /* This and the next two are subsets of `refused`. */
     uint64_t refused_address;
     uint64_t refused_rate;
     uint64_t errors;
 } trp_datagram_tally_t;
 
-/* What a socket is for, and whose: a listener's, with sessions for all who send, or a connector's, whose socket is
+/* A socket's role: a listener's, with sessions for all who send, or a connector's, whose socket is
  * connected and whose only session is there from the beginning. */
 typedef struct trp_datagram_plan {
     int fd; /* Its own from then on. */
     trp_session_origin_t
         *source; /* Borrowed; the socket takes a reference. What follows lives as long. */
-    /* Whether somebody new may come in from there; counts who may not. NULL: nobody may. */
+    /* Whether to admit a new client. Counts refusals. NULL: admit none. */
     bool (*admits)(trp_datagram_socket_t *udp_socket, const struct sockaddr *address,
                    socklen_t size);
-    /* It did not after all. */
+    /* Undoes an admission. */
     void (*dismiss)(trp_datagram_socket_t *udp_socket, const struct sockaddr *address);
-    uint32_t amplification_max;        /* Of who was let in; TROUPE_AMPLIFICATION_ANY. */
-    bool is_exact;                     /* It must be known who has been silent for longest. */
+    uint32_t amplification_max;        /* May be TROUPE_AMPLIFICATION_ANY. */
+    bool is_exact;                     /* Keep the idle list in exact order. */
     _Atomic uint64_t *refused_address; /* These two may be NULL where nobody comes in. */
     _Atomic uint64_t *refused_rate;
     _Atomic uint64_t *accepted;
@@ -73,26 +73,26 @@ struct trp_datagram_socket {
     trp_poll_t poll;
     trp_gateway_shard_t *shard;
     trp_datagram_plan_t plan;
-    uint64_t id;       /* Of its actor. */
-    uint32_t events;   /* That the dispatcher waits for. */
+    uint64_t id;       /* The actor's id. */
+    uint32_t events;   /* Polled events. */
     bool can_cut;      /* The kernel cuts runs (UDP_SEGMENT). */
     bool is_reading;   /* Output leaves at the end of the batch. */
     bool is_full;      /* The socket takes no more. */
     bool is_resting;   /* Until `rest`: there is no memory to go on. */
     uint32_t delays;   /* Turns that the output has waited for others to add to it. */
     uint32_t refusals; /* In a row that the kernel had no memory for the first datagram. */
-    uint32_t overrun;  /* Of the socket, as last told. */
+    uint32_t overrun;  /* The kernel's last reported drop count. */
     trp_alarm_t rest;
     trp_alarm_t idle;    /* For the oldest of `open`. */
     uint64_t idle_ns;    /* A session may be silent for so long; TRP_CLOCK_NEVER: for ever. */
-    uint64_t closing_ns; /* What comes until then is taken of those who are known; 0: it is open. */
+    uint64_t closing_ns; /* Known peers are read until then; 0: not closing. */
     uint64_t slack_ns;   /* By so much a peer may be out of order in `open`. */
     trp_list_t open;     /* Peers, the longest silent first. */
     trp_list_t leaving;  /* Peers whose session has ended. */
     trp_datagram_peer_t *current; /* Whose datagrams are being handled. */
-    trp_datagram_peer_t *last;    /* Whose were, before; NULL. */
+    trp_datagram_peer_t *last;    /* The previous `current`, or NULL. */
     trp_peer_table_t peers;       /* By address. */
-    uint64_t seed;                /* Of their hashes. */
+    uint64_t seed;                /* For hashing addresses. */
     uint64_t credit;              /* Earned by what is being handled: amplification.h. */
     trp_list_t unconfirmed;       /* Peers that were let in, the longest ago first. */
     uint32_t unconfirmed_len;
@@ -145,7 +145,7 @@ trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
  * socket closes. */
 trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket,
                                             const trp_gateway_address_t *address, socklen_t size);
-/* It is where its datagrams come from. Twice is once. */
+/* Marks the peer's address as genuine. Idempotent. */
 void trp_datagram_peer_confirm(trp_datagram_peer_t *peer);
 /* Takes it out of the table: what comes from its address from now on is another session's. */
 void trp_datagram_peer_close(trp_datagram_peer_t *peer);

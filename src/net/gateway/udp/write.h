@@ -23,7 +23,7 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session);
 /* EFULL: there is no room for `size` bytes more, and `slow_client` lets none be made. */
 troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size);
 
-/* The same for who mostly has room. Runs count, too: datagrams may be empty. */
+/* The same with an inline fast path. Runs count too, because datagrams may be empty. */
 static inline troupe_err_t trp_datagram_check_space(trp_datagram_peer_t *peer, size_t size)
 {
     size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
@@ -41,7 +41,7 @@ void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size);
 
 /* A datagram. Errors as troupe_session_send. */
 troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts);
-/* What was put leaves at the end of the turn, or of the batch that is being read. */
+/* Schedules a flush at the end of the turn, or of the input batch. */
 static inline void trp_datagram_leave(trp_datagram_peer_t *peer)
 {
     if (!peer->udp_socket->is_reading) {
@@ -58,7 +58,7 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size);
 /* The same for all peers of the socket, as much as leaves together. False: there is nothing, or no memory. */
 bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket);
-/* They are lost. */
+/* Drops the peer's conflated frames. */
 void trp_datagram_forget(trp_datagram_peer_t *peer);
 /* The oldest of each peer in turn are dropped, until no more than `size` bytes wait aside. */
 void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size);

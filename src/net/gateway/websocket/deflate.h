@@ -22,7 +22,7 @@ typedef struct trp_deflate {
 
 void trp_deflate_fini(trp_deflate_t *streams);
 
-/* What so many bytes may inflate to; more is a bomb. */
+/* The largest allowed inflated size, to stop compression bombs. */
 uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max);
 
 /* Puts the compressed message in the place of what `out` holds. False: it would be no shorter, a

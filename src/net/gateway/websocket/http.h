@@ -31,7 +31,7 @@ typedef enum trp_http_method {
 /* All texts lie in the bytes that were parsed. */
 struct troupe_http_request {
     trp_http_method_t method;
-    uint32_t status; /* Of a response. */
+    uint32_t status; /* Responses only. */
     bool is_current; /* HTTP/1.1, and no other. */
     bool has_body;
     troupe_text_t path;

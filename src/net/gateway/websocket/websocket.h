@@ -25,21 +25,21 @@ typedef enum trp_ws_state {
     TRP_WS_OPEN,
 } trp_ws_state_t;
 
-/* What is needed until the upgrade is answered. */
+/* State kept until the upgrade is answered. */
 typedef struct trp_ws_upgrade {
     trp_gateway_session_t *session;
-    trp_alarm_t deadline;             /* Of a guard. */
-    uint8_t nonce[TRP_WS_NONCE_SIZE]; /* Of a client. */
+    trp_alarm_t deadline;             /* For TRP_WS_GUARDED. */
+    uint8_t nonce[TRP_WS_NONCE_SIZE]; /* Clients only. */
     trp_http_head_t head;
     char text[]; /* A server's: that of the head. */
 } trp_ws_upgrade_t;
 
-/* What is needed from the first close frame on. */
+/* State of the closing handshake. */
 typedef struct trp_ws_parting {
     uint16_t heard_code; /* 0: the peer has sent none. */
     uint8_t heard_size;
     char heard_reason[TROUPE_CLOSE_REASON_SIZE_MAX];
-    uint8_t size; /* Of the last words; 0: they are not chosen. */
+    uint8_t size; /* Bytes in our close frame; 0: not chosen yet. */
     uint8_t sent;
     uint8_t words[TRP_WS_CONTROL_SIZE_MAX];
 } trp_ws_parting_t;
@@ -49,7 +49,7 @@ typedef struct trp_websocket {
     const trp_transport_t *below;
     trp_ws_decoder_t decoder;
     trp_input_t rest;  /* Read, and not decoded. */
-    trp_input_t ready; /* Of a message that the reader had no room for, */
+    trp_input_t ready; /* A message that did not fit the reader's buffer, */
     uint32_t given;    /* and how much of that it has by now. */
     uint32_t fetched;  /* By the last read. Messages that ended before it are with the actor. */
     uint8_t state;     /* trp_ws_state_t */
@@ -78,10 +78,9 @@ bool trp_ws_is_amid(const trp_gateway_session_t *session);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* What a WebSocket sends: messages, pongs, and its last words. Thread rule: the session's
- * dispatcher. */
+/* Sends messages, pongs and the close frame. Thread rule: the session's dispatcher. */
 
-/* Of its trp_transport_t. */
+/* Operations of trp_transport_t. */
 troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
                          trp_parts_t *parts);
 bool trp_ws_shut(trp_gateway_session_t *session);
@@ -96,7 +95,7 @@ troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t o
 void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
                   trp_parts_t *parts);
 
-/* Says what the close frame will be, unless that was said before. It leaves behind all else. */
+/* Sets the close frame, unless it is set already. It is sent after all other output. */
 void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
 
 /* The code and reason that trp_ws_part has set for a listener's session. 0: it has none, or is no WebSocket. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the WebSockets of one dispatcher share, so that an idle one holds nothing. Thread rule: that
+/* Buffers that the WebSockets of one dispatcher share, so that an idle one holds nothing. Thread rule: that
  * dispatcher. */
 
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_BUFFERS_H
@@ -15,7 +15,7 @@
 
 typedef struct trp_ws_buffers {
     trp_deflate_t deflate;
-    trp_buf_t payload; /* Of the frame that is being sent, if that is compressed or masked. */
+    trp_buf_t payload; /* The outgoing payload, if compressed or masked. */
     uint32_t masks[TRP_WS_MASKS_LEN];
     uint32_t masks_len;
 } trp_ws_buffers_t;

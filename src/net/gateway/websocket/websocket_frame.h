@@ -32,14 +32,14 @@ typedef enum trp_ws_opcode {
 #define TRP_WS_CONTROL 0x08u
 #define TRP_WS_MASKED 0x80u
 
-#define TRP_WS_SHORT_SIZE_MAX 125u /* What the second byte can say, and a control frame carry. */
+#define TRP_WS_SHORT_SIZE_MAX 125u /* Limit of a 7-bit size, and of a control frame. */
 #define TRP_WS_SIZE_16 126u
 #define TRP_WS_SIZE_64 127u
 #define TRP_WS_HEAD_SIZE_MAX 14u
 #define TRP_WS_CONTROL_SIZE_MAX (TRP_WS_HEAD_SIZE_MAX + TRP_WS_SHORT_SIZE_MAX)
 
 typedef struct trp_ws_head {
-    uint64_t size; /* Of the payload. */
+    uint64_t size; /* Payload bytes. */
     uint32_t mask; /* Little-endian. */
     uint8_t bits;  /* The first byte. */
     bool is_masked;
@@ -71,7 +71,6 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     return whole;
 }
 
-/* Of the head that the next function writes. */
 static inline size_t trp_ws_head_size(size_t size)
 {
     return size <= TRP_WS_SHORT_SIZE_MAX ? 2 : size <= UINT16_MAX ? 4 : 10;
@@ -140,11 +139,11 @@ typedef struct trp_ws_rules {
 /* Zeroed memory is the beginning of a stream. */
 typedef struct trp_ws_decoder {
     trp_input_t message; /* So far. */
-    uint32_t left;       /* Of the frame's payload. */
+    uint32_t left;       /* Payload bytes still missing from the frame. */
     uint32_t mask;       /* For the next byte. */
     uint32_t checked;    /* Bytes of a text that are whole characters. */
     uint32_t fragments;  /* 0: no message has begun. */
-    uint8_t bits;        /* Of its first frame. */
+    uint8_t bits;        /* From the message's first frame. */
     bool is_final;       /* This frame. */
 } trp_ws_decoder_t;
 

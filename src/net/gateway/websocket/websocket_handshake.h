@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree
- * on. Options have their defaults in place.
+/* The opening handshake (RFC 6455, 4). Options must have their defaults filled in.
  *
  * Thread rule: pure. */
 
@@ -26,12 +25,11 @@ typedef struct trp_ws_terms {
     uint8_t window_bits;       /* That a client has asked the server to keep to; 0: none. */
 } trp_ws_terms_t;
 
-/* What a request gets. */
 typedef struct trp_ws_verdict {
     uint32_t status;
-    const char *text;                      /* Of a refusal: why. Static. */
-    const troupe_http_file_t *file;        /* Of 200. */
-    const troupe_websocket_route_t *route; /* Of 101, as the terms. */
+    const char *text;                      /* The reason for a refusal. Static. */
+    const troupe_http_file_t *file;        /* For status 200. */
+    const troupe_websocket_route_t *route; /* For status 101, like `terms`. */
     trp_ws_terms_t terms;
 } trp_ws_verdict_t;
 
@@ -52,21 +50,19 @@ size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
 troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, const char *host,
                                   const uint8_t nonce[TRP_WS_NONCE_SIZE], trp_buf_t *out);
 
-/* Why it is no welcome, static; NULL: it is one. */
+/* Returns NULL for a valid upgrade response, or else a static error text. */
 const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
                                   const uint8_t nonce[TRP_WS_NONCE_SIZE],
                                   const trp_http_head_t *response, trp_ws_terms_t *ret_terms);
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-/* What a program says of its WebSockets is checked, and gets its defaults. Thread rule: pure. */
+#define TRP_WS_WORDS_SIZE_MAX 255u /* Limit of the list of subprotocols, and of a file's type. */
 
-#define TRP_WS_WORDS_SIZE_MAX 255u /* Of the list of subprotocols, and of a file's type. */
-
-/* What is wrong with them; NULL: nothing. */
+/* Returns an error text, or NULL if the options are valid. */
 const char *trp_ws_options_complain(const troupe_session_options_t *session);
 
-/* They are good; NULL is allowed. */
+/* Fills in the defaults of valid options. NULL is allowed. */
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes);
 
 #endif
