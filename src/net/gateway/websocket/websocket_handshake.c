@@ -493,31 +493,31 @@ static const char *file_complain(const troupe_http_file_t *file)
     return is_good ? NULL : "websocket.files: one is larger than 1 MiB, or has no data";
 }
 
-static const char *wishes_complain(const troupe_websocket_options_t *wishes)
+static const char *options_complain(const troupe_websocket_options_t *given)
 {
-    if (wishes == NULL) {
+    if (given == NULL) {
         return "websocket.size is not that of the options (see TROUPE_WEBSOCKET_OPTIONS_INIT)";
     }
-    if (wishes->subprotocols != NULL && !fits_header(wishes->subprotocols)) {
+    if (given->subprotocols != NULL && !fits_header(given->subprotocols)) {
         return "websocket.subprotocols is longer than 255 bytes, or than a line";
     }
-    if ((wishes->routes == NULL && wishes->route_len > 0) ||
-        (wishes->files == NULL && wishes->file_len > 0)) {
+    if ((given->routes == NULL && given->route_len > 0) ||
+        (given->files == NULL && given->file_len > 0)) {
         return "websocket.routes or files are missing";
     }
-    if (wishes->target != NULL &&
-        (wishes->target[0] != '/' || strpbrk(wishes->target, " \r\n") != NULL)) {
+    if (given->target != NULL &&
+        (given->target[0] != '/' || strpbrk(given->target, " \r\n") != NULL)) {
         return "websocket.target does not begin with /, or is not percent-encoded";
     }
-    if (wishes->headers != NULL && !are_lines(wishes->headers)) {
+    if (given->headers != NULL && !are_lines(given->headers)) {
         return "websocket.headers has an empty line, or one that does not end with CR LF";
     }
     const char *text = NULL;
-    for (size_t i = 0; text == NULL && i < wishes->route_len; i++) {
-        text = route_complain(&wishes->routes[i]);
+    for (size_t i = 0; text == NULL && i < given->route_len; i++) {
+        text = route_complain(&given->routes[i]);
     }
-    for (size_t i = 0; text == NULL && i < wishes->file_len; i++) {
-        text = file_complain(&wishes->files[i]);
+    for (size_t i = 0; text == NULL && i < given->file_len; i++) {
+        text = file_complain(&given->files[i]);
     }
     return text;
 }
@@ -532,13 +532,13 @@ const char *trp_ws_options_complain(const troupe_session_options_t *session)
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
         return "a WebSocket has neither datagrams nor half_closed_ms";
     }
-    return wishes_complain(TRP_SIZED_READ_OPTIONAL(session->websocket));
+    return options_complain(TRP_SIZED_READ_OPTIONAL(session->websocket));
 }
 
-troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes)
+troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *given)
 {
     static const troupe_websocket_route_t any_path = {NULL, NULL, NULL, false};
-    troupe_websocket_options_t options = *TRP_SIZED_READ_OPTIONAL(wishes);
+    troupe_websocket_options_t options = *TRP_SIZED_READ_OPTIONAL(given);
     if (options.route_len == 0) {
         options.routes = &any_path;
         options.route_len = 1;

@@ -63,6 +63,6 @@ const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
 const char *trp_ws_options_complain(const troupe_session_options_t *session);
 
 /* Fills in the defaults of valid options. NULL is allowed. */
-troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes);
+troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *given);
 
 #endif

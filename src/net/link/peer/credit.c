@@ -16,9 +16,9 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-/* Of the window: when so much was released, the peer is told at once. */
+/* An ack is sent at once when 1/N of the window has been released. */
 #define CREDIT_SHARE 4u
-/* Of the stall time: how often a peer without credit is looked at. */
+/* Checks per stall timeout for a peer that gives no credit. */
 #define CREDIT_LOOKS 4u
 /* A lower mark would leave too few frames in flight. */
 #define CREDIT_NEAR_MARK_MIN (8u * TRP_LINK_BATCH_SIZE)
@@ -56,7 +56,7 @@ static void credit_on_ack_timer(trp_link_t *link, void *owner)
     credit_ack(link, owner);
 }
 
-/* Something was taken or released: says so within TRP_LINK_ACK_MS. */
+/* Schedules an ack within TRP_LINK_ACK_MS. */
 static void credit_owe(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up && !trp_timer_is_set(&peer->ack_timer)) {
@@ -101,7 +101,7 @@ static void credit_ask_for_space(trp_peer_t *peer)
     if (!peer->late.is_asked) {
         peer->late.is_asked = true;
         /* Sequentially consistent, as are the changes of what waits: either we see what a dispatcher has just
-         * taken, or it sees the wish. */
+         * taken, or it sees the flag. */
         atomic_store(&peer->late.wants_space, true);
     }
 }
@@ -331,7 +331,7 @@ static void credit_set_stalled(trp_peer_t *peer, bool is_stalled)
     }
 }
 
-/* Whether the peer has something of ours that who is parked, or will be soon, waits for. */
+/* Whether the peer owes credit that senders wait for, or soon will. */
 static bool credit_owes(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     const trp_session_t *session = &peer->session;
@@ -406,7 +406,7 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
                            tally.user + urgent.user);
     trp_balance_add_shared(&link->balance, TRP_SYSTEM, TRP_SHARED_HANDED_OVER,
                            tally.system + urgent.system);
-    /* Nobody gives credit for what has overtaken, nor for what an older session had brought over. */
+    /* No credit comes for control frames, or for frames that an earlier session delivered. */
     atomic_fetch_sub(&peer->outstanding, urgent.size + (waiting - peer->ordinary.waiting_size));
     return err != TROUPE_OK ? err : urgent_err;
 }
@@ -461,7 +461,7 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
         return err;
     }
     if (session->sent - ack->released < peer->ordinary.sent_size) {
-        return TROUPE_EPROTOCOL; /* It has let go what it has not taken. */
+        return TROUPE_EPROTOCOL; /* The peer released unacknowledged bytes. */
     }
     session->keeps_bulk = ack->keeps_bulk;
     if (ack->bulk_released > session->bulk_released) {
@@ -504,7 +504,7 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
         return;
     }
     /* Sequentially consistent, as are the changes of what is looked at: either the dispatcher that has
-     * just set its bit sees the room, or we see the bit (see send_park). */
+     * just set its bit sees the space, or we see the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
         atomic_load(&peer->outstanding) <= trp_credit_park_low(link, peer)) {
         trp_space_wait_tell(&link->space);
@@ -541,7 +541,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     trp_timer_cancel(link, &peer->stall_timer);
     credit_set_stalled(peer, false);
     atomic_store_explicit(&peer->credit, peer->session.window, memory_order_relaxed);
-    /* What was under way on the session before is gone. */
+    /* Service data in flight on the previous session is lost. */
     atomic_store_explicit(&peer->service_seen,
                           atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
                           memory_order_release);

@@ -273,8 +273,7 @@ static void handshake_self(trp_link_t *link, const trp_hello_t *hello)
 
 /* ---- pairing --------------------------------------------------------------------------------- */
 
-/* Of two nodes the one with the lower uid says which connections are a pair. Were both to, they might
- * choose differently, and each wait on a pair that the other has left. */
+/* Only the node with the lower uid chooses pairs. If both did, each might wait on a pair that the other has left. */
 static bool handshake_leads(const trp_link_t *link, const trp_peer_t *peer)
 {
     return link->options.uid < peer->uid;
@@ -304,9 +303,8 @@ static void handshake_dial_back(trp_link_t *link, trp_inbound_t *in)
     }
 }
 
-/* Finds a partner for a connection of the peer's that has none: one of ours to the same address that is
- * free, or a new one. The peer hears of it from the leader; who does not lead only keeps it in mind, as
- * the leader has that connection's HELLO, or gets it soon. */
+/* Pairs an inbound connection with a free outbound one to the same address, or with a new one. Only the leader
+ * announces the choice. The follower just records it, since the leader gets that connection's HELLO anyway. */
 static void handshake_match(trp_link_t *link, trp_inbound_t *in)
 {
     trp_outbound_t *conn = trp_outbound_find_free(link, in->peer->dial.address, in->peer);
@@ -332,8 +330,8 @@ void trp_handshake_match_again(trp_link_t *link, uint64_t nonce)
     }
 }
 
-/* The pair is a session from now on. Who does not lead may have had the connection in mind for another of
- * the peer's, which needs a new partner then. */
+/* Makes the pair a session. A follower may have reserved `conn` for another inbound connection, which then needs a
+ * new partner. */
 static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in,
                             const trp_hello_pair_t *theirs)
 {
@@ -374,7 +372,7 @@ static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn,
          strcmp(conn->server_key.text, in->user_id) != 0)) {
         return false;
     }
-    /* The leader has given it away at most once, and does not change its mind. */
+    /* The leader pairs a connection at most once. */
     return !handshake_leads(link, in->peer) || conn->partner == 0 || conn->partner == in->nonce;
 }
 
@@ -513,7 +511,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
                               lane); /* The peer has closed it while it was idle. */
         troupe_err_t err = trp_inbound_add(link, sender, lane, control->peer, pair.nonce, &in);
         if (err != TROUPE_OK) {
-            /* What is sent on it would be nobody's, and the peer wait for ever. */
+            /* The lane's frames would be ignored, and the peer would wait for ever. */
             handshake_lost_lane(link, control, err);
             return;
         }
@@ -538,7 +536,7 @@ static void handshake_lost_incarnation(trp_link_t *link, uint64_t uid)
     trp_peer_unref(&peer);
 }
 
-/* The session that stands on the connection doesn't for the peer. */
+/* The peer has ended this connection's session. */
 static void handshake_dismissed(trp_link_t *link, trp_outbound_t *conn,
                                 const trp_refusal_t *refusal)
 {
@@ -613,13 +611,10 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 
 /* ---- unverified peers ------------------------------------------------------------------------ */
 
-/* Greeting unverified peers, and forgetting them. */
-
-/* Of the connections that a node may have: an unverified peer is dialled back, which takes more descriptors than
- * one. */
+/* Unverified peers get 1/N of the connection limit, because each dial-back takes several descriptors. */
 #define UNVERIFIED_SHARE 16u
 
-/* Who waits for an answer is told, so that it tries again soon. */
+/* Refuses the peer's pending handshakes, so that it retries soon. */
 static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {

@@ -24,7 +24,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
         atomic_init(&peer->is_stalled[wait], true);
     }
     atomic_init(&peer->epoch, 1);
-    /* Later than all ids before: one that was let go and comes again may remember those. */
+    /* Above all earlier ids, which a forgotten peer may still remember when it returns. */
     atomic_init(&peer->bulk_next, trp_clock_now());
     trp_list_link_init(&peer->unverified_peer);
     trp_retransmit_init(&peer->ordinary);

@@ -54,7 +54,7 @@ bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid)
     return is_dead;
 }
 
-/* Unverified peers take no room of others, nor do others take theirs. */
+/* Unverified peers do not count against TRP_LINK_PEERS_MAX. */
 static troupe_err_t registry_add(trp_link_peer_table_t *registry, trp_link_t *link, uint64_t uid,
                                  trp_peer_t **ret_peer)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Numbering, keeping and letting go of a lane's frames. */
+/* Numbering, keeping and releasing a lane's frames. */
 
 #include "net/link/peer/retransmit_queue.h"
 
@@ -80,7 +80,6 @@ trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
     return frame;
 }
 
-/* Takes the first frame out, adds it to the tally and lets it go. */
 static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally_t *tally)
 {
     trp_frame_t *frame = stream->first;
@@ -107,7 +106,7 @@ troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
                                 trp_retransmit_tally_t *tally)
 {
     if (taken < stream->acked) {
-        return TROUPE_OK; /* An older one that was overtaken. */
+        return TROUPE_OK; /* A stale ack. */
     }
     if (taken > stream->next_sequence) {
         return TROUPE_EPROTOCOL;

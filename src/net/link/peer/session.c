@@ -66,7 +66,7 @@ static void session_count(trp_link_t *link, const trp_retransmit_tally_t *tally,
     trp_link_count_drop(link, true, reason, tally->system);
 }
 
-/* Lets everything go that waits for the peer. */
+/* Drops and counts everything that is queued for the peer. */
 static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
 {
     trp_retransmit_tally_t sent = {0, 0, 0};
@@ -97,7 +97,7 @@ static bool session_post(trp_link_t *link, const trp_peer_t *peer, const trp_tas
     return true;
 }
 
-/* The peer does not know what was defined for it, or can't: all that was encoded so far can't be read. */
+/* The peer has lost our definitions or cannot read them, so all encoded frames are dropped. */
 static void session_reset(trp_link_t *link, trp_peer_t *peer, const trp_hello_pair_t *theirs)
 {
     session_clear(link, peer, TROUPE_DROP_LINK_LOST);
@@ -116,7 +116,7 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
     bool is_known = peer->tables_theirs == 0 || peer->tables_theirs == theirs->tables;
     peer->tables_theirs = theirs->tables;
     if (!is_known) {
-        trp_bulk_lane_renew(link, peer); /* With this node it forgot what it was sending. */
+        trp_bulk_lane_renew(link, peer); /* The peer has forgotten its partly sent bodies too. */
     }
     /* An older node ends the session at a definition that was written before its HELLO came. */
     bool is_readable =
@@ -237,7 +237,7 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     trp_dial_later(link, &peer->dial);
 }
 
-/* What was accepted for the peer may have been the watch of one of its actors, or an ask. */
+/* Fails the watches and asks that involve the peer. */
 static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
 {
     const trp_node_down_t down = {peer->uid, TROUPE_EUNREACHABLE};
@@ -289,7 +289,7 @@ bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer)
         session_part(link, peer, TROUPE_DROP_UNKNOWN_NODE);
         trp_dials_release(link, peer);
     }
-    /* Nobody knows an unverified peer. */
+    /* A peer that never had a session was never announced. */
     if (is_dropped && atomic_load_explicit(&peer->sessions, memory_order_relaxed) > 0) {
         trp_events_peer(link, TRP_LINK_EVENT_GONE, peer, TROUPE_EUNREACHABLE,
                         "it can't be reached, and is no member");
