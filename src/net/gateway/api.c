@@ -28,7 +28,7 @@
 
 /* ---- listeners ------------------------------------------------------------------------------- */
 
-/* What the listener's actor is spawned with; `args` is borrowed by ret_spawn. */
+/* Builds the listener's spawn options, which borrow `args`. */
 static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
                                    const troupe_listener_options_t *options,
                                    trp_gateway_listener_args_t *args,
@@ -224,7 +224,7 @@ troupe_err_t troupe_session_shut(troupe_actor_t *self)
         return TROUPE_ESTOPPED;
     }
     if (session->company != NULL) {
-        session->company->settle(session); /* What its audiences were sent before. */
+        session->company->settle(session); /* Earlier audience frames go first. */
     }
     session->is_mute = true;
     if (session->shard->current != session) {
@@ -245,7 +245,7 @@ troupe_err_t troupe_session_close(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
-/* Of datagrams the UDP socket may be bound to all addresses: the client's last one said which it uses. */
+/* A UDP socket may be bound to all addresses, so the local address comes from the client's last datagram. */
 static void session_format_local(trp_gateway_session_t *session, char *ret_text, size_t capacity)
 {
     if (session->transport != &trp_transport_datagram) {
@@ -322,9 +322,7 @@ void *troupe_session_attribute(troupe_actor_t *self, const troupe_attribute_t *a
 
 /* ---- connectors ------------------------------------------------------------------------------ */
 
-/* What a program calls to connect. */
-
-/* What the connector's actor is spawned with; `args` is borrowed by ret_spawn. */
+/* Builds the connector's spawn options, which borrow `args`. */
 static troupe_err_t connect_prepare(const trp_runtime_t *runtime,
                                     const troupe_connect_options_t *options,
                                     trp_connector_args_t *args, troupe_spawn_options_t *ret_spawn)
@@ -398,8 +396,6 @@ troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
 }
 
 /* ---- draining -------------------------------------------------------------------------------- */
-
-/* What a program calls to drain. */
 
 static bool gateway_is_idle(trp_gateway_t *gateway)
 {

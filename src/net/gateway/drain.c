@@ -132,7 +132,7 @@ static void session_cut(trp_gateway_session_t *session)
     trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_KILL, 0, NULL, 0);
 }
 
-/* Who has not finished the handshake is as good as not let in. */
+/* A client with an unfinished handshake counts as not admitted. */
 static void session_step(trp_gateway_session_t *session, void *context)
 {
     (void)context;
@@ -227,7 +227,7 @@ static troupe_err_t drain_post(trp_drain_gate_t *drain_gate)
 
 /* ---- who waits ------------------------------------------------------------------------------- */
 
-/* Of a source; NULL: of all. */
+/* `what` is a source, or NULL for all sources. */
 static bool drain_is_over(const trp_drain_gate_t *drain_gate, const void *what)
 {
     const trp_session_origin_t *source = what;
@@ -248,7 +248,7 @@ troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadli
     return trp_drain_gate_wait(source->drain_gate, drain_is_closed, source, deadline_ns);
 }
 
-/* What is left is cut off. An actor that does not return can't be waited for. */
+/* The remaining sessions are cut off. An actor that does not return can't be waited for. */
 static void drain_cut(trp_drain_gate_t *drain_gate, const trp_session_origin_t *source)
 {
     if (drain_post(drain_gate) == TROUPE_OK) {

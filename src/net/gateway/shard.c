@@ -111,9 +111,9 @@ static void shard_resume(trp_gateway_shard_t *shard)
     }
 }
 
-/* What is to be written waits for more, which the same system calls take: while others wait for their turn, and
- * no longer than writing took the last time. So a flood for many costs half of the time at most, a lone answer
- * waits no longer than one write takes, and on an idle dispatcher nothing waits. */
+/* Output is delayed to share system calls, but only while actors are runnable, and no longer than the last write
+ * took. So writing takes at most half of the time, a lone reply waits for at most one write, and an idle dispatcher
+ * adds no delay. */
 static bool shard_may_gather(trp_gateway_shard_t *shard, uint64_t now)
 {
     if (!trp_dispatcher_has_runnable(shard->d) || shard->has_enough) {

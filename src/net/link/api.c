@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What other threads call: dialling, peers, counters, and registering before the start. */
+/* The API for other threads: dialling, peers, counters, and registering before the start. */
 
 #include <string.h>
 

@@ -85,7 +85,7 @@ typedef struct control_task {
     uint8_t data[];
 } control_task_t;
 
-/* What a message counts for while it waits: with the cell that brings it to the dispatcher. */
+/* The memory charged for a queued message, including its cell. */
 static size_t control_cost(const control_task_t *task)
 {
     return sizeof(*task) + TRP_CACHE_LINE + task->size;

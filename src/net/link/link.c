@@ -27,8 +27,7 @@
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
 
-/* Of the window: outstanding bytes at which senders are parked, and at which they go on. Twice the
- * window keeps one on its way while the next is filled. */
+/* Senders park and resume at these multiples of the window. Two windows keep one in flight while the next is filled. */
 #define LINK_PARK_SHARE 2u
 #define LINK_LOW_SHARE 1u
 #define LINK_START_DESCRIPTORS 8u /* No step of the start needs more at once. */
@@ -91,7 +90,7 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
                                                            : TRP_LINK_UNVERIFIED_PEER_MS);
 }
 
-/* What bodies may take that are put together here. */
+/* The memory budget for reassembling bodies. */
 static trp_bulk_budget_t link_budget(trp_runtime_t *runtime)
 {
     if (runtime == NULL) {

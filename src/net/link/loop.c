@@ -32,7 +32,7 @@
 #define LOOP_RECEIVE_BUDGET ((size_t)512 * 1024)
 #define LOOP_POLL_ROUNDS 32u /* Busy rounds between two looks at monitors. */
 #define LOOP_SLEEP_MS_MAX 1000
-#define LOOP_BYE_MS 200 /* What ZeroMQ may take to send a good-bye. */
+#define LOOP_BYE_MS 200 /* Time for ZeroMQ to send a good-bye. */
 
 /* ---- timers ---------------------------------------------------------------------------------- */
 
@@ -193,7 +193,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
     }
 }
 
-/* Who only looks keeps the thread lock. */
+/* A poll that does not block keeps the thread lock. */
 static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_ms)
 {
     if (timeout_ms == 0) {
@@ -468,7 +468,7 @@ static void in_flight_frames(const trp_retransmit_t *stream, in_flight_t *flight
     }
 }
 
-/* What lies in the open frames of dispatchers and external outboxes for a peer. */
+/* Counts the envelopes in the open frames of dispatchers and external outboxes for a peer. */
 static void in_flight_open(trp_peer_t *peer, in_flight_t *flight)
 {
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(peer->outs); i++) {

@@ -51,7 +51,7 @@ static const char *options_complain(const troupe_connect_options_t *options)
                                                                    : NULL;
 }
 
-/* Of the bounds between attempts the one that was not given makes room for the other. */
+/* If only one backoff bound is given, the other's default is adjusted to fit it. */
 static void configure_times(const troupe_connect_options_t *options, trp_connector_config_t *config)
 {
     uint32_t min_ms = options->backoff_min_ms;
@@ -188,7 +188,7 @@ trp_connect_failure_t trp_connect_failure_of(int error)
 {
     switch (error) {
     case ECONNREFUSED:
-    case ENOENT: /* Of a unix socket. */
+    case ENOENT: /* A missing Unix socket. */
         return TRP_CONNECT_REFUSED;
     case ETIMEDOUT:
         return TRP_CONNECT_TIMEOUT;

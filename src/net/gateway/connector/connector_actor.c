@@ -41,13 +41,13 @@ typedef struct trp_connector_actor {
     trp_connect_attempt_t outbound;
     trp_alarm_t wait;
     trp_backoff_t backoff;
-    trp_resolve_t target;           /* Of this attempt, or the last one. */
-    uint32_t next;                  /* Of its places. */
-    uint32_t first;                 /* Of them, that of the next attempt. */
+    trp_resolve_t target;           /* For this attempt, or the last one. */
+    uint32_t next;                  /* Index into `target.places`. */
+    uint32_t first;                 /* The index at which the next attempt starts. */
     uint64_t heard;                 /* Frames that had come before this attempt. */
     uint32_t failures;              /* In a row. */
     trp_gateway_session_t *session; /* The connection; NULL: there is none, or it was seen to. */
-    uint64_t since_ns;              /* Of its actor. */
+    uint64_t since_ns;              /* When the session's actor started. */
     bool is_giving_up;
 } connector_t;
 
@@ -157,7 +157,7 @@ static void connector_open(connector_t *own, int fd)
     if (err == TROUPE_OK) {
         err = connector_begin_session(own, session);
         if (err != TROUPE_OK) {
-            own->session = NULL; /* What leaves now is no session that has ended. */
+            own->session = NULL; /* Do not count this as an ended session. */
             trp_gateway_session_forget(session);
         }
     }
@@ -332,8 +332,7 @@ static bool connector_was_answered(const connector_t *own)
            connector_frames(own) > own->heard;
 }
 
-/* A session that stood for long begins everything anew. One that ended soon, or never began, is as good as
- * none: a server may accept everybody and send them away. */
+/* Only a long-lived session resets the backoff, because a server may accept every client and then disconnect it. */
 static void connector_count_end(connector_t *own)
 {
     uint64_t now = trp_dispatcher_now(own->self->dispatcher);

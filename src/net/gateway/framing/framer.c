@@ -253,8 +253,6 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-/* What a program says of its framing becomes a framer, or a text that says what is wrong with it. */
-
 /* NOLINTNEXTLINE(misc-redundant-expression): that both are the same now is no promise. */
 _Static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
 _Static_assert(TROUPE_FRAME_SIZE_MAX <= UINT32_MAX - 2 * TRP_FRAMER_HEAD_MAX,

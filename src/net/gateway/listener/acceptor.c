@@ -24,7 +24,7 @@
 
 typedef struct acceptor {
     trp_entrance_t entrance;
-    /* Of its socket; -1: another acceptor listens for this one, or it has closed. */
+    /* The listening socket; -1: another acceptor listens for this one, or it has closed. */
     trp_poll_t poll;
     trp_gateway_shard_t *shard;
     /* Reference: a dispatcher that ends without asking anybody may end the listener before. */
@@ -472,8 +472,8 @@ static void acceptor_stop_listening(trp_dispatcher_t *d, acceptor_t *acceptor)
     acceptor->poll.fd = -1;
 }
 
-/* Who has connected before is let in, as its kernel has told it that it was; the next is refused by ours. So
- * all that ours may hold are taken at once, however many may come in a second: there is no later. */
+/* Clients in the backlog already see themselves as connected, so all are accepted now, regardless of the rate limit.
+ * The kernel refuses later ones. */
 static void acceptor_close(trp_entrance_t *entrance)
 {
     acceptor_t *acceptor = TRP_CONTAINER_OF(entrance, acceptor_t, entrance);

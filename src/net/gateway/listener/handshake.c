@@ -66,7 +66,7 @@ void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_beh
         trp_gateway_session_dismiss(session);
         return;
     }
-    trp_reader_run(session); /* What came with the last bytes of the handshake. */
+    trp_reader_run(session); /* Data may have come with the end of the handshake. */
 }
 
 /* A trusted proxy, which alone is not counted for its address, has connected and left without a word. */

@@ -405,8 +405,6 @@ troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
 
 /* ---- statistics ------------------------------------------------------------------------------ */
 
-/* What is known of a listener. */
-
 void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
                               troupe_listener_info_t *ret_info)
 {

@@ -146,8 +146,8 @@ static bool listener_had_acceptor(const trp_gateway_listener_t *listener, uint64
     return false;
 }
 
-/* Without an acceptor that never opened its socket would take clients whom nobody lets in: the listener fails, and
- * its supervisor lets it begin anew. */
+/* If an acceptor never opened, its socket would collect clients that are never served. So the listener fails, and
+ * its supervisor can restart it. */
 static troupe_err_t listener_signal(troupe_actor_t *self, void *state,
                                     const troupe_signal_t *signal)
 {

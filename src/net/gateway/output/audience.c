@@ -197,7 +197,7 @@ static troupe_err_t join_check(trp_gateway_session_t *session, const troupe_audi
     }
     const trp_websocket_t *ws = trp_websocket_of(session);
     if (ws != NULL && session->source->host != NULL) {
-        return TROUPE_EINVAL; /* A client masks each frame anew. */
+        return TROUPE_EINVAL; /* A client masks each frame separately. */
     }
     if (ws != NULL && ws->state != TRP_WS_OPEN) {
         return TROUPE_ENOTREADY;
@@ -396,7 +396,7 @@ static void patience_set(trp_audience_part_t *part)
     trp_alarm_set(d, &part->patience, trp_dispatcher_now(d) + part->audience->patience);
 }
 
-/* Who has taken nothing since the last look is not waited for until it has caught up. */
+/* A member that has taken nothing since the last look is not waited for until it has caught up. */
 static void member_judge(trp_membership_t *member)
 {
     uint64_t bytes_out = member->session->bytes_out;
@@ -441,7 +441,7 @@ static void member_catch_up(trp_membership_t *member)
     member_weigh(member);
 }
 
-/* What waits for a member has become more, or less. */
+/* Called when a member's backlog has changed. */
 static void audience_measure(trp_membership_t *member)
 {
     size_t size = member->session->output.size;
@@ -489,7 +489,7 @@ static void audience_pace(trp_audience_part_t *part)
     }
 }
 
-/* So much of what was under way has come to that dispatcher. */
+/* `size` bytes in flight have reached dispatcher `d`. */
 static void audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size)
 {
     size_t before = atomic_fetch_sub(&audience->underway_size, size);
@@ -569,7 +569,7 @@ static void member_give(trp_membership_t *member, const trp_batch_t *round, bool
 
 static void part_deliver(trp_audience_part_t *part, const trp_batch_t *round, bool is_last)
 {
-    /* Here, so that it is not counted anew for each member. */
+    /* Here, so that it is not counted again for each member. */
     if (trp_body_enter_output(round->body)) {
         trp_output_memory_look(&part->shard->memory);
     }
@@ -626,7 +626,7 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
         atomic_fetch_add(&audience->underway_size, size);
         if (trp_dispatcher_post_task(d, i, &post) != TROUPE_OK) {
             trp_counter_add(&from->dropped, (uint64_t)round->frames * members);
-            audience_arrived(audience, d, size); /* It is no longer under way. */
+            audience_arrived(audience, d, size); /* It is no longer in flight. */
             batch_release(&task);
         }
     }
@@ -671,8 +671,7 @@ static void batch_on_drop(trp_gateway_outbox_t *outbox)
     audience_unref(part->audience);
 }
 
-/* What the round holds is in its members' output when this returns: who joins or leaves does not get it,
- * and what a member sends itself comes behind it. */
+/* Moves the open round to the members' output, which orders it before a following join, leave or direct send. */
 static void audience_settle(trp_audience_part_t *part)
 {
     batch_seal(part, false);

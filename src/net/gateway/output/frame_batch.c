@@ -5,7 +5,7 @@
 
 #include "base/assert.h"
 
-/* Of frames that were sent without keys. */
+/* The note for frames that were sent without keys. */
 typedef struct frame_batch_cut {
     uint32_t size;
     uint32_t frames; /* In a row. */
@@ -15,7 +15,7 @@ typedef struct frame_batch_cut {
 
 static void *frame_batch_end(const trp_batch_t *round)
 {
-    return (uint8_t *)round->body + round->body->charge; /* Of its memory. */
+    return (uint8_t *)round->body + round->body->charge;
 }
 
 static frame_batch_cut_t *frame_batch_cut(const trp_batch_t *round, uint32_t index)

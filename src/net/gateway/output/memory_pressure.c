@@ -132,8 +132,7 @@ static void session_push(trp_gateway_session_t *session)
     }
 }
 
-/* What sessions were sent since the turn began has been shown to no kernel, and none of them is a slow client for
- * it. */
+/* Offers this turn's output to the kernel, since only refused output makes a client slow. */
 static void shard_push(trp_gateway_shard_t *shard)
 {
     if (shard->current != NULL) {

@@ -10,7 +10,7 @@
 
 #define PIECE_BLOCK 8u  /* 16 KiB: what a busy session writes at a time; an idle one has none. */
 #define SHARED_BLOCK 0u /* 64 bytes: a piece without room. */
-/* Of what may wait, a unit is an eighth, if that is less than a piece: so much is lost at a time. */
+/* Output is dropped in units of an eighth of its limit, or of one piece if that is smaller. */
 #define UNIT_BLOCK_MIN 4u /* 1 KiB */
 #define UNIT_SHARE 8u
 
@@ -102,7 +102,7 @@ static size_t output_space(const trp_output_queue_t *output)
     return output->last == NULL ? 0 : output->last->capacity - output->last->end;
 }
 
-/* What comes next begins a unit. */
+/* The next frame begins a unit. */
 static void output_end_unit(trp_output_queue_t *output)
 {
     if (output->unit_block != 0 && output->last != NULL) {
@@ -251,7 +251,7 @@ size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_piece
     size_t len = 0;
     for (trp_piece_t *piece = output->first; piece != NULL && len < capacity; piece = piece->next) {
         if (piece->end > piece->begin) {
-            /* What is written from is not written to. */
+            /* The cast is safe: the bytes are only read. */
             ret_pieces[len] = (struct iovec){(void *)(uintptr_t)(piece->bytes + piece->begin),
                                              piece->end - piece->begin};
             len++;

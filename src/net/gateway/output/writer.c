@@ -13,7 +13,7 @@
 
 /* ---- room ------------------------------------------------------------------------------------ */
 
-/* What waits aside joins the output, until that has `size` bytes. */
+/* Conflated frames join the output, until that has `size` bytes. */
 static void writer_join(trp_gateway_session_t *session, size_t size)
 {
     trp_conflation_join(&session->conflation, &session->output, &session->shard->memory, size);
@@ -64,7 +64,7 @@ static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t s
 
 /* ---- putting --------------------------------------------------------------------------------- */
 
-/* What was sent before comes first: to the audiences that the session is in, and with keys. */
+/* Earlier audience frames and conflated frames go first. */
 static inline void writer_settle(trp_gateway_session_t *session)
 {
     if (TRP_UNLIKELY(session->company != NULL)) {
@@ -271,7 +271,7 @@ static bool writer_send(trp_gateway_session_t *session)
     return true;
 }
 
-/* What waits aside follows when all else has left. */
+/* Conflated frames follow once the output is empty. */
 static bool writer_has_more(trp_gateway_session_t *session)
 {
     if (TRP_UNLIKELY(session->output.size == 0 && session->conflation != NULL)) {

@@ -13,7 +13,6 @@
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
 
-/* What became of the bytes that were looked at. */
 typedef enum reader_verdict {
     READER_MORE,  /* All frames are handled; the next one isn't there as a whole. */
     READER_LATER, /* Frames are left, to be handled later. */
@@ -54,7 +53,7 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *ses
     return READER_OVER;
 }
 
-/* Of a frame that was just cut. */
+/* `body` must still lie behind its length prefix. */
 static troupe_type_t reader_type(const trp_gateway_session_t *session, trp_view_t body)
 {
     const bool is_text = session->source->framer.opcode != 0 &&
@@ -316,7 +315,7 @@ static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
         trp_drop_new(d, TRP_RECEIVED, TROUPE_DROP_STOPPED, target, troupe_ref_none(),
                      reader_type(session, frame.body).id);
     }
-    session->framing = (trp_framer_state_t){0, 0}; /* Of bytes that are gone now. */
+    session->framing = (trp_framer_state_t){0, 0}; /* The scanned bytes are gone. */
 }
 
 void trp_reader_write_off(trp_gateway_session_t *session)
@@ -398,7 +397,7 @@ static reader_verdict_t reader_read(trp_gateway_session_t *session, bool *ret_ma
     return READER_OVER;
 }
 
-/* What was left over when others had to have their turn. */
+/* Handles input left over from the previous turn. */
 static reader_verdict_t reader_handle_rest(trp_gateway_session_t *session)
 {
     return session->input.size > 0 ? reader_handle_input(session) : READER_MORE;
@@ -485,8 +484,8 @@ void trp_reader_run(trp_gateway_session_t *session)
     trp_writer_flush(session);
 }
 
-/* Reads what a client still sends though nobody wants it: an unread byte would make the kernel break the
- * connection off, and the client lose what is under way to it. The session may be gone then. */
+/* Discards unwanted input. Unread bytes would make the kernel reset the connection, and the client would lose data
+ * in flight. May free the session. */
 static void reader_discard(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;

@@ -16,7 +16,7 @@
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
 
-#define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
+#define SESSION_CLASS 3u /* Pool class: 512 bytes. */
 
 _Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + SESSION_CLASS),
                "a session fits its block");
@@ -547,8 +547,6 @@ void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial)
 }
 
 /* ---- statistics ------------------------------------------------------------------------------ */
-
-/* What a session has received and sent, and what became of it. */
 
 void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason)
 {

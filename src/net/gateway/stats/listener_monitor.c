@@ -124,7 +124,7 @@ void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_
     monitor_set(monitor);
 }
 
-/* What has begun since the last look is not forgotten. */
+/* Also reports episodes that began since the last check. */
 void trp_listener_monitor_end(trp_listener_monitor_t *monitor)
 {
     trp_alarm_cancel(monitor->d, &monitor->alarm);

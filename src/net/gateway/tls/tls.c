@@ -17,7 +17,7 @@
 #include "net/gateway/shard.h"
 #include "net/gateway/tls/tls_verify.h"
 
-#define TLS_CLASS 1u /* Of the pool: 128 bytes. */
+#define TLS_CLASS 1u /* Pool class: 128 bytes. */
 
 _Static_assert(sizeof(trp_tls_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + TLS_CLASS),
                "it fits its block");
@@ -265,7 +265,7 @@ static int bio_fd(BIO *bio)
     return (int)(intptr_t)BIO_get_data(bio);
 }
 
-/* What OpenSSL asks to know after a call that gave nothing. */
+/* Tells OpenSSL whether to retry a failed call. */
 static void bio_note(BIO *bio, ssize_t result, int retry)
 {
     BIO_clear_retry_flags(bio);

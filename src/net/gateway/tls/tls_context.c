@@ -16,7 +16,7 @@
 
 /* ---- callbacks ------------------------------------------------------------------------------- */
 
-/* The client's wish of a name chooses the certificate. */
+/* Chooses the certificate by the requested server name (SNI). */
 static int context_on_name(SSL *ssl, int *ret_alert, void *argument)
 {
     (void)ret_alert;

@@ -102,8 +102,7 @@ static bool ticket_seal(trp_tls_tickets_t *tickets, unsigned char *ret_name, uns
     return is_ready;
 }
 
-/* What OpenSSL is to be told of a client's ticket: 0: it is unknown; 1: it is good; 2: and so old that the client
- * needs another one; -1: an error. */
+/* Returns OpenSSL's code for a ticket: 0 unknown, 1 valid, 2 valid but due for renewal, -1 error. */
 static int ticket_open(trp_tls_tickets_t *tickets, const unsigned char *name,
                        const unsigned char *iv, EVP_CIPHER_CTX *cipher, EVP_MAC_CTX *mac)
 {
@@ -124,8 +123,7 @@ static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv,
     trp_tls_tickets_t *tickets = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
     if (is_sealing == 0) {
         const int answer = ticket_open(tickets, name, iv, cipher, mac);
-        /* Who shows a ticket is not verified again. With another one, whose time begins anew, and another one for
-         * that, a client would outlive its certificate. */
+        /* A resuming client is not verified again, so renewed tickets would let it outlive its certificate. */
         if (answer <= 0 || SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE) {
             return answer == 2 ? 1 : answer;
         }

@@ -47,7 +47,7 @@ typedef struct peer_facts {
     char fingerprint[TROUPE_TLS_FINGERPRINT_SIZE];
     const char *names[TROUPE_TLS_NAMES_MAX];
     size_t texts_size;
-    char texts[PEER_TEXTS_SIZE]; /* Of the names, one behind the other. */
+    char texts[PEER_TEXTS_SIZE]; /* Storage for the names. */
 } peer_facts_t;
 
 /* A name with a zero in it would pass for another one. */
@@ -243,7 +243,7 @@ troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
 {
     if (judge->fn != NULL) {
         SSL_CTX_set_cert_verify_callback(ssl, judge_on_verify, (void *)(uintptr_t)judge);
-        /* Who shows a ticket is not verified again. */
+        /* Resumption would skip verification. */
         (void)SSL_CTX_set_options(ssl, SSL_OP_NO_TICKET);
         (void)SSL_CTX_set_num_tickets(ssl, 0);
         (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);

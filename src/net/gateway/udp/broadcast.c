@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What an audience is sent, to those of its members that talk UDP: each frame is a datagram. They lie in
- * memory once, and the kernel is told where to cut. */
+/* Sends an audience's frames to its UDP members, one datagram each. The frames are stored once, and the kernel
+ * segments them. */
 
 #include "base/assert.h"
 #include "net/gateway/limits.h"

@@ -158,7 +158,7 @@ static troupe_err_t peer_put_latest(trp_datagram_peer_t *peer, uint64_t key, trp
     return err == TROUPE_OK ? trp_datagram_put_aside(peer, key, &parts) : err;
 }
 
-/* Of an empty datagram there is nothing to keep aside. */
+/* Empty datagrams are never conflated. */
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);

@@ -42,8 +42,8 @@ static void udp_socket_bound_unconfirmed(trp_datagram_socket_t *udp_socket)
     }
 }
 
-/* Who has been silent for longest gives its place to another one. Its actor may need some time to end, so there
- * are a few more for a while, but never many. */
+/* Evicts the peer that has been silent longest. Its actor takes time to end, so the limit may briefly be exceeded by
+ * a bounded amount. */
 static bool udp_socket_replace(trp_datagram_socket_t *udp_socket, uint32_t connections_max)
 {
     const uint32_t more = connections_max / 8 + TRP_DATAGRAM_IN_LEN;

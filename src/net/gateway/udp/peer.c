@@ -10,7 +10,7 @@
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/write.h"
 
-#define PEER_CLASS 3u /* Of the pool: 512 bytes. */
+#define PEER_CLASS 3u /* Pool class: 512 bytes. */
 
 _Static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS),
                "a peer fits its block");

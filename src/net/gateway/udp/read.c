@@ -18,7 +18,7 @@ typedef struct entry {
     size_t size;
     size_t cut;        /* Bytes of each datagram but the last. */
     uint32_t left;     /* Datagrams that were not looked at. */
-    trp_view_t frames; /* What is left of the one that is being cut into frames. */
+    trp_view_t frames; /* The rest of the current datagram. */
     const trp_gateway_address_t *address;
     socklen_t address_size;
     uint16_t local_size;
@@ -43,8 +43,7 @@ static void peer_count_bad(trp_datagram_peer_t *peer)
     peer->udp_socket->tally.drops.bad++;
 }
 
-/* The next frame of a framed datagram. What does not end with its datagram is no frame: the rest will
- * never come, and what comes next begins anew. */
+/* The next frame of a framed datagram. Frames never span datagrams, so an incomplete one is invalid. */
 static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *entry,
                                           trp_view_t *ret_body)
 {
@@ -182,7 +181,7 @@ static void peer_touch(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *p
     }
 }
 
-/* What a client sends beyond its rate is dropped before anybody looks at it. */
+/* Drops input above the client's rate limit. */
 static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *entry)
 {
     const trp_token_bucket_t *rate = &peer->session.source->rules.frames;
@@ -299,7 +298,7 @@ static uint32_t udp_socket_take(trp_datagram_socket_t *udp_socket, struct mmsghd
     return len;
 }
 
-/* What was counted and sent so far leaves: who gets an answer finds what came before counted. */
+/* Publishes the counters before flushing, so that a client with a reply finds its request counted. */
 static void udp_socket_answer(trp_datagram_socket_t *udp_socket)
 {
     trp_datagram_socket_report(udp_socket);

@@ -163,8 +163,7 @@ static bool udp_socket_has_unread(const trp_datagram_socket_t *udp_socket)
     return poll(&poll_fd, 1, 0) > 0;
 }
 
-/* What had come is handled, unless it never ends; then the sessions leave. What comes from now on is of
- * nobody. */
+/* Handles pending input until the deadline, and then ends the sessions. Later datagrams belong to no session. */
 static void udp_socket_on_closing(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, idle);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What sessions send becomes runs of datagrams in the queue of their socket, which is flushed in batches. */
+/* Session output becomes runs of datagrams in the queue of their socket, which is flushed in batches. */
 
 #include "net/gateway/udp/write.h"
 
@@ -160,7 +160,7 @@ static inline troupe_err_t peer_put(trp_datagram_peer_t *peer, trp_view_t body)
     return body.size <= framer->frame_size_max ? peer_put_parts(peer, &parts) : TROUPE_ETOOBIG;
 }
 
-/* What was sent before comes first: to the audiences that the session is in, and with keys. */
+/* Earlier audience frames and conflated frames go first. */
 static TRP_NOINLINE troupe_err_t peer_settle(trp_datagram_peer_t *peer)
 {
     if (peer->session.company != NULL) {
@@ -226,7 +226,7 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
 
 /* Runs: how they come into the queue of a datagram socket, and go. */
 
-#define RUN_CLASS 0u    /* Of the pool: 64 bytes. */
+#define RUN_CLASS 0u    /* Pool class: 64 bytes. */
 #define PIECE_CLASS 10u /* 64 KiB: the largest datagram fits. An idle socket has none. */
 #define PIECE_SIZE                                                                                 \
     (((size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + PIECE_CLASS)) - sizeof(trp_datagram_piece_t))
@@ -590,8 +590,7 @@ static bool udp_socket_on_error(trp_datagram_socket_t *udp_socket, uint32_t len,
         udp_socket_stop_cutting(udp_socket, error);
         return true;
     }
-    /* Of this datagram or of an earlier one: what an unreachable peer costs is a datagram, not the
-     * socket. */
+    /* The error may belong to an earlier datagram. An unreachable peer costs a datagram, not the socket. */
     udp_socket_give_up(udp_socket, len, error);
     return true;
 }
@@ -632,7 +631,7 @@ static void udp_socket_send(trp_datagram_socket_t *udp_socket)
     }
 }
 
-/* What the socket doesn't take counts among all that waits for clients. */
+/* Unsent datagrams count against the node's output limit. */
 void trp_datagram_flush(trp_datagram_socket_t *udp_socket)
 {
     if (!udp_socket->is_full && udp_socket_has_more(udp_socket)) {

@@ -49,7 +49,7 @@ troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, tr
 #define DEFLATE_RAW_WINDOW (-MAX_WBITS) /* Negative: without zlib's own head and sum. */
 #define DEFLATE_MEMORY_LEVEL 7          /* Its table is cleared for each message: 32 KiB. */
 #define DEFLATE_STEP_SIZE 4096u         /* Room that is made at least, while a message inflates. */
-#define DEFLATE_BETWEEN_BLOCKS 128      /* Of z_stream.data_type. */
+#define DEFLATE_BETWEEN_BLOCKS 128      /* A bit of z_stream.data_type. */
 
 /* The end of the empty block behind each message, which is not sent (7.2.1). */
 static const uint8_t deflate_tail[] = {0x00, 0x00, 0xff, 0xff};

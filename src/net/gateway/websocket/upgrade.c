@@ -15,7 +15,7 @@
 #include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/websocket/websocket.h"
 
-#define WEBSOCKET_CLASS 2u /* Of the pool: 256 bytes. */
+#define WEBSOCKET_CLASS 2u /* Pool class: 256 bytes. */
 #define HEAD_END "\r\n\r\n"
 #define HEAD_END_SIZE (sizeof(HEAD_END) - 1)
 
@@ -316,8 +316,6 @@ trp_upgrade_step_t trp_upgrade_run(trp_gateway_session_t *session)
 }
 
 /* ---- the public calls ------------------------------------------------------------------------ */
-
-/* What the actor of a WebSocket calls. */
 
 static troupe_err_t session_find(const troupe_actor_t *self, trp_gateway_session_t **ret_session)
 {

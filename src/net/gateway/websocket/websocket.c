@@ -198,7 +198,7 @@ static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
     }
 }
 
-/* What a hasty client sends before it is accepted is kept, as far as one read holds it. */
+/* Up to one read of data that a client sends before it is accepted is kept. */
 static void ws_advance(trp_gateway_session_t *session, trp_ws_bytes_t *buffer)
 {
     trp_websocket_t *ws = trp_websocket_of(session);

@@ -62,7 +62,7 @@ static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* The link thread's side of delivery: giving frames to dispatchers and taking them back. */
 
-/* Of the window: so many released bytes are worth waking the link thread. */
+/* The link thread is woken when 1/N of the window has been released. */
 #define DISPATCH_WAKE_SHARE 4u
 /* Messages up to this size may share a block with others: ZeroMQ reads as much of a connection at once. */
 #define DISPATCH_COPY_MAX 8192u
@@ -91,7 +91,7 @@ static void received_give_back(trp_received_t *received)
     }
 }
 
-/* What a frame without credit counts for. */
+/* The memory charged for a frame without credit. */
 static size_t received_cost(const trp_received_t *received)
 {
     return sizeof(*received) + received->size;

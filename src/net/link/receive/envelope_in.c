@@ -300,7 +300,7 @@ bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *inco
     return incoming_take(outbox, incoming);
 }
 
-/* What was held goes on, or waits behind another hold of its pair: as it is, so that it needs no memory. */
+/* Delivers a held envelope, or moves it behind another hold of its pair without allocating. */
 static void incoming_held(trp_outbox_t *outbox, trp_held_t *held)
 {
     trp_reorder_entry_t *hold = trp_reorder_match(&outbox->holds, held->uid, &held->envelope);

@@ -15,7 +15,7 @@
 #include "net/link/wire/run.h"
 
 #define TRP_FRAME_SCAN_SENDER_OFFSET 16u /* In an envelope. */
-#define TRP_FRAME_SCAN_TIME_OFFSET 8u    /* Of a timed type's time in the body. */
+#define TRP_FRAME_SCAN_TIME_OFFSET 8u    /* Offset of a timed type's time in the body. */
 
 /* Writes over an envelope that can't be delivered; the first dispatcher counts it for that reason. The
  * flags stay, as its size depends on them. */
@@ -30,8 +30,8 @@ static void frame_scan_set(uint64_t mask[TRP_LINK_MASK_WORDS], uint32_t index)
     mask[index / 64u] |= UINT64_C(1) << (index % 64u);
 }
 
-/* What was left when it was sent is left now: the end of that time is noted. Unknown types come here, too, where there
- * is no timed one. */
+/* Turns the time left into a local deadline, ignoring transit time. Without a timed type, unknown types come here
+ * too. */
 static TRP_NOINLINE void frame_scan_note_time(const trp_frame_scan_t *scan, uint8_t *at)
 {
     uint8_t *body = at + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(at[5]);

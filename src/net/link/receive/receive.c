@@ -130,7 +130,7 @@ static bool receive_is_for_dispatchers(const trp_frame_scan_t *scan)
     return any != 0;
 }
 
-/* What the link thread itself takes out of a frame that was given. */
+/* Handles the link thread's own part of a posted frame. */
 static troupe_err_t receive_own(trp_link_t *link, trp_peer_t *peer, const trp_frame_scan_t *scan,
                                 trp_view_t frame)
 {

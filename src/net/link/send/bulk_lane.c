@@ -180,7 +180,7 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
     if (bulk == NULL || err != TROUPE_OK) {
         return err;
     }
-    /* Said when it is whole, and again when the sender, who has not heard it, begins anew. */
+    /* Confirm the body when it is whole, and again if the sender missed that and starts over. */
     bool is_first = bulk->state != TRP_BULK_DONE && chunk.offset + bytes.size == chunk.size;
     if (is_first || chunk.offset == 0) {
         bulk_lane_send_end(peer, bulk);

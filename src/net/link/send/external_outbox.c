@@ -29,9 +29,9 @@ typedef struct trp_external_outbox {
     _Atomic uint64_t made; /* Messages; written under the mutex. */
 } trp_external_outbox_t;
 
-/* What the link thread knows of an external outbox without its lock. */
+/* The link thread's state for an external outbox. Needs no lock. */
 typedef struct external_visit {
-    uint64_t at_ns; /* Of the last one, */
+    uint64_t at_ns; /* The time of the last visit, */
     uint64_t given; /* and the external outbox's count then. */
     bool is_flooded;
 } external_visit_t;

@@ -264,8 +264,8 @@ void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- plain threads --------------------------------------------------------------------------- */
 
-/* What a plain thread wants to send: by a dispatcher or at an external outbox. What goes by a dispatcher is on its way there for a
- * while and no byte of `outstanding` yet; so a place is kept for it until it is. */
+/* A plain thread's request to send. A message on its way to a dispatcher is not yet in `outstanding`, so space is
+ * reserved for it. */
 typedef struct outbox_request {
     const trp_link_t *link;
     trp_peer_t *peer;
@@ -328,7 +328,7 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
         if (!trp_external_is_inside(link->runtime)) {
             (void)trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns);
         }
-        if (outbox_is_full(&request)) { /* Of a stalled peer at once. */
+        if (outbox_is_full(&request)) { /* No wait if the peer is stalled. */
             trp_peer_unref(&peer);
             return TROUPE_EFULL;
         }

@@ -99,7 +99,7 @@ static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *wha
     return send_is_news(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
 }
 
-/* What to do with a message to a peer that is not simply up with room: false drops it. */
+/* Admission when the peer is not up or has no space. False drops the message. */
 static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
                                          const trp_outgoing_t *what, trp_remote_verdict_t *verdict)
 {
@@ -122,7 +122,7 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     *verdict = send_taken;
     trp_park_t wait;
     bool may_park =
-        !what->is_system && outbox->d != NULL; /* Who sends at an external outbox has waited. */
+        !what->is_system && outbox->d != NULL; /* External senders have waited already. */
     if (may_park && send_is_short(outbox, peer, what, &wait)) {
         verdict->parking = send_park(outbox, out, wait);
     }

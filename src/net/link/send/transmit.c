@@ -72,7 +72,7 @@ static bool transmit_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, t
     return true;
 }
 
-/* What overtakes has a lane without credit: it is rare, small and counted. */
+/* Control frames need no credit: they are rare, small and counted. */
 static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
 {
     trp_frame_t *frame = NULL;

@@ -17,7 +17,7 @@ typedef struct trp_connection_slot {
     bool is_over;      /* At the last check it had sent too much. */
     bool is_ending;    /* It was told to leave. */
     uint64_t since_ns; /* When it began to wait. */
-    const void *owner; /* Who has a session with it; NULL: nobody. */
+    const void *owner; /* The owner of its session, or NULL. */
 } trp_connection_slot_t;
 
 static trp_connection_slot_t *connection_slots_find(const trp_connection_slots_t *connection_slots,
@@ -52,7 +52,7 @@ static void connection_slots_free(trp_connection_slots_t *connection_slots,
 
 void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_t len_max)
 {
-    /* Who was told to leave may take a while. Nobody chooses his descriptor: no seed is needed. */
+    /* Evicted connections take time to close. Peers cannot choose descriptors, so no seed is needed. */
     trp_table_init(&connection_slots->table, 0, 2 * (size_t)len_max + 1);
     trp_list_init(&connection_slots->waiting);
     trp_list_init(&connection_slots->unverified);

@@ -168,7 +168,7 @@ void trp_curve_learn(trp_link_t *link, const char *key, const char *address)
         if (strcmp(entry->key.text, key) == 0) {
             (void)trp_text_copy(entry->address, sizeof(entry->address), address);
         } else if (strcmp(entry->address, address) == 0) {
-            entry->address[0] = '\0'; /* Who was there has gone. */
+            entry->address[0] = '\0'; /* The address has another key now. */
         }
     }
 }

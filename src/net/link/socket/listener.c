@@ -18,7 +18,7 @@
 #include "base/text.h"
 
 #define LISTENER_BACKLOG 256
-#define LISTENER_TURN_AWAY_MAX 1024 /* Of a backlog, in one go. */
+#define LISTENER_TURN_AWAY_MAX 1024 /* Connections refused per call. */
 
 /* ---- opening --------------------------------------------------------------------------------- */
 

@@ -38,7 +38,7 @@ typedef struct names_entry {
     trp_address_list_t known; /* The last targets that were found, and the last problem. */
     trp_detached_job_t job;
     uint32_t turn;     /* The target to try first. */
-    uint64_t begun_ns; /* Of the last lookup. */
+    uint64_t begun_ns; /* Start of the last lookup. */
     uint64_t fresh_ns; /* Until when its result is used. */
     uint64_t
         failing_ns; /* When the first lookup after the last success began; 0: there was none. */

@@ -452,7 +452,7 @@ bool trp_outbound_read_sent(trp_link_t *link)
 
 /* Dialling: which addresses to connect to, and when to try again. */
 
-#define DIAL_JITTER 0.5 /* Of a delay that is drawn at random, so that nodes don't dial in step. */
+#define DIAL_JITTER 0.5 /* The random share of a delay, so that nodes don't dial in step. */
 
 /* The peer whose own dial it is; NULL: it is one of the link's list. */
 static trp_peer_t *dial_owner(trp_dial_t *dial)
@@ -460,7 +460,7 @@ static trp_peer_t *dial_owner(trp_dial_t *dial)
     return dial->expect != 0 ? TRP_CONTAINER_OF(dial, trp_peer_t, dial) : NULL;
 }
 
-/* A peer is let go after some attempts, made or not, unless a room above wants it. */
+/* A peer is let go after some attempts, made or not, unless a higher module wants it. */
 static void dial_on_retry(trp_link_t *link, void *owner)
 {
     trp_dial_t *dial = owner;
@@ -763,8 +763,8 @@ void trp_dials_remove(trp_link_t *link, const char *address)
     dials_hangup_peers(link, address);
 }
 
-/* What was told of it, and which key is next, are kept. So is an attempt that has reached somebody: with a distant
- * peer it takes longer than the time between two redials. */
+/* Keeps the reported failure and the next key. Also keeps a connected attempt, which with a distant peer can outlast
+ * the redial interval. */
 void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
 {
     trp_dial_t *dial = dials_find(link, address);

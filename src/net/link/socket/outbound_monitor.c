@@ -12,7 +12,7 @@
 #define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried one right after the other, before one waits. */
 #define OUTBOUND_LAST_BUDGET 256u /* Messages taken before a broken session is ended. */
 
-/* What an event means for the connection: OK when it goes on. */
+/* Returns OK if the connection survives the event. */
 static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_event_t *event,
                                    const char **ret_text)
 {
@@ -84,7 +84,7 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
             trp_outbound_advance(link, conn);
         }
         if (reason != TROUPE_OK && conn->is_session) {
-            /* What the peer sent before, perhaps a good-bye, is still to be taken. */
+            /* First read the peer's last frames, which may include a good-bye. */
             (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);
         }
         bool is_silent = event.event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;

@@ -241,7 +241,7 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
             break; /* The client has given up, or the link has turned it away. */
         }
         TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", TRP_SYSTEM_NO_DESCRIPTORS);
-        /* Who is without a session makes room for the next, and so on until nobody waits. */
+        /* Evict connections without a session until the backlog is empty. */
         if (!trp_listener_turn_away(&link->listener_fd)) {
             router_end_first(link);
         }

@@ -229,7 +229,7 @@ static bool ids_in_retire(trp_ids_in_turn_t *turn, uint32_t id)
 
 void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn)
 {
-    /* The table may have been made anew while the frame was away. */
+    /* The table may have been recreated while the frame was away. */
     numbers->turns[turn].frames -= numbers->turns[turn].frames > 0 ? 1 : 0;
     for (uint32_t i = 0; i < 2 && numbers->turns[numbers->turn ^ 1].frames == 0; i++) {
         numbers->turn ^= 1;
@@ -265,7 +265,7 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
 
 /* ---- versions of types ----------------------------------------------------------------------- */
 
-#define VERSION_CONTRACT_SIZE 64u /* Of a contract's name; the language allows 48. */
+#define VERSION_CONTRACT_SIZE 64u /* For a contract's name; the language allows 48. */
 
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition)
 {
