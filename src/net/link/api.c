@@ -49,7 +49,7 @@ troupe_err_t trp_link_dial_with_key(trp_link_t *link, const char *address, uint6
         return TROUPE_EINVAL;
     }
     if (uid != 0) {
-        /* Known from now on, so that the caller may send at once. */
+        /* Create the peer now, so that the caller may send at once. */
         trp_peer_t *peer = NULL;
         troupe_err_t err = trp_link_peer_table_want(&link->registry, link, uid, &peer);
         if (err != TROUPE_OK) {
@@ -118,7 +118,7 @@ troupe_err_t trp_link_set_keys(trp_link_t *link, const trp_link_key_t *public_ke
 
 /* ---- in flight ------------------------------------------------------------------------------- */
 
-/* Lets the link thread count, and waits for it: what it walks is its own. */
+/* Only the link thread may walk the queues, so it does the counting. */
 static troupe_err_t api_count(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
                               uint64_t *ret_system)
 {
@@ -144,7 +144,7 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
     if (atomic_load(&link->is_running)) {
         return api_count(link, deadline_ns, ret_user, ret_system);
     }
-    trp_thread_lock_begin(&link->thread_lock); /* Dispatchers may look for theirs. */
+    trp_thread_lock_begin(&link->thread_lock); /* Dispatchers may still try to send directly. */
     (void)trp_loop_take(link);
     trp_in_flight_count(link, ret_user, ret_system);
     trp_thread_lock_end(&link->thread_lock);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Control services: small messages between the upper rooms of two nodes, on the control lane. */
+/* Control services: small messages between the higher modules of two nodes, on the control lane. */
 
 #include <string.h>
 
@@ -18,7 +18,7 @@ static troupe_err_t control_admit(trp_peer_t *peer, size_t size)
     if (trp_peer_state(peer) != TRP_LINK_UP) {
         return TROUPE_EUNREACHABLE;
     }
-    /* In this order, or more might be seen than was sent. Acquire: pairs with the releases in peer/credit.c. */
+    /* Load `seen` first, or it could exceed `sent`. Acquire: pairs with the releases in peer/credit.c. */
     uint64_t seen = atomic_load_explicit(&peer->service_seen, memory_order_acquire);
     uint64_t sent = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
     return sent - seen + size <= TRP_LINK_CONTROL_QUEUE_MAX ? TROUPE_OK : TROUPE_EFULL;

@@ -17,7 +17,7 @@
 #include <troupe/ref.h>
 
 typedef struct trp_deadline_hook {
-    uint16_t type; /* 0: there is none. */
+    uint16_t type; /* 0: no hook. */
     uint8_t early; /* The kind that is reported to `on_early`. */
     /* `end_ns` is the deadline, or 0. Runs on the link thread. */
     void (*on_early)(void *context, troupe_ref_t sender, uint64_t end_ns);

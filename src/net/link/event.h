@@ -14,19 +14,19 @@
 typedef struct trp_dispatcher trp_dispatcher_t;
 
 typedef enum trp_link_state {
-    TRP_LINK_CONNECTING = 1, /* Known, never was up. */
+    TRP_LINK_CONNECTING = 1, /* No session yet. */
     TRP_LINK_UP,
     TRP_LINK_LOST, /* Was up; being dialled again. */
-    TRP_LINK_DEAD, /* Gone for good. */
+    TRP_LINK_DEAD, /* Gone permanently. */
 } trp_link_state_t;
 
 typedef enum trp_link_event_kind {
     TRP_LINK_EVENT_UP = 1,   /* A session has begun. No LOST need precede it. */
     TRP_LINK_EVENT_LOST,     /* The session has ended; see `reason`. */
-    TRP_LINK_EVENT_REPLACED, /* Another incarnation listens at its address: it is gone for good. */
+    TRP_LINK_EVENT_REPLACED, /* The peer is dead: another incarnation has its address. */
     TRP_LINK_EVENT_GONE,     /* A lost, unreachable peer that no module wants was forgotten. */
     TRP_LINK_EVENT_BYE,      /* The peer announced its shutdown. */
-    TRP_LINK_EVENT_REFUSED,  /* A handshake was refused, by them or by us. */
+    TRP_LINK_EVENT_REFUSED,  /* Either side refused a handshake. */
     TRP_LINK_EVENT_FAILED,   /* An address could not be reached; dialled again later. */
     TRP_LINK_EVENT_STALLED,  /* The peer accepts no more data. Reported once per stall. */
     TRP_LINK_EVENT_RESUMED,
@@ -40,12 +40,12 @@ typedef struct trp_link_event {
     troupe_err_t reason;
     uint64_t uid; /* 0 when not known. */
     uint64_t cluster;
-    bool by_us;     /* REFUSED: we refused them. */
+    bool by_us;     /* REFUSED: this node refused the peer. */
     bool is_repeat; /* LOST, UP: a session that was up is replaced, or a STALLED lane is retried. */
     uint64_t missed;   /* Earlier events that were dropped: no memory, or too many refusals. */
     char name[64];     /* The node's name, truncated. */
     char address[304]; /* Advertised, or the one dialled. */
-    char text[208];    /* For people, printable. */
+    char text[208];    /* Printable, for the log. */
 } trp_link_event_t;
 
 typedef void (*trp_link_event_fn)(void *context, trp_dispatcher_t *d,

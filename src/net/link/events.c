@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Events: logged once, then given to each listener, on its dispatcher or here. */
+/* Logs each event and passes it to the listeners. */
 
 #include "net/link/events.h"
 
@@ -13,7 +13,7 @@
 #include "base/text.h"
 
 #define EVENT_REFUSALS_A_SECOND 32u
-/* The log takes a burst of lines, and then one in each interval: about one subject, and about all together. */
+/* The log allows a burst of lines, and then one per interval. There is a limit per subject and an overall limit. */
 #define EVENT_SUBJECT_BURST 3u
 #define EVENT_SUBJECT_INTERVAL_MS 30000u
 #define EVENT_TOTAL_BURST 32u
@@ -39,7 +39,7 @@ static trp_event_task_t *event_take_spare(trp_link_t *link)
 {
     for (uint32_t i = 0; i < TRP_LINK_SPARE_EVENTS; i++) {
         trp_event_task_t *task = &link->spare_events[i];
-        /* Acquire: pairs with the release in event_free, whose reader is done with it. */
+        /* Acquire: pairs with the release in event_free. */
         if (!atomic_load_explicit(&task->is_taken, memory_order_acquire)) {
             atomic_store_explicit(&task->is_taken, true, memory_order_relaxed);
             task->is_spare = true;
@@ -151,8 +151,8 @@ bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject
     return true;
 }
 
-/* Whether nodes meet that error when they start, restart or leave, so that it passes by itself. If it does not pass,
- * trp_events_log_unreachable reports it. */
+/* Whether the error is normal while nodes start, restart or leave. If it persists, trp_events_log_unreachable
+ * reports it. */
 static bool event_is_transient(troupe_err_t reason)
 {
     return reason == TROUPE_EUNREACHABLE || reason == TROUPE_ETIMEOUT || reason == TROUPE_ENOENT ||
@@ -163,8 +163,7 @@ static troupe_log_level_t event_level(const trp_link_t *link, const trp_link_eve
 {
     switch (event->kind) {
     case TRP_LINK_EVENT_LOST:
-        /* Sessions end when this node says good-bye, and when others have seen it leave. The cluster reports a node
-         * that was removed against its will. */
+        /* Sessions end normally when this node stops or has left. The cluster reports a forced removal. */
         if (link->is_ending || event->is_repeat || event->reason == TROUPE_ESTOPPED) {
             return TROUPE_LOG_DEBUG;
         }
@@ -188,13 +187,13 @@ static bool event_log(trp_link_t *link, const trp_link_event_t *event, troupe_lo
     const char *name = event_names[event->kind];
     char subject[sizeof(event->address) + sizeof(event->text)];
     uint64_t suppressed = 0;
-    /* A shortage of this node's is one subject, whichever peer it hits. */
+    /* A local resource shortage is one subject for all peers. */
     (void)trp_text_format(subject, sizeof(subject), "%s%s",
                           event->reason == TROUPE_ESYSTEM ? "" : event->address, event->text);
     bool is_held =
         level > TROUPE_LOG_DEBUG && !trp_events_may_log(link, name, subject, &suppressed);
     if (suppressed > 0 && event->kind == TRP_LINK_EVENT_LOST) {
-        level = TROUPE_LOG_WARN; /* The link breaks again and again. */
+        level = TROUPE_LOG_WARN; /* The link keeps breaking. */
     }
     TRP_LOG(link->log, TROUPE_LOG_LINK, is_held ? TROUPE_LOG_DEBUG : level, name,
             "peer=%s uid=%016llx address=%s reason=%s by=%s text=%s suppressed=%llu", event->name,
@@ -215,7 +214,7 @@ bool trp_events_log_unreachable(trp_link_t *link, const char *address, troupe_er
     return event_log(link, &event, is_needed ? TROUPE_LOG_WARN : TROUPE_LOG_INFO);
 }
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* ---- emitting --------------------------------------------------------------------------------- */
 
 static void event_emit(trp_link_t *link, const trp_link_event_t *event)
 {
@@ -230,7 +229,7 @@ static void event_emit(trp_link_t *link, const trp_link_event_t *event)
     }
 }
 
-/* Unverified peers may knock as often as they like; so many a second are told of. */
+/* Unverified peers can connect at any rate, so their events are limited. */
 static bool event_is_flood(trp_link_t *link)
 {
     if (link->now - link->refusals_since_ns >= TRP_NS_PER_S) {
@@ -240,7 +239,6 @@ static bool event_is_flood(trp_link_t *link)
     return link->refusals++ >= EVENT_REFUSALS_A_SECOND;
 }
 
-/* An unverified peer was refused. */
 static void event_emit_refused(trp_link_t *link, const trp_link_event_t *event)
 {
     if (!event_is_flood(link)) {

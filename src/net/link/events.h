@@ -10,8 +10,8 @@
 
 #include "net/link/state.h"
 
-/* Whether a line with that event about that subject may be logged now. Each subject has a rate limit, and so have all
- * together. If so, ret_suppressed is the number of such lines that were held back before. */
+/* Applies the per-subject and the overall rate limit. If the line may be logged, `ret_suppressed` receives the
+ * number of similar lines that were suppressed before it. */
 bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject,
                         uint64_t *ret_suppressed);
 
@@ -25,7 +25,7 @@ bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject
         }                                                                                          \
     } while (0)
 
-/* Logs that an address has been failing for long: as a warning if the node needs it. False: it was not logged. */
+/* Logs a lasting failure of an address, as a warning if `is_needed`. Returns whether it logged. */
 bool trp_events_log_unreachable(trp_link_t *link, const char *address, troupe_err_t reason,
                                 trp_view_t text, bool is_needed);
 
@@ -43,7 +43,7 @@ void trp_events_refused_by(trp_link_t *link, const char *address, const trp_refu
 void trp_events_dialled(trp_link_t *link, const char *address, uint64_t uid);
 void trp_events_member(trp_link_t *link, const char *address, uint64_t uid, uint64_t cluster);
 
-/* We refuse a peer. */
+/* This node has refused a peer. */
 void trp_events_refused(trp_link_t *link, const trp_hello_t *hello, troupe_err_t reason,
                         const char *text);
 void trp_events_refused_key(trp_link_t *link, const char *key);

@@ -56,9 +56,9 @@ struct trp_socket {
     uint8_t lane;
 };
 
-/* How far an attempt has come. */
+/* The current step of a connection attempt. */
 typedef enum trp_outbound_step {
-    TRP_OUTBOUND_LOOKUP, /* It waits for a name, and has no socket. */
+    TRP_OUTBOUND_LOOKUP, /* Resolving the name; no socket yet. */
     TRP_OUTBOUND_CONNECT,
     TRP_OUTBOUND_HANDSHAKE,
 } trp_outbound_step_t;
@@ -66,7 +66,7 @@ typedef enum trp_outbound_step {
 /* This node's connections to a peer, one DEALER per lane. The control lane opens first and does the handshake. The
  * others open on demand. */
 struct trp_outbound {
-    trp_node_link_t link; /* In conns or in graveyard. */
+    trp_node_link_t link; /* In `conns` or `closed_conns`. */
     trp_socket_t lanes[TRP_LANE_LEN];
     trp_link_t *owner;
     trp_node_link_t
@@ -75,15 +75,15 @@ struct trp_outbound {
     char target[TRP_LINK_TARGET_SIZE];    /* The numeric address that all lanes connect to. */
     uint32_t targets_len, targets_failed; /* A host name's addresses, and how many failed. */
     trp_outbound_step_t step;
-    uint64_t begun_ns; /* When the lookup, or the connection to the target, was begun. */
+    uint64_t begun_ns; /* Start of the lookup or of the TCP connect. */
     uint64_t due_ns;   /* When the step times out. */
     uint64_t nonce;
     uint64_t expect;
-    uint64_t partner;          /* Nonce of the peer's connection that it answers; 0: it is free. */
+    uint64_t partner;          /* Nonce of the paired inbound connection; 0: unpaired. */
     uint64_t answered;         /* The peer's nonce that was echoed on it; 0: none yet. */
     uint64_t generation;       /* The value sent with the echo. */
     trp_peer_t *peer;          /* NULL until it is known. Reference. */
-    trp_dial_t *dial;          /* The dial that started it; NULL: it answers the peer. */
+    trp_dial_t *dial;          /* The dial that started it; NULL for a dial-back. */
     trp_link_key_t server_key; /* With CURVE: the key expected there. */
     trp_timer_t deadline;
     bool is_session; /* The current session uses it. */
@@ -94,11 +94,11 @@ struct trp_outbound {
 #define TRP_ROUTING_ID_SIZE_MAX 16u
 typedef struct trp_inbound {
     trp_table_entry_t entry; /* By routing id. */
-    trp_node_link_t link;    /* In the order they came. */
+    trp_node_link_t link;    /* In order of arrival. */
     uint8_t routing_id[TRP_ROUTING_ID_SIZE_MAX];
     uint8_t routing_id_size;
     uint8_t lane;
-    int fd;           /* ZeroMQ's, which may be closed since. */
+    int fd;           /* ZeroMQ owns it, and may have closed it. */
     trp_peer_t *peer; /* Reference. */
     uint64_t nonce;   /* Identifies the peer's control connection. */
     uint64_t session; /* Id of its session; 0: not proved yet. */
@@ -113,7 +113,7 @@ typedef struct trp_inbound {
 typedef struct trp_key_entry {
     trp_link_key_t key;
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1]; /* Where it was last seen; empty: not known. */
-    bool is_pinned;                              /* The list gives it that address, and no other. */
+    bool is_pinned;                              /* The allow-list fixes the address. */
 } trp_key_entry_t;
 
 /* The node's own key pair, and the keys that it allows. */
@@ -134,7 +134,7 @@ typedef struct trp_received {
     trp_peer_t *peer;    /* Reference. */
     uint64_t session_id; /* The session that gets the credit. */
     uint32_t size;
-    uint32_t credit; /* Bytes that the peer gets back for it: none on the control lane. */
+    uint32_t credit; /* Bytes returned to the peer on release; 0 on the control lane. */
     uint32_t first;  /* The dispatcher that counts envelopes without a receiver. */
     uint8_t turn;    /* See trp_ids_in_frame_posted. */
     uint8_t *data;
@@ -180,7 +180,7 @@ typedef enum trp_command_kind {
     TRP_COMMAND_REDIAL,
     TRP_COMMAND_RECHECK,
     TRP_COMMAND_COUNT, /* Counts messages in flight; the caller waits. */
-    TRP_COMMAND_KEYS,  /* The caller waits, too. */
+    TRP_COMMAND_KEYS,  /* The caller waits. */
 } trp_command_kind_t;
 
 typedef struct trp_command {
@@ -191,10 +191,10 @@ typedef struct trp_command {
     trp_link_key_t key;  /* For DIAL. */
     trp_key_set_t *keys; /* For KEYS; the link thread takes ownership. */
     troupe_err_t result;
-    uint64_t user; /* Answer of COUNT. */
+    uint64_t user; /* Result of COUNT. */
     uint64_t system;
     bool is_done;      /* Under the link's wait_mutex. */
-    bool is_abandoned; /* The caller waits no longer: the link thread frees it. */
+    bool is_abandoned; /* The caller timed out, so the link thread frees the command. */
 } trp_command_t;
 
 typedef struct trp_service_out {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Making, starting, stopping and ending a link. */
+/* The life cycle of a link. */
 
 #include "net/link/link.h"
 
@@ -30,7 +30,7 @@
 /* Senders park and resume at these multiples of the window. Two windows keep one in flight while the next is filled. */
 #define LINK_PARK_SHARE 2u
 #define LINK_LOW_SHARE 1u
-#define LINK_START_DESCRIPTORS 8u /* No step of the start needs more at once. */
+#define LINK_START_DESCRIPTORS 8u /* The most that any step of startup needs. */
 
 /* ---- options --------------------------------------------------------------------------------- */
 
@@ -101,7 +101,7 @@ static trp_bulk_budget_t link_budget(trp_runtime_t *runtime)
     return (trp_bulk_budget_t){runtime->depot, size_max, 0};
 }
 
-/* ---- making ---------------------------------------------------------------------------------- */
+/* ---- creating ---------------------------------------------------------------------------------- */
 
 static troupe_err_t link_init_state(trp_link_t *link)
 {
@@ -177,7 +177,7 @@ static void link_send_notice(void *context, uint64_t node, trp_view_t bytes)
     (void)!trp_link_control_send(context, node, TRP_SERVICE_FLOW, bytes.data, bytes.size);
 }
 
-/* Registers with the runtime as its way to other nodes. */
+/* Registers the link as the runtime's remote port. */
 static troupe_err_t link_join_runtime(trp_link_t *link)
 {
     if (link->runtime == NULL) {

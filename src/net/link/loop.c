@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The link thread's round: take what was handed over, send, receive, run timers, sleep when all that
- * found nothing. */
+/* The link thread's loop: process the work queue, receive, send, run timers, and sleep when idle. */
 
 #include "net/link/loop.h"
 
@@ -27,12 +26,11 @@
 #include "net/link/socket/router_socket.h"
 #include "net/link/socket/socket.h"
 
-/* Bytes received a round: what they bring is given to dispatchers at its end, so a round must be short
- * also when large bodies are copied. */
+/* Bytes received per round. Dispatchers get their frames only at the end of a round, so rounds must stay short. */
 #define LOOP_RECEIVE_BUDGET ((size_t)512 * 1024)
-#define LOOP_POLL_ROUNDS 32u /* Busy rounds between two looks at monitors. */
+#define LOOP_POLL_ROUNDS 32u /* Busy rounds between polls of the monitors. */
 #define LOOP_SLEEP_MS_MAX 1000
-#define LOOP_BYE_MS 200 /* Time for ZeroMQ to send a good-bye. */
+#define LOOP_BYE_MS 200 /* Time for ZeroMQ to send a BYE. */
 
 /* ---- timers ---------------------------------------------------------------------------------- */
 
@@ -43,7 +41,7 @@ static void loop_fire(trp_wheel_t *wheel, trp_wheel_timer_t *at, void *user)
     timer->fire(user, timer->owner);
 }
 
-/* ---- what other threads give ----------------------------------------------------------------- */
+/* ---- the work queue ----------------------------------------------------------------- */
 
 /* Wakes the caller that waits for the command. */
 static void loop_answer(trp_link_t *link, trp_command_t *command)
@@ -61,7 +59,7 @@ static void loop_answer(trp_link_t *link, trp_command_t *command)
 static void loop_forget(trp_link_t *link, trp_peer_t *peer)
 {
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
-        trp_link_forget(link, peer->uid); /* It was let go meanwhile, and may come again. */
+        trp_link_forget(link, peer->uid); /* The peer was dropped meanwhile; ban its uid too. */
     }
     trp_session_bury(link, peer, TROUPE_DROP_NODE_UNREACHABLE);
     trp_peer_unref(&peer);
@@ -87,7 +85,7 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
         trp_dials_renew(link, command->address, command->kind == TRP_COMMAND_RECHECK);
         break;
     case TRP_COMMAND_COUNT:
-        /* Later: frames may be behind it, which are older than any that could be taken now. */
+        /* Count after the rest of this batch, which may contain frames. */
         command->item.next = link->counts;
         link->counts = &command->item;
         return; /* The caller frees it. */
@@ -130,7 +128,7 @@ static void loop_item(trp_link_t *link, trp_work_item_t *item)
     }
 }
 
-/* Returns whether external outboxes have handed over frames, which are to be taken, too. */
+/* Returns true if external outboxes may have queued more frames. */
 static bool loop_take_once(trp_link_t *link, bool *has_done)
 {
     trp_work_item_t *item = trp_work_queue_take(&link->work_queue);
@@ -161,13 +159,13 @@ bool trp_loop_take(trp_link_t *link)
     return has_done;
 }
 
-/* ---- what sockets tell ----------------------------------------------------------------------- */
+/* ---- socket events ----------------------------------------------------------------------- */
 
 static void loop_drain_waker(trp_link_t *link)
 {
     uint64_t count = 0;
     ssize_t size = read(link->work_queue.waker->fd, &count, sizeof(count));
-    (void)size; /* Nothing to read is as good. */
+    (void)size; /* EAGAIN is harmless. */
 }
 
 static void loop_watch(trp_link_t *link, trp_watch_t *watch)
@@ -177,7 +175,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         loop_drain_waker(link);
         break;
     case TRP_WATCH_ROUTER:
-        break; /* Every round looks at it. */
+        break; /* Every round reads the ROUTER. */
     case TRP_WATCH_LISTENER:
         trp_router_take_events(link);
         break;
@@ -206,7 +204,7 @@ static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_m
     return len;
 }
 
-/* A watch whose connection is closed meanwhile is still there, as connections are freed later. */
+/* Connections are freed at the end of a round, so a watch stays valid even if its connection closes here. */
 static void loop_poll(trp_link_t *link, int timeout_ms)
 {
     struct epoll_event events[TRP_LINK_POLL_MAX];
@@ -228,7 +226,7 @@ static int loop_timeout_ms(trp_link_t *link)
     return wait_ms < 0 || wait_ms > max_ms ? max_ms : wait_ms;
 }
 
-/* Until flooded external outboxes are due, or something happens. epoll_wait counts in milliseconds. */
+/* Sleeps until flooded external outboxes are due or an event occurs. The timeout of epoll_wait is too coarse. */
 static void loop_nap(trp_link_t *link)
 {
     const struct timespec nap = {0, TRP_LINK_FLOOD_NS};
@@ -241,7 +239,7 @@ static void loop_nap(trp_link_t *link)
 static void loop_sleep(trp_link_t *link)
 {
     atomic_store_explicit(&link->work_queue.waker->is_sleeping, true, memory_order_relaxed);
-    /* Pairs with the fence in trp_waker_wake: either the giver sees the flag, or we see what it gave. */
+    /* Pairs with the fence in trp_waker_wake: either the producer sees the flag, or this thread sees the item. */
     atomic_thread_fence(memory_order_seq_cst);
     bool has_work = !trp_work_queue_is_empty(&link->work_queue) ||
                     !trp_list_is_empty(&link->transmit) ||
@@ -256,8 +254,8 @@ static void loop_sleep(trp_link_t *link)
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
-/* Gives dispatchers what is for them. Who is woken may run before this thread goes on, and have an answer:
- * so it finds the thread lock free. */
+/* Flushes the channels to the dispatchers. The lock is released meanwhile, so that a woken dispatcher can reply
+ * directly. */
 static void loop_tell(trp_link_t *link)
 {
     (void)trp_task_retry_run(&link->task_retry);
@@ -279,7 +277,8 @@ static bool loop_round(trp_link_t *link)
     bool has_done = trp_loop_take(link);
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) > 0 || has_done;
     trp_shared_read_choose(link);
-    has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
+    /* After receiving, to use new credit at once. */
+    has_done = trp_transmit_run(link) || has_done;
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
@@ -305,7 +304,7 @@ static void loop_count_waiting(trp_peer_t *peer, void *context)
     }
 }
 
-/* Whether a peer that takes mail still has to acknowledge some. */
+/* Whether messages are still queued or unacknowledged, ignoring lost and stalled peers. */
 static bool loop_has_waiting(trp_link_t *link)
 {
     loop_waiting_t waiting = {0};
@@ -354,15 +353,13 @@ static void loop_bury_peers(trp_link_t *link)
     }
 }
 
-/* Whether a session stands. */
 static void loop_count_up(trp_peer_t *peer, void *context)
 {
     loop_waiting_t *waiting = context;
     waiting->frames += peer->session.is_up;
 }
 
-/* Says good-bye and waits shortly for the peers to take it: they end their sessions then, and some dial
- * at once to see whether it is true. */
+/* Sends BYE and waits briefly for the peers to end their sessions. Some of them redial at once. */
 static void loop_say_bye(trp_link_t *link)
 {
     link->is_ending = true;
@@ -380,7 +377,7 @@ static void loop_say_bye(trp_link_t *link)
     }
 }
 
-/* Whether dispatchers still have to get something, once there is room and memory. */
+/* Retries delivery to the dispatchers. Returns true if tasks remain. */
 static bool loop_owes(trp_link_t *link)
 {
     bool has_given = trp_task_retry_run(&link->task_retry);
@@ -412,7 +409,7 @@ void trp_link_end(trp_link_t *link)
     trp_task_retry_fini(&link->task_retry);
     if (link->has_channel_set) {
         trp_channel_set_abandon(&link->channel_set);
-        (void)trp_loop_take(link); /* Frames that dispatchers had not come to. */
+        (void)trp_loop_take(link); /* Collect the frames that dispatchers never processed. */
     }
     trp_deliver_fini(link);
 }
@@ -453,8 +450,6 @@ void trp_link_forget(trp_link_t *link, uint64_t uid)
 
 /* ---- messages in flight ---------------------------------------------------------------------- */
 
-/* Counting what is in flight, by walking all places where it can be. */
-
 typedef struct in_flight {
     uint64_t user;
     uint64_t system;
@@ -472,7 +467,7 @@ static void in_flight_frames(const trp_retransmit_t *stream, in_flight_t *flight
 static void in_flight_open(trp_peer_t *peer, in_flight_t *flight)
 {
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(peer->outs); i++) {
-        /* Acquire: pairs with the release in outbox_add. It can't go while the mutex is held. */
+        /* Acquire: pairs with the release in outbox_add. The peer table's mutex keeps `out` alive. */
         trp_out_t *out = atomic_load_explicit(&peer->outs[i], memory_order_acquire);
         if (out != NULL) {
             flight->user += atomic_load_explicit(&out->open_user, memory_order_relaxed);

@@ -25,10 +25,10 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
  * while there is none. */
 void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
 
-/* Lets dispatchers and waiting threads read the ROUTER too, and ends that. The link thread. */
+/* Start and stop sharing the ROUTER with dispatchers and waiting threads. Link thread only. */
 void trp_shared_read_open(trp_link_t *link);
 void trp_shared_read_close(trp_link_t *link);
-/* After receiving: lets the dispatcher that has had the last frames read the next ones. */
+/* Call after receiving. Makes the dispatcher that got the latest frames the reader. */
 void trp_shared_read_choose(trp_link_t *link);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whoever waits for a frame reads it, which saves waking the link thread first.
+/* Lets the thread that waits for a frame read it, which saves waking the link thread.
  *
- * The ROUTER's descriptor is in up to three epoll sets, each time with EPOLLEXCLUSIVE: that of a waiting application
- * thread, that of the dispatcher which has had the last frames, and the link thread's. The kernel wakes the first on
- * which somebody sleeps. So if the others are busy or hang, the link thread reads. A reader holds the thread lock, and
- * wakes the link thread for whatever it leaves undone. */
+ * The ROUTER's descriptor is in up to three epoll sets, with EPOLLEXCLUSIVE: those of a waiting application thread,
+ * of the dispatcher that got the latest frames, and of the link thread. The kernel wakes the first set that has a
+ * sleeper, so the link thread reads if the others are busy or hang. A reader holds the thread lock, and wakes the
+ * link thread for any remaining work. */
 
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -20,19 +20,19 @@
 
 #define READ_NOBODY UINT32_MAX
 #define READ_STREAK 8u      /* Frames in a row that make a dispatcher the reader. */
-#define READ_MISSES_MAX 32u /* Reads without a frame for it, after which it is that no longer. */
+#define READ_MISSES_MAX 32u /* Reads without a frame for the reader that end its role. */
 #define READ_BUDGET ((size_t)256 * 1024)
-#define READ_SLACK_NS (2 * TRP_NS_PER_MS) /* By which a timer of the link may be late. */
+#define READ_SLACK_NS (2 * TRP_NS_PER_MS) /* How late a link timer may fire. */
 
-/* The link thread may have looked at the socket just before, so its flag for sleeping says nothing. */
+/* Ignores `is_sleeping`, because the link thread may have just read the socket and be about to sleep. */
 static void read_wake_link(const trp_link_t *link)
 {
     const uint64_t one = 1;
     (void)!write(link->work_queue.waker->fd, &one, sizeof(one));
 }
 
-/* With the thread lock. The kernel tries the sets in the order in which they got the descriptor. A set that cannot have
- * it does without, but for the link thread's: that one then looks every millisecond, and tries again. */
+/* Requires the thread lock. The kernel tries epoll sets in the order in which the descriptor was added. A failed add
+ * matters only for the link thread, which then polls and retries every millisecond. */
 static void read_arrange(trp_link_t *link, uint32_t index)
 {
     trp_shared_read_t *read = &link->shared_read;

@@ -35,22 +35,21 @@
 #include "net/link/work_queue.h"
 
 #define TRP_LINK_LISTENERS_MAX 8u
-#define TRP_LINK_SPARE_EVENTS 32u  /* Kept for when there is no memory. */
+#define TRP_LINK_SPARE_EVENTS 32u  /* Used when allocation fails. */
 #define TRP_LINK_LOG_SUBJECTS 128u /* Subjects with their own rate limit. */
-#define TRP_LINK_POLL_MAX 64       /* Descriptors looked at in one go. */
+#define TRP_LINK_POLL_MAX 64       /* Events per epoll_wait. */
 
 /* ---- the link -------------------------------------------------------------------------------- */
 
-/* Outboxes that plain threads share (send/external_outbox.h), when a module has opened them. */
+/* Callbacks into the external outboxes (send/external_outbox.h). */
 typedef struct trp_external_outbox_port {
-    struct trp_external_outboxes *externals; /* NULL: there are none. */
-    /* An item of theirs has come. The link thread. */
+    struct trp_external_outboxes *externals; /* NULL: not created. */
+    /* Handles an outbox's work item. Link thread only. */
     void (*take)(struct trp_external_outboxes *externals, trp_work_item_t *item);
-    /* Takes from those that are flooded, if it is time. The link thread. */
+    /* Drains the flooded outboxes that are due. Link thread only. */
     void (*visit)(struct trp_external_outboxes *externals);
     uint64_t (*count_made)(const struct trp_external_outboxes *externals); /* Any thread. */
-    uint32_t
-        flooded_len; /* External outboxes that give no item, and are to be visited. The link thread. */
+    uint32_t flooded_len; /* Outboxes that need polling. Link thread only. */
 } trp_external_outbox_port_t;
 
 typedef struct trp_service {
@@ -63,7 +62,7 @@ typedef struct trp_listener {
     trp_link_event_fn fn;
     void *context;
     uint32_t dispatcher_index;
-    uint64_t missed; /* Events that were not told, since the last one. */
+    uint64_t missed; /* Events dropped since the last delivered one. */
 } trp_listener_t;
 
 /* A rate limit of the log (events.h). */
@@ -104,15 +103,15 @@ struct trp_link {
     trp_frame_pool_t frames;
     trp_link_peer_table_t registry;
     trp_external_outbox_port_t externals;
-    trp_work_item_t *counts; /* Commands to count, which wait for the end of a take. */
+    trp_work_item_t *counts; /* COUNT commands, deferred to the end of trp_loop_take. */
     trp_space_wait_t space;  /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t member; /* The id of this node's cluster, or 0. Relaxed: it orders nothing. */
     /* The sum of the peers' `queued_size` and `queued_bulk_size`. The link thread writes, relaxed. */
     _Atomic uint64_t queued_size;
-    _Atomic uint64_t held_size;    /* Mail held back behind bulk bodies, all dispatchers. */
-    trp_shared_counters_t balance; /* Received and taken: the answers for blocking callers. */
+    _Atomic uint64_t held_size;    /* Bytes held behind bulk bodies, on all dispatchers. */
+    trp_shared_counters_t balance; /* Message counters, including answers for blocking callers. */
     trp_objects_t objects;
     pthread_mutex_t wait_mutex; /* For callers that wait for a command. */
     pthread_cond_t wait_cond;
@@ -133,7 +132,7 @@ struct trp_link {
     trp_watch_t waker_watch, router_watch, listener_watch, zap_watch;
     int epoll_fd;
     trp_shared_read_t shared_read;
-    bool is_ending;        /* It says good-bye: no session begins any more. */
+    bool is_ending;        /* Shutting down: no new sessions. */
     uint64_t monitor_next; /* For monitors' names. */
     uint64_t now;
     trp_wheel_t wheel;
@@ -147,17 +146,17 @@ struct trp_link {
     trp_timer_t names_timer;
     trp_list_t dials;
     uint32_t dials_len;
-    uint64_t busy_until_ns;      /* Until then the host counts as short of processors. */
-    trp_dial_queue_t dial_queue; /* Dials of peers that wait for a place in `attempts`. */
-    trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* Their latest attempts, or NULL. */
+    uint64_t busy_until_ns;                          /* Until then the host counts as overloaded. */
+    trp_dial_queue_t dial_queue;                     /* Dials that wait for a slot in `attempts`. */
+    trp_outbound_t *attempts[TRP_LINK_ATTEMPTS_MAX]; /* NULL: a free slot. */
     trp_timer_t pace_timer;
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */
-    uint64_t charged_size; /* and what of it counts against the ceiling. */
+    uint64_t charged_size; /* and the part of it that is charged to the ceiling. */
     trp_table_t ins;
     trp_list_t ins_order;
     trp_list_t transmit; /* Peers with something to send. */
     trp_received_t *received_free;
-    uint32_t received_out; /* With dispatchers. */
+    uint32_t received_out; /* Frames that dispatchers hold. */
     trp_bulk_budget_t budget;
     trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
     trp_timer_t connection_slots_timer, reserve_timer, intake_timer;
@@ -170,8 +169,8 @@ struct trp_link {
     uint32_t refusals;
     uint32_t unverified_max;
     trp_timer_t unverified_timer;
-    trp_buf_t scratch; /* For handshakes. */
-    /* For reading them. A WELCOME is sent once, so it must be readable when memory is short. */
+    trp_buf_t scratch; /* For writing handshakes. */
+    /* For parsing handshakes. A WELCOME is sent only once, so parsing must work when memory is short. */
     trp_unpack_zone_t *zone;
 };
 
@@ -183,10 +182,10 @@ static inline void trp_link_count_drop(trp_link_t *link, bool is_system, troupe_
     trp_balance_add_shared(&link->balance, is_system, reason, n);
 }
 
-/* Arms or moves a timer; (re)init before the first use. */
+/* Call before the timer's first use. */
 void trp_timer_init(trp_timer_t *timer, void (*fire)(trp_link_t *link, void *owner), void *owner);
 void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns);
-/* For the next multiple of the period, so that timers which poll share their wake-ups. */
+/* Arms the timer for the next multiple of the period, so that polling timers share wake-ups. */
 void trp_timer_set_aligned(trp_link_t *link, trp_timer_t *timer, uint64_t period_ns);
 void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Giving tasks, at once or when there is memory again. */
+/* Posts tasks, and retries after allocation failures. */
 
 #include "net/link/task_retry.h"
 
@@ -16,7 +16,7 @@ void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channe
     task_retry->len = 0;
 }
 
-/* Gives the task to those in the mask that there is memory for, and takes them out of it. */
+/* Posts the task to the dispatchers in the mask, clearing their bits. Returns false if memory runs out. */
 static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LINK_MASK_WORDS],
                             const trp_task_t *task)
 {

@@ -1,14 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tasks that the link thread owes to dispatchers: events, large bodies, the end of waiting. Somebody waits
- * for each of them, so none may be lost because there is no memory for its cell just now: it is kept
- * here, in order, and given later.
+/* Retries tasks for dispatchers when allocation fails. Events, large bodies and the release of parked
+ * senders must not be lost, so they are queued here in order.
  *
  *     link thread --task--> dispatchers
  *               \--no memory--> [task][task][task] --every 10 ms--> dispatchers
  *
- * Thread rule: the thread of the endpoint, which is the link's. */
+ * Thread rule: the link thread. */
 
 #ifndef TROUPE_LINK_TASK_RETRY_H
 #define TROUPE_LINK_TASK_RETRY_H
@@ -26,8 +25,8 @@
 #define TRP_TASK_RETRY_SIZE_MAX 32u /* Bytes of payload. */
 
 typedef struct trp_task_retry_task {
-    trp_task_t task;                    /* Its payload is the one below. */
-    uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that have not got it yet. */
+    trp_task_t task;                    /* Points to `payload`. */
+    uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that still need the task. */
     uint64_t payload[TRP_TASK_RETRY_SIZE_MAX / sizeof(uint64_t)];
 } trp_task_retry_task_t;
 
@@ -48,7 +47,7 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
 /* Retries pending tasks. True: none is left. Call every TRP_TASK_RETRY_MS. */
 bool trp_task_retry_run(trp_task_retry_t *task_retry);
 
-/* The dispatchers have ended: abandons what they have not got. */
+/* Abandons the pending tasks. Call after the dispatchers have ended. */
 void trp_task_retry_fini(trp_task_retry_t *task_retry);
 
 #endif

@@ -1,23 +1,22 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The thread lock: the right to touch what is the link thread's own. The link thread has it while it works, and
- * gives it up while it waits or wakes dispatchers. Then a dispatcher may take it for a moment and send a
- * small frame itself: waking the link thread would take longer than all that is done here.
+/* The lock on the link thread's state. The link thread holds it while it works, and
+ * releases it while it waits or wakes dispatchers. Then a dispatcher may take it for a moment and send a
+ * small frame itself, which is faster than waking the link thread.
  *
  *     link thread   works [-------]    waits    [----- works
  *     dispatcher                    [-]
  *                                    ^ takes the lock, sends one frame, gives the lock back
  *
- * So may a plain thread at an external outbox, by the same rules. What keeps that simple:
- * - A dispatcher never waits for the lock, and does only what leaves the link thread nothing to do: no
- *   timer is set, no socket opened, no session ended, nobody told. All else goes through the hand-over.
- * - It touches the socket of the ordinary lane alone. The link thread does not watch that one's descriptor,
- *   so no signal that it waits for is swallowed when another thread lets ZeroMQ look at the socket.
- * - The mutex is the full fence that ZeroMQ asks for when a socket goes from thread to thread. Sending with
- *   it held is what it is for, and never blocks.
+ * A plain thread may do the same from an external outbox. The rules for senders (for readers, see shared_read.c):
+ * - A sender never waits for the lock, and leaves no work for the link thread: it sets no
+ *   timer, opens no socket, ends no session and raises no event. All else goes through the work queue.
+ * - A sender uses only the ordinary lane's socket. The link thread does not poll that socket,
+ *   so the send cannot consume a signal that the link thread waits for.
+ * - The mutex is the full fence that ZeroMQ requires when a socket changes threads. Sends never block.
  *
- * Thread rule: functions say so. */
+ * Thread rule: see each function. */
 
 #ifndef TROUPE_LINK_THREAD_LOCK_H
 #define TROUPE_LINK_THREAD_LOCK_H
@@ -47,7 +46,7 @@ static inline void trp_thread_lock_begin(trp_thread_lock_t *lock)
     (void)pthread_mutex_lock(&lock->mutex);
 }
 
-/* Takes the lock if it is free. Dispatchers and external outboxes, but see trp_zmq_isolate. */
+/* Takes the lock if it is free. Always fails under ThreadSanitizer; see trp_zmq_isolate. */
 static inline bool trp_thread_lock_try(trp_thread_lock_t *lock)
 {
     return !trp_tsan_is_marked() && pthread_mutex_trylock(&lock->mutex) == 0;

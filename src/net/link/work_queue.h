@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The hand-over: how other threads give work to the link thread.
+/* The queue through which other threads pass work to the link thread.
  *
  *     producers --push (one compare-and-swap)--> [c] -> [b] -> [a]    newest first
- *     link thread --take (one exchange)--------> a, b, c              turned round
+ *     link thread --take (one exchange)--------> a, b, c              reversed
  *
- * Items are embedded in what they carry, so nothing is allocated. What one producer pushes is taken in
- * its order. A batch is 32 KiB, so producers meet here about once in 20 us.
+ * Items are embedded in their payloads, so nothing is allocated. Each producer's items stay in
+ * order. Contention is low, because an item usually carries a whole batch.
  *
  * Thread rule: push on any thread; take and peek on the link thread, or with its lock (thread_lock.h). */
 
@@ -28,10 +28,10 @@ typedef enum trp_work_item_kind {
     TRP_WORK_ITEM_BULK,      /* trp_bulk_out_t: a bulk body. */
     TRP_WORK_ITEM_SERVICE,   /* trp_service_out_t: a message of a control service. */
     TRP_WORK_ITEM_RECEIVED,  /* trp_received_t: a frame that all dispatchers have dropped. */
-    TRP_WORK_ITEM_COMMAND,   /* trp_command_t: a call of another thread. */
-    TRP_WORK_ITEM_FORGET,    /* trp_peer_t: it is gone for good. */
+    TRP_WORK_ITEM_COMMAND,   /* trp_command_t: an API call from another thread. */
+    TRP_WORK_ITEM_FORGET,    /* trp_peer_t: see trp_link_forget. */
     TRP_WORK_ITEM_EXTERNAL,  /* trp_external_outbox_t: plain threads have written something. */
-    TRP_WORK_ITEM_SPACE,     /* trp_peer_t: dispatchers have taken large bodies of it. */
+    TRP_WORK_ITEM_SPACE,     /* trp_peer_t: dispatchers have consumed its large bodies. */
 } trp_work_item_kind_t;
 
 typedef struct trp_work_item {
@@ -50,7 +50,7 @@ static inline void trp_work_queue_init(trp_work_queue_t *work_queue, trp_waker_t
     work_queue->waker = waker;
 }
 
-/* Gives an item without waking: for what can wait until the link thread has something to do. */
+/* Adds an item without waking the link thread, for work that can wait. */
 static inline void trp_work_queue_put(trp_work_queue_t *work_queue, trp_work_item_t *item)
 {
     trp_work_item_t *head = atomic_load_explicit(&work_queue->head, memory_order_relaxed);
@@ -62,7 +62,7 @@ static inline void trp_work_queue_put(trp_work_queue_t *work_queue, trp_work_ite
                                                     memory_order_release, memory_order_relaxed));
 }
 
-/* Gives an item and wakes the link thread when it sleeps. */
+/* Adds an item and wakes the link thread. */
 static inline void trp_work_queue_push(trp_work_queue_t *work_queue, trp_work_item_t *item)
 {
     trp_work_queue_put(work_queue, item);
@@ -74,7 +74,7 @@ static inline bool trp_work_queue_is_empty(trp_work_queue_t *work_queue)
     return atomic_load_explicit(&work_queue->head, memory_order_relaxed) == NULL;
 }
 
-/* The newest item, with the others behind it, to be looked at; NULL when there are none. */
+/* Returns the items, newest first, without removing them; NULL if there are none. */
 static inline const trp_work_item_t *trp_work_queue_peek(trp_work_queue_t *work_queue)
 {
     /* Acquire: pairs with the release in trp_work_queue_put. */

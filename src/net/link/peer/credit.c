@@ -89,7 +89,7 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
 
 /* ---- large bodies that wait for dispatchers -------------------------------------------------- */
 
-/* Whether few enough whole bodies of the peer wait for their stand-ins and for dispatchers. */
+/* Whether the peer's backlog of complete bodies is within its limit. */
 static bool credit_has_space(const trp_link_t *link, trp_peer_t *peer)
 {
     uint64_t max = TRP_LINK_BULK_WAIT_MAX(link->budget.size_max);
@@ -100,8 +100,8 @@ static void credit_ask_for_space(trp_peer_t *peer)
 {
     if (!peer->late.is_asked) {
         peer->late.is_asked = true;
-        /* Sequentially consistent, as are the changes of what waits: either we see what a dispatcher has just
-         * taken, or it sees the flag. */
+        /* Sequentially consistent, like `late.size`: either this thread sees the new size, or the dispatcher sees
+         * the flag. */
         atomic_store(&peer->late.wants_space, true);
     }
 }
@@ -228,7 +228,7 @@ static void credit_close_if_idle(trp_link_t *link, trp_peer_t *peer, uint8_t lan
     }
 }
 
-/* Ends the session if a lane is silent or misused. Returns whether it still stands. */
+/* Ends the session if a lane is silent or misused. Returns whether the session is still up. */
 static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
 {
     static const char *const texts[TRP_LANE_LEN] = {
@@ -247,7 +247,7 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
     } else if (verdict == TRP_SILENCE_RESUMED) {
         trp_events_peer(link, TRP_LINK_EVENT_RESUMED, peer, TROUPE_OK, NULL);
     }
-    /* The data lanes are not watched, but what comes back on them must not pile up. */
+    /* The data lanes are not polled, so drain their replies here. */
     for (uint8_t data = TRP_LANE_ORDINARY; data < TRP_LANE_LEN && peer->session.is_up; data++) {
         credit_close_if_idle(link, peer, data);
         (void)trp_outbound_on_reply(link, &peer->session.conn->lanes[data]);
@@ -276,7 +276,7 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
         return;
     }
     if (atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer)) {
-        trp_credit_wait(link, peer); /* The last answer may have lowered the marks. */
+        trp_credit_wait(link, peer); /* The last pong may have lowered the marks. */
     }
     if (credit_needs_ping(link, peer)) {
         peer->ping_ns = link->now;
@@ -298,9 +298,8 @@ troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mar
     return trp_credit_answered(peer);
 }
 
-/* Bytes beyond those that keep a peer busy only wait in queues, and every other message waits behind them. So the
- * senders to a near peer are parked at half of its window. A slower answer later does not undo that, because load
- * causes those. */
+/* Queueing more than keeps a peer busy only delays other messages, so senders to a near peer are parked at half its
+ * window. A later slow pong does not undo this, because load causes slow pongs. */
 static void credit_note_round_trip(const trp_link_t *link, trp_peer_t *peer, uint64_t rtt_ns)
 {
     const uint64_t mark = peer->session.window / 2;
@@ -318,7 +317,7 @@ void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
     }
     peer->session.answered = 0;
     credit_note_round_trip(link, peer, trp_clock_now() - mark);
-    /* Release: pairs with the acquire in service_admit. */
+    /* Release: pairs with the acquire in control_admit. */
     atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);
 }
 
@@ -355,7 +354,7 @@ static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     trp_credit_unpark(link, peer);
 }
 
-/* Returns whether to look again. */
+/* Returns whether another check is needed. */
 static bool credit_look(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
@@ -373,7 +372,7 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
     trp_peer_t *peer = owner;
     if (!peer->session.is_up) {
         trp_credit_count_queue(link, peer);
-        /* Nobody waits longer for a session than for credit. */
+        /* The stall timeout also limits the wait for a session. */
         credit_set_stalled(peer, true);
         trp_credit_unpark(link, peer);
         return;
@@ -411,7 +410,6 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
     return err != TROUPE_OK ? err : urgent_err;
 }
 
-/* The peer has released something. */
 static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     peer->session.credit_ns[wait] = link->now;
@@ -503,8 +501,8 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     if (!link->has_channel_set) {
         return;
     }
-    /* Sequentially consistent, as are the changes of what is looked at: either the dispatcher that has
-     * just set its bit sees the space, or we see the bit (see send_park). */
+    /* Sequentially consistent: either a dispatcher that has just set its bit sees the free space, or this thread
+     * sees the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
         atomic_load(&peer->outstanding) <= trp_credit_park_low(link, peer)) {
         trp_space_wait_tell(&link->space);

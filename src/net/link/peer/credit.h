@@ -12,12 +12,12 @@
 
 void trp_credit_prepare(trp_peer_t *peer);
 void trp_credit_begin(trp_link_t *link, trp_peer_t *peer);
-/* Parked senders wait for another session, as long as they would for credit. */
+/* Parked senders wait for a new session until the stall timeout. */
 void trp_credit_end(trp_link_t *link, trp_peer_t *peer);
 /* Releases the parked senders of a dead peer. */
 void trp_credit_bury(trp_link_t *link, trp_peer_t *peer);
 
-/* ---- what the peer says ---------------------------------------------------------------------- */
+/* ---- frames from the peer ---------------------------------------------------------------------- */
 
 /* Handles the acknowledgement of everything below these sequences. EPROTOCOL: a sequence is invalid. */
 troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
@@ -43,7 +43,7 @@ static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *sessi
     return session->frame_came - session->frame_bytes <= link->window + TRP_LINK_MESSAGE_SIZE_MAX;
 }
 
-/* ---- what waits for dispatchers without credit ----------------------------------------------- */
+/* ---- queued control-lane data ----------------------------------------------- */
 
 /* Whether more control-lane data may be queued. */
 static inline bool trp_credit_may_hold(trp_peer_t *peer)
@@ -64,7 +64,7 @@ static inline void trp_credit_let_go(trp_peer_t *peer, size_t size)
     atomic_fetch_sub_explicit(&peer->control_held, size, memory_order_relaxed);
 }
 
-/* ---- what we say ----------------------------------------------------------------------------- */
+/* ---- frames to the peer ----------------------------------------------------------------------------- */
 
 /* Counts an answer to the peer. EPROTOCOL: the peer has left too many answers unread. */
 troupe_err_t trp_credit_answered(trp_peer_t *peer);
@@ -79,7 +79,7 @@ void trp_credit_took(trp_link_t *link, trp_peer_t *peer);
 /* Accounts for a received chunk. If dispatchers have a backlog of bodies, the credit is withheld to slow the peer
  * down. EPROTOCOL: the peer ignores its window. */
 troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size);
-/* A whole body goes to its dispatchers; `size` bytes wait. */
+/* Accounts for a complete body that is posted to dispatchers. */
 static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
 {
     atomic_fetch_add(&peer->late.size, size);
@@ -93,11 +93,11 @@ void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 
-/* Counts the peer's queue against the node's ceiling: once a second, and for each frame while the peer takes none. */
+/* Charges the peer's queue to the memory ceiling. Called once a second, and for each frame that cannot be sent. */
 void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer);
 
-/* A peer that is stalled, or has long had no session, holds no more than is left for all others. So dead peers never use
- * up the queues' share of the ceiling. Any thread. */
+/* A stalled or unreachable peer may queue no more than remains for all others, so dead peers cannot exhaust the
+ * queues' share of the ceiling. Any thread. */
 static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *peer)
 {
     const bool is_away = atomic_load_explicit(&peer->is_away, memory_order_relaxed) &&
@@ -118,8 +118,8 @@ static inline uint64_t trp_credit_park_mark(const trp_link_t *link, trp_peer_t *
     return near_mark != 0 ? near_mark : link->park_mark;
 }
 
-/* The outstanding bytes at which parked senders continue. It is above the quarter of a window that the peer may release
- * without saying so at once. Any thread. */
+/* The outstanding bytes at which parked senders resume. It exceeds a quarter of the window, which the peer may
+ * release without an immediate ack. Any thread. */
 static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *peer)
 {
     const uint64_t near_mark = atomic_load(&peer->near_mark);

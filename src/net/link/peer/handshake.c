@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The handshake's frames, written and judged; and peers that are not verified yet. */
+/* Sends and validates handshake frames, and limits unverified peers. */
 
 #include "net/link/peer/handshake.h"
 
@@ -49,7 +49,7 @@ static trp_hello_pair_t handshake_pair(trp_link_t *link, trp_outbound_t *conn, t
     return pair;
 }
 
-/* Lets each section write its part behind the others in `out`. */
+/* Appends each section's data to `out`, and points `hello` at it. */
 static troupe_err_t handshake_sections(trp_link_t *link, trp_hello_t *hello, trp_buf_t *out)
 {
     size_t starts[TRP_LINK_SECTIONS_MAX + 1] = {0};
@@ -187,7 +187,7 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, con
                      text);
 }
 
-/* ---- judging a HELLO ------------------------------------------------------------------------- */
+/* ---- validating a HELLO ------------------------------------------------------------------------- */
 
 static troupe_err_t handshake_judge_version(const trp_link_t *link, const trp_hello_t *hello,
                                             char *text, size_t size)
@@ -279,7 +279,7 @@ static bool handshake_leads(const trp_link_t *link, const trp_peer_t *peer)
     return link->options.uid < peer->uid;
 }
 
-/* Connects back. A peer that asks again and again has no more than so many attempts made for it. */
+/* Dials the peer back, with at most TRP_LINK_ANSWERS_MAX concurrent attempts. */
 static void handshake_dial_back(trp_link_t *link, trp_inbound_t *in)
 {
     trp_outbound_t *conn = NULL;
@@ -345,7 +345,7 @@ static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_
     if (old_partner != NULL && old_partner->session == 0 && old_partner->peer == in->peer) {
         handshake_match(link, old_partner);
     }
-    /* The peer must have its proof, too. */
+    /* The peer needs its own nonce echoed, too. */
     if (conn->answered == in->nonce ||
         trp_handshake_welcome(link, conn, &conn->lanes[TRP_LANE_CONTROL], in->nonce) == TROUPE_OK) {
         trp_session_prove(link, conn, in, theirs);
@@ -357,14 +357,14 @@ static bool handshake_has_new_key(const trp_peer_t *peer, const char *key)
     return key != NULL && peer->user_id[0] != '\0' && strcmp(peer->user_id, key) != 0;
 }
 
-/* The peer says that its connection `in` and `conn` are a pair. */
+/* Checks the peer's claim that `in` and `conn` are a pair. */
 static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn,
                                const trp_inbound_t *in)
 {
     if (conn->is_session || (conn->peer != NULL && conn->peer != in->peer) ||
         conn->nonce == in->nonce ||
         trp_inbound_is_taken(link, conn->nonce ^ in->nonce, in->nonce)) {
-        return false; /* Their id, both nonces combined, must not be 0, nor another's. */
+        return false; /* The session id (both nonces XORed) must be nonzero and unique. */
     }
     /* Any holder of an allowed key can claim a uid. A new key counts only if it answers at the peer's address. */
     if (handshake_has_new_key(in->peer, in->user_id) &&
@@ -376,13 +376,13 @@ static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn,
     return !handshake_leads(link, in->peer) || conn->partner == 0 || conn->partner == in->nonce;
 }
 
-/* ---- a HELLO has come ------------------------------------------------------------------------ */
+/* ---- receiving HELLO ------------------------------------------------------------------------ */
 
-/* The HELLO answers a connection of ours. */
+/* Handles a HELLO that echoes the nonce of an outbound connection. */
 static void handshake_answered(trp_link_t *link, trp_inbound_t *in, const trp_hello_t *hello)
 {
     trp_outbound_t *conn = trp_outbound_find(link, hello->pair.echo);
-    /* Else it is for an attempt that was given up meanwhile, or that has found another partner. */
+    /* The attempt may have been abandoned, or paired with another connection. */
     if (conn != NULL && handshake_may_pair(link, conn, in)) {
         handshake_prove(link, conn, in, &hello->pair);
     }
@@ -467,7 +467,7 @@ void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender)
     }
 }
 
-/* ---- a WELCOME has come ---------------------------------------------------------------------- */
+/* ---- receiving WELCOME ---------------------------------------------------------------------- */
 
 static void handshake_lost_lane(trp_link_t *link, const trp_inbound_t *control, troupe_err_t reason)
 {
@@ -491,7 +491,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
     trp_inbound_t *control = trp_inbound_find_nonce(link, pair.nonce);
     trp_outbound_t *conn = trp_outbound_find(link, pair.echo);
     if (control == NULL && conn == NULL && lane != TRP_LANE_CONTROL) {
-        /* A balancer has given another node's lane to this one. */
+        /* A load balancer has routed another node's lane here. */
         trp_handshake_dismiss(link, sender->routing_id, TROUPE_EUNREACHABLE);
     }
     if (control == NULL || conn == NULL || !trp_inbound_is_same_user(control, sender)) {
@@ -522,7 +522,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
     }
 }
 
-/* ---- a refusal has come ---------------------------------------------------------------------- */
+/* ---- receiving REFUSE ---------------------------------------------------------------------- */
 
 /* The node at the peer's address says that it is another incarnation. */
 static void handshake_lost_incarnation(trp_link_t *link, uint64_t uid)
@@ -598,7 +598,8 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
         dial->told = NULL;
         trp_dial_note_failure(link, dial, refusal.reason, refusal.text);
     }
-    /* A stale name may lead to a node that has another address. The one that was looked for may then live. */
+    /* A stale DNS name may lead to a node that advertises another address. The expected peer may then still be
+     * alive. */
     const bool is_there =
         refusal.address.size == 0 || trp_view_equal_string(refusal.address, conn->address);
     trp_outbound_abandon(link, conn);
@@ -626,7 +627,7 @@ static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
     }
 }
 
-/* Forgets those that came up to that time, and the oldest while there are too many. */
+/* Drops the unverified peers that arrived by `until_ns`, and the oldest ones above the limit. */
 static void unverified_forget(trp_link_t *link, uint64_t until_ns)
 {
     trp_peer_t *peer = NULL;
@@ -657,8 +658,8 @@ void trp_unverified_init(trp_link_t *link)
     trp_timer_init(&link->unverified_timer, unverified_on_timer, NULL);
 }
 
-/* The peer of that uid, for a HELLO. When there are too many unverified peers the oldest is forgotten. ESTOPPED;
- * EFULL: too many peers are known; ENOMEM. */
+/* Finds or adds the sender of a HELLO, evicting the oldest unverified peer if necessary. ESTOPPED; EFULL: too many
+ * peers; ENOMEM. */
 static troupe_err_t unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer)
 {
     troupe_err_t err = trp_link_peer_table_greet(&link->registry, link, uid, link->now, ret_peer);

@@ -8,14 +8,14 @@
  *     A: conn --WELCOME(echo b)-----------------> in :B       B has proof: a answers for b
  *
  * When both dial at once, there may be several connections each way. The node with the lower uid, the leader,
- * chooses the pairs; a connection is never in two pairs. On a HELLO that answers
- * nothing the leader says WELCOME on a connection it has made already and that is free, or makes one. The follower
- * only records such a connection, as the leader has its HELLO, and says WELCOME when the
- * leader has chosen; a connection whose partner was chosen for another gets a new one.
+ * chooses the pairs; a connection is never in two pairs. On a HELLO without an
+ * echo, the leader sends WELCOME on an unpaired outbound connection, or dials back. The follower
+ * only records such a connection, as the leader has its HELLO, and sends WELCOME when the
+ * leader has chosen. An inbound connection that loses its partner this way gets a new one.
  *
- * A proved pair of connections is a session, named by both nonces; of two pairs with one peer the one
- * with the higher generation wins, then the one with the higher id, on both sides the same. Should they
- * disagree all the same, pings tell: one on a connection without a session is answered with a refusal.
+ * A proved pair of connections is a session, identified by both nonces. If a peer has two pairs, the one
+ * with the higher generation wins, then the one with the higher id. If the nodes still
+ * disagree, pings reveal it: a ping on a connection without a session is answered with a refusal.
  *
  * Thread rule: the link thread. */
 
@@ -26,7 +26,6 @@
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* Says HELLO on a connection. */
 troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn);
 /* Echoes the peer's nonce on a lane of a connection. */
 troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket,
@@ -51,16 +50,14 @@ typedef struct trp_sender {
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);
 void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
                               trp_view_t body);
-/* A frame of another layout has come: only a REFUSE is sure to be read. */
+/* Refuses a frame with an unknown layout version. Every version can parse a REFUSE. */
 void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender);
-/* A refusal has come on a connection of ours. */
+/* Handles a REFUSE that arrived on an outbound connection. */
 void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t frame);
 
 /* ---- unverified peers ------------------------------------------------------------------------ */
 
-/* Unverified peers: nodes that have said HELLO and not yet proved who they are. They are few, and for a short time.
- *
- * Thread rule: the link thread. */
+/* An unverified peer has sent HELLO but not yet proved its identity. Their number and lifetime are limited. */
 
 void trp_unverified_init(trp_link_t *link);
 

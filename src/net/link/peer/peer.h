@@ -6,7 +6,7 @@
  *     dispatcher's out --reference--> peer <--reference-- registry (while it may still be alive)
  *                                      ^-----reference--- frames, received frames, connections
  *
- * Thread rule: fields say so; functions may be called on any thread unless they say otherwise. */
+ * Thread rule: see the fields. Functions may be called on any thread. */
 
 #ifndef TROUPE_LINK_PEER_PEER_H
 #define TROUPE_LINK_PEER_PEER_H
@@ -44,10 +44,10 @@ typedef struct trp_timer {
 
 /* A request to keep a session with an address. */
 typedef struct trp_dial {
-    trp_node_link_t link; /* In the link's `dials`; a peer's own, in a list of waiting dials. */
+    trp_node_link_t link; /* In the link's `dials`, or for a peer's own dial in `dial_queue`. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    uint64_t expect;      /* The incarnation looked for; 0: any. */
-    trp_peer_t *peer;     /* The peer found there, which then redials itself. Reference. */
+    uint64_t expect;      /* The expected uid; 0: any. */
+    trp_peer_t *peer;     /* The peer found there, whose own dial takes over. Reference. */
     trp_outbound_t *conn; /* The attempt in progress. */
     trp_backoff_t backoff;
     trp_timer_t retry;
@@ -55,36 +55,36 @@ typedef struct trp_dial {
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
     uint32_t keys_failed; /* Consecutive failures. */
     bool is_wanted;
-    bool is_urgent;   /* It was asked for again while it waited for its turn. */
+    bool is_urgent;   /* Requested again while it was queued. */
     bool is_recheck;  /* See trp_link_recheck. */
     bool is_hung_up;  /* A peer's own dial: it waits for the lost peer without dialling. */
     bool is_logged;   /* Its failure needs no further line in the log. */
     const char *told; /* The static text of the last FAILED event; NULL after any other result. */
-    uint64_t failing_ns; /* Since when attempts fail; 0: they do not. */
+    uint64_t failing_ns; /* Start of the current run of failures, or 0. */
 } trp_dial_t;
 
 /* The current session. */
 typedef struct trp_session {
     bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
-    bool is_closing;       /* The peer said good-bye. */
+    bool is_closing;       /* The peer sent BYE. */
     uint64_t id;
     uint64_t generation;
     uint64_t peer_nonce;
     trp_outbound_t *conn;
-    uint64_t window;         /* What the peer grants. */
-    uint64_t sent, released; /* Bytes of frames sent on it, and of these released by the peer. */
+    uint64_t window;         /* Bytes that the peer grants. */
+    uint64_t sent, released; /* Frame bytes sent, and released by the peer. */
     uint64_t bulk_sent, bulk_released;
     uint64_t lap_released,
         lap_ns;            /* `bulk_released` and the time when its last window was complete. */
     uint64_t bulk_fast_ns; /* Until then the bulk lane counts as fast. */
-    bool keeps_bulk;       /* The peer gives no credit for chunks: its dispatchers are late. */
+    bool keeps_bulk;       /* The peer withholds chunk credit because of a backlog. */
     uint64_t heard_ns;     /* When the last frame came on the control lane. */
     int control_fd;        /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
     /* Credit owed to the peer. */
     uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
-    uint64_t frame_bytes_told, chunk_bytes_told; /* Of these, what the last ack said. */
-    uint64_t frame_came;                         /* Bytes of frames with credit that came on it. */
+    uint64_t frame_bytes_told, chunk_bytes_told; /* The values in the last ack. */
+    uint64_t frame_came;                         /* Bytes received on the ordinary lane. */
     uint32_t frames_owed;                        /* Taken since the last ack. */
     uint32_t answered; /* Frames answered since the peer last answered a ping. */
 } trp_session_t;
@@ -94,9 +94,9 @@ struct trp_peer {
     uint64_t uid;
     trp_link_t *link;
     _Atomic uint32_t refs;
-    _Atomic uint32_t state;               /* trp_link_state_t; the link thread writes. */
-    _Atomic uint32_t drop_reason;         /* troupe_drop_t of what is sent to the dead. */
-    _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
+    _Atomic uint32_t state;       /* trp_link_state_t; the link thread writes. */
+    _Atomic uint32_t drop_reason; /* The troupe_drop_t for messages once the peer is dead. */
+    _Atomic uint32_t epoch;       /* Definitions from other epochs are invalid. */
     _Atomic bool is_terse, was_described; /* It accepts no type descriptions; it was sent one. */
     _Atomic bool takes_runs;
     _Atomic bool counts_copies;      /* TRP_LINK_CAP_COPIES. */
@@ -107,7 +107,7 @@ struct trp_peer {
     _Atomic bool takes_large_chunks; /* TRP_LINK_CAP_LARGE_CHUNKS. */
     _Atomic bool has_entities;       /* TRP_LINK_CAP_ENTITIES. */
     _Atomic uint64_t bulk_next;      /* Id for the next bulk body. */
-    _Atomic bool is_forgotten;       /* `forget` is on its way to the link thread, or was. */
+    _Atomic bool is_forgotten;       /* `forget` has been queued. */
     trp_work_item_t forget;          /* With a reference. */
     trp_bulk_late_t late;            /* Its large bodies that wait for dispatchers here. */
     _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX + TRP_LINK_EXTERNALS]; /* For counting only. */
@@ -116,12 +116,12 @@ struct trp_peer {
     _Atomic uint64_t bulk_outstanding;
     _Atomic uint64_t
         near_mark; /* Not 0: replaces the link's `park_mark`. The link thread writes. */
-    _Atomic bool is_stalled[TRP_PARK_LEN]; /* Nobody is parked for it any more. */
-    /* Dispatchers with actors that are parked on it, by what they wait for. */
+    _Atomic bool is_stalled[TRP_PARK_LEN]; /* Senders are no longer parked. */
+    /* Masks of the dispatchers with parked senders, by reason. */
     _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
-    /* Frames that dispatchers have let go since the last ack, in bytes. */
+    /* Bytes that dispatchers have released and the link thread has yet to collect. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t due;
-    /* ---- for showing; the link thread writes, relaxed ---- */
+    /* ---- statistics; the link thread writes, relaxed ---- */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t bytes_out;
     _Atomic uint64_t frames_out, messages_out;
     _Atomic uint64_t bytes_in, frames_in, messages_in;
@@ -131,14 +131,15 @@ struct trp_peer {
     _Atomic uint64_t queue_full; /* Dispatchers write too. */
     /* In bytes: service data sent, and seen by the peer; received data held without credit, and behind bulk bodies. */
     _Atomic uint64_t service_sent, service_seen, control_held, held_size;
-    _Atomic uint64_t reserved[TRP_PARK_LEN]; /* Bytes from plain threads to dispatchers. */
+    /* Bytes from plain threads that have not reached an outbox yet. */
+    _Atomic uint64_t reserved[TRP_PARK_LEN];
     /* ---- under the registry's mutex ---- */
     trp_table_entry_t entry;
     char name[TRP_LINK_NAME_SIZE_MAX + 1];
     char release[TRP_LINK_RELEASE_SIZE];
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    trp_node_link_t unverified_peer; /* In the registry's list, while it has proved nothing. */
-    uint64_t greeted_ns;             /* When it last said HELLO as an unverified peer. */
+    trp_node_link_t unverified_peer; /* In the peer table's `unverified` list. */
+    uint64_t greeted_ns;             /* Time of its last HELLO while unverified. */
     bool is_wanted;                  /* A higher module has asked for it by its uid. */
     /* ---- the link thread's own ---- */
     trp_dial_t dial;
@@ -146,21 +147,20 @@ struct trp_peer {
     trp_silence_t silence;
     bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
-    uint64_t queued_bulk_size; /* The same of `bulk_outstanding`, while it is away. */
-    _Atomic bool
-        is_away; /* Dialling it has failed for the time of a stall. Relaxed: it orders nothing. */
+    uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
+    _Atomic bool is_away; /* Dials have failed for the stall timeout. Relaxed: it orders nothing. */
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
     uint64_t tables;                     /* Identifies our `numbers` to the peer across sessions. */
-    uint64_t tables_theirs;              /* The same of the peer's; 0: not yet known. */
+    uint64_t tables_theirs;              /* The peer's `tables`; 0: not yet known. */
     trp_retransmit_t ordinary;
     trp_retransmit_t control;
     uint64_t next_ordinary, next_control; /* First sequences not taken yet. */
-    trp_ids_in_t numbers;                 /* What the peer's type and topic numbers mean here. */
+    trp_ids_in_t numbers;                 /* Maps the peer's type and topic numbers to local ids. */
     trp_bulk_queue_t bulk_out;
     trp_bulk_set_t bulk_in;
-    uint64_t ping_ns;         /* When the last ping left, which is its mark. */
+    uint64_t ping_ns;         /* Send time of the last ping; the pong echoes it. */
     uint64_t ping_service;    /* service_sent at that time. */
     trp_node_link_t transmit; /* In the link's list of peers with something to send. */
     trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer;
@@ -175,7 +175,7 @@ static inline trp_peer_t *trp_peer_ref(trp_peer_t *peer)
     return peer;
 }
 
-/* Drops one and nulls the pointer. NULL is allowed. */
+/* Drops a reference and clears the pointer. NULL is allowed. */
 void trp_peer_unref(trp_peer_t **peer_p);
 
 /* A peer that was never up, with one reference; NULL without memory. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The registry of peers. */
+/* The table of peers. */
 
 #include "net/link/peer/peer_table.h"
 
@@ -11,11 +11,9 @@
 #include "base/assert.h"
 #include "base/text.h"
 
-/* ---- the registry ---------------------------------------------------------------------------- */
-
 void trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed)
 {
-    /* One more: an unverified peer comes before the oldest goes. */
+    /* Plus one, because a new unverified peer is added before the oldest is evicted. */
     trp_table_init(&registry->peers, seed, TRP_LINK_PEERS_MAX + TRP_LINK_UNVERIFIED_MAX + 1);
     trp_list_init(&registry->unverified);
     registry->unverified_len = 0;
@@ -165,7 +163,7 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
     return is_dropped;
 }
 
-/* ---- the dead -------------------------------------------------------------------------------- */
+/* ---- dead peers -------------------------------------------------------------------------------- */
 
 static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid)
 {

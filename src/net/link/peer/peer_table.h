@@ -21,7 +21,7 @@ typedef struct trp_link_peer_table {
     trp_table_t peers;     /* By uid. */
     trp_list_t unverified; /* The unverified peers, oldest HELLO first. */
     uint32_t unverified_len;
-    uint64_t dead[TRP_LINK_DEAD_MAX]; /* Ring of uids that are gone for good. */
+    uint64_t dead[TRP_LINK_DEAD_MAX]; /* Ring buffer of banned uids. */
     uint32_t dead_len;
     uint32_t dead_at;
 } trp_link_peer_table_t;
@@ -47,12 +47,12 @@ void trp_link_peer_table_admit(trp_link_peer_table_t *registry, trp_peer_t *peer
  * `len_max`. Otherwise returns NULL. */
 trp_peer_t *trp_link_peer_table_unverified(trp_link_peer_table_t *registry, uint64_t until_ns,
                                            uint32_t len_max);
-/* Takes a peer out that may come again, and drops the registry's reference. False: it is wanted, or has gone. */
+/* Removes and unreferences the peer without banning it. Returns false if it is wanted or already removed. */
 bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer);
 
 bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid);
 
-/* Takes the peer out, remembers that it is gone for good, and drops the registry's reference. */
+/* Removes and unreferences the peer, and bans its uid. */
 void trp_link_peer_table_bury(trp_link_peer_table_t *registry, trp_peer_t *peer);
 
 /* Returns a reference to the peer. If there is none, records the uid as dead and returns NULL. */

@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 
-/* The largest frame that is copied behind another one: larger ones are worth their pages. */
+/* The largest frame that is appended to another. Larger ones fill their pages well enough. */
 #define RETRANSMIT_JOIN_SIZE_MAX 4096u
 
 void trp_retransmit_init(trp_retransmit_t *stream)
@@ -148,7 +148,7 @@ trp_take_t trp_retransmit_judge(uint64_t next, uint64_t sequence, uint32_t count
     if (sequence == next) {
         return TRP_TAKE_NEW;
     }
-    /* Frames are taken whole, so one that begins earlier must also end there. */
+    /* Frames are accepted whole, so a duplicate must end at or before `next`. */
     if (sequence < next && count <= next - sequence) {
         return TRP_TAKE_DUPLICATE;
     }

@@ -7,11 +7,11 @@
  *     --------|--[f]--[f]--[f]--|--[f]--[f]--[f]--
  *             ^ taken by the peer   ^ next to send on the present session
  *
- * When a session ends, what was sent on it and not acknowledged becomes the first that waits again. The
- * peer of the next session says what it has taken, and the rest is sent with the same numbers; so what
- * is between two nodes that live is neither lost nor doubled by a broken connection.
+ * When a session ends, its unacknowledged frames count as unsent again. In the next handshake the
+ * peer reports how far it got, and the rest is resent with the same numbers. So a broken
+ * connection neither loses nor duplicates messages.
  *
- * Thread rule: the link thread (in tests, any one). */
+ * Thread rule: the link thread. */
 
 #ifndef TROUPE_LINK_PEER_RETRANSMIT_QUEUE_H
 #define TROUPE_LINK_PEER_RETRANSMIT_QUEUE_H
@@ -24,13 +24,13 @@
 typedef struct trp_retransmit {
     trp_frame_t *first; /* All frames, oldest first; owned. */
     trp_frame_t *last;
-    trp_frame_t *unsent;    /* The first that was not sent on this session; NULL: all were. */
+    trp_frame_t *unsent;    /* The first frame not sent on this session, or NULL. */
     uint64_t next_sequence; /* For the next frame that gets a number. */
     uint64_t acked;         /* The peer has taken all envelopes below it. */
     uint64_t sent_size;     /* Bytes before `unsent`: in flight on this session. */
-    uint64_t sent_len;      /* Frames of those. */
+    uint64_t sent_len;      /* Frames before `unsent`. */
     uint64_t waiting_size;  /* Bytes from `unsent` on. */
-    uint64_t user_len;      /* Envelopes in it, by kind. */
+    uint64_t user_len;      /* Queued envelopes, by kind. */
     uint64_t system_len;
 } trp_retransmit_t;
 
@@ -54,12 +54,12 @@ bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame);
 /* The next frame to send, numbered; it stays in the stream. NULL when nothing waits. */
 trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream);
 
-/* The peer has taken all below `taken`. Releases those frames and adds them to the tally. EPROTOCOL when
- * that is more than was sent, or in the middle of a frame. */
+/* Releases the frames below `taken` and adds them to the tally. EPROTOCOL: `taken` was never sent, or lies inside a
+ * frame. */
 troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
                                 trp_retransmit_tally_t *tally);
 
-/* The session has ended: all frames wait again. Returns the bytes of those that had been sent. */
+/* Marks all frames as unsent when a session ends. Returns the bytes that were in flight. */
 uint64_t trp_retransmit_rewind(trp_retransmit_t *stream);
 
 /* Releases all frames. `sent` counts those that may have reached the peer, and `unsent` the others. */
@@ -69,12 +69,12 @@ void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent
 /* ---- the receiving side ---------------------------------------------------------------------- */
 
 typedef enum trp_take {
-    TRP_TAKE_NEW,       /* The next: to be taken. */
-    TRP_TAKE_DUPLICATE, /* Was taken before: to be skipped. */
-    TRP_TAKE_GAP,       /* Something is missing before it: the session is broken. */
+    TRP_TAKE_NEW,       /* The expected frame. */
+    TRP_TAKE_DUPLICATE, /* Already received: skip it. */
+    TRP_TAKE_GAP,       /* An earlier frame is missing: end the session. */
 } trp_take_t;
 
-/* Judges a frame by its numbers, against what was taken of the lane so far. */
+/* Compares a frame's sequence numbers with `next`, the number that the lane expects. */
 trp_take_t trp_retransmit_judge(uint64_t next, uint64_t sequence, uint32_t count);
 
 #endif

@@ -20,8 +20,7 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-#define SESSION_WINDOW_MIN                                                                         \
-    (64u * 1024u) /* A peer that grants less is served as if it granted this. */
+#define SESSION_WINDOW_MIN (64u * 1024u) /* Smaller windows are rounded up. */
 
 /* ---- preparing ------------------------------------------------------------------------------- */
 
@@ -79,8 +78,8 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     trp_bulk_lane_clear(link, peer);
 }
 
-/* Gives all dispatchers a task about the peer: it comes to them after all that they gave to the link before.
- * False: there are none, or they end. */
+/* Posts a task to all dispatchers, which run it after their earlier sends. Returns false if there is no runtime or
+ * the link is stopping. */
 static bool session_post(trp_link_t *link, const trp_peer_t *peer, const trp_task_t *task)
 {
     if (!link->has_channel_set || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
@@ -110,7 +109,7 @@ static void session_reset(trp_link_t *link, trp_peer_t *peer, const trp_hello_pa
     (void)session_post(link, peer, &task);
 }
 
-/* Goes on where the peer says it is. */
+/* Resumes the streams at the positions that the peer reports. */
 static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_pair_t *theirs)
 {
     bool is_known = peer->tables_theirs == 0 || peer->tables_theirs == theirs->tables;
@@ -118,7 +117,7 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
     if (!is_known) {
         trp_bulk_lane_renew(link, peer); /* The peer has forgotten its partly sent bodies too. */
     }
-    /* An older node ends the session at a definition that was written before its HELLO came. */
+    /* An older node cannot parse the type descriptions that were queued before its HELLO arrived. */
     bool is_readable =
         !atomic_load(&peer->is_terse) || !atomic_exchange(&peer->was_described, false);
     if (!is_known || !is_readable ||
@@ -152,7 +151,7 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
     session_resume(link, peer, theirs);
     trp_peer_set_state(peer, TRP_LINK_UP);
     trp_credit_begin(link, peer);
-    /* Also if the last session was never seen to end: control services must repeat what it has lost. */
+    /* Raised even if no LOST preceded it, because control services must resend what the last session lost. */
     trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
     peer->is_renewing = false;
     trp_credit_unpark(link, peer);
@@ -177,7 +176,7 @@ static void session_is_rival(trp_peer_t *peer, void *context)
     }
 }
 
-/* Whoever was reached at the address before is gone: it was proved that another runs there now. */
+/* Marks the previous peer at this address as dead, since `peer` has proved that it listens there. */
 static void session_replace(trp_link_t *link, const trp_peer_t *peer)
 {
     session_rivals_t rivals = {peer, NULL};
@@ -192,7 +191,7 @@ static void session_replace(trp_link_t *link, const trp_peer_t *peer)
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
-/* Tells the peer, who may not have noticed anything. */
+/* Notifies the peer, which may not have noticed the failure. */
 static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason)
 {
     const trp_inbound_t *in = trp_inbound_find_nonce(link, peer->session.peer_nonce);
@@ -201,7 +200,7 @@ static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t rea
     }
 }
 
-/* Takes the session down and makes all that was not acknowledged wait again. */
+/* Closes the session and requeues unacknowledged data. */
 static void session_close(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
@@ -233,7 +232,8 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     trp_credit_unpark(link, peer);
     trp_events_peer(link, has_said_bye ? TRP_LINK_EVENT_BYE : TRP_LINK_EVENT_LOST, peer, reason,
                     text);
-    peer->dial.is_logged = has_said_bye || reason == TROUPE_ESTOPPED; /* Nobody expects it back. */
+    /* Failed redials are expected. */
+    peer->dial.is_logged = has_said_bye || reason == TROUPE_ESTOPPED;
     trp_dial_later(link, &peer->dial);
 }
 
@@ -247,12 +247,12 @@ static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
     }
 }
 
-/* Ends all that there is between the peer and this node. */
+/* Releases the peer's connections, queues and tables. */
 static void session_part(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
 {
     trp_session_prepare(link, peer);
     if (peer->session.is_up) {
-        /* The end of this node says nothing about the peer. */
+        /* ESTOPPED would tell the peer that it was removed, which is wrong when this node stops. */
         session_dismiss(link, peer, link->is_ending ? TROUPE_EUNREACHABLE : TROUPE_ESTOPPED);
         session_close(link, peer);
     }
@@ -274,7 +274,7 @@ void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
         return;
     }
     session_part(link, peer, reason);
-    (void)trp_peer_ref(peer); /* The caller's pointer stays good until the end of this. */
+    (void)trp_peer_ref(peer); /* The table may hold the last reference. */
     trp_link_peer_table_bury(&link->registry, peer);
     trp_dials_release(link, peer);
     session_tell_watchers(link, peer);

@@ -12,7 +12,7 @@
 
 /* Initializes the link thread's part of a peer. Idempotent. */
 void trp_session_prepare(trp_link_t *link, trp_peer_t *peer);
-/* Where the peer is dialled from now on. */
+/* Sets the address to dial. Ignored while a session is up. */
 void trp_session_set_address(trp_link_t *link, trp_peer_t *peer, trp_view_t address);
 
 /* Begins a session on a proved pair, or closes the pair if a better one exists. `theirs` came with the peer's echo. */

@@ -9,7 +9,7 @@
 #include "net/link/limits.h"
 
 #define SILENCE_STRIKES_MAX 3u /* Each doubles the time until the session is ended. */
-#define SILENCE_CALM_MS 30000u /* Without silence for so long, the strikes are forgotten. */
+#define SILENCE_CALM_MS 30000u /* This long without silence resets the strikes. */
 
 /* A proxy that swallows data also acknowledges it, so only a backlog from before the last check counts. */
 static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before,

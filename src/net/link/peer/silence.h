@@ -1,13 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notices lanes that go silent, although their connections stand.
+/* Detects lanes that go silent while their connections stay open.
  *
  *     silent for 3 checks --> end the session; the next one has new connections
  *     silent again ---------> report the lane as blocked, once; end the session after 5, 10, then each 20 s
  *     it moves again -------> report that it has resumed
  *
- * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of what
+ * The control lane is silent if no frame arrives on it. A data lane is silent if the peer acknowledges nothing of
+ * what
  * was sent. A peer's link thread acknowledges frames however slow its actors are. A lane on which TCP is still moving
  * a large frame is slow, and not silent.
  *
@@ -27,7 +28,7 @@ typedef struct trp_lane_sample {
     bool is_awaited;   /* Something should arrive on it, or be acknowledged. */
     uint64_t progress; /* Changes whenever that happens. */
     uint32_t steps;    /* Changes while its connection is being made. */
-    int fd; /* Of the inbound control connection, or of the outbound data connection; or -1. */
+    int fd;            /* The inbound control connection, the outbound data connection, or -1. */
 } trp_lane_sample_t;
 
 typedef struct trp_lane_silence {
@@ -42,7 +43,7 @@ typedef struct trp_silence {
     uint64_t checked_ns; /* 0: not yet in this session. */
     uint64_t calm_ns;    /* For how long no lane has been silent. */
     uint32_t strikes;    /* Recent sessions that were ended for silence. */
-    uint8_t lane;        /* That the last verdict was about. */
+    uint8_t lane;        /* The subject of the last verdict. */
     bool is_blocked;
 } trp_silence_t;
 
@@ -58,7 +59,7 @@ static inline void trp_silence_begin_session(trp_silence_t *silence)
     silence->checked_ns = 0;
 }
 
-/* To be called once in each TRP_LINK_PING_MS. A lane may be silent for `limit_ns`. */
+/* Call every TRP_LINK_PING_MS. A lane may be silent for `limit_ns`. */
 trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
                                         const trp_lane_sample_t samples[TRP_LANE_LEN], uint64_t now,
                                         uint64_t limit_ns);

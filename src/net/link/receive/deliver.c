@@ -20,7 +20,6 @@ static void deliver_bulk_fini(trp_deliver_bulk_t *bulk);
 static bool received_done(trp_received_t *received);
 static void received_give_back(trp_received_t *received);
 
-/* Tasks. The payloads: a pointer to a trp_received_t; a trp_deliver_bulk_t. */
 static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_received_t *received = TRP_PAYLOAD(trp_received_t *, payload, size);
@@ -60,16 +59,14 @@ static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- from the link thread to dispatchers ----------------------------------------------------- */
 
-/* The link thread's side of delivery: giving frames to dispatchers and taking them back. */
-
 /* The link thread is woken when 1/N of the window has been released. */
 #define DISPATCH_WAKE_SHARE 4u
-/* Messages up to this size may share a block with others: ZeroMQ reads as much of a connection at once. */
+/* ZeroMQ's read size. Smaller messages may share a buffer. */
 #define DISPATCH_COPY_MAX 8192u
 
 /* ---- received frames ------------------------------------------------------------------------- */
 
-/* A dispatcher is done with a frame. True: all are, and the caller gives it back. Any thread. */
+/* Drops a reference. After the last one, returns true and the caller must return the frame. Any thread. */
 static bool received_done(trp_received_t *received)
 {
     return trp_refs_drop(&received->refs);
@@ -141,7 +138,7 @@ void trp_deliver_fini(trp_link_t *link)
     }
 }
 
-/* ---- giving --------------------------------------------------------------------------------- */
+/* ---- posting --------------------------------------------------------------------------------- */
 
 static uint32_t mask_len(const uint64_t mask[TRP_LINK_MASK_WORDS])
 {
@@ -178,7 +175,7 @@ static trp_message_t *dispatch_make(trp_link_t *link, const uint64_t mask[TRP_LI
     return first;
 }
 
-/* Priority publishes take the injector, which passes the frames that wait in the channel. */
+/* Priority publishes use the injector, so they overtake the frames in the channel. */
 static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
                          trp_message_t *first, bool is_priority)
 {
@@ -198,7 +195,7 @@ static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WOR
     TRP_ASSERT(first == NULL);
 }
 
-/* A dispatcher has ended before it came to the frame. */
+/* Runs if a dispatcher ends before it processes the frame. */
 static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
@@ -208,8 +205,8 @@ static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t si
     }
 }
 
-/* Takes over a frame for which no credit is given back: what it takes of the memory is counted instead. A
- * small one is copied, as it would keep the whole block that ZeroMQ has read it into. */
+/* Takes ownership of a control-lane frame and charges its memory. A small frame is copied, because it would pin
+ * ZeroMQ's whole read buffer. */
 static void received_hold(trp_received_t *received, zmq_msg_t *message)
 {
     size_t size = zmq_msg_size(message);
@@ -224,7 +221,7 @@ static void received_hold(trp_received_t *received, zmq_msg_t *message)
     trp_credit_hold(received->peer, received_cost(received));
 }
 
-/* Takes over a frame whose bytes are given back as credit. */
+/* Takes ownership of a frame whose release returns credit. */
 static void received_lend(trp_received_t *received, zmq_msg_t *message)
 {
     (void)zmq_msg_init(&received->message);
@@ -282,7 +279,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
 
 /* ---- bulk bodies ----------------------------------------------------------------------------- */
 
-/* A dispatcher has taken it, or never will. Any thread. */
+/* Releases one dispatcher's share of a body. Any thread. */
 static void deliver_bulk_fini(trp_deliver_bulk_t *bulk)
 {
     trp_body_unref(bulk->body);

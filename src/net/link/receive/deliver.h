@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From received frames to mailboxes. The link thread gives a frame to every dispatcher that has
- * something in it; each walks over it and delivers what is its own.
+/* Passes received frames to dispatchers. Each dispatcher with messages in a frame walks it and delivers its own.
  *
- * Thread rule: functions say so. */
+ * Thread rule: see the section headings. */
 
 #ifndef TROUPE_LINK_RECEIVE_DELIVER_H
 #define TROUPE_LINK_RECEIVE_DELIVER_H
@@ -14,28 +13,27 @@
 
 /* ---- the link thread ------------------------------------------------------------------------- */
 
-/* Takes over the message, which holds a frame that the walk has checked, and gives it to the dispatchers
- * in its mask. ENOMEM: nothing was given, and the message is still the caller's. */
+/* Takes ownership of a scanned frame and posts it to the dispatchers in the scan's mask. ENOMEM: nothing was posted,
+ * and the caller still owns the message. */
 troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
                                     zmq_msg_t *message, const trp_frame_scan_t *scan);
 
-/* Gives a bulk body (NULL: it will not come) to the dispatchers that wait for it. */
+/* Posts a bulk body (NULL if it was lost) to the dispatchers that wait for it. */
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
                            const uint64_t mask[TRP_LINK_MASK_WORDS]);
 
 /* Takes back a frame that all dispatchers have released. */
 void trp_deliver_returned(trp_link_t *link, trp_received_t *received);
-/* Frees the cells of received frames. */
+/* Frees the cached trp_received_t objects. */
 void trp_deliver_fini(trp_link_t *link);
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
 typedef struct trp_outbox trp_outbox_t;
 
-/* Delivers what is for this dispatcher. Receivers may run meanwhile. */
+/* Delivers this dispatcher's envelopes. Receiving actors may run during the call. */
 void trp_frame_deliver(trp_outbox_t *outbox, trp_received_t *received);
-/* For the last dispatcher that is done with the frame: counts the publishes that none has taken, because their
- * subscribers left after the scan. */
+/* Counts the publishes whose subscribers all left after the scan. Called by the last dispatcher to finish the frame. */
 void trp_frame_drop_unseen(trp_outbox_t *outbox, const trp_received_t *received);
 
 /* Delivers the frames that are next for a dispatcher that the caller has borrowed. */
@@ -45,7 +43,7 @@ void trp_deliver_on_borrowed(const trp_link_t *link, trp_dispatcher_t *d);
 typedef struct trp_deliver_bulk {
     trp_peer_t *peer; /* Reference. */
     uint64_t bulk_id;
-    trp_body_t *body; /* Reference; NULL: it will not come. */
+    trp_body_t *body; /* Reference; NULL if the body was lost. */
     uint64_t share;   /* Each dispatcher's equal share of trp_credit_bulk_waits. */
 } trp_deliver_bulk_t;
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Delivering and holding back of single envelopes. */
+/* Delivers or holds single envelopes. */
 
 #include "net/link/receive/envelope_in.h"
 
@@ -55,8 +55,8 @@ static troupe_drop_t incoming_copy(trp_dispatcher_t *d, uint16_t type, trp_view_
     return TROUPE_DROP_LEN;
 }
 
-/* Checks the body against its type, and makes the shared body that is needed, if any: ret_body gets a
- * reference, or NULL when the bytes go as they are. */
+/* Checks the body against its type. `ret_body` receives a reference to a shared body, or NULL if the bytes can go
+ * inline. */
 static troupe_drop_t incoming_body(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
                                    trp_body_t **ret_body)
 {
@@ -168,7 +168,7 @@ static bool incoming_split(trp_envelope_in_t *incoming, trp_view_t *ret_trailer)
     return true;
 }
 
-/* True: somebody here has taken it, or it is accounted for otherwise. */
+/* Returns true if a subscriber here took the publish, or it was otherwise counted. */
 static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
 {
     trp_envelope_in_t incoming = *whole;
@@ -194,7 +194,8 @@ static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
 
 static void incoming_system(trp_dispatcher_t *d, const trp_envelope_in_t *incoming)
 {
-    bool is_foreign = (incoming->envelope->flags & TRP_ENVELOPE_FOREIGN) != 0; /* None may be. */
+    /* Invalid for a system message. */
+    bool is_foreign = (incoming->envelope->flags & TRP_ENVELOPE_FOREIGN) != 0;
     trp_incoming_t in = {
         .target = incoming->envelope->target,
         .sender = trp_envelope_in_sender(incoming),
@@ -206,13 +207,12 @@ static void incoming_system(trp_dispatcher_t *d, const trp_envelope_in_t *incomi
     trp_deliver_system(d, &in, trp_system_kind_of(is_foreign ? 0 : incoming->envelope->type));
 }
 
-/* False: a publish that nobody here has taken. */
+/* Returns false for a publish that no subscriber here took. */
 static bool incoming_take(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
 {
     trp_dispatcher_t *d = outbox->d;
     bool is_taken = true;
-    trp_deliver_set_source(d,
-                           incoming->uid); /* Whatever node the envelope names as its sender's. */
+    trp_deliver_set_source(d, incoming->uid); /* The link's peer, even if the sender is foreign. */
     switch (incoming->envelope->kind) {
     case TRP_ENVELOPE_USER:
         incoming_user(outbox, incoming);
@@ -232,7 +232,7 @@ static bool incoming_take(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
 
 /* ---- holding back ---------------------------------------------------------------------------- */
 
-/* Counts a message that could not be put aside. */
+/* Counts a message that could not be held. */
 static void incoming_drop(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
                           troupe_drop_t reason)
 {
@@ -244,7 +244,7 @@ static void incoming_drop(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
     }
 }
 
-/* A stand-in: a hold begins, which ends when the body is here. */
+/* Begins a hold that lasts until the stand-in's body arrives. */
 static void incoming_standin(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
 {
     trp_standin_t standin = trp_wire_get_standin(incoming->body.data);
@@ -254,7 +254,7 @@ static void incoming_standin(trp_outbox_t *outbox, const trp_envelope_in_t *inco
     }
 }
 
-/* Delivers what a stand-in stands for; without a body it is lost. */
+/* Delivers a stand-in's message, or counts it as lost if `body` is NULL. */
 static void incoming_whole(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
                            trp_body_t *body)
 {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An incoming envelope: an envelope that has reached its dispatcher, with what is known of it. It is delivered, or
- * put aside behind a hold of the same pair of actors.
+/* An envelope that has reached its dispatcher. It is delivered, or held behind a bulk body between the same two
+ * actors.
  *
  * Thread rule: the owner dispatcher. */
 
@@ -26,10 +26,10 @@ typedef struct trp_envelope_in {
     trp_peer_t *peer; /* NULL if the envelope was held before. */
     const trp_envelope_t *envelope;
     trp_view_t body;
-    trp_body_t *shared;    /* Borrowed: holds the bytes; NULL: they lie in `body`. */
+    trp_body_t *shared;    /* Owns the bytes of `body`, or NULL. Borrowed. */
     trp_received_t *frame; /* The frame of a shared publish; NULL: only for this dispatcher. */
-    uint32_t number;       /* In that frame. */
-    bool is_lost;          /* A bulk body that will not come. */
+    uint32_t number;       /* The publish's index in `frame`. */
+    bool is_lost;          /* The bulk body was lost. */
     bool is_first;
     bool is_alone; /* See trp_link_topic_in_t. */
 } trp_envelope_in_t;
@@ -41,7 +41,7 @@ trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming);
 /* Delivers or holds the envelope. False: no subscriber here took the publish. Held envelopes are counted later. */
 bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *incoming);
 
-/* The body that a hold has waited for is here, or will not come (NULL). Frees the hold. */
+/* Delivers the bulk body (NULL if it was lost) and the envelopes held behind it. Frees the hold. */
 void trp_envelope_in_end_hold(trp_outbox_t *outbox, trp_reorder_entry_t *hold, trp_body_t *body);
 
 #endif

@@ -12,7 +12,7 @@
 #include "net/link/receive/envelope_in.h"
 #include "net/link/wire/run.h"
 
-/* Messages delivered between two turns of their receivers, and how long these may take in one frame. */
+/* Receivers run after each group of messages, for at most one time slice per frame. */
 #define DELIVER_GROUP 128u
 #define DELIVER_SLICE_NS (UINT64_C(100) * TRP_NS_PER_US)
 
@@ -23,12 +23,12 @@ typedef struct deliver_state {
     trp_received_t *received;
     uint64_t uid;
     trp_publish_count_t tally;
-    uint32_t queued; /* Since the receivers' last turn, in messages of up to 256 bytes. */
-    bool is_over;    /* The slice: the rest of the frame waits in mailboxes. */
+    uint32_t queued; /* Since the receivers last ran, in units of 256 bytes. */
+    bool is_over;    /* The slice is used up: the rest of the frame is only queued. */
     uint64_t end_ns;
 } deliver_state_t;
 
-/* The receivers run now and then, so that their messages are reused while they are in the cache. */
+/* Runs the receivers periodically, so that message cells are reused while they are cached. */
 static TRP_ALWAYS_INLINE void deliver_pace(deliver_state_t *delivery, uint32_t len, uint32_t size)
 {
     delivery->queued += len * (1 + size / 256);
@@ -39,9 +39,9 @@ static TRP_ALWAYS_INLINE void deliver_pace(deliver_state_t *delivery, uint32_t l
     }
 }
 
-/* ---- what needs a closer look ---------------------------------------------------------------- */
+/* ---- the general path ---------------------------------------------------------------- */
 
-/* A publish that is for this dispatcher alone: whether it is taken shows here and now. */
+/* Only this dispatcher sees a placed publish, so a missing subscriber is counted at once. */
 static void deliver_placed_slowly(trp_outbox_t *outbox, trp_envelope_in_t *incoming,
                                   trp_envelope_t *envelope)
 {
@@ -80,7 +80,7 @@ static void deliver_envelope(deliver_state_t *delivery, trp_envelope_t *envelope
     }
 }
 
-/* An envelope that does not go straight into one mailbox. The link thread has given answers to callers itself. */
+/* Handles an envelope outside the fast path. Skips answers for callers, which the link thread has delivered. */
 static TRP_NOINLINE void deliver_other(deliver_state_t *delivery, const uint8_t *at)
 {
     trp_view_t bytes = trp_view_make(at, trp_wire_envelope_size(at[5], trp_load_le32(at)));
@@ -92,9 +92,9 @@ static TRP_NOINLINE void deliver_other(deliver_state_t *delivery, const uint8_t 
     }
 }
 
-/* ---- what goes straight into one mailbox ----------------------------------------------------- */
+/* ---- the fast path into one mailbox ----------------------------------------------------- */
 
-/* Whether the bodies of a tell or a placed publish go into messages as they are. */
+/* Whether the body of a tell or placed publish can be copied inline, unchanged. */
 static TRP_ALWAYS_INLINE bool deliver_is_plain(const deliver_state_t *delivery, const uint8_t *at,
                                                size_t size)
 {
@@ -103,7 +103,7 @@ static TRP_ALWAYS_INLINE bool deliver_is_plain(const deliver_state_t *delivery, 
            trp_types_fits(delivery->d->types, (troupe_type_t){trp_load_le16(at + 6)}, size);
 }
 
-/* As trp_deliver_user makes it, without its choices. NULL without memory. */
+/* Builds the message like trp_deliver_user, without its special cases. NULL without memory. */
 static TRP_ALWAYS_INLINE trp_message_t *deliver_message(const deliver_state_t *delivery,
                                                         const uint8_t *at, uint64_t target,
                                                         trp_view_t body)
@@ -121,7 +121,7 @@ static TRP_ALWAYS_INLINE trp_message_t *deliver_message(const deliver_state_t *d
     return message;
 }
 
-/* False, here and below: nothing was done. */
+/* This function and deliver_publish return false if the caller must take the general path. */
 static TRP_ALWAYS_INLINE bool deliver_tell(const deliver_state_t *delivery, const uint8_t *at,
                                            trp_view_t body)
 {
@@ -189,7 +189,7 @@ static TRP_NOINLINE void deliver_once(deliver_state_t *delivery, const uint8_t *
 
 /* ---- runs ------------------------------------------------------------------------------------ */
 
-/* The next messages of a run of tells or of placed publishes. Returns their number. */
+/* Delivers the next messages of a run, and returns their number. */
 static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
                              const trp_message_run_t *run)
 {
@@ -229,7 +229,7 @@ static TRP_NOINLINE void deliver_run(deliver_state_t *delivery, const uint8_t *a
     if (is_addressed && trp_id_dispatcher(each.target) != delivery->d->index) {
         return;
     }
-    if (run.len >= DELIVER_GROUP) { /* Its receiver is then idle, and can take it at once. */
+    if (run.len >= DELIVER_GROUP) { /* Drain the receiver, so that it can bypass its mailbox. */
         deliver_pace(delivery, DELIVER_GROUP, 0);
     }
     while (run.len > 0) {
@@ -253,7 +253,7 @@ static TRP_NOINLINE void deliver_run(deliver_state_t *delivery, const uint8_t *a
 static TRP_ALWAYS_INLINE void deliver_one(deliver_state_t *delivery, const uint8_t *at)
 {
     const trp_view_t body = trp_view_make(at + TRP_WIRE_ENVELOPE_SIZE, trp_load_le32(at));
-    const uint32_t kind = trp_load_le16(at + 4); /* With its flags. */
+    const uint32_t kind = trp_load_le16(at + 4); /* Includes the flags. */
     if (TRP_LIKELY(kind == TRP_ENVELOPE_USER || kind == TRP_ENVELOPE_PLACED)) {
         if (trp_id_dispatcher(trp_load_le64(at + 8)) != delivery->d->index) {
             return;

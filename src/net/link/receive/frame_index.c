@@ -22,7 +22,7 @@ static bool index_reserve(trp_frame_index_t *index, size_t len)
     return index->nexts != NULL;
 }
 
-/* The dispatcher that an envelope is for, or their number if any may have to see it. */
+/* Returns the envelope's dispatcher, or `dispatchers` for the common chain. */
 static inline uint32_t index_chain_of(const uint8_t *at, uint32_t dispatchers)
 {
     const uint32_t kind = at[4] & ~(uint32_t)TRP_ENVELOPE_RUN;

@@ -12,11 +12,10 @@
 
 #define TRP_FRAME_INDEX_END UINT32_MAX
 
-/* Zeroed at first. Its memory serves frame after frame. All entries are offsets in the frame. */
+/* Starts zeroed, and is reused for later frames. All entries are offsets in the frame. */
 typedef struct trp_frame_index {
-    uint32_t
-        *firsts; /* By dispatcher, and then of the envelopes for all. NULL: there is no index. */
-    uint32_t *nexts; /* By an envelope's offset, divided by the size of the shortest. */
+    uint32_t *firsts; /* A chain per dispatcher, then the common chain. NULL: no index. */
+    uint32_t *nexts;  /* Indexed by offset / TRP_WIRE_ENVELOPE_SIZE. */
     uint32_t capacity;
 } trp_frame_index_t;
 
@@ -24,7 +23,7 @@ typedef struct trp_frame_index {
 void trp_frame_index_build(trp_frame_index_t *index, trp_view_t frame, uint32_t dispatchers);
 void trp_frame_index_fini(trp_frame_index_t *index);
 
-/* One dispatcher's way through the frame. */
+/* One dispatcher's cursor. */
 typedef struct trp_frame_walk {
     uint32_t own;
     uint32_t common;

@@ -17,8 +17,8 @@
 #define TRP_FRAME_SCAN_SENDER_OFFSET 16u /* In an envelope. */
 #define TRP_FRAME_SCAN_TIME_OFFSET 8u    /* Offset of a timed type's time in the body. */
 
-/* Writes over an envelope that can't be delivered; the first dispatcher counts it for that reason. The
- * flags stay, as its size depends on them. */
+/* Marks an envelope as undeliverable; the first dispatcher counts the drop. Keeps the flags, which determine its
+ * size. */
 static void frame_scan_void(uint8_t *at, troupe_drop_t reason)
 {
     at[4] = TRP_ENVELOPE_VOID;
@@ -61,7 +61,7 @@ static inline void frame_scan_type(trp_frame_scan_t *scan, uint8_t *at)
     }
 }
 
-/* A message for no dispatcher: an answer for a caller, or nobody's. Who watches nobody is answered. */
+/* Handles an answer for a caller, or an invalid target. Dispatcher 0 answers a watch of an invalid target. */
 static TRP_NOINLINE void frame_scan_no_dispatcher(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
 {
     if (trp_frame_scan_is_answer(at[4], at[5], trp_load_le16(at + 6), trp_load_le64(at + 8))) {
@@ -77,7 +77,7 @@ static TRP_NOINLINE void frame_scan_no_dispatcher(trp_frame_scan_t *scan, uint8_
     frame_scan_set(scan->mask, 0);
 }
 
-/* A message to an actor: its type becomes ours, its dispatcher is noted. */
+/* Translates the type of a message to an actor, and adds its dispatcher to the mask. */
 static inline void frame_scan_message(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
 {
     uint64_t target = trp_load_le64(at + 8);
@@ -93,7 +93,7 @@ static inline void frame_scan_message(trp_frame_scan_t *scan, uint8_t *at, bool 
     }
 }
 
-/* The dispatchers that a publish is for; the first, when there is none. Returns their number. */
+/* Finds the dispatchers with subscribers, or else dispatcher 0. Returns their number. */
 static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *scan, uint64_t target, uint8_t flags,
                                       uint64_t found[TRP_LINK_MASK_WORDS])
 {
@@ -133,7 +133,7 @@ static inline bool frame_scan_placed(trp_frame_scan_t *scan, uint8_t *at)
     return true;
 }
 
-/* A publish: its names become ours. */
+/* Translates the names and the type of a publish. */
 static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
 {
     uint64_t target = trp_load_le64(at + 8);
@@ -166,7 +166,7 @@ static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
     frame_scan_type(scan, at);
 }
 
-/* The publish of a name that is used once. The name is defined only if no single pattern takes it. */
+/* Scans a publish with a single-use name. The name is defined only if the publish cannot be placed on one pattern. */
 static troupe_err_t frame_scan_once(trp_frame_scan_t *scan, uint8_t *at)
 {
     const trp_link_topic_hooks_t *hooks = scan->numbers->hooks;
@@ -211,7 +211,7 @@ static troupe_err_t frame_scan_name(trp_frame_scan_t *scan, const uint8_t *at, t
     return trp_ids_in_define_name(scan->numbers, number, body);
 }
 
-/* An envelope of a newer node's. All kinds that come after NAME are numbered. */
+/* Drops an envelope of an unknown kind. All kinds after NAME are numbered. */
 static void frame_scan_newer(trp_frame_scan_t *scan, uint8_t *at)
 {
     scan->numbered++;
@@ -220,7 +220,7 @@ static void frame_scan_newer(trp_frame_scan_t *scan, uint8_t *at)
     frame_scan_set(scan->mask, 0);
 }
 
-/* The time that a request has left becomes a deadline of this node's clock, before it waits for a dispatcher. */
+/* Converts a request's remaining time to a local deadline before the request is queued. */
 static void frame_scan_deadline(const trp_frame_scan_t *scan, uint8_t *at)
 {
     uint8_t *field = at + TRP_WIRE_ENVELOPE_SIZE +
@@ -235,7 +235,7 @@ static void frame_scan_deadline(const trp_frame_scan_t *scan, uint8_t *at)
     trp_store_le64(field, is_valid ? trp_deadline_make(end_ns, timeout_ms) : 0);
 }
 
-/* A run is scanned as one of its messages, which then counts for all. No caller waits for a run. */
+/* Scans a run as one message, and multiplies the counts. A run cannot contain replies. */
 static troupe_err_t frame_scan_run(trp_frame_scan_t *scan, uint8_t *at)
 {
     if (!trp_wire_run_is_sound(at)) {
@@ -352,8 +352,6 @@ void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *env
 
 /* ---- counting publishes ---------------------------------------------------------------------- */
 
-/* Bits of publishes. */
-
 void trp_seen_init(trp_seen_t *seen, uint32_t publishes)
 {
     seen->len = publishes < TRP_SEEN_LEN_MAX ? publishes : TRP_SEEN_LEN_MAX;
@@ -385,7 +383,7 @@ bool trp_seen_has_all(const trp_seen_t *seen)
 static void publish_count_tell(trp_publish_count_t *tally, uint32_t word)
 {
     if (tally->bits != 0) {
-        /* Relaxed: read by whoever is last with the frame, after the acquire in received_done. */
+        /* Relaxed: the last dispatcher reads it after the acquire in received_done. */
         atomic_fetch_or_explicit(&tally->seen->words[word], tally->bits, memory_order_relaxed);
         tally->bits = 0;
     }

@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The walk over a received frame: checks every envelope's bounds and kind, takes in definitions, writes
- * this node's numbers over the peer's, and finds which dispatchers must see the frame. After it the
- * dispatchers may trust the frame's structure.
+/* Scans a received frame: validates each envelope, records definitions, replaces the peer's numbers with local ids,
+ * and finds the dispatchers that need the frame. Dispatchers may then trust its structure.
  *
- * Thread rule: the link thread (in tests, any one). */
+ * Thread rule: the link thread. */
 
 #ifndef TROUPE_LINK_RECEIVE_FRAME_SCAN_H
 #define TROUPE_LINK_RECEIVE_FRAME_SCAN_H
@@ -26,8 +25,8 @@
 
 typedef struct trp_frame_scan {
     trp_ids_in_t *numbers;
-    uint32_t dispatchers; /* Of this node. */
-    uint16_t timed_type;  /* That of `deadline_hook`; 0: there is none. */
+    uint32_t dispatchers; /* The number of local dispatchers. */
+    uint16_t timed_type;  /* The type of `deadline_hook`, or 0. */
     const trp_deadline_hook_t *deadline_hook;
     uint64_t peer; /* Its uid. */
     uint64_t now_ns;
@@ -39,12 +38,12 @@ typedef struct trp_frame_scan {
     uint32_t callers; /* Answers for blocking callers, which have no dispatcher. */
     bool has_publishes;
     bool has_standins;
-    /* The definition of a name that is used once, until its publish has come. */
+    /* The definition of a single-use name, until its publish is scanned. */
     const uint8_t *once;
     /* Topics that were placed, by the low bits of their numbers. */
     struct {
-        uint64_t from; /* The target as the peer has it, */
-        uint64_t to;   /* and as it is here. 0: there is none. */
+        uint64_t from; /* The target on the wire. */
+        uint64_t to;   /* The local target; 0: empty entry. */
     } placed[TRP_FRAME_SCAN_PLACED_LEN];
 } trp_frame_scan_t;
 
@@ -55,8 +54,8 @@ static inline uint32_t trp_frame_scan_index(uint64_t target, uint32_t dispatcher
     return index < dispatchers && trp_id_slot(target) != TRP_SLOT_DISPATCHER ? index : 0;
 }
 
-/* A publish to plain subscribers of one dispatcher only is *placed* there: that stands in the highest byte
- * of its target, as in an actor's id, so that the other dispatchers pass over both alike. */
+/* A publish whose plain subscribers are all on one dispatcher is *placed*: the top byte of its target names the
+ * dispatcher, as in an actor id, so other dispatchers skip both in the same way. */
 static inline uint64_t trp_frame_scan_place(uint32_t topic, uint32_t dispatcher)
 {
     return topic | (uint64_t)dispatcher << 56;
@@ -67,8 +66,8 @@ static inline uint32_t trp_frame_scan_placed_topic(uint64_t target)
     return (uint32_t)target;
 }
 
-/* A placed publish whose name is used once has a pattern in place of its topic. The bytes between the two say how far
- * before it the name's definition begins. Of other publishes they are 0. */
+/* A placed publish with a single-use name has a pattern instead of a topic. Bits 32 to 55 of its target hold the
+ * distance back to the name's definition. They are 0 in other publishes. */
 static inline uint32_t trp_frame_scan_once_distance(uint64_t target)
 {
     return (uint32_t)(target >> 32) & 0xffffffu;
@@ -81,8 +80,8 @@ static inline trp_view_t trp_frame_scan_name(const uint8_t *at)
                          trp_load_le32(at) - TRP_WIRE_NAME_DEFINITION_SIZE);
 }
 
-/* Whether a message is an answer for a caller (actor/api/hooks.h): a reply, or the news that there is
- * none. The link thread gives it to the waiting thread, and no dispatcher takes it. */
+/* Whether the message is a reply or an ask failure for a blocking caller (actor/api/hooks.h). The link thread
+ * delivers these directly. */
 static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
                                             uint64_t target)
 {
@@ -94,17 +93,16 @@ static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_
                                            trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
 }
 
-/* Walks over the envelopes in `data`, which is the frame after its header, and patches them. One of a kind that
- * isn't known is dropped alone. EPROTOCOL when they are malformed: then nothing of the frame may be used. ENOMEM
- * for definitions. */
+/* Scans and patches the envelopes that follow the frame header. Envelopes of unknown kinds are dropped individually.
+ * EPROTOCOL: the whole frame is unusable. ENOMEM: a definition could not be stored. */
 troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t size);
 
-/* The dispatchers that wait for the body of a stand-in: its target's. A publish is looked at by all that
- * see the frame, whoever has subscribers, and each of them holds its sender's mail back. */
+/* Finds the dispatchers that wait for a stand-in's body. For a tell, that is the target's. For a publish, it is all
+ * that see the frame, because each holds back the sender's later messages. */
 void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                          uint64_t ret_mask[TRP_LINK_MASK_WORDS]);
 
-/* The first dispatcher of a mask: it counts what belongs to no one else. */
+/* The first dispatcher in a mask. It counts the envelopes that have no receiver. */
 static inline uint32_t trp_frame_scan_first(const uint64_t mask[TRP_LINK_MASK_WORDS])
 {
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
@@ -117,17 +115,16 @@ static inline uint32_t trp_frame_scan_first(const uint64_t mask[TRP_LINK_MASK_WO
 
 /* ---- counting publishes ---------------------------------------------------------------------- */
 
-/* Which of a received frame's publishes have been accounted for. A publish goes to those dispatchers that
- * had subscribers when it came; each of them may find that its own have left since, and none can know of
- * the others. So each notes what it has accounted for, and the last to finish counts the rest.
+/* Tracks which publishes of a frame were accounted for. A dispatcher's subscribers may leave after the scan, and it
+ * cannot see those of other dispatchers. So each marks its publishes, and the last to finish counts the rest.
  *
- * Thread rule: a tally belongs to one dispatcher; what has been seen is shared. */
+ * Thread rule: a trp_publish_count_t belongs to one dispatcher; trp_seen_t is shared. */
 
-#define TRP_SEEN_LEN_MAX 8192u /* Publishes of a frame that are told apart. */
+#define TRP_SEEN_LEN_MAX 8192u /* Publishes tracked per frame. */
 
 /* A bit for each publish that some dispatcher has accounted for. */
 typedef struct trp_seen {
-    uint32_t len; /* Publishes, of those that are told apart. */
+    uint32_t len; /* Tracked publishes. */
     _Atomic uint64_t words[TRP_SEEN_LEN_MAX / 64u];
 } trp_seen_t;
 
@@ -138,10 +135,10 @@ void trp_seen_init(trp_seen_t *seen, uint32_t publishes);
 bool trp_seen_has(const trp_seen_t *seen, uint32_t at);
 bool trp_seen_has_all(const trp_seen_t *seen);
 
-/* One dispatcher's way through a frame: its bits are given to the frame a word at a time. */
+/* Collects one dispatcher's bits, and merges them into `seen` a word at a time. */
 typedef struct trp_publish_count {
     trp_seen_t *seen;
-    uint32_t len; /* Publishes come by so far: the same number on all dispatchers. */
+    uint32_t len; /* Publishes so far. All dispatchers number them alike. */
     uint64_t bits;
 } trp_publish_count_t;
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Receiving. */
+/* Reads the ROUTER and handles each kind of frame. */
 
 #include "net/link/receive/receive.h"
 
@@ -20,7 +20,7 @@
 
 #define RECEIVE_COST_MIN 4096u
 
-/* A whole ZeroMQ message: routing id, frame and, of a chunk, its bytes. */
+/* A ZeroMQ message: the routing id, the frame and, for a chunk, its bytes. */
 typedef struct receive_parts {
     zmq_msg_t routing_id;
     zmq_msg_t frame;
@@ -33,9 +33,9 @@ static trp_view_t receive_view(zmq_msg_t *part)
     return trp_view_make(zmq_msg_data(part), zmq_msg_size(part));
 }
 
-/* ---- answers for callers: without a dispatcher between ---------------------------------------- */
+/* ---- answers for blocking callers ---------------------------------------- */
 
-/* An ask that has failed there: its message is the error's number. */
+/* The body of ASK_FAILED is the error code. */
 static troupe_err_t callers_failure(trp_view_t body)
 {
     uint64_t error = TROUPE_OK;
@@ -69,7 +69,7 @@ static void callers_give(trp_link_t *link, const trp_peer_t *peer, const trp_env
     }
 }
 
-/* Gives all that the frame has; `envelopes` is what comes after its header. */
+/* Delivers all answers for callers. `envelopes` is the frame without its header. */
 static void callers_take(trp_link_t *link, const trp_peer_t *peer, trp_view_t envelopes)
 {
     trp_envelope_t envelope;
@@ -89,14 +89,14 @@ static troupe_err_t receive_standin(trp_link_t *link, trp_peer_t *peer,
                                     const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                                     const trp_standin_t *standin)
 {
-    uint64_t mask[TRP_LINK_MASK_WORDS] = {0}; /* Nobody waits for what is void. */
+    uint64_t mask[TRP_LINK_MASK_WORDS] = {0}; /* No dispatcher waits for a void envelope's body. */
     if (envelope->kind != TRP_ENVELOPE_VOID) {
         trp_frame_scan_mask(scan, envelope, mask);
     }
     return trp_bulk_lane_on_standin(link, peer, standin, envelope->type, mask);
 }
 
-/* Goes over the stand-ins of a frame: before it is taken, when that may still fail, and after it. */
+/* Called twice: to validate the stand-ins before the frame is accepted, and to register them afterwards. */
 static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
                                      const trp_frame_scan_t *scan, trp_view_t frame, bool is_taken)
 {
@@ -120,7 +120,7 @@ static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
     return err;
 }
 
-/* A frame that has only answers for callers is for none. */
+/* False if the frame contains only answers for callers. */
 static bool receive_is_for_dispatchers(const trp_frame_scan_t *scan)
 {
     uint64_t any = 0;
@@ -161,8 +161,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
     if (err != TROUPE_OK || scan.numbered != header->count || scan.numbered == 0) {
         return err != TROUPE_OK ? err : TROUPE_EPROTOCOL;
     }
-    /* Once it is given away a dispatcher may be done with the frame at any time: this thread keeps a share in its bytes
-     * for what is its own. */
+    /* Dispatchers may release the frame as soon as it is posted, so keep a reference for receive_own. */
     zmq_msg_t kept;
     (void)zmq_msg_init(&kept);
     if (scan.has_standins || scan.callers > 0) {
@@ -177,7 +176,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
         *next += header->count;
         trp_counter_add(&peer->messages_in, header->count);
         trp_counter_add(&peer->unknown_types, scan.unknown_types);
-        /* Only now that it counts as taken: an ack may go at once, and one that releases more breaks the protocol. */
+        /* Release only after `next` has advanced: this may send an ack, which must not release unacknowledged bytes. */
         if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
             trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
         }
@@ -188,7 +187,7 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
     return err;
 }
 
-/* Whether the peer may have so much more at this node's dispatchers. */
+/* Checks the frame against the peer's window or the control lane's memory limit. */
 static troupe_err_t receive_admit(trp_link_t *link, const trp_inbound_t *in, uint32_t size)
 {
     if (in->lane == TRP_LANE_ORDINARY) {
@@ -266,7 +265,7 @@ static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view
     }
 }
 
-/* A frame of a session that stands. */
+/* Handles a frame of the current session. */
 static troupe_err_t receive_frame(trp_link_t *link, trp_inbound_t *in, receive_parts_t *parts,
                                   const trp_frame_header_t *header)
 {
@@ -285,19 +284,19 @@ static troupe_err_t receive_frame(trp_link_t *link, trp_inbound_t *in, receive_p
     return receive_control(link, in->peer, receive_view(&parts->frame), header);
 }
 
-/* A frame on a connection that is not the session's. It may have crossed the beginning of a better one; or somebody
- * speaks for the peer who has not proved to be it. */
+/* Handles a frame from outside the current session. It may belong to a session that was just replaced, or come from
+ * an unverified sender that claims the peer's uid. */
 static void receive_stray(trp_link_t *link, trp_inbound_t *in, const trp_frame_header_t *header)
 {
     trp_counter_add(&in->peer->strays, 1);
     if (header->kind == TRP_FRAME_BYE && in->is_proved && in->peer->session.is_up) {
-        receive_bye(link, in->peer); /* It stops, whichever session it takes for the present one. */
+        receive_bye(link, in->peer); /* A BYE is valid on any proved connection. */
         return;
     }
     if (header->kind != TRP_FRAME_PING) {
         return;
     }
-    if (in->has_strayed) { /* The first ping may only have crossed. */
+    if (in->has_strayed) { /* The first ping may have been in flight already. */
         trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size),
                               TROUPE_EUNREACHABLE);
     }
@@ -322,7 +321,7 @@ static void receive_bound(trp_link_t *link, trp_inbound_t *in, receive_parts_t *
     trp_peer_unref(&peer);
 }
 
-/* A frame of a kind that isn't known here, or no frame at all. */
+/* Counts an unknown or malformed frame. */
 static void receive_skip(trp_link_t *link, trp_view_t routing_id)
 {
     const trp_inbound_t *in = trp_inbound_find(link, routing_id);
@@ -364,20 +363,20 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
     if (in != NULL) {
         receive_bound(link, in, parts, &header);
     } else if (header.kind == TRP_FRAME_PING) {
-        /* Somebody believes in a session that isn't. */
+        /* The sender assumes a session that does not exist here. */
         trp_handshake_dismiss(link, sender.routing_id, TROUPE_EUNREACHABLE);
     }
 }
 
 /* ---- the loop -------------------------------------------------------------------------------- */
 
-/* Takes the parts of one message; those beyond what we know are dropped. */
+/* Receives the parts of one message, and discards extra parts. */
 static bool receive_parts(trp_link_t *link, receive_parts_t *parts)
 {
     if (!trp_zmq_receive(&parts->routing_id, link->router)) {
         return false;
     }
-    /* The parts of a message are there all at once. */
+    /* All parts of a message arrive together. */
     bool has_more = zmq_msg_more(&parts->routing_id) != 0 &&
                     trp_zmq_receive(&parts->frame, link->router) &&
                     zmq_msg_more(&parts->frame) != 0;
@@ -392,7 +391,7 @@ static bool receive_parts(trp_link_t *link, receive_parts_t *parts)
     return true;
 }
 
-/* Bytes that a message is in a round's budget: a small one costs its share of the handling. */
+/* A message's charge to the round's budget: its size plus a fixed overhead. */
 static size_t receive_cost(receive_parts_t *parts)
 {
     return RECEIVE_COST_MIN + zmq_msg_size(&parts->frame) + zmq_msg_size(&parts->bytes);

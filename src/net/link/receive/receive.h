@@ -13,12 +13,12 @@
 /* Reads about `budget` bytes and returns the count. A smaller count means that the socket is empty. */
 size_t trp_receive_run(trp_link_t *link, size_t budget);
 
-/* Gives a message of a service to its handler. EFULL, ENOMEM: it can't be kept for the handler's
- * dispatcher, and the session must end, as services repair only what was lost with one. */
+/* Passes a service message to its handler. After EFULL or ENOMEM the session must end, because services repair
+ * losses only when a new session begins. */
 troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service,
                                   trp_view_t data);
 
-/* Sends, or drops when there is no session, what another thread has given. */
+/* Sends and frees a queued service message. Drops it if there is no session. */
 void trp_control_send(trp_link_t *link, trp_service_out_t *out);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Mail held back behind bulk bodies. */
+/* Messages held behind bulk bodies. */
 
 #include "net/link/receive/reorder.h"
 
@@ -126,8 +126,7 @@ static void held_discharge(trp_peer_t *peer, uint64_t size)
     atomic_fetch_sub_explicit(&peer->link->held_size, size, memory_order_relaxed);
 }
 
-/* Counts what is to be held back; false: the peer may not have so much more. Several dispatchers that come
- * to the bound at once may all be refused. */
+/* Charges held bytes to the peer. Returns false above its share. Dispatchers that race at the limit may all fail. */
 static bool held_charge(trp_peer_t *peer, uint64_t size)
 {
     trp_link_t *link = peer->link;

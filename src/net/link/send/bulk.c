@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The queue of bulk bodies to send, and the set of those being put together. */
+/* The send queue and the reassembly of bulk bodies. */
 
 #include "net/link/send/bulk.h"
 
@@ -31,7 +31,7 @@ void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out)
     queue->len++;
 }
 
-/* The body whose turn it is: one of the first few that still has bytes to send. */
+/* Picks the next body with unsent bytes, round robin among the first TRP_BULK_TURNS_MAX. */
 static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
 {
     trp_bulk_out_t *found = NULL;
@@ -44,7 +44,7 @@ static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
             return out;
         }
         if (has_bytes && found == NULL) {
-            found = out; /* The first of all, for when nobody comes after the last turn. */
+            found = out; /* Used if the search wraps around. */
         }
         is_after = is_after || out == queue->turn;
     }
@@ -73,7 +73,7 @@ bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_ou
     *ret_bulk = out;
     *ret_size = size;
     out->offset += size;
-    /* Bodies of one chunk end and make room for others, which must not prolong the round for ever. */
+    /* Bound the round, or a stream of single-chunk bodies could starve the oldest body. */
     queue->round_len = queue->turn == NULL || out == queue->first ? 1 : queue->round_len + 1;
     queue->turn = queue->round_len < TRP_BULK_TURNS_MAX ? out : NULL;
     return true;
@@ -134,7 +134,7 @@ void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed)
     set->look = 1;
 }
 
-/* Gives back the memory that the body has reserved; its bytes go, unless they were taken. */
+/* Returns the body's reservation to the budget, and drops its reference. */
 static void bulk_release(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk)
 {
     if (bulk->body == NULL) {
@@ -193,8 +193,8 @@ static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size
     return TROUPE_OK;
 }
 
-/* Forgets those that are done and that the sender is done with too, from the oldest on: one that must stay
- * is looked at again with each chunk, not all behind it. */
+/* Removes the entries that both sides have finished, oldest first. Stops at the first other entry, to keep each
+ * chunk cheap. */
 static void bulk_set_forget(trp_bulk_set_t *set, trp_bulk_budget_t *budget, uint64_t floor)
 {
     TRP_TABLE_FOREACH (entry, &set->table) {
@@ -206,7 +206,7 @@ static void bulk_set_forget(trp_bulk_set_t *set, trp_bulk_budget_t *budget, uint
     }
 }
 
-/* Reserves the memory of a body at its first chunk, when its sender may have so much more. */
+/* Allocates a body at its first chunk, if the peer's share allows. */
 static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk,
                       trp_body_t *whole)
 {
@@ -227,7 +227,7 @@ static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_i
 static troupe_err_t bulk_add(trp_bulk_in_t *bulk, const trp_chunk_t *chunk, trp_view_t bytes)
 {
     if (chunk->offset > bulk->have) {
-        return TROUPE_EPROTOCOL; /* A lane is in order: nothing can be missing. */
+        return TROUPE_EPROTOCOL; /* Chunks arrive in order, so a gap is invalid. */
     }
     uint64_t end = chunk->offset + bytes.size;
     if (end > bulk->have) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Bulk bodies on their way. */
+/* Sends and receives chunks. */
 
 #include "net/link/send/bulk_lane.h"
 
@@ -13,7 +13,7 @@
 #include "net/link/send/transmit.h"
 #include "net/link/socket/socket.h"
 
-/* Chunks sent in one go, so that other peers and lanes have their turn. */
+/* Chunks per call, for fairness to other peers and lanes. */
 #define BULK_LANE_TURNS 16u
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -31,7 +31,7 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
     trp_peer_t *peer = out->peer;
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
         (void)trp_peer_ref(peer);
-        bulk_lane_free(peer, out); /* Its stand-in is counted. */
+        bulk_lane_free(peer, out); /* The drop is counted with the stand-in. */
         trp_peer_unref(&peer);
         return;
     }
@@ -46,7 +46,7 @@ static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *pee
            atomic_load(&peer->takes_large_chunks);
 }
 
-/* Sends what there is and credit for, up to some turns. */
+/* Sends up to BULK_LANE_TURNS chunks, as credit allows. */
 static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
@@ -71,7 +71,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
             return;
         }
         if (session->bulk_sent == session->bulk_released) {
-            session->credit_ns[TRP_PARK_BULK] = link->now; /* It owes us something from here on. */
+            session->credit_ns[TRP_PARK_BULK] = link->now; /* The stall timeout starts now. */
         }
         session->bulk_sent += size;
         if (!trp_socket_send_chunk(socket, &chunk, out->body, size)) {
@@ -123,7 +123,7 @@ static void bulk_lane_send_end(trp_peer_t *peer, const trp_bulk_in_t *bulk)
     }
 }
 
-/* Gives a body that is whole, or the news that it is not to come, to who waits for it. */
+/* Posts a complete or failed body to its dispatchers, once its stand-in has arrived. */
 static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *bulk)
 {
     if (!bulk->has_standin) {
@@ -140,8 +140,8 @@ static void bulk_lane_close_message(void *message)
     (void)zmq_msg_close(message);
 }
 
-/* A body whose bytes stay in ZeroMQ's message. NULL: they are to be copied. Short ones fit the pool,
- * and ThreadSanitizer must not see its memory (trp_zmq_isolate). */
+/* Wraps ZeroMQ's message in a body. Returns NULL if the bytes should be copied: they fit the pool, are misaligned,
+ * or must be hidden from ThreadSanitizer (trp_zmq_isolate). */
 static trp_body_t *bulk_lane_adopt(trp_link_t *link, zmq_msg_t *message)
 {
     const trp_view_t bytes = trp_view_make(zmq_msg_data(message), zmq_msg_size(message));

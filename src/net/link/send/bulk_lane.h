@@ -22,14 +22,14 @@ void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-/* EPROTOCOL: the session is to end. */
+/* After an error the session must end. */
 troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
                                     zmq_msg_t *message);
-/* A stand-in was seen in a frame that has been given to the dispatchers in the mask. */
+/* Registers a stand-in whose frame was posted to the dispatchers in the mask. */
 troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
                                       const trp_standin_t *standin, uint16_t type,
                                       const uint64_t mask[TRP_LINK_MASK_WORDS]);
-/* The peer is gone: whoever waits for a body of it is told that it will not come. */
+/* Fails the incomplete bodies of a dead peer, and notifies their dispatchers. */
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer);
 /* The same for a peer that has forgotten this node and starts over. */
 void trp_bulk_lane_renew(trp_link_t *link, trp_peer_t *peer);

@@ -15,16 +15,16 @@
 #include "net/link/send/outbox.h"
 
 typedef enum external_state {
-    EXTERNAL_CALM,    /* The link thread knows of nothing in it. */
-    EXTERNAL_GIVEN,   /* The item is on its way to the link thread. */
-    EXTERNAL_FLOODED, /* The link thread comes by itself. It alone sets and ends this. */
+    EXTERNAL_CALM,    /* No work is pending. */
+    EXTERNAL_GIVEN,   /* `item` is in the work queue. */
+    EXTERNAL_FLOODED, /* Polled. Only the link thread sets and clears this state. */
 } external_state_t;
 
 typedef struct trp_external_outbox {
     TRP_ALIGNED(TRP_CACHE_LINE) pthread_mutex_t mutex;
     trp_work_item_t item;
     external_state_t state;
-    uint64_t given; /* Messages that their threads have left to the link thread. */
+    uint64_t given; /* Messages left for the link thread to send. */
     trp_outbox_t outbox;
     _Atomic uint64_t made; /* Messages; written under the mutex. */
 } trp_external_outbox_t;
@@ -50,7 +50,7 @@ static trp_external_outbox_t *external_own(trp_external_outboxes_t *externals)
     return &externals->externals[trp_hash_u64((uint64_t)pthread_self()) % TRP_LINK_EXTERNALS];
 }
 
-/* Locked. A reference to the peer if its senders have to wait; NULL: it takes more, or nothing any more. */
+/* Returns a reference to the peer if the sender must wait for it, or NULL. Requires the outbox's mutex. */
 static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t *external,
                                   uint64_t uid)
 {
@@ -201,7 +201,7 @@ void trp_external_outboxes_destroy(trp_external_outboxes_t **externals_p)
     if (externals == NULL) {
         return;
     }
-    (void)trp_loop_take(externals->link); /* An item of an external outbox may still lie there. */
+    (void)trp_loop_take(externals->link); /* The work queue may still hold an outbox's item. */
     for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
         trp_outbox_fini(&externals->externals[i].outbox);
         (void)pthread_mutex_destroy(&externals->externals[i].mutex);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The pool of outgoing frames. A lock a frame, which is one in hundreds of messages. */
+/* The pool of outgoing frames. A mutex is cheap enough, because a frame holds hundreds of messages. */
 
 #include "net/link/send/frame.h"
 

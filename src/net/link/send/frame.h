@@ -3,11 +3,11 @@
 
 /* Outgoing frames: buffers that dispatchers write envelopes into and the link thread sends. A frame is
  * kept until the peer has acknowledged it, so that a new session can send it again; ZeroMQ holds it too
- * while it writes it. The last to let go gives it back to its pool.
+ * while it writes it. Dropping the last reference returns it to the pool.
  *
  *     dispatcher: take, write, seal --work queue--> link thread: number, send, keep --ack--> unref
  *
- * Thread rule: a frame belongs to its holder; once sealed its bytes are only read, but for the header,
+ * Thread rule: a frame belongs to its holder; once sealed its bytes are only read, except for the header,
  * which the link thread fills before it sends the frame for the first time. */
 
 #ifndef TROUPE_LINK_SEND_FRAME_H
@@ -31,7 +31,7 @@ typedef struct trp_frame trp_frame_t;
 
 typedef struct trp_frame_pool {
     pthread_mutex_t mutex;
-    trp_frame_t *cached; /* Last given back first: it is still warm. */
+    trp_frame_t *cached; /* LIFO, for cache locality. */
     uint32_t cached_len;
     uint32_t out_len; /* Taken and not yet given back. */
 } trp_frame_pool_t;
@@ -53,10 +53,10 @@ struct trp_frame {
 };
 
 void trp_frame_pool_init(trp_frame_pool_t *pool);
-/* Frees what is cached. All frames must be back. */
+/* All frames must have been returned. */
 void trp_frame_pool_fini(trp_frame_pool_t *pool);
 
-/* An empty frame with one reference and room left for the header. NULL without memory. Any thread. */
+/* An empty frame with one reference and space for the header. NULL without memory. Any thread. */
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool);
 
 static inline void trp_frame_ref(trp_frame_t *frame)
@@ -68,7 +68,7 @@ static inline void trp_frame_ref(trp_frame_t *frame)
 /* Any thread. */
 void trp_frame_unref(trp_frame_t *frame);
 
-/* Numbered envelopes in it. */
+/* The number of envelopes, excluding definitions. */
 static inline uint32_t trp_frame_len(const trp_frame_t *frame)
 {
     return frame->user_len + frame->system_len;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Life of outboxes, and the way of frames from them to the link thread. */
+/* Manages outboxes, and passes their frames to the link thread. */
 
 #include "net/link/send/outbox.h"
 
@@ -72,7 +72,7 @@ trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
-/* Another epoch: the peer doesn't know what was defined for it any more. */
+/* Forgets which definitions were sent, because the peer has lost them. */
 static void outbox_renew(trp_out_t *out, uint32_t epoch)
 {
     out->epoch = epoch;
@@ -118,7 +118,7 @@ void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out)
     }
 }
 
-/* Takes the open frame, which is complete. */
+/* Detaches the open frame. */
 static trp_frame_t *outbox_seal(trp_out_t *out)
 {
     trp_frame_t *frame = out->frame;
@@ -151,8 +151,7 @@ void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is
     }
 }
 
-/* Whether the open frame may wait for another round, which the flush asks for: a peer that has much to
- * take already would not come to it sooner. */
+/* A frame that is still growing may wait another round if the peer has a backlog, since it would only be queued. */
 static bool outbox_may_wait(trp_out_t *out)
 {
     uint32_t size = out->frame->size;
@@ -163,7 +162,7 @@ static bool outbox_may_wait(trp_out_t *out)
     return may_wait;
 }
 
-/* Sends the open frame: at once if that is quickest, which it may be some times a round. */
+/* Sends the open frame directly if possible and `turns` allows, or else hands it over. */
 static void outbox_send(trp_outbox_t *outbox, trp_out_t *out, uint32_t *turns)
 {
     trp_frame_t *frame = outbox_seal(out);
@@ -238,9 +237,9 @@ troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, t
     return trp_task_retry_post(&link->task_retry, mask, &task);
 }
 
-/* ---- the peer has missed something ----------------------------------------------------------- */
+/* ---- epoch changes ----------------------------------------------------------- */
 
-/* Gives away the open frame: when it was begun for an epoch that is over, it will be dropped. */
+/* Hands over the open frame. The link thread drops it if its epoch has ended. */
 static void outbox_end_frame(trp_outbox_t *outbox, trp_out_t *out)
 {
     if (out->frame != NULL && trp_frame_len(out->frame) > 0) {
@@ -256,7 +255,7 @@ void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
     uint64_t uid = TRP_PAYLOAD(uint64_t, payload, size);
     trp_outbox_t *outbox = trp_outbox_of(d);
     trp_out_t *out = outbox != NULL ? outbox_look_up(outbox, uid) : NULL;
-    if (out != NULL) { /* Else nothing was sent from here. */
+    if (out != NULL) { /* Otherwise this dispatcher never sent to the peer. */
         outbox_end_frame(outbox, out);
         trp_watch_again(d, uid);
     }
@@ -278,13 +277,12 @@ static outbox_request_t outbox_request(trp_peer_t *peer, size_t size)
     return (outbox_request_t){peer->link, peer, wait};
 }
 
-/* Bytes that a body takes of what is there. */
 static uint64_t outbox_cost(const outbox_request_t *request, size_t size)
 {
     return request->wait == TRP_PARK_BULK ? size : trp_wire_envelope_size(0, size);
 }
 
-/* Whether as much is taken as makes actors wait, or that share of it. */
+/* Whether outstanding and reserved bytes have reached 1/`share` of the parking mark. */
 static bool outbox_has_taken(const outbox_request_t *request, uint64_t share)
 {
     trp_peer_t *peer = request->peer;
@@ -338,8 +336,8 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
     return TROUPE_OK;
 }
 
-/* Tells who waits only once half is free, as the link thread does, and not after each message. What has gone on to the
- * peer is told of by its acks. */
+/* Wakes waiting threads only when half the space is free, as the link thread does. Acks wake them for bytes that
+ * were sent. */
 void trp_outbox_vacate(void *place, size_t size)
 {
     trp_peer_t *peer = place;
@@ -383,7 +381,7 @@ static void outbox_part(trp_outbox_t *outbox, trp_out_t *out)
     trp_link_peer_table_t *registry = &outbox->link->registry;
     outbox_renew(out, 0);
     outbox_end_frame(outbox, out);
-    /* Under the mutex, as somebody may be counting. */
+    /* trp_in_flight_count reads `outs` under this mutex. */
     (void)pthread_mutex_lock(&registry->mutex);
     atomic_store(&out->peer->outs[outbox->index], NULL);
     (void)pthread_mutex_unlock(&registry->mutex);

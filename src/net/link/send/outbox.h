@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A dispatcher's outbox: what it keeps for each node that it sends to. Envelopes are written straight
+/* A dispatcher's outbox: its state for each node that it sends to. Envelopes are written straight
  * into an open frame, which goes to the link thread when it is full and at the end of a round.
  *
  *     dispatcher -> outbox -> out (one a peer): open frame, definitions sent, parked senders
  *
  * All envelopes of one dispatcher to one peer are in one stream, so what one actor sends to another
- * stays in order whatever it is: a tell, a publish, the news of its end.
+ * stays in order across tells, publishes and termination notices.
  *
  * Thread rule: the owner dispatcher, unless a function says otherwise. */
 
@@ -29,11 +29,11 @@ typedef struct trp_plain {
     uint32_t generation; /* Topics only. */
 } trp_plain_t;
 
-/* See plain.h. All places are offsets in the open frame. */
+/* See plain.h. Positions are offsets in the open frame. */
 typedef struct trp_out_run {
-    trp_plain_t last; /* It still ends the frame if `end` is the frame's size. */
+    trp_plain_t last; /* Still the frame's last message if `end` equals the frame's size. */
     uint32_t end;
-    uint32_t end_max; /* From here on the run is full. 0: `last` is in no run. */
+    uint32_t end_max; /* The run is full at this offset. 0: `last` is not in a run. */
     uint32_t at;
     uint32_t stride;
 } trp_out_run_t;
@@ -43,7 +43,7 @@ struct trp_out {
     trp_peer_t *peer;   /* Reference. */
     trp_frame_t *frame; /* Open; NULL: none. */
     trp_out_run_t run;
-    trp_out_t *next_dirty; /* In the list of those with an open frame. */
+    trp_out_t *next_dirty; /* In the outbox's `dirty` list. */
     bool is_dirty;
     uint32_t size_flushed; /* Size of the open frame when a flush left it open. */
     uint32_t epoch;        /* The peer's epoch as last read. Older definitions are void. */
@@ -60,14 +60,14 @@ struct trp_out {
 
 typedef struct trp_outbox {
     trp_link_t *link;
-    trp_dispatcher_t *d; /* NULL: it is an external outbox's. */
+    trp_dispatcher_t *d; /* NULL for an external outbox. */
     uint64_t uid;        /* The node's. */
     trp_types_t *types;
-    uint32_t index;  /* The dispatcher's, or one behind these. */
-    trp_out_t *last; /* The one used last. */
+    uint32_t index;  /* The dispatcher's index; external outboxes follow after those. */
+    trp_out_t *last; /* Caches the last lookup. */
     trp_out_t *dirty;
     trp_map_t outs;      /* Uid -> trp_out_t. */
-    trp_reorder_t holds; /* Mail that waits behind bulk bodies. */
+    trp_reorder_t holds; /* Received messages held behind bulk bodies. */
 } trp_outbox_t;
 
 /* Hooks and port of the runtime. */
@@ -75,10 +75,9 @@ troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d);
 void trp_outbox_detach(void *context, trp_dispatcher_t *d);
 void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index);
 void trp_outbox_fini(trp_outbox_t *outbox);
-/* Takes a message, as the runtime's port does. */
+/* Like trp_outbox_send, for a given outbox. */
 trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what);
-/* Hands all open frames over.
- * Up to `turns` of them are sent at once instead, if that can be (thread_lock.h). */
+/* Hands all open frames over. Up to `turns` of them are sent directly if possible (thread_lock.h). */
 void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns);
 trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out);
 bool trp_outbox_flush(void *context, trp_dispatcher_t *d);
@@ -92,7 +91,7 @@ static inline trp_outbox_t *trp_outbox_of(trp_dispatcher_t *d)
     return d->ext[TRP_EXT_LINK];
 }
 
-/* The out to that node. NULL: see ret_reason. */
+/* Finds or creates the entry for a node. On failure, returns NULL and sets `ret_reason`. */
 trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_t *ret_reason);
 
 static inline trp_out_t *trp_outbox_find(trp_outbox_t *outbox, uint64_t uid,
@@ -107,7 +106,7 @@ static inline trp_out_t *trp_outbox_find(trp_outbox_t *outbox, uint64_t uid,
 /* Looks a forgotten peer up again. True: it has returned, and `out` now refers to it. */
 bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out);
 
-/* An open frame with room for the largest envelope and its definitions; NULL without memory. */
+/* An open frame with space for the largest envelope and its definitions; NULL without memory. */
 trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out);
 /* Counts an envelope that was written into the open frame, and hands the frame over when it is full. */
 void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is_system);
@@ -117,7 +116,7 @@ void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *fra
 /* Hands the open frame of priority publishes over, if there is one. */
 void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out);
 
-/* A dispatcher's task: what was sent last to the node of that uid is lost, though it lives. */
+/* A dispatcher task: recent messages to a live node were lost, so watches must be resent. */
 void trp_outbox_on_reset(trp_dispatcher_t *d, void *uid, size_t size);
 
 /* Tells dispatchers to resume the senders that are parked for `wait`. EFULL. The link thread. */
@@ -128,7 +127,7 @@ troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, t
 
 /* Waits until the peer accepts more frames or stalls. EFULL: the deadline passed first. */
 troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns);
-/* The runtime's remote port: see there. A stalled peer that has no room is full at once. */
+/* See trp_remote_port_t. Returns EFULL without waiting if a stalled peer has no space. */
 troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,
                                 void **ret_place);
 void trp_outbox_vacate(void *place, size_t size);

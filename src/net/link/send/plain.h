@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Writing a message without flags into the open frame. The second of two like messages begins a run (wire/run.h),
- * and those that follow only lengthen it.
+/* Writes a message without flags into the open frame. The second of two messages with equal headers starts a run
+ * (wire/run.h), and later ones extend it.
  *
- * Thread rule: the outbox's. */
+ * Thread rule: the outbox's owner. */
 
 #ifndef TROUPE_LINK_SEND_PLAIN_H
 #define TROUPE_LINK_SEND_PLAIN_H
@@ -59,7 +59,7 @@ static TRP_ALWAYS_INLINE bool trp_plain_publish_again(trp_dispatcher_t *d, uint6
     return out != NULL && out->uid == uid && trp_plain_repeat(out, &plain, brief->data);
 }
 
-/* A frame is open, and the peer knows the message's type and topic. */
+/* Requires an open frame, and that the type and topic are defined for the peer. */
 static TRP_ALWAYS_INLINE void trp_plain_write(trp_outbox_t *outbox, trp_out_t *out,
                                               const trp_plain_t *plain, const void *body)
 {

@@ -12,7 +12,7 @@
 #include "net/link/wire/ids_out.h"
 #include "net/link/wire/system_code.h"
 
-/* System messages may go this many times further than users' before they are dropped too; news further still. */
+/* The queue limit for system messages, as a multiple of the limit for user messages. */
 #define SEND_SYSTEM_SHARE 4u
 
 static const trp_remote_verdict_t send_taken = {true, TROUPE_DROP_NO_ACTOR, NULL};
@@ -32,14 +32,14 @@ static troupe_drop_t send_encode(trp_outbox_t *outbox, trp_body_t *object, trp_b
                : TROUPE_DROP_UNKNOWN_TYPE;
 }
 
-/* Whether a body may go through the bulk lane: an object's size shows when it is encoded. */
+/* An object's size is unknown until it is encoded, so any object may need the bulk lane. */
 static inline bool send_may_be_bulk(const trp_outgoing_t *what)
 {
     return what->size > TRP_LINK_ORDINARY_SIZE_MAX ||
            (what->shared != NULL && what->shared->is_object);
 }
 
-/* Whether it does. Asked only when that lane is short, for an object is encoded for it. */
+/* The exact test. It encodes an object, so it is used only when the bulk lane is congested. */
 static TRP_NOINLINE bool send_is_bulk(trp_outbox_t *outbox, const trp_outgoing_t *what)
 {
     if (what->shared == NULL || !what->shared->is_object) {
@@ -56,8 +56,8 @@ static TRP_NOINLINE bool send_is_bulk(trp_outbox_t *outbox, const trp_outgoing_t
     return is_bulk;
 }
 
-/* Whether the peer is short of what the message takes; ret_wait gets which. Large bodies that wait slow
- * only those who send more of them. */
+/* Whether the message's lane is congested; `ret_wait` receives which. A backlog of large bodies slows only their
+ * senders. */
 static inline bool send_is_short(trp_outbox_t *outbox, trp_peer_t *peer, const trp_outgoing_t *what,
                                  trp_park_t *ret_wait)
 {
@@ -70,7 +70,7 @@ static inline bool send_is_short(trp_outbox_t *outbox, trp_peer_t *peer, const t
     return trp_credit_is_short(outbox->link, peer, TRP_PARK_FRAMES);
 }
 
-/* Parks the sender, unless there is room by the time that the link thread can see that somebody is. */
+/* Registers the dispatcher as waiting. Returns where to park, or NULL if space became free meanwhile. */
 static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t wait)
 {
     trp_peer_t *peer = out->peer;
@@ -82,17 +82,15 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t
     return has_space ? NULL : &out->parking[wait];
 }
 
-/* Whether somebody there waits for it and nobody says it again: that an actor has ended, or that an ask has
- * failed. */
+/* Whether an actor on the peer waits for this message, which is never repeated. */
 static bool send_is_news(const trp_outgoing_t *what)
 {
     return what->is_system &&
            (what->type == TRP_SYSTEM_TERMINATED || what->type == TRP_SYSTEM_ASK_FAILED);
 }
 
-/* Bytes that may wait for the peer before such a message is dropped. There is one piece of news for each watch
- * and each ask that the peer has open, so what it waits for bounds them, and it would need ten million to miss
- * one. The bound is for a peer that asks on and on and never takes the answers. */
+/* The queue size at which this message is dropped. The peer's open watches and asks already bound final notices.
+ * Their limit, about ten million, only stops a peer that keeps asking and never reads. */
 static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *what)
 {
     uint64_t max = what->is_system ? SEND_SYSTEM_SHARE * link->queue_max : link->queue_max;
@@ -146,7 +144,7 @@ static inline bool send_admit(trp_outbox_t *outbox, trp_out_t *out, const trp_ou
 /* The bytes to send: the caller's, a shared body's, or an object's encoding. */
 typedef struct send_bytes {
     trp_view_t view;
-    trp_body_t *body; /* Reference to what holds them; NULL: the caller does. */
+    trp_body_t *body; /* Reference to the bytes' owner; NULL if the caller owns them. */
 } send_bytes_t;
 
 static troupe_drop_t send_gather(trp_outbox_t *outbox, const trp_outgoing_t *what,
@@ -200,7 +198,7 @@ static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_
 
 /* ---- envelopes ------------------------------------------------------------------------------- */
 
-/* Writes the envelope behind `at`, which is in the open frame, and counts it. */
+/* Writes the envelope at `at` in the open frame, and counts it. */
 static void send_finish(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, trp_envelope_t *envelope,
                         trp_view_t body)
 {
@@ -233,7 +231,7 @@ static void send_set_deadline(const trp_outbox_t *outbox, const trp_out_t *out,
     }
 }
 
-/* A shared body's headers lie behind its bytes, and go with them. The token is their size. */
+/* A shared body's headers follow its bytes and are sent with them. The token carries their size. */
 static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
                              trp_envelope_t *envelope, send_bytes_t *bytes)
 {
@@ -249,7 +247,7 @@ static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
     }
 }
 
-/* Writes definitions and the envelope into the open frame. Nothing can fail any more. */
+/* Writes the definitions and the envelope into the open frame. Cannot fail. */
 static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
                        trp_envelope_t *envelope, trp_view_t body)
 {
@@ -264,7 +262,7 @@ static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publ
     send_finish(outbox, out, at, envelope, body);
 }
 
-/* The long way of an envelope: any body, any sender, a publish's names. */
+/* The general path, for any body, sender or publish. */
 static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
                                            const trp_outgoing_t *what,
                                            const trp_link_publish_t *publish,
@@ -299,7 +297,7 @@ static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
 
 /* ---- the port -------------------------------------------------------------------------------- */
 
-/* A system message that overtakes: in a frame of its own for the control lane. */
+/* Sends an urgent system message in its own frame on the control lane. */
 static TRP_NOINLINE troupe_drop_t send_urgent(trp_outbox_t *outbox, trp_out_t *out,
                                               const trp_envelope_t *envelope, trp_view_t body)
 {
@@ -363,7 +361,7 @@ static TRP_NOINLINE trp_remote_verdict_t send_put(trp_outbox_t *outbox, const tr
         if (!trp_plain_repeat(out, &plain, what->data)) {
             trp_plain_write(outbox, out, &plain, what->data);
         }
-        /* Whoever sends next is to be parked too. */
+        /* End the run, so that the next sender is parked too. */
         out->run.end_max = verdict.parking != NULL ? 0 : out->run.end_max;
         return verdict;
     }
@@ -399,7 +397,7 @@ bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid)
     trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
     (void)context;
     if (out == NULL || trp_peer_state(out->peer) == TRP_LINK_DEAD) {
-        return false; /* It is refused. */
+        return false; /* A send would be dropped. */
     }
     return trp_peer_state(out->peer) != TRP_LINK_UP ||
            trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES);
@@ -442,13 +440,12 @@ trp_notice_level_t trp_outbox_notice_level(void *context, trp_dispatcher_t *d, u
 
 /* ---- publishes ------------------------------------------------------------------------------- */
 
-/* Whether the peer knows a name already. */
 static inline bool send_knows_name(const trp_out_t *out, const trp_link_name_t *name)
 {
     return name->id == 0 || trp_ids_out_knows_name(out, name->id, name->generation);
 }
 
-/* A publish of few bytes of which nothing has to be defined. */
+/* Whether the publish is small and needs no encoding or definitions. */
 static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_publish_t *publish,
                                          trp_view_t *ret_bytes)
 {
@@ -463,7 +460,7 @@ static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_pu
            trp_ids_out_knows_type(out, body->type);
 }
 
-/* A flood keeps the peer at the mark where its senders are parked, so these are parked only well above it. */
+/* A flood keeps the peer at the parking mark, so priority publishers are parked only well above it. */
 static TRP_NOINLINE trp_remote_verdict_t send_priority(trp_outbox_t *outbox, trp_out_t *out,
                                                        const trp_link_publish_t *publish,
                                                        trp_envelope_t *envelope,

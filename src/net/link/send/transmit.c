@@ -13,7 +13,7 @@
 #include "net/link/send/bulk_lane.h"
 #include "net/link/socket/socket.h"
 
-/* Items looked at in the hand-over: when more wait, the link thread may as well come. */
+/* With more items in the work queue, a sender wakes the link thread instead of sending directly. */
 #define TRANSMIT_ITEMS_MAX 8u
 
 void trp_transmit_add(trp_link_t *link, trp_peer_t *peer)
@@ -46,7 +46,7 @@ trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t l
     return socket;
 }
 
-/* Gives a frame to its socket. False: that has lost its connection. */
+/* Returns false if the socket has lost its connection. */
 static bool transmit_put(trp_peer_t *peer, trp_socket_t *socket, trp_frame_t *frame)
 {
     if (!trp_socket_send_frame(socket, frame)) {
@@ -84,14 +84,13 @@ static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
     return true;
 }
 
-/* The next frame of the ordinary lane, taken off the credit. */
+/* Returns the next frame of the ordinary lane, and charges it to the window. */
 static trp_frame_t *transmit_next(const trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_frame_t *frame = trp_retransmit_next(&peer->ordinary);
     if (session->sent == session->released) {
-        session->credit_ns[TRP_PARK_FRAMES] =
-            link->now; /* From here on the peer owes us something. */
+        session->credit_ns[TRP_PARK_FRAMES] = link->now; /* The stall timeout starts now. */
     }
     session->sent += frame->size;
     return frame;
@@ -102,9 +101,8 @@ static bool transmit_is_behind(const trp_peer_t *peer)
     return peer->ordinary.sent_len >= TRP_LINK_GATHER_FRAMES;
 }
 
-/* Whether the last frame waits for more. However little is in it, it costs both nodes system calls and this
- * one a frame's memory, so a peer that is behind gets few. Not until its next acknowledgement: it may only be
- * far away. */
+/* Whether to delay the last frame so that it can grow. Each frame costs system calls and memory, so a lagging peer
+ * gets fewer. A timer ends the delay, because a distant peer's next ack may take long. */
 static bool transmit_gathers(const trp_peer_t *peer)
 {
     const trp_retransmit_t *stream = &peer->ordinary;
@@ -136,10 +134,10 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
     return true;
 }
 
-/* ---- in the link thread's place -------------------------------------------------------------- */
+/* ---- direct sends by other threads -------------------------------------------------------------- */
 
-/* Whether nothing was handed over before that has to be done first: frames that came back can wait. Only
- * who has the thread lock takes items, so they stay while they are looked at. */
+/* Whether the work queue holds only returned frames, which can wait. The thread lock keeps the items from being
+ * removed. */
 static bool transmit_is_next(trp_link_t *link)
 {
     uint32_t len = 0;
@@ -152,8 +150,7 @@ static bool transmit_is_next(trp_link_t *link)
     return true;
 }
 
-/* Whether sending the frame at once does all that a run of the transmitter would do for its peer: nothing is
- * before it, and nothing has to be opened, waited for or told. */
+/* Whether a direct send leaves no work for the link thread: no earlier frame, socket to open, timer or notification. */
 static bool transmit_is_clear(const trp_link_t *link, trp_peer_t *peer, const trp_frame_t *frame)
 {
     const trp_session_t *session = &peer->session;
@@ -171,7 +168,7 @@ static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *fr
     atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
     trp_retransmit_push(&peer->ordinary, frame);
     if (!transmit_put(peer, &session->conn->lanes[TRP_LANE_ORDINARY], transmit_next(link, peer))) {
-        session->is_broken = true; /* The link thread ends it; then the frame waits again. */
+        session->is_broken = true; /* The link thread ends the session and requeues the frame. */
         trp_transmit_add(link, peer);
         trp_waker_wake(link->work_queue.waker);
     }
@@ -184,7 +181,7 @@ bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
     }
     bool is_sent = transmit_is_next(link) && transmit_is_clear(link, peer, frame);
     if (is_sent) {
-        link->now = trp_clock_now(); /* It was set when the link thread began to wait. */
+        link->now = trp_clock_now(); /* The value is stale while the link thread sleeps. */
         transmit_at_once(link, peer, frame);
     }
     trp_thread_lock_end(&link->thread_lock);
@@ -193,7 +190,7 @@ bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
 
 /* ---- the link thread ------------------------------------------------------------------------- */
 
-/* Whether the peer has a session, after one that a dispatcher has found broken is ended. */
+/* Ends a session that a direct send found broken. Returns whether a session is up. */
 static bool transmit_has_session(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up && peer->session.is_broken) {
@@ -226,7 +223,7 @@ static void transmit_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
     trp_frame_unref(frame);
 }
 
-/* Queues a frame. While the peer takes nothing, or is behind, small ones become one; else they are on their way at once. */
+/* Queues a frame. Small frames are merged while the peer is lost, gives no credit or lags. */
 static void transmit_queue(trp_peer_t *peer, trp_frame_t *frame)
 {
     trp_retransmit_t *stream = frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Giving and taking connection slots. */
+/* Tracks and evicts inbound connections. */
 
 #include "net/link/socket/connection_slots.h"
 
@@ -10,12 +10,12 @@
 #include "net/link/socket/system.h"
 
 typedef struct trp_connection_slot {
-    trp_table_entry_t entry;    /* By descriptor. */
-    trp_node_link_t link;       /* In the list of those that wait. */
-    trp_node_link_t unverified; /* In the list of those that never had a session. */
+    trp_table_entry_t entry; /* By descriptor. */
+    trp_node_link_t link;    /* In `waiting`. */
+    trp_node_link_t unverified;
     int fd;
     bool is_over;      /* At the last check it had sent too much. */
-    bool is_ending;    /* It was told to leave. */
+    bool is_ending;    /* Evicted, but not closed yet. */
     uint64_t since_ns; /* When it began to wait. */
     const void *owner; /* The owner of its session, or NULL. */
 } trp_connection_slot_t;
@@ -72,8 +72,7 @@ void trp_connection_slots_fini(trp_connection_slots_t *connection_slots)
 troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
                                        uint64_t now)
 {
-    trp_connection_slots_leave(connection_slots,
-                               fd); /* Should the end of its last owner not have been told. */
+    trp_connection_slots_leave(connection_slots, fd); /* In case a disconnect event was missed. */
     trp_connection_slot_t *connection_slot = trp_calloc(1, sizeof(*connection_slot));
     if (connection_slot == NULL) {
         return TROUPE_ENOMEM;

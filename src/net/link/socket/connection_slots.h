@@ -28,7 +28,7 @@ typedef struct trp_connection_slots {
 void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_t len_max);
 void trp_connection_slots_fini(trp_connection_slots_t *connection_slots);
 
-/* A connection has come, or has gone. EFULL; ENOMEM: there is no connection slot for it. */
+/* Adding fails with EFULL or ENOMEM. */
 troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
                                        uint64_t now);
 void trp_connection_slots_leave(trp_connection_slots_t *connection_slots, int fd);
@@ -38,7 +38,7 @@ static inline bool trp_connection_slots_is_full(const trp_connection_slots_t *co
     return connection_slots->len > connection_slots->len_max;
 }
 
-/* Since when the first has been waiting for a session; TRP_CLOCK_NEVER: nobody waits. */
+/* When the oldest waiting connection began to wait, or TRP_CLOCK_NEVER. */
 uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots);
 /* Evicts the oldest waiting connection. Returns the descriptor to shut down, or -1. */
 int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
@@ -48,7 +48,7 @@ int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
 uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
                                     const trp_listener_fd_t *listener);
 
-/* The connection belongs to the session of `owner` from now on, or to that no more. */
+/* Mark the connection as joining or leaving the session of `owner`. */
 void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner);
 void trp_connection_slots_release(trp_connection_slots_t *connection_slots, int fd,
                                   const void *owner, uint64_t now);

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Keys: the allow-list, asked by ZeroMQ through its authentication protocol (RFC 27/ZAP), and the choice
- * of the key that a dialled address is believed to have. */
+/* Checks the allow-list for ZeroMQ's authentication protocol (RFC 27/ZAP), and chooses server keys. */
 
 #include "net/link/socket/curve.h"
 
@@ -66,7 +65,7 @@ troupe_err_t trp_curve_server(trp_link_t *link, void *router)
     return TROUPE_OK;
 }
 
-/* The key that whoever listens at the address is known by; NULL when none is. */
+/* The key pinned to the address or last seen there, or NULL. */
 static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *address)
 {
     for (size_t i = 0; i < link->keys->len; i++) {
@@ -77,7 +76,6 @@ static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *ad
     return NULL;
 }
 
-/* How many keys are anybody's: those that the list gives no address. */
 static uint32_t curve_count_free(const trp_link_t *link)
 {
     uint32_t count = 0;
@@ -102,8 +100,8 @@ static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
     return NULL;
 }
 
-/* The key to try next: the one that is pinned to the address; else first the one last seen there, or named by the cluster, and then
- * in turn all that are anybody's, as a node may have moved. */
+/* Chooses the key pinned to the address, if any. Otherwise the first attempt uses the key last seen there or named
+ * by the cluster. Later attempts try each unpinned key, because nodes move. */
 static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *address,
                                            const trp_dial_t *dial)
 {
@@ -125,8 +123,7 @@ void trp_curve_skip(const trp_link_t *link, trp_dial_t *dial, const char *key)
     dial->key_turn += entry != NULL && strcmp(entry->key.text, key) == 0 ? 1 : 0;
 }
 
-/* One more than there are, always: the one last seen there is tried twice, and may be told to be seen
- * elsewhere in the midst of it. */
+/* Always allows one extra attempt: the last-seen key is tried twice, and its address may change during the search. */
 uint32_t trp_curve_turns(const trp_link_t *link, const char *address)
 {
     const trp_key_entry_t *known = curve_known(link, address);
@@ -201,7 +198,7 @@ typedef struct curve_request {
     bool is_curve;
 } curve_request_t;
 
-/* Notes what matters of the numbered part. */
+/* Extracts a field from part `number` of a ZAP request. */
 static void curve_read_part(curve_request_t *request, uint32_t number, trp_view_t part)
 {
     switch (number) {

@@ -66,8 +66,7 @@ static void inbound_drop(trp_link_t *link, trp_inbound_t *in)
     trp_free(in);
 }
 
-/* Makes room by dropping connections whose handshake went nowhere: oldest first, and only such as have
- * had the time for it. */
+/* Drops the connections that have no session after twice the handshake timeout. */
 static void inbounds_sweep(trp_link_t *link)
 {
     uint64_t old = trp_clock_from_ms(2 * (uint64_t)TRP_LINK_HANDSHAKE_MS);
@@ -89,8 +88,7 @@ troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8
         return TROUPE_EPROTOCOL;
     }
     if (lane == TRP_LANE_CONTROL) {
-        inbounds_sweep(
-            link); /* For another lane the caller holds the control connection's entry. */
+        inbounds_sweep(link); /* Other lanes' callers hold a pointer to an entry. */
     }
     trp_inbound_t *in = trp_calloc(1, sizeof(*in));
     if (in == NULL) {

@@ -16,9 +16,8 @@ typedef struct trp_link_key {
     char text[TRP_LINK_KEY_SIZE + 1];
 } trp_link_key_t;
 
-/* Makes a CURVE key pair. */
 troupe_err_t trp_link_keygen(trp_link_key_t *ret_public, trp_link_key_t *ret_secret);
-/* The public key that belongs to a secret one. EINVAL when the text is no key. */
+/* Derives the public key. EINVAL: the secret key is malformed. */
 troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *ret_public);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Listening, and turning newcomers away. */
+/* Opens the listening socket, and rejects connections. */
 
 #include "net/link/socket/listener.h"
 
@@ -88,7 +88,7 @@ static troupe_err_t listener_port(int fd, uint16_t *ret_port)
     return TROUPE_OK;
 }
 
-/* The socket for ZeroMQ, our copy of it, and the reserve. */
+/* Duplicates the listening descriptor, and opens the reserve. */
 static troupe_err_t listener_keep(trp_listener_fd_t *listener, int fd)
 {
     listener->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
@@ -186,7 +186,7 @@ void trp_listener_refuse(const trp_listener_fd_t *listener, int fd)
     uint16_t port = 0;
     int listens = 0;
     socklen_t size = sizeof(listens);
-    /* ZeroMQ may have closed it meanwhile, and somebody else have got the number: even a copy of the listener. */
+    /* ZeroMQ may have closed `fd`, and the number may have been reused, even for a copy of the listener. */
     (void)getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
     if (listens == 0 && listener->fd >= 0 && listener_port(listener->fd, &own) == TROUPE_OK &&
         listener_port(fd, &port) == TROUPE_OK && port == own) {

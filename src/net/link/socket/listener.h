@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The listening descriptor, which ZeroMQ accepts from. The link makes it itself, so that it can turn
- * newcomers away without ending the connections that stand, as an unbind would.
+/* The listening descriptor that ZeroMQ accepts from. The link creates it, so that it can reject new connections
+ * without an unbind, which would close the established ones.
  *
- * Thread rule: the link thread; before and after it, whoever opens and closes the link. */
+ * Thread rule: the link thread, or the thread that starts or stops the link. */
 
 #ifndef TROUPE_LINK_SOCKET_LISTENER_H
 #define TROUPE_LINK_SOCKET_LISTENER_H
@@ -19,7 +19,7 @@
 
 typedef struct trp_listener_fd {
     int fd;      /* Our copy; -1: none. ZeroMQ closes its own. */
-    int reserve; /* Kept open to be given up when descriptors run out. */
+    int reserve; /* A spare that is closed when descriptors run out. */
 } trp_listener_fd_t;
 
 static inline void trp_listener_init(trp_listener_fd_t *listener)
@@ -38,7 +38,7 @@ void trp_listener_close(trp_listener_fd_t *listener);
 bool trp_listener_turn_away(trp_listener_fd_t *listener);
 /* Reopens the reserve descriptor. False: none is available yet. */
 bool trp_listener_restock(trp_listener_fd_t *listener);
-/* Shuts down a connection that ZeroMQ has accepted: it notices that, and closes it. */
+/* Shuts down an accepted connection. ZeroMQ then closes the descriptor. */
 void trp_listener_refuse(const trp_listener_fd_t *listener, int fd);
 
 #endif

@@ -16,12 +16,12 @@
 #include "base/text.h"
 
 #define NAMES_MAX                                                                                  \
-    (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name makes room. */
+    (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name is evicted. */
 #define NAMES_TARGETS_MAX 8u   /* Addresses of one name; further ones are not dialled. */
 #define NAMES_LOOKUPS_MAX 512u /* Threads at a time. Unverified peers may cause half of them. */
 #define NAMES_FRESH_MS 1000u   /* How long a result is used without another lookup. */
 #define NAMES_STALE_MS 200u /* How long an attempt waits for a lookup if an older answer exists. */
-#define NAMES_WARN_MS 3000u /* A name that stays unresolved for so long is logged. */
+#define NAMES_WARN_MS 3000u /* A name unresolved for this long is logged. */
 #define NAMES_HOST_SIZE 64u /* A numeric host, with an IPv6 zone. */
 
 /* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
@@ -102,7 +102,7 @@ static void names_take(trp_link_names_t *names, names_entry_t *name,
         names_warn(names, name, result->problem);
         return;
     }
-    /* Name services change the order of their answers, so the turn follows the address. */
+    /* DNS may reorder its answers, so find the preferred address again. */
     uint32_t turn = 0;
     for (uint32_t i = 0; i < result->len && i < NAMES_TARGETS_MAX; i++) {
         turn = strcmp(result->items[i], name->known.items[name->turn]) == 0 ? i : turn;

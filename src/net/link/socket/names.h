@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Resolves the host names in addresses that the link dials. ZeroMQ would resolve them on its only I/O thread, and all
+/* Resolves the host names in addresses that the link dials. ZeroMQ would resolve them on an I/O thread, and other
  * links would stall meanwhile, so ZeroMQ gets numeric addresses only.
  *
  *     attempt --"db:7001"?--> table --> "10.0.0.5:7001", or "ask again"
@@ -35,7 +35,7 @@ typedef struct trp_names_answer {
     const char *problem;               /* Why there is no address. Static. */
 } trp_names_answer_t;
 
-/* A name has been unresolved for long. Returns false to be told again later. */
+/* Reports a name that stays unresolved. Return false to be called again later. */
 typedef bool (*trp_link_names_warn_fn)(void *context, const char *address, const char *problem);
 
 typedef struct trp_link_names {
@@ -45,7 +45,7 @@ typedef struct trp_link_names {
     uint32_t len, busy_len;
     uint64_t now;
     int first_family;            /* AF_INET after init, as when a node binds a name. */
-    _Atomic bool is_over;        /* For the jobs. It stays false, as nobody waits for them. */
+    _Atomic bool is_over;        /* The jobs' cancellation flag; never set. */
     trp_link_names_warn_fn warn; /* May be NULL. */
     void *context;
 } trp_link_names_t;
@@ -68,7 +68,7 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
 troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, uint64_t deadline_ns,
                                  trp_address_list_t *list);
 
-/* Takes the results of the lookups that have ended. To be called now and then while `busy_len` is not 0. */
+/* Collects finished lookups. Call periodically while `busy_len` is not 0. */
 void trp_link_names_collect(trp_link_names_t *names, uint64_t now);
 
 /* The target has failed, so the name's next address is tried first from now on. */

@@ -21,17 +21,18 @@
 
 #define OUTBOUND_COLLECT_MS 100u    /* Between checks of lookups for which no attempt waits. */
 #define OUTBOUND_LOOKUP_POLL_MS 50u /* The longest time between two checks of a lookup. */
-/* Each step of a handshake takes more round trips than all steps before it, but not this many times more. */
+/* A handshake step gets this multiple of the elapsed time as extra timeout, since it needs more round trips than the
+ * earlier steps. */
 #define OUTBOUND_STEP_FACTOR 3u
 #define OUTBOUND_RENEW_MS 1000u /* A redial leaves a younger TCP connect alone. */
-/* An attempt gives up its place among TRP_LINK_ATTEMPTS_MAX after so long in one step: the name server or the address is
- * silent, or the peer is far. */
+/* An attempt gives up its slot in `attempts` after this long, so that a silent name server or address, or a distant
+ * peer, does not block others. */
 #define OUTBOUND_PACE_LOOKUP_MS 20u
 #define OUTBOUND_PACE_CONNECT_MS 250u
 #define OUTBOUND_PACE_HANDSHAKE_MS 1000u
 #define OUTBOUND_PACE_POLL_MS 20u
-/* Handshakes with keys are costly. If the link thread wakes so late, more of them at once would only make all time out.
- * For a while it then makes fewer attempts at a time, and each keeps its place for longer. */
+/* CURVE handshakes are costly. If the link thread wakes this late, more concurrent handshakes would all time out.
+ * For a while there are then fewer slots, and attempts keep them longer. */
 #define OUTBOUND_LATE_MS 10u
 #define OUTBOUND_BUSY_MS 2000u
 #define OUTBOUND_BUSY_ATTEMPTS 2u
@@ -77,7 +78,7 @@ void trp_outbound_init(trp_link_t *link, uint64_t seed)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-/* The peer has a session without this attempt: that is no failure. */
+/* Closes a redundant attempt without counting a failure. */
 static void outbound_give_up(trp_link_t *link, trp_outbound_t *conn)
 {
     if (conn->dial != NULL) {
@@ -86,14 +87,14 @@ static void outbound_give_up(trp_link_t *link, trp_outbound_t *conn)
     trp_outbound_close(link, conn);
 }
 
-/* Connects to the target and says HELLO. */
+/* Connects to the target and sends HELLO. */
 static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
 {
     troupe_err_t err = trp_socket_open(link, &conn->lanes[TRP_LANE_CONTROL]);
     if (err == TROUPE_OK) {
         err = trp_handshake_greet(link, conn);
     }
-    /* ZeroMQ may have lost the connection before it took the HELLO: its monitor tells why. */
+    /* The connection may have failed before the HELLO was queued. The monitor reports the reason. */
     if (err != TROUPE_OK && err != TROUPE_EUNREACHABLE) {
         return err;
     }
@@ -112,7 +113,7 @@ static void outbound_begin_lookup(trp_link_t *link, trp_outbound_t *conn)
     trp_timer_set(link, &conn->deadline, 0);
 }
 
-/* A node whose own key is not on its list could not find that out by connecting. */
+/* Whether the node is dialling itself. A handshake cannot reveal that unless the node allows its own key. */
 static bool outbound_leads_here(const trp_link_t *link, const trp_outbound_t *conn)
 {
     return conn->dial != NULL && conn->expect == 0 &&
@@ -151,7 +152,7 @@ static void outbound_resolve(trp_link_t *link, trp_outbound_t *conn)
     }
 }
 
-/* Until the peer is verified, the link checks how much the peer makes ZeroMQ hold. */
+/* Limits how much an unverified peer can make ZeroMQ buffer. */
 static void outbound_check_intake(trp_link_t *link, trp_outbound_t *conn)
 {
     if (trp_system_has_read(conn->lanes[TRP_LANE_CONTROL].fd, TRP_LINK_UNVERIFIED_SIZE_MAX)) {
@@ -303,7 +304,7 @@ void trp_outbound_bury(trp_link_t *link)
 
 /* ---- failing --------------------------------------------------------------------------------- */
 
-/* An address that took no connection is followed by the name's next one in the same attempt. */
+/* If the TCP connect failed, continues the attempt with the name's next address. */
 static bool outbound_try_next_target(trp_link_t *link, trp_outbound_t *conn)
 {
     if (conn->step == TRP_OUTBOUND_LOOKUP) {
@@ -417,7 +418,7 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
     }
 }
 
-/* ---- what sockets tell ----------------------------------------------------------------------- */
+/* ---- replies ----------------------------------------------------------------------- */
 
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 {
@@ -450,17 +451,15 @@ bool trp_outbound_read_sent(trp_link_t *link)
 
 /* ---- dialling -------------------------------------------------------------------------------- */
 
-/* Dialling: which addresses to connect to, and when to try again. */
-
 #define DIAL_JITTER 0.5 /* The random share of a delay, so that nodes don't dial in step. */
 
-/* The peer whose own dial it is; NULL: it is one of the link's list. */
+/* The peer that embeds the dial, or NULL for an entry of the link's `dials`. */
 static trp_peer_t *dial_owner(trp_dial_t *dial)
 {
     return dial->expect != 0 ? TRP_CONTAINER_OF(dial, trp_peer_t, dial) : NULL;
 }
 
-/* A peer is let go after some attempts, made or not, unless a higher module wants it. */
+/* Drops a peer after `tries_max` retry periods, unless a higher module wants it. */
 static void dial_on_retry(trp_link_t *link, void *owner)
 {
     trp_dial_t *dial = owner;
@@ -491,13 +490,13 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
     /* An unknown name is logged where it is looked up. */
     if (!dial->is_logged && reason != TROUPE_ENOENT &&
         link->now - dial->failing_ns >= trp_clock_from_ms(TRP_LINK_UNREACHABLE_LOG_MS)) {
-        /* A node that has found its cluster also dials seeds that have left for good. */
+        /* A node that has found its cluster also dials seeds that have left permanently. */
         bool is_needed = dial->expect != 0 || !link->has_met;
         dial->is_logged = trp_events_log_unreachable(link, dial->address, reason, text, is_needed);
     }
 }
 
-/* Makes an event only if the attempt has failed in another way than the one before it. */
+/* Raises an event only if the failure differs from the previous one. */
 static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
 {
     if (dial->told != text) {
@@ -507,7 +506,7 @@ static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
     trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
 }
 
-/* A free place for an attempt of a peer's own dial, or NULL. */
+/* Returns an available slot in `attempts`, or NULL. */
 static trp_outbound_t **dial_find_place(trp_link_t *link)
 {
     static const uint32_t hold_ms[] = {[TRP_OUTBOUND_LOOKUP] = OUTBOUND_PACE_LOOKUP_MS,
@@ -538,7 +537,7 @@ static void dial_on_pace(trp_link_t *link, void *owner)
         trp_list_unlink(&next->link);
         next->is_urgent = false;
         if (trp_outbound_count_answers(link, dial_owner(next)) > 0) {
-            trp_dial_later(link, next); /* The peer was first. */
+            trp_dial_later(link, next); /* A dial-back is already in progress. */
         } else {
             trp_dial_start(link, next);
         }
@@ -681,7 +680,7 @@ static trp_dial_t *dials_find(trp_link_t *link, const char *address)
     return NULL;
 }
 
-/* A peer that is known by uid dials for itself. */
+/* A peer with a known uid uses its embedded dial. */
 static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid,
                            const trp_link_key_t *key)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connections that this node makes: attempts by address, their deadlines, and trying again.
+/* Outbound connections: attempts, timeouts and retries.
  *
  *     dial --attempt--> conn --session--> peer (dials for itself when the session is lost)
  *
@@ -16,30 +16,29 @@
 
 void trp_outbound_init(trp_link_t *link, uint64_t seed);
 
-/* Connects to an address and says HELLO. `dial` may be NULL; `peer` (of which a reference is taken) is
- * whom it answers, with its nonce in `echo`, or NULL. */
+/* Arguments of trp_outbound_open, which connects and sends HELLO. A dial-back has no `dial`, but has `peer` (a
+ * reference is taken) and the peer's nonce in `echo`. */
 typedef struct trp_outbound_plan {
     const char *address;
     trp_dial_t *dial;
     trp_peer_t *peer;
     uint64_t expect;
     uint64_t echo;
-    const char *server_key; /* NULL: by address. */
+    const char *server_key; /* NULL: chosen by address. */
 } trp_outbound_plan_t;
 
 troupe_err_t trp_outbound_open(trp_link_t *link, const trp_outbound_plan_t *plan,
                                trp_outbound_t **ret_conn);
 
-/* Closes its sockets; it is freed at the end of the round. Its dial, if any, is not told. */
+/* Closes the sockets without scheduling a retry. The connection is freed at the end of the round. */
 void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn);
 void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer);
 /* Closes a failed attempt. If a dial made it and the peer waits for it as a partner, the peer gets another. */
 void trp_outbound_abandon(trp_link_t *link, trp_outbound_t *conn);
-/* Frees those that were closed. */
 void trp_outbound_bury(trp_link_t *link);
 
-/* It has failed: ends the session that stands on it, tries the name's next address, or tries again later. The text is
- * static. */
+/* Handles a failure: ends the connection's session, tries the name's next address, or schedules a retry. `text` must
+ * be static. */
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
 
@@ -51,7 +50,7 @@ trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
 /* Whether the connection was made to that address, by name or by number. */
 bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address);
 
-/* Attempts that answer the peer's connections. */
+/* Counts the pending dial-backs to the peer. */
 uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer);
 
 /* Closes the other attempts that have the same peer and partner as `except`. */
@@ -64,9 +63,8 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
 /* The attempt has its TCP connection, or has passed ZeroMQ's handshake: the next step gets its own deadline. */
 void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn);
 
-/* Something has happened on a socket's monitor. */
 void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket);
-/* Reads what has come back on a DEALER, which should be a refusal or nothing. True if there was something. */
+/* Reads a DEALER, on which only refusals should arrive. Returns whether it read a message. */
 bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket);
 /* The same for all control lanes on which something was sent since they were last read. */
 bool trp_outbound_read_sent(trp_link_t *link);
@@ -75,21 +73,21 @@ bool trp_outbound_read_sent(trp_link_t *link);
 
 void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect);
 
-/* Begins, now or after a while; does nothing while an attempt is on. */
+/* Start an attempt now, or after the back-off. Both do nothing during an attempt. */
 void trp_dial_start(trp_link_t *link, trp_dial_t *dial);
 void trp_dial_later(trp_link_t *link, trp_dial_t *dial);
-/* An attempt has failed or was refused. If that lasts, it is logged once. */
+/* Records a failed or refused attempt. A lasting failure is logged once. */
 void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
                            trp_view_t text);
 /* Gives up the attempt in progress, and makes no more. */
 void trp_dial_stop(trp_link_t *link, trp_dial_t *dial);
-/* The same, but a peer that is lost has as long to come back as if it were dialled. */
+/* Like trp_dial_stop, but a lost peer is kept for as long as if it were still dialled. */
 void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial);
 
-/* The address led to that peer, with which a session stands: rests until the peer is gone. */
+/* Records that the address led to a session with `peer`. The dial is idle until that peer is gone. */
 void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer);
 
-/* The peer is gone for good: addresses that led to it are dialled again. */
+/* Redials the addresses that led to a removed peer. */
 void trp_dials_release(trp_link_t *link, trp_peer_t *peer);
 
 /* Commands. */

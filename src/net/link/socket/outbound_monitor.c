@@ -9,8 +9,8 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-#define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried one right after the other, before one waits. */
-#define OUTBOUND_LAST_BUDGET 256u /* Messages taken before a broken session is ended. */
+#define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried between back-offs. */
+#define OUTBOUND_LAST_BUDGET 256u /* The receive budget before a broken session is ended. */
 
 /* Returns OK if the connection survives the event. */
 static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_event_t *event,
@@ -28,7 +28,7 @@ static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_eve
         *ret_text = link->has_curve ? "the peer uses no keys" : "the peer requires a key";
         return TROUPE_EAUTH;
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
-        /* This is no refusal. A proxy without a backend does the same, and so does a node without descriptors. */
+        /* Not necessarily a refusal. A proxy without a backend does the same, and so does a node without descriptors. */
         *ret_text = link->has_curve
                         ? "the peer ended the handshake: it is not ready, or its key is not among "
                           "this node's allowed keys"
@@ -46,8 +46,8 @@ static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_eve
     }
 }
 
-/* A handshake that ends without a word may have been begun with another's key: the next key is tried, and
- * only when none is left something is told. A late end is the peer's timeout, and says nothing about the key. */
+/* A handshake that closes without a reason may have used the wrong server key, so all keys are tried before a
+ * failure is reported. A late close is the peer's timeout, and does not rule the key out. */
 static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
 {
     trp_dial_t *dial = conn->dial;
@@ -84,7 +84,7 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
             trp_outbound_advance(link, conn);
         }
         if (reason != TROUPE_OK && conn->is_session) {
-            /* First read the peer's last frames, which may include a good-bye. */
+            /* First read the peer's last frames, which may include a BYE. */
             (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);
         }
         bool is_silent = event.event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;

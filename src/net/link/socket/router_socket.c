@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The listening socket: where it listens, and for how many. ZeroMQ accepts whatever comes, and tries
- * again and again when descriptors run out; so the link gives out the places for connections (connection_slots.h),
- * and turns newcomers away itself when there are no descriptors. */
+/* Binds the ROUTER and limits its connections. ZeroMQ accepts without limit, and spins when descriptors run out. So
+ * the link assigns slots (connection_slots.h), and rejects connections itself. */
 
 #include "net/link/socket/router_socket.h"
 
@@ -22,8 +21,8 @@
 #include "net/link/socket/system.h"
 
 #define ROUTER_ENDPOINT_SIZE (TRP_LINK_TARGET_SIZE + 8u)
-#define ROUTER_RESTOCK_MS 20u  /* Between attempts to have a descriptor in reserve again. */
-#define ROUTER_CHECKS_MAX 256u /* Unverified connections for each interval between their checks. */
+#define ROUTER_RESTOCK_MS 20u  /* Between attempts to reopen the reserve descriptor. */
+#define ROUTER_CHECKS_MAX 256u /* Unverified connections per check interval. */
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
@@ -41,7 +40,7 @@ bool trp_router_is_address(const char *address)
            trp_address_split(address, host, sizeof(host), &port);
 }
 
-/* Puts the port that was bound in the place of port 0. */
+/* Replaces port 0 with the bound port. */
 static void address_set_port(char *address, size_t size, const char *port)
 {
     char *colon = strrchr(address, ':');
@@ -108,9 +107,8 @@ troupe_err_t trp_router_rebind(trp_link_t *link, int fd)
     return router_listen(link, fd) ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
-/* ---- how many -------------------------------------------------------------------------------- */
+/* ---- the connection limit -------------------------------------------------------------------------------- */
 
-/* Inbound connections to take: as wanted, and never more than descriptors allow. */
 static uint32_t router_connections_max(uint32_t wanted)
 {
     struct rlimit limit = {0, 0};
@@ -118,13 +116,13 @@ static uint32_t router_connections_max(uint32_t wanted)
     if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) {
         files = limit.rlim_cur;
     }
-    /* Half is for others: our own connections, files, clients. */
+    /* Leave half for outbound connections, files and clients. */
     uint64_t max = files / 2 > TRP_LINK_INBOUND_MAX ? TRP_LINK_INBOUND_MAX : files / 2;
     return wanted != 0 && wanted < max ? wanted : (uint32_t)max;
 }
 
-/* Sends who has been waiting for a session for longest away. ZeroMQ has no call for that; it notices when the
- * connection is shut down, and closes it. */
+/* Evicts the connection that has waited longest for a session. ZeroMQ has no call for that, so the descriptor is
+ * shut down. */
 static void router_end_first(trp_link_t *link)
 {
     int fd = trp_connection_slots_end_first(&link->connection_slots);
@@ -137,7 +135,7 @@ static void router_on_timer(trp_link_t *link, void *owner)
 {
     const uint64_t patience = link->unverified_peer_ns;
     (void)owner;
-    trp_router_take_events(link); /* A descriptor may be another's by now. */
+    trp_router_take_events(link); /* A descriptor may have been reused. */
     uint64_t end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), patience);
     while (end <= link->now) {
         router_end_first(link);
@@ -155,8 +153,8 @@ static void router_watch_connection_slots(trp_link_t *link)
     }
 }
 
-/* Others may be faster than we are when a descriptor is free: tries until there is one in reserve again, as
- * without it nobody can be turned away. */
+/* Rejecting connections needs the reserve descriptor. Other threads may take a free descriptor first, so this
+ * retries on a timer. */
 static bool router_restock(trp_link_t *link)
 {
     bool is_stocked = trp_listener_restock(&link->listener_fd);
@@ -184,7 +182,7 @@ static void router_on_intake_timer(trp_link_t *link, void *owner)
         trp_timer_set(link, &link->intake_timer, interval);
         return;
     }
-    trp_router_take_events(link); /* A descriptor may be another's by now. */
+    trp_router_take_events(link); /* A descriptor may have been reused. */
     uint32_t len = trp_connection_slots_check(&link->connection_slots, &link->listener_fd);
     if (len > 0) {
         trp_zmq_refresh(link->router);
@@ -204,14 +202,14 @@ static void router_accepted(trp_link_t *link, int fd)
         trp_timer_set(link, &link->intake_timer, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
     }
     if (trp_connection_slots_is_full(&link->connection_slots)) {
-        router_end_first(link); /* It may be the newcomer, when all others have sessions. */
+        router_end_first(link); /* The new connection, if all others have sessions. */
         TRP_LINK_WARN(
             link, "link.full", "", "connections=%u max=%u text=%s", link->connection_slots.len,
             link->connection_slots.len_max,
             "the limit is link.connections_max, and at most half of the file descriptors");
     }
     if (!router_restock(link)) {
-        router_end_first(link); /* ZeroMQ has let somebody in with the reserve. */
+        router_end_first(link); /* ZeroMQ has used the reserve for this connection. */
     }
 }
 
@@ -238,7 +236,7 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
         break;
     case ZMQ_EVENT_ACCEPT_FAILED:
         if (event->value != EMFILE && event->value != ENFILE) {
-            break; /* The client has given up, or the link has turned it away. */
+            break; /* The client gave up, or the link rejected it. */
         }
         TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", TRP_SYSTEM_NO_DESCRIPTORS);
         /* Evict connections without a session until the backlog is empty. */
@@ -270,7 +268,7 @@ void trp_router_take_events(trp_link_t *link)
 
 void trp_router_hold(trp_link_t *link, const trp_inbound_t *in)
 {
-    trp_router_take_events(link); /* That it was accepted may still have to be told. */
+    trp_router_take_events(link); /* The ACCEPTED event may still be pending. */
     trp_connection_slots_hold(&link->connection_slots, in->fd, in);
 }
 

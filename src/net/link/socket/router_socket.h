@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The listening socket: addresses, and how many connections it takes.
+/* The listening socket: its address and its connection limit.
  *
- * Thread rule: the link thread; what takes no link may be called on any. */
+ * Thread rule: the link thread. Functions without a link argument may be called on any thread. */
 
 #ifndef TROUPE_LINK_SOCKET_ROUTER_SOCKET_H
 #define TROUPE_LINK_SOCKET_ROUTER_SOCKET_H
@@ -14,8 +14,7 @@
 bool trp_router_is_address(const char *address);
 bool trp_router_is_loopback(const char *address);
 
-/* Listens at the address in `listen`; sets the ports there and in `advertise` that were 0. Errors of
- * trp_listener_open. */
+/* Binds `listen`, and replaces port 0 in `listen` and `advertise`. Errors as for trp_listener_open. */
 troupe_err_t trp_router_bind(trp_link_t *link);
 
 /* ZeroMQ copies the secret key when it binds, so a new key needs a new bind. That closes all inbound connections, but
@@ -24,7 +23,7 @@ troupe_err_t trp_router_rebind(trp_link_t *link, int fd);
 
 void trp_router_init(trp_link_t *link);
 
-/* Takes what the ROUTER's monitor has told. */
+/* Handles the pending events of the ROUTER's monitor. */
 void trp_router_take_events(trp_link_t *link);
 
 /* Marks a connection as joining or leaving a session. A connection that stays without a session is closed. */

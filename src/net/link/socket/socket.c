@@ -21,7 +21,7 @@
  * ZeroMQ's own heartbeats stay off, because they can abort the process. */
 #define SOCKET_KEEPALIVE_S 1
 #define SOCKET_KEEPALIVE_PROBES 3
-/* ZeroMQ's context takes five, and aborts if one of them is missing. The first socket takes one more. */
+/* ZeroMQ's context needs five descriptors, and aborts without them. The first socket needs one more. */
 #define SOCKET_IO_THREADS_MAX 8u
 #define SOCKET_CONTEXT_DESCRIPTORS 8u
 
@@ -80,14 +80,14 @@ static void *socket_monitor(trp_link_t *link, void *socket, int events)
     if (monitor == NULL) {
         return NULL;
     }
-    /* Without a mark the I/O thread never waits for us while it tells. */
+    /* Without a high-water mark, the I/O thread never blocks on reporting an event. */
     (void)zmq_setsockopt(monitor, ZMQ_RCVHWM, &zero, sizeof(zero));
     (void)zmq_setsockopt(monitor, ZMQ_LINGER, &zero, sizeof(zero));
     if (!trp_zmq_attach(zmq_connect, monitor, name)) {
         (void)zmq_close(monitor);
         return NULL;
     }
-    /* ZeroMQ signals only to a reader that has found nothing before. */
+    /* ZeroMQ signals only after a read has found the socket empty. */
     (void)socket_part(monitor, NULL, 0);
     return monitor;
 }
@@ -99,7 +99,7 @@ bool trp_monitor_next(void *monitor, trp_monitor_event_t *ret_event)
         return false;
     }
     (void)socket_part(monitor, NULL, 0); /* The endpoint. */
-    /* In the machine's own order: it comes from this process. */
+    /* Monitor events use host byte order. */
     memcpy(&ret_event->event, bytes, sizeof(ret_event->event));
     memcpy(&ret_event->value, bytes + 2, sizeof(ret_event->value));
     return true;
@@ -129,7 +129,7 @@ static void socket_tune_any(void *socket, int64_t part_size_max)
 static void socket_tune(void *dealer, uint8_t lane)
 {
     socket_tune_any(dealer, TRP_LINK_HELLO_SIZE_MAX);
-    socket_set(dealer, ZMQ_SNDHWM, 0);         /* Our own bounds rule. */
+    socket_set(dealer, ZMQ_SNDHWM, 0);         /* Credit bounds the queue. */
     socket_set(dealer, ZMQ_RECONNECT_IVL, -1); /* A new connection needs a new handshake. */
     socket_set(dealer, ZMQ_HANDSHAKE_IVL, 0);  /* The link has its own deadlines. */
     if (lane != TRP_LANE_CONTROL) {
@@ -180,7 +180,7 @@ troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket)
     }
     troupe_err_t err = socket_connect(link, socket);
     if (err == TROUPE_OK && socket->lane == TRP_LANE_CONTROL) {
-        (void)socket_part(socket->dealer, NULL, 0); /* As with monitors: so that it signals. */
+        (void)socket_part(socket->dealer, NULL, 0); /* An empty read arms the signal. */
         socket->reply_watch = (trp_watch_t){TRP_WATCH_REPLY, socket};
         err = trp_watch_add(link, socket->dealer, &socket->reply_watch);
     }
@@ -226,7 +226,7 @@ void trp_socket_close(trp_link_t *link, trp_socket_t *socket)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* On success ZeroMQ has the message. */
+/* Consumes the message, even on failure. */
 static bool socket_send_message(trp_socket_t *socket, zmq_msg_t *message, int flags)
 {
     /* A send may swallow the signal that a reply has come, so the socket is read again in this round. */
@@ -353,8 +353,8 @@ static void router_hide_reaper(trp_link_t *link)
     (void)zmq_close(loop);
 }
 
-/* One for every four dispatchers, or for every two with keys, whose encryption they do. ZeroMQ spreads the connections
- * over them. ThreadSanitizer would report races between them. */
+/* One I/O thread per four dispatchers, or per two with CURVE, since these threads encrypt. ZeroMQ spreads
+ * connections over them. ThreadSanitizer would report races between several. */
 static uint32_t router_io_threads(const trp_link_t *link)
 {
     const uint32_t dispatchers =

@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* ZeroMQ sockets of a link: the ROUTER that listens, the DEALERs that send, and their monitors.
+/* The link's ZeroMQ sockets: the listening ROUTER, the sending DEALERs, and their monitors.
  *
- * Descriptors of ZeroMQ sockets only say that something *may* have happened, and only once; whoever is
- * told reads until there is nothing left. Thread rule: the link thread. */
+ * A socket's descriptor signals only once, and may do so spuriously, so a reader must drain the socket. Thread rule:
+ * the link thread. */
 
 #ifndef TROUPE_LINK_SOCKET_SOCKET_H
 #define TROUPE_LINK_SOCKET_SOCKET_H
@@ -20,8 +20,8 @@ troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch);
 
 /* ---- sending sockets ------------------------------------------------------------------------- */
 
-/* Opens the DEALER of a lane to the connection's numeric target. It connects by itself, and what is sent waits
- * for that. EINVAL: no address; ESYSTEM: no descriptors left; ECONFIG: no key to try. */
+/* Opens a lane's DEALER to the numeric target. It connects asynchronously, and queues messages meanwhile. EINVAL:
+ * bad address; ESYSTEM: no descriptors left; ECONFIG: no key to try. */
 troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket);
 /* Describes an error of trp_socket_open. The text is static. */
 const char *trp_socket_problem(troupe_err_t err);
@@ -31,7 +31,7 @@ void trp_socket_close(trp_link_t *link, trp_socket_t *socket);
 bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size);
 /* Sends a frame without copying it; ZeroMQ holds a reference meanwhile. */
 bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame);
-/* Sends a chunk: its header, and bytes of a body, of which ZeroMQ holds a reference. */
+/* Sends a chunk's header and bytes. ZeroMQ holds a reference to the body meanwhile. */
 bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_body_t *body,
                            uint32_t size);
 
@@ -41,7 +41,7 @@ bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_b
 troupe_err_t trp_router_open(trp_link_t *link);
 void trp_router_close(trp_link_t *link);
 
-/* Answers a connection of a peer, if it still stands. */
+/* Replies on an inbound connection, if it is still open. */
 void trp_router_reply(trp_link_t *link, trp_view_t routing_id, const void *data, size_t size);
 
 /* ---- monitors -------------------------------------------------------------------------------- */

@@ -15,17 +15,17 @@
 #define TRP_SYSTEM_NO_DESCRIPTORS                                                                  \
     "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
 
-/* Whether `len` descriptors, 16 at most, could be opened now. `fd` is any open descriptor. */
+/* Whether `len` descriptors, 32 at most, could be opened now. `fd` is any open descriptor. */
 bool trp_system_has_descriptors(int fd, uint32_t len);
 
-/* Whether so many threads could be started now. */
+/* Whether `len` threads could be started now. */
 bool trp_system_has_threads(uint32_t len);
 
-/* All are zero if the descriptor is no TCP connection. */
+/* All zero if the descriptor is not a TCP connection. */
 typedef struct trp_tcp_counts {
     uint64_t received; /* Bytes that have arrived. */
     uint64_t acked;    /* Bytes that the other end has acknowledged. */
-    uint64_t written;  /* These, and the bytes that still wait in the kernel. */
+    uint64_t written;  /* `acked` plus the bytes in the kernel's send queue. */
 } trp_tcp_counts_t;
 
 trp_tcp_counts_t trp_system_tcp_counts(int fd);

@@ -38,8 +38,8 @@ static inline bool trp_zmq_receive(zmq_msg_t *part, void *socket)
     return true;
 }
 
-/* Makes the socket see new connections, and idle ones that have input again. While it has messages to give, it does
- * that only once in 100 parts. */
+/* Makes the socket notice new connections, and new input on idle ones. A busy socket otherwise checks only every 100
+ * parts. */
 static inline void trp_zmq_refresh(void *socket)
 {
     int events = 0;

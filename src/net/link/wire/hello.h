@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The bodies of handshake frames: HELLO, WELCOME and REFUSE, as msgpack maps with short string keys.
- * Keys that are not known are skipped, so that a newer node can say more.
+ * Unknown keys are skipped, so that newer nodes can add fields.
  *
  * Thread rule: pure functions. */
 
@@ -19,24 +19,24 @@
 #include "net/link/limits.h"
 
 #define TRP_LINK_VERSION 1u
-#define TRP_LINK_VERSION_MIN 1u /* The oldest that this code still speaks. */
+#define TRP_LINK_VERSION_MIN 1u /* The oldest supported version. */
 
-/* Capabilities: a bit each. A node uses one only when both have it. */
+/* Capabilities: each bit names something that a node accepts. It is used only if both nodes have it. */
 #define TRP_LINK_CAP_BULK UINT64_C(1)
 #define TRP_LINK_CAP_TOPICS UINT64_C(2)
 #define TRP_LINK_CAP_TRACE UINT64_C(4)
-#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8)   /* Takes them with definitions of types. */
-#define TRP_LINK_CAP_COPIES UINT64_C(16)        /* Takes the number of copies of its questions. */
-#define TRP_LINK_CAP_NOTICES UINT64_C(32)       /* Takes the notices of flow control. */
-#define TRP_LINK_CAP_TRAILERS UINT64_C(64)      /* Takes publishes with trailers. */
-#define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128) /* Takes large chunks, and their window. */
-#define TRP_LINK_CAP_ENTITIES UINT64_C(256)     /* Takes part in the placement of entities. */
-#define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Takes credit, and publishes that never wait. */
-#define TRP_LINK_CAP_REQUESTS UINT64_C(1024) /* Takes deadlines, headers, and a request to leave. */
-#define TRP_LINK_CAP_DRAIN UINT64_C(2048)    /* Answers FLUSH, and takes declined confirmations. */
-#define TRP_LINK_CAP_MEMBER UINT64_C(4096) /* Takes the notice that the dialled node is a member. */
-#define TRP_LINK_CAP_REOPEN UINT64_C(8192) /* Takes a new connection for a data lane. */
-#define TRP_LINK_CAP_RUNS UINT64_C(16384)  /* Takes runs, and chunks of 1 MiB. */
+#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8)   /* Descriptions in type definitions. */
+#define TRP_LINK_CAP_COPIES UINT64_C(16)        /* The number of copies of a request. */
+#define TRP_LINK_CAP_NOTICES UINT64_C(32)       /* Flow control notices. */
+#define TRP_LINK_CAP_TRAILERS UINT64_C(64)      /* Publishes with trailers. */
+#define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128) /* Large chunks and their window. */
+#define TRP_LINK_CAP_ENTITIES UINT64_C(256)     /* Entity placement. */
+#define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Credit, and publishes that never wait. */
+#define TRP_LINK_CAP_REQUESTS UINT64_C(1024)    /* Deadlines, headers, and requests to leave. */
+#define TRP_LINK_CAP_DRAIN UINT64_C(2048)       /* FLUSH, and declined confirmations. */
+#define TRP_LINK_CAP_MEMBER UINT64_C(4096)      /* The notice that the dialled node is a member. */
+#define TRP_LINK_CAP_REOPEN UINT64_C(8192)      /* A new connection for a data lane. */
+#define TRP_LINK_CAP_RUNS UINT64_C(16384)       /* Runs, and chunks of 1 MiB. */
 #define TRP_LINK_CAPS                                                                              \
     (TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS |        \
      TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS | TRP_LINK_CAP_TRAILERS |                      \
@@ -51,10 +51,10 @@ typedef struct trp_hello_section {
 
 /* The connection and stream state in both HELLO and WELCOME. */
 typedef struct trp_hello_pair {
-    uint64_t nonce;      /* Identifies the sender's control connection. */
-    uint64_t echo;       /* Nonce of the receiver's, that this answers; 0 in a first HELLO. */
-    uint64_t generation; /* Orders the sessions of two incarnations. */
-    uint64_t tables;     /* Which tables of definitions the sender has for the receiver's stream. */
+    uint64_t nonce;         /* Identifies the sender's control connection. */
+    uint64_t echo;          /* The receiver's nonce; 0 in a first HELLO. */
+    uint64_t generation;    /* Orders the sessions of two incarnations. */
+    uint64_t tables;        /* Identifies the sender's copy of the receiver's definitions. */
     uint64_t next_ordinary; /* First sequence that the sender has not taken yet. */
     uint64_t next_control;
     uint64_t window; /* Bytes of frames that the sender allows in flight. */
@@ -64,10 +64,10 @@ typedef struct trp_hello {
     uint64_t version;
     uint64_t version_min;
     uint64_t uid;
-    uint64_t expect; /* The uid that the sender looks for; 0: anyone. */
+    uint64_t expect; /* The expected uid of the receiver; 0: any. */
     uint64_t capabilities;
     uint64_t member;     /* The id of the sender's cluster; 0: it has none. */
-    uint64_t is_recheck; /* 1: the sender only asks who is there, if the two have a session. */
+    uint64_t is_recheck; /* 1: if a session exists, only report the receiver's uid. */
     trp_view_t cluster;
     trp_view_t name;
     trp_view_t release; /* The library version. Release 0.1.0 sends none. */
@@ -81,9 +81,9 @@ typedef struct trp_refusal {
     troupe_err_t reason;
     uint64_t uid; /* The refusing node; 0: not given. */
     trp_view_t text;
-    /* Not 0: no refusal, but the notice that the node is a member of that cluster. */
+    /* If not 0, the frame only announces membership of this cluster and refuses nothing. */
     uint64_t member;
-    trp_view_t address; /* With ENODE: what the node advertises. Releases before 0.3 do not say. */
+    trp_view_t address; /* With ENODE: the advertised address. Empty before release 0.3. */
 } trp_refusal_t;
 
 /* Add the encoding to the buffer. ENOMEM, ETOOBIG. */
@@ -91,8 +91,8 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out);
 troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out);
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out);
 
-/* Read one; the views point into the body. EPROTOCOL when it is malformed, over a limit, or lacks what
- * it must say; ENOMEM. If `zone` is NULL, the call allocates one. */
+/* The parsed views point into `body`. EPROTOCOL: malformed, over a limit, or missing a required field; ENOMEM. If
+ * `zone` is NULL, the call allocates one. */
 troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t *ret_hello);
 troupe_err_t trp_hello_get_pair(trp_unpack_zone_t *zone, trp_view_t body,
                                 trp_hello_pair_t *ret_pair);

@@ -16,7 +16,7 @@
 #include "contract/compatible.h"
 #include "net/link/limits.h"
 
-/* Only a dispatcher that hangs lets so many wait. Names are then released at once. */
+/* Only a hung dispatcher causes this many retired names. Further ones are released at once. */
 #define IDS_IN_RETIRED_MAX (1u << 20)
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
@@ -85,7 +85,7 @@ static void ids_in_tell(const trp_ids_in_t *numbers, const trp_type_t *own, uint
             (unsigned long long)numbers->uid, text);
 }
 
-/* Compares two versions, for a peer no more than it may cost. */
+/* Compares two versions, within the peer's budget of TRP_LINK_COMPARED_MAX. */
 static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
                                    const trp_definition_t *definition)
 {
@@ -103,9 +103,8 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
     return err;
 }
 
-/* The node's own type that a definition names, as far as bodies of the one are understood as the other. ENOENT: there is
- * none so far; EVERSION: it is not the same; EPROTOCOL: the name has another number, so that each is compared once;
- * ENOMEM: nobody can tell now. */
+/* Maps `number` to the compatible local type of the same name. ENOENT: not registered yet; EVERSION: incompatible;
+ * EPROTOCOL: the name already has another number (each is compared only once); ENOMEM: undecided. */
 static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
                                      const trp_definition_t *definition)
 {
@@ -142,7 +141,7 @@ static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
     return are_there && numbers->type_named != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* Keeps what can't be found. Without room for its description only the same version will do. */
+/* Stores an unresolved definition. If its description exceeds the budget, only an identical version can match later. */
 static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body,
                                      const trp_definition_t *definition, bool is_refused)
 {
@@ -194,7 +193,7 @@ uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
     trp_unknown_type_t *unknown = numbers->type_unknown[number];
     troupe_err_t err =
         trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
-    TRP_ASSERT(err == TROUPE_OK); /* It was read before. */
+    TRP_ASSERT(err == TROUPE_OK); /* It was validated on arrival. */
     err = ids_in_find_type(numbers, number, &definition);
     unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
     if (err == TROUPE_OK) {
@@ -216,7 +215,7 @@ static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
     return *page != NULL ? &(*page)[number % TRP_IDS_IN_PAGE] : NULL;
 }
 
-/* False: there is no room. */
+/* Returns false if the list is full or cannot grow. */
 static bool ids_in_retire(trp_ids_in_turn_t *turn, uint32_t id)
 {
     if (turn->len == IDS_IN_RETIRED_MAX ||
@@ -253,7 +252,7 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
     if (slot == NULL) {
         return TROUPE_ENOMEM;
     }
-    /* Define first: when it is the same name again, its count never falls to nothing. */
+    /* Define first, so that the reference count of a repeated name never reaches zero. */
     uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
     if (*slot != 0 && numbers->hooks->undefine != NULL &&
         (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
@@ -289,7 +288,7 @@ troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definitio
     return TROUPE_OK;
 }
 
-/* As troupec does it, so that its hash is the version. */
+/* Must match troupec's output, whose hash is the version. */
 troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, size_t *ret_size)
 {
     char name[VERSION_CONTRACT_SIZE];

@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Maps a peer's type and topic numbers to local ids. The peer defines a number before it uses it;
- * the tables are as long-lived as the incarnation, bounded, and take memory by what is defined, never by
- * what a number claims.
+/* Maps a peer's type and topic numbers to local ids. The peer defines each number before using it. The tables are
+ * bounded, live as long as the incarnation, and grow with the definitions, not with the numbers' values.
  *
- * Thread rule: the link thread (in tests, any one). */
+ * Thread rule: the link thread. */
 
 #ifndef TROUPE_LINK_WIRE_IDS_IN_H
 #define TROUPE_LINK_WIRE_IDS_IN_H
@@ -24,17 +23,17 @@
 typedef struct trp_types trp_types_t;
 
 /* A peer's type that this node lacks. It is looked up at each use, since it may be registered later. An incompatible
- * type is refused for good, since types never change. */
+ * type is refused permanently, since types never change. */
 typedef struct trp_unknown_type {
     bool is_refused;
     uint32_t size;
-    uint8_t definition[]; /* As it came, or without the description. */
+    uint8_t definition[]; /* As received, possibly without the description. */
 } trp_unknown_type_t;
 
-#define TRP_IDS_IN_PAGE 4096u /* Topic numbers a page. */
+#define TRP_IDS_IN_PAGE 4096u /* Topic numbers per page. */
 
-/* Names whose number the peer has reused. Frames at the dispatchers may still carry their ids, so frames and names
- * are collected in turns. A turn's names are released when it is over and its frames are back. */
+/* Names whose number the peer has reused. Frames at dispatchers may still carry their ids, so frames and names are
+ * grouped into two alternating turns. A past turn's names are released once its frames have returned. */
 typedef struct trp_ids_in_turn {
     uint32_t frames;
     uint32_t len;
@@ -45,16 +44,16 @@ typedef struct trp_ids_in_turn {
 typedef struct trp_ids_in {
     uint64_t uid;       /* The peer's. */
     trp_types_t *types; /* Borrowed; NULL: no type is known. */
-    trp_log_t *log; /* Where refused types are told; NULL: nowhere. Set after trp_ids_in_init. */
+    trp_log_t *log;     /* For refused types; may be NULL. Set after trp_ids_in_init. */
     const trp_link_topic_hooks_t *hooks;
     uint16_t *type_ids;   /* By the peer's number; 0: unknown. Made on first use. */
-    uint16_t *type_named; /* By this node's id: the peer's number of that name, which is one. */
+    uint16_t *type_named; /* By local id: the peer's only number for that type name. */
     trp_unknown_type_t **type_unknown;
     size_t described_size; /* Bytes of descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
     size_t compared_size;  /* Bytes compared: TRP_LINK_COMPARED_MAX at most. */
     uint32_t *pages[TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE]; /* Ids of names; made when used. */
     trp_ids_in_turn_t turns[2];
-    uint8_t turn; /* The present one. */
+    uint8_t turn; /* Index of the current turn. */
 } trp_ids_in_t;
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
@@ -62,12 +61,12 @@ void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
 /* Tells the hook that the names are no longer used. */
 void trp_ids_in_fini(trp_ids_in_t *numbers);
 
-/* Takes a definition; the same one again changes nothing. EPROTOCOL when it is malformed or out of
- * bounds, or a type's name has another number; ENOMEM. */
+/* Record a definition. Repeating one has no effect. EPROTOCOL: malformed, out of bounds, or the type name already
+ * has another number; ENOMEM. */
 troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body);
 troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_view_t body);
 
-/* A frame goes to dispatchers. Returns what trp_ids_in_frame_returned needs when it is back. */
+/* Counts a posted frame. Pass the result to trp_ids_in_frame_returned. */
 static inline uint8_t trp_ids_in_frame_posted(trp_ids_in_t *numbers)
 {
     numbers->turns[numbers->turn].frames++;
@@ -76,7 +75,7 @@ static inline uint8_t trp_ids_in_frame_posted(trp_ids_in_t *numbers)
 
 void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn);
 
-/* The long way, for numbers that don't resolve at once. 0: not known here. */
+/* The slow path of trp_ids_in_type. */
 uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number);
 
 /* This node's id of a type; 0: not known here. Bytes and text need no definition. */
@@ -100,10 +99,10 @@ static inline uint32_t trp_ids_in_name(const trp_ids_in_t *numbers, uint32_t num
 
 /* ---- versions of types ----------------------------------------------------------------------- */
 
-/* Definitions of message types, and whether a peer's version of one is understood here. A type that is a message of a
- * contract crosses with its description, as nobody can tell by two hashes whether the versions go together.
+/* Type definitions and their compatibility. A message type from a
+ * contract is sent with its description, because two hashes cannot show whether versions are compatible.
  *
- *     version 8 | name | 0 | description     the last two of a contract's message only
+ *     version 8 | name | 0 | description     the last two only for contract messages
  *
  * Thread rule: any thread. */
 
@@ -121,12 +120,12 @@ typedef struct trp_definition {
 /* Parses a TYPE envelope's body into borrowed views. EPROTOCOL: malformed or over a limit. */
 troupe_err_t trp_definition_get(trp_view_t body, trp_definition_t *ret_definition);
 
-/* Writes at most TRP_LINK_DESCRIPTION_SIZE_MAX bytes. ETOOBIG: there is more to say, so that only the same version is
- * understood; ENOMEM. */
+/* Writes at most TRP_LINK_DESCRIPTION_SIZE_MAX bytes. ETOOBIG: it does not fit, so only identical versions will
+ * match; ENOMEM. */
 troupe_err_t trp_version_describe(const troupe_layout_t *layout, uint8_t *out, size_t *ret_size);
 
-/* Whether bodies of the peer's type can be taken for the node's own of that name. EVERSION: `reason` says why not; ENOMEM:
- * that can't be told now. */
+/* Checks that the peer's version of a type can be read as the local one. EVERSION: `reason` says why not; ENOMEM:
+ * undecided. */
 troupe_err_t trp_version_check(const trp_type_t *own, const trp_definition_t *theirs,
                                char reason[TRP_VERSION_REASON_SIZE]);
 

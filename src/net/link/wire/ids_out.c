@@ -22,7 +22,7 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
     return trp_wire_envelope_size(0, head_size + name.size);
 }
 
-/* Behind the name, for a peer that takes it. Until its HELLO has come that is taken for granted (see session_resume). */
+/* Writes the description if the peer accepts them, which is assumed until its HELLO arrives (see session_resume). */
 static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uint8_t *at,
                                      size_t *ret_size)
 {
@@ -41,7 +41,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
     }
     const trp_type_t *type = trp_types_at(outbox->types, id);
     if (type == NULL || id >= TRP_LINK_TYPES_MAX) {
-        return 0; /* The peer will not know it: counted there. */
+        return 0; /* The peer counts the message as an unknown type. */
     }
     trp_view_t name = trp_view_from_string(type->name);
     uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
@@ -49,7 +49,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
     uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
     size_t more = 0;
     if (ids_out_describe(out, type, end + 1, &more) == TROUPE_ENOMEM) {
-        return 0; /* Defined with the next one: the peer would stay with what it is told now. */
+        return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
     known[id / 64u] |= UINT64_C(1) << (id % 64u);
     more += more > 0 ? 1 : 0;
@@ -57,12 +57,12 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
         .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size + more)};
     (void)ids_out_write(at, &envelope, head, sizeof(head), name);
     if (more > 0) {
-        *end = 0; /* Names have none. */
+        *end = 0; /* The separator; names contain no zero byte. */
     }
     return trp_wire_envelope_size(0, envelope.size);
 }
 
-/* The generation that the peer knows under the id; NULL without memory or out of bounds. */
+/* Returns the slot for the name's defined generation; NULL without memory or if `id` is out of bounds. */
 static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
 {
     if (id >= TRP_LINK_ONCE_TOPIC) {

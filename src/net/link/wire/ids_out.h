@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tracks the definitions sent to a peer: types and names cross once, in the frame of their first use and
- * before it, and are numbers after that.
+/* Tracks the definitions sent to a peer. A type or name is defined once, just before its first use in the same
+ * frame, and is then sent as a number.
  *
  * Thread rule: the owner dispatcher. */
 
@@ -22,17 +22,16 @@ static inline bool trp_ids_out_knows_name(const trp_out_t *out, uint32_t id, uin
     return page != NULL && page[id % TRP_OUTBOX_NAME_PAGE] == generation;
 }
 
-/* Whether a name can be defined, if it must be. */
+/* Whether the name is within the limits. Allocates its table page. */
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name);
 
-/* Write the definition at `at` if the peer doesn't know it yet, and return its size. Without memory to describe a type it is
- * left for the next message: this one is dropped there, unless another dispatcher has defined it. `known` is
- * the lane's bit set of types. */
+/* Writes the type's definition unless it is in the lane's bit set `defined`, and returns the size. Without memory,
+ * the next message retries, and the peer drops this one unless another dispatcher has defined the type. */
 size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, uint8_t *at,
                         uint16_t id);
 /* Requires trp_ids_out_can_name. */
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name);
-/* Writes a definition in any case. */
+/* Writes a definition unconditionally. */
 size_t trp_ids_out_define(uint8_t *at, uint32_t number, const trp_link_name_t *name);
 
 #endif

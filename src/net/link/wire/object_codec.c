@@ -84,8 +84,8 @@ troupe_drop_t trp_object_encode(trp_objects_t *objects, const trp_type_t *type, 
 
 /* ---- decoding -------------------------------------------------------------------------------- */
 
-/* Gives the object that the bytes stand for to the body, and counts it: as what its type says, for few bytes
- * may become a large object. */
+/* Decodes the bytes into `body`. Charges the weight that the type reports, because a few bytes may become a large
+ * object. */
 static troupe_drop_t decode_to(const trp_type_t *type, trp_view_t bytes, trp_body_t *body)
 {
     void *object = NULL;

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Objects, and the bytes that stand for them between nodes. Each form is made once, by whoever needs it first,
- * and lives as long as the other: an object that goes to five nodes is encoded once, and one that comes for all
- * dispatchers of a node is decoded once.
+/* Converts between objects and their wire bytes. The result is cached with its source, so an object is encoded once
+ * for all nodes, and decoded once for all dispatchers.
  *
  * Thread rule: any thread. */
 
@@ -23,11 +22,11 @@
 
 /* A conversion holds the lock that its source maps to. Other threads wait instead of repeating the work. */
 typedef struct trp_objects {
-    trp_depot_t *depot; /* Whose memory they take; NULL: there are none. */
+    trp_depot_t *depot; /* Allocates the bodies; NULL without a runtime. */
     pthread_mutex_t locks[TRP_OBJECT_LOCKS];
 } trp_objects_t;
 
-/* The objects of bytes that lie together, and that several dispatchers go through. */
+/* The decoded objects of a frame that several dispatchers share. */
 typedef struct trp_object_row {
     trp_body_t **items; /* References; NULL: none was needed yet. */
     uint32_t len;
@@ -52,7 +51,7 @@ troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
                                 trp_object_row_t *row, uint32_t number, trp_view_t bytes,
                                 trp_body_t **ret_object);
 
-/* Nobody goes through the row any more. */
+/* Call after all dispatchers have finished the frame. */
 void trp_object_row_fini(trp_object_row_t *row);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Numbers of system messages on the wire: fixed for good, whatever the runtime calls them.
+/* Wire codes of system messages. They never change, even if the runtime's enum does.
  *
  * Thread rule: pure functions. */
 
@@ -21,7 +21,7 @@
     X(6, TRP_SYSTEM_ASK_FAILED)                                                                    \
     X(7, TRP_SYSTEM_NOTICE)
 
-/* The number of a kind; 0: it does not cross links. */
+/* Returns 0 for a kind that is never sent to peers. */
 static inline uint16_t trp_system_code_of(uint16_t kind)
 {
 #define TRP_SYSTEM_CODE_OF(code, name)                                                             \
@@ -33,7 +33,7 @@ static inline uint16_t trp_system_code_of(uint16_t kind)
     return 0;
 }
 
-/* The kind of a number; 0, which is none: there is no such number. */
+/* Returns 0 for an unknown code. */
 static inline trp_system_kind_t trp_system_kind_of(uint16_t code)
 {
 #define TRP_SYSTEM_KIND_OF(number, name)                                                           \
