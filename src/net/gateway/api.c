@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The public face of gateways. */
+/* The gateway's public functions. */
 
 #include <troupe/client.h>
 #include <troupe/gateway.h>
@@ -160,8 +160,8 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
     } else {
         err = trp_gateway_listener_renew_tls(listener, &config);
     }
-    /* It has ended meanwhile, and should it restart, that may be without these. Relaxed: if it looked for them before
-     * they were there, it has said that it is closed, and then held tls_mutex. */
+    /* The listener ended meanwhile, and may restart without the new certificates. Relaxed: if listener_keep_tls
+     * missed them, `is_closed` was set before it took tls_mutex. */
     if (err == TROUPE_OK &&
         atomic_load_explicit(&listener->source.is_closed, memory_order_relaxed)) {
         err = TROUPE_ENOENT;
@@ -191,7 +191,7 @@ TRP_FLATTEN troupe_err_t troupe_session_send(troupe_actor_t *self, const void *b
     }
     if (TRP_LIKELY(session->shard->current == session) &&
         trp_writer_put_short(session, trp_view_make(body, size))) {
-        return TROUPE_OK; /* It leaves when the input is handled, and has taken no memory. */
+        return TROUPE_OK; /* The reader flushes it, and nothing was allocated. */
     }
     return send_any(session, trp_view_make(body, size));
 }
@@ -407,8 +407,8 @@ static bool gateway_is_idle(trp_gateway_t *gateway)
            atomic_load_explicit(&gateway->drain_gate.connections, memory_order_relaxed) == 0;
 }
 
-/* A node without clients does not wait for its dispatchers; nor does one that has no time, whose sessions
- * end with /user. */
+/* Does not wait for dispatchers if the gateway is unused or the deadline has passed. Remaining sessions then end
+ * with /user. */
 troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns)
 {
     atomic_store_explicit(&gateway->drain_gate.is_closed, true, memory_order_seq_cst);
@@ -423,7 +423,7 @@ troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns)
     return trp_drain(&gateway->drain_gate, NULL, deadline_ns);
 }
 
-/* Drains, ends the actor, and waits for that. */
+/* Drains the origin, stops its actor, and waits for the actor to end. */
 static troupe_err_t source_drain(trp_session_origin_t *source, troupe_ref_t who,
                                  uint32_t timeout_ms)
 {

@@ -31,16 +31,16 @@ static bool session_is_stream(const trp_gateway_session_t *session)
     return session->transport->read != NULL;
 }
 
-/* The bytes of the stream that its actor has. What a WebSocket keeps for it may be inflated, and
- * tells nothing of that. */
+/* The stream bytes passed to the actor. A WebSocket's buffered input may be inflated, so its last read is subtracted
+ * instead. */
 static uint64_t session_handled(const trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     return session->bytes_in - (ws != NULL ? ws->fetched : session->input.size);
 }
 
-/* Whether something that had come when the drain began is not with the actor yet. TLS makes fewer bytes of
- * those in the kernel: then there is nothing left to wait for before so many have come. */
+/* Whether input from before the drain has yet to reach the actor. With TLS the byte target includes overhead and may
+ * never be reached, so an empty socket also counts as done. */
 static bool session_has_more(const trp_gateway_session_t *session)
 {
     return session_is_stream(session) && session_handled(session) < session->leave &&
@@ -48,9 +48,8 @@ static bool session_has_more(const trp_gateway_session_t *session)
             trp_bytes_readable(session->poll.fd) > 0);
 }
 
-/* Whether the actor still has something to do for its client: it may have asked somebody. Mail alone is
- * waited for a moment only, as others may go on telling it things; the end comes behind it anyway. A held
- * actor comes to its end when it is released. */
+/* Whether the actor still has asks, owed replies or mail. Mail counts only briefly, because others may keep sending,
+ * and the poison queues behind it anyway. A held actor ends when it is released. */
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
@@ -63,7 +62,7 @@ static void session_stop_reading(trp_gateway_session_t *session)
     session->is_read_out = true;
     session->leave = session->shard->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
     if (session_is_stream(session)) {
-        session->is_paused = true; /* For good: no mailbox and no alarm has anything to tell. */
+        session->is_paused = true; /* Permanently: neither the mailbox nor a timer resumes it. */
         session->resume_ns = TRP_CLOCK_NEVER;
         session->ahead = 0;
         trp_cell_set_awaited(session->cell, false);
@@ -76,7 +75,7 @@ static void session_stop_reading(trp_gateway_session_t *session)
 bool trp_drain_look(trp_gateway_session_t *session)
 {
     if ((session->is_ended && !session->is_half_closed) || session->cell == NULL) {
-        return false; /* It ends already. */
+        return false; /* Already ending. */
     }
     if (!session->is_read_out && session_has_more(session)) {
         return true;
@@ -107,7 +106,7 @@ void trp_drain_session(trp_gateway_session_t *session)
     shard_step_after(shard, 0);
 }
 
-/* Time is up. One that has sent all, and waits for its client to close, has lost nothing. */
+/* Aborts a session at the deadline. A session that is only lingering has lost nothing, and is not counted. */
 static void session_cut(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -121,9 +120,11 @@ static void session_cut(trp_gateway_session_t *session)
         }
         return;
     }
-    trp_gateway_session_end(session, TROUPE_SESSION_DRAINED); /* Before it looks broken. */
+    /* First, or the reason would be LOST. */
+    trp_gateway_session_end(session, TROUPE_SESSION_DRAINED);
     if (session_is_stream(session)) {
-        if (session->source->framer.opcode != 0) { /* The close frame, if nothing is before it. */
+        /* Sends the close frame if the output is empty. */
+        if (session->source->framer.opcode != 0) {
             trp_gateway_session_shut(session);
         }
         trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
@@ -141,7 +142,7 @@ static void session_step(trp_gateway_session_t *session, void *context)
     }
     if (session->is_handshaking && !trp_session_origin_greets(session->source)) {
         session->deadline.fn(session->shard->d,
-                             &session->deadline); /* Heard: it is let in, and leaves. */
+                             &session->deadline); /* Stop waiting for its first bytes. */
     } else if (session->is_handshaking) {
         trp_counter_add_shared(&session->source->refused, 1);
         trp_gateway_session_free(session);
@@ -187,11 +188,11 @@ static void shard_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (shard_look(shard)) {
         shard_step_after(shard, TRP_GATEWAY_LOOK_MS);
     } else {
-        trp_alarm_cancel(shard->d, &shard->step); /* Those that have begun to leave set it. */
+        trp_alarm_cancel(shard->d, &shard->step); /* trp_drain_session may have armed it. */
     }
 }
 
-/* Tasks may run while a session's input is handled, where nothing may be closed: alarms don't. */
+/* Defers the step to an alarm. A task may run during a session's input, when closing sessions is unsafe. */
 static void step_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)payload;
@@ -201,7 +202,7 @@ static void step_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     shard_step_after(shard, 0);
 }
 
-/* The node ends. */
+/* Runs if the node ends first. */
 static void step_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
@@ -209,7 +210,7 @@ static void step_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     trp_drain_gate_step(drain_gate, -1);
 }
 
-/* All steps are owed before the first is taken: what is left tells who has not come to it. */
+/* Counts all steps before posting any, so that the count reaches 0 only when all are done. */
 static troupe_err_t drain_post(trp_drain_gate_t *drain_gate)
 {
     const trp_task_t task = {step_arrive, step_abandon, &drain_gate, sizeof(drain_gate)};
@@ -225,7 +226,7 @@ static troupe_err_t drain_post(trp_drain_gate_t *drain_gate)
     return err;
 }
 
-/* ---- who waits ------------------------------------------------------------------------------- */
+/* ---- the draining thread ------------------------------------------------------------------------------- */
 
 /* `what` is a source, or NULL for all sources. */
 static bool drain_is_over(const trp_drain_gate_t *drain_gate, const void *what)
@@ -248,7 +249,7 @@ troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadli
     return trp_drain_gate_wait(source->drain_gate, drain_is_closed, source, deadline_ns);
 }
 
-/* The remaining sessions are cut off. An actor that does not return can't be waited for. */
+/* Aborts the remaining sessions. The wait is bounded, because an actor may hang. */
 static void drain_cut(trp_drain_gate_t *drain_gate, const trp_session_origin_t *source)
 {
     if (drain_post(drain_gate) == TROUPE_OK) {

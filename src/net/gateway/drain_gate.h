@@ -16,9 +16,9 @@
 
 typedef struct trp_drain_gate {
     trp_runtime_t *runtime;
-    _Atomic uint64_t connections; /* Now. */
+    _Atomic uint64_t connections; /* Currently open. */
     uint32_t connections_max;     /* Set before the start; 0: no bound. */
-    _Atomic bool is_closed;       /* The node stops: nobody comes in any more. */
+    _Atomic bool is_closed;       /* The node is stopping, and admits no clients. */
     _Atomic bool is_cut;          /* The drain's deadline has passed. */
     pthread_mutex_t mutex;
     pthread_cond_t changed; /* Uses the monotonic clock. */
@@ -28,11 +28,11 @@ typedef struct trp_drain_gate {
 void trp_drain_gate_init(trp_drain_gate_t *drain_gate, trp_runtime_t *runtime);
 void trp_drain_gate_fini(trp_drain_gate_t *drain_gate);
 
-/* Steps begin (more than 0) or are done. */
+/* Adjusts the number of pending steps, and wakes waiters. */
 void trp_drain_gate_step(trp_drain_gate_t *drain_gate, int32_t more);
 /* Wakes the waiting threads. */
 void trp_drain_gate_tell(trp_drain_gate_t *drain_gate);
-/* Waits until the test says yes; it is called under the mutex. ETIMEOUT. */
+/* Waits until `is_over`, which runs under the mutex, returns true. ETIMEOUT. */
 troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,
                                  bool (*is_over)(const trp_drain_gate_t *drain_gate,
                                                  const void *what),

@@ -6,78 +6,78 @@
 #ifndef TROUPE_GATEWAY_LIMITS_H
 #define TROUPE_GATEWAY_LIMITS_H
 
-/* One read. Larger ones lose more in the processor's cache than they save in system calls. */
+/* Bytes per read. Larger reads lose more to cache misses than they save in system calls. */
 #define TRP_GATEWAY_READ_SIZE (16u * 1024u)
-/* The beginning of a frame that is shorter than this is copied in front of the next read. */
+/* A partial frame up to this size is copied in front of the next read. */
 #define TRP_GATEWAY_HEADROOM_SIZE (4u * 1024u)
-/* Reads of one session before the others have their turn. */
+/* Consecutive reads of one session before it yields. */
 #define TRP_GATEWAY_READS_MAX 4u
 /* Pieces of output that one system call takes. */
 #define TRP_GATEWAY_PIECES_MAX 16u
 /* By default, output for all clients may use 1/N of the node's message memory. */
 #define TRP_GATEWAY_OUTPUT_SHARE 2u
-/* A shorter body is copied into a session's output, also where it is shared: as cheap as a reference, and a
- * slow client keeps no large block for a few bytes. */
+/* A shorter shared body is copied. That is as cheap as a reference, and keeps a slow client from pinning a large
+ * block. */
 #define TRP_GATEWAY_SHARED_SIZE 2048u
 /* Bytes of conflated frames that join the output at a time. The rest can still be replaced. */
 #define TRP_GATEWAY_LATEST_SIZE (16u * 1024u)
 /* While actors run, output is batched for at most this time (a default), or until a session has this many bytes. */
 #define TRP_GATEWAY_GATHER_US 200u
 #define TRP_GATEWAY_GATHER_SIZE (64u * 1024u)
-/* Connections taken from one listening socket in a row. */
+/* Accepts per event of a listening socket. */
 #define TRP_GATEWAY_ACCEPTS_MAX 64u
-/* Mail of a session's actor at which its socket is no longer read, until the mailbox is empty. */
+/* The mailbox watermark at which reading pauses. */
 #define TRP_GATEWAY_MAIL_LEN 1024u
 #define TRP_GATEWAY_MAIL_SIZE (1024u * 1024u)
 /* Without memory for input, reading pauses for this time, at most this many times in a row. */
 #define TRP_GATEWAY_STARVED_MS 100u
 #define TRP_GATEWAY_STARVED_MAX 300u
-/* How long a closing session may take to send what is left, and then waits for the client to close. */
+/* How long a closing session may flush, and how long it then waits for the client to close. */
 #define TRP_GATEWAY_FLUSH_MS 10000u
 #define TRP_GATEWAY_LINGER_MS 2000u
 /* How long a client may take for the rest of a frame, by default. */
 #define TRP_GATEWAY_FRAME_MS 30000u
-/* How long a listener's client may be silent from the beginning, by default, if it is told nothing. */
+/* The default timeout for a client's first frame, if nothing is sent to it. */
 #define TRP_GATEWAY_FIRST_MS 60000u
-/* How long what was sent may wait for a client's kernel, by default. */
+/* The default TCP_USER_TIMEOUT. */
 #define TRP_GATEWAY_STALL_MS 30000u
 /* Keepalive probes before a silent client is dropped. Some may get lost. */
 #define TRP_GATEWAY_KEEPALIVES 5u
-/* How long a client's first bytes are waited for where they tell which dispatcher suits it. */
+/* How long peek placement waits for a client's first bytes. */
 #define TRP_GATEWAY_PEEK_MS 1000u
 /* Connections to a WebSocket listener that an address may have beyond its limit, for health checks and files. */
 #define TRP_GATEWAY_PLAIN_REQUESTS 16u
 /* How long a client may take for its TLS handshake. */
 #define TRP_GATEWAY_HANDSHAKE_MS 10000u
-/* A client of TLS 1.3 may ask for new keys so often, and once a second after that. */
+/* The burst of key updates allowed to a TLS 1.3 client. One per second is allowed after that. */
 #define TRP_GATEWAY_KEY_UPDATES 32u
-/* A key seals clients' tickets for so long, and opens them for as long again: as OpenSSL lets sessions live. */
+/* A ticket key encrypts for this long, and decrypts for as long again. This is OpenSSL's session lifetime. */
 #define TRP_GATEWAY_TICKETS_MS 7200000u
-/* Buffers of a TLS connection that is quiet are given back after this, or twice. */
+/* An idle TLS connection's buffers are freed after one to two of these periods. */
 #define TRP_GATEWAY_COOL_MS 1000u
-/* Listening is paused for so long when there is no descriptor left. */
+/* How long accepting pauses when descriptors run out. */
 #define TRP_GATEWAY_PAUSE_MS 100u
 
-/* Buffers of a datagram socket, as far as the system allows: bursts wait there while actors work. */
+/* The requested kernel buffer size of a UDP socket, which absorbs bursts while actors work. */
 #define TRP_GATEWAY_DATAGRAMS_SIZE (4 * 1024 * 1024)
 /* By default, an unconfirmed client may be sent this multiple of the bytes received from its address. */
 #define TRP_GATEWAY_AMPLIFICATION 3u
-/* Silent sessions that are ended in a row. */
+/* Idle UDP sessions ended per timer callback. */
 #define TRP_GATEWAY_IDLE_LEN 256u
 /* An idle session may outlive its timeout by 1/N, so that busy sessions rarely update their timestamp. */
 #define TRP_GATEWAY_IDLE_SLACK 16u
-/* Datagrams of a batch after which the answers leave: their clients can work on them meanwhile. */
+/* Replies are flushed after this many received datagrams, so that clients can work in parallel. */
 #define TRP_GATEWAY_ANSWER_LEN 128u
-/* Times in a row that the kernel may have no memory for a datagram, a rest apart, before that is given up. */
+/* Consecutive retries after ENOBUFS or ENOMEM before a datagram is dropped. */
 #define TRP_GATEWAY_REFUSALS_MAX 100u
-/* Activations for which datagrams wait so that more of them leave together. */
+/* Activations for which datagrams may be delayed, for batching. */
 #define TRP_GATEWAY_DELAYS_MAX 64u
 
 /* A member of a paced audience is behind once this many bytes are queued. Senders wait for it only if it makes
  * progress within this time (a default). */
 #define TRP_GATEWAY_BEHIND_SIZE ((size_t)256 * 1024)
 #define TRP_GATEWAY_PACE_MS 100u
-/* Members on one dispatcher that may be behind while senders go on: one in so many, and so many at most. */
+/* Senders continue while at most 1/SHARE of a dispatcher's members, and no more than MAX, are behind. */
 #define TRP_GATEWAY_STRAGGLER_SHARE 8u
 #define TRP_GATEWAY_STRAGGLERS_MAX 2u
 
@@ -86,7 +86,7 @@
 #define TRP_GATEWAY_LOOK_MS 5u
 #define TRP_GATEWAY_LEAVE_MS 1000u
 #define TRP_GATEWAY_CUT_MS 1000u
-/* Datagrams that go on coming are taken for so long then. */
+/* How long a draining UDP socket keeps reading. */
 #define TRP_GATEWAY_CLOSING_MS 100u
 
 /* The interval for checking a listener's counters, and the number of quiet checks that ends an episode. */
@@ -105,13 +105,14 @@
 #define TRP_GATEWAY_BACKOFF_MIN_MS 100u
 #define TRP_GATEWAY_BACKOFF_MAX_MS 10000u
 
-/* When there was no memory to go on. */
+/* The retry delay after an allocation failure. */
 #define TRP_GATEWAY_RETRY_MS 10u
 
 #define TRP_GATEWAY_BACKLOG 1024u                   /* Default. */
-#define TRP_GATEWAY_SEND_SIZE (12u * 1024u * 1024u) /* Default bytes that wait, a session. */
-#define TRP_GATEWAY_CONNECTIONS_MAX 1000000u        /* Default, a listener. */
-#define TRP_GATEWAY_IDLE_MS 60000u                  /* Default, sessions of datagrams. */
-#define TRP_GATEWAY_SILENCE_MS 600000u              /* Default, of both sides of a stream. */
+#define TRP_GATEWAY_SEND_SIZE (12u * 1024u * 1024u) /* Default output limit per session. */
+#define TRP_GATEWAY_CONNECTIONS_MAX 1000000u        /* Default per listener. */
+#define TRP_GATEWAY_IDLE_MS 60000u                  /* Default for UDP sessions. */
+/* Default idle timeout of a stream, with both sides silent. */
+#define TRP_GATEWAY_SILENCE_MS 600000u
 
 #endif

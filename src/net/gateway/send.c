@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The public ways to send a frame, but for the plain one (api.c). */
+/* The variants of troupe_session_send, which is in api.c. */
 
 #include <troupe/send.h>
 
@@ -32,7 +32,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
 
 /* ---- parts ----------------------------------------------------------------------------------- */
 
-/* In one piece first: as a datagram, or since a delimiter or a character could lie across two parts. */
+/* Concatenates the parts first. A datagram needs that, and a delimiter or UTF-8 character could span two parts. */
 static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views,
                                   size_t len, size_t size)
 {
@@ -50,7 +50,7 @@ static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view
     return err;
 }
 
-/* False: a part is missing, or they are more than a body can be. */
+/* Returns false if a part's data is NULL or the total size is too large. */
 static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_views,
                        size_t *ret_size)
 {
@@ -79,7 +79,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
         return TROUPE_EINVAL;
     }
     const trp_framer_t *framer = &session->source->framer;
-    if (size > framer->frame_size_max) { /* Before memory is taken for it. */
+    if (size > framer->frame_size_max) { /* Check before allocating. */
         session->frames_refused++;
         return TROUPE_ETOOBIG;
     }
@@ -89,7 +89,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     return trp_writer_leave(session, trp_writer_put_views(session, views, len));
 }
 
-/* ---- the latest ------------------------------------------------------------------------------ */
+/* ---- conflation ------------------------------------------------------------------------------ */
 
 troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, const void *body,
                                         size_t size)

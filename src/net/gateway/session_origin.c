@@ -14,14 +14,14 @@
 #include "net/gateway/limits.h"
 #include "net/gateway/websocket/websocket_handshake.h"
 
-/* 0 is for ever as well. */
+/* 0 also disables the timeout. */
 static uint64_t option_ns(uint32_t option_ms)
 {
     return option_ms != 0 && option_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(option_ms)
                                                                : TRP_CLOCK_NEVER;
 }
 
-/* Which option can't mean anything, and why; NULL: none. */
+/* Returns an error text if an option does not apply to datagrams, or NULL. */
 static const char *datagram_complain(const troupe_session_options_t *options)
 {
     const struct {
@@ -54,7 +54,7 @@ static const char *transport_complain(const troupe_session_options_t *options)
     return options->transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_complain(options) : NULL;
 }
 
-/* NULL: they are all right, as far as they don't need the framing. */
+/* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
 static const char *options_complain(const troupe_session_options_t *options)
 {
     if (!TRP_SIZED_IS_CURRENT(options)) {
@@ -79,7 +79,7 @@ static const char *options_complain(const troupe_session_options_t *options)
     return text != NULL ? text : trp_ws_options_complain(options);
 }
 
-/* It is a frame that the actor could send as well. NULL: it is, or there is none. */
+/* A heartbeat must be a valid frame. Returns an error text, or NULL. */
 static const char *heartbeat_complain(const troupe_session_options_t *options,
                                       const trp_framer_t *framer)
 {
@@ -104,7 +104,7 @@ static const char *heartbeat_complain(const troupe_session_options_t *options,
     return NULL;
 }
 
-/* A datagram that has no answer may be lost: it is idle_ms that says when a client has gone. */
+/* Datagrams can be lost, so by default a UDP heartbeat needs no answer, and idle_ms detects a dead client. */
 static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session_rules_t *rules)
 {
     const uint32_t answer_ms =
@@ -123,7 +123,7 @@ static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session
     }
 }
 
-/* Half of the mailbox is for others, so that a client can't keep them from being heard. */
+/* Frames get half of the mailbox, so that a client cannot lock out other senders. */
 static void rules_set_mail(const troupe_session_options_t *options, trp_session_rules_t *rules)
 {
     const uint32_t len = options->mail_len_max / 2 + options->mail_len_max % 2;
@@ -221,8 +221,7 @@ void trp_session_origin_enter(trp_session_origin_t *source)
     atomic_fetch_add_explicit(&source->drain_gate->connections, 1, memory_order_relaxed);
 }
 
-/* Sequentially consistent: pairs with trp_drain, which says that it drains and then counts. One of the two
- * sees what the other has done. */
+/* Sequentially consistent: trp_drain sets its flag and then reads the count, so at least one side sees the other. */
 void trp_session_origin_leave(trp_session_origin_t *source)
 {
     trp_drain_gate_t *drain_gate = source->drain_gate;
@@ -239,7 +238,7 @@ void trp_session_origin_close(trp_session_origin_t *source)
     trp_drain_gate_tell(source->drain_gate);
 }
 
-/* ---- those that have left -------------------------------------------------------------------- */
+/* ---- totals of ended sessions -------------------------------------------------------------------- */
 
 void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                  troupe_session_end_t end)
@@ -255,7 +254,7 @@ void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traf
         trp_counter_add_shared(&past->unsent[i], traffic->sent.unsent[i]);
     }
     TRP_ASSERT((size_t)end < TROUPE_SESSION_ENDS);
-    if (end != TROUPE_SESSION_OPEN) { /* Else it never began, or goes on elsewhere. */
+    if (end != TROUPE_SESSION_OPEN) { /* OPEN: it never started, or moved to another acceptor. */
         trp_counter_add_shared(&past->ended[end], 1);
     }
 }

@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Where sessions come from: a listener that accepted them, or a connector that made them. What they share is
- * here, so that a session does not know which it was.
+/* The state common to listeners and connectors, so that a session need not know which one created it.
  *
- * Thread rule: immutable once there are sessions, but for the atomics. */
+ * Thread rule: immutable once sessions exist, except for the atomics. */
 
 #ifndef TROUPE_GATEWAY_SESSION_ORIGIN_H
 #define TROUPE_GATEWAY_SESSION_ORIGIN_H
@@ -42,15 +41,15 @@ typedef struct trp_session_rules {
     size_t mail_size_max;
     trp_mail_mark_t mail;           /* Reading pauses at this mark. */
     uint32_t socket_buffer_size;    /* 0: not configured. */
-    trp_timeouts_limits_t timeouts; /* DATAGRAM: its idle_ns. */
+    trp_timeouts_limits_t timeouts; /* Datagrams use only the idle and heartbeat times. */
     uint32_t stall_ms;
     uint32_t keepalive_ms; /* Less than stall_ms, or TROUPE_KEEPALIVE_NEVER. */
     troupe_slow_client_t slow_client;
-    uint32_t half_closed_ms;   /* 0: the client's end is that of its session. */
+    uint32_t half_closed_ms;   /* 0: a client's half-close ends the session. */
     trp_token_bucket_t frames; /* The rate limit for a client's frames. */
     uint32_t heartbeat_size;
     unsigned char heartbeat[TROUPE_HEARTBEAT_SIZE_MAX];
-    troupe_websocket_options_t websocket; /* With their defaults. */
+    troupe_websocket_options_t websocket; /* With defaults filled in. */
 } trp_session_rules_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
@@ -76,20 +75,20 @@ typedef struct trp_session_origin_ops {
     troupe_actor_t *(*parent)(trp_session_origin_t *source, trp_dispatcher_t *d);
     /* Puts TLS between the session and its socket. EOVERLOAD. */
     troupe_err_t (*encrypt)(trp_session_origin_t *source, trp_gateway_session_t *session);
-    /* A listener's: a request has been read, and may name another client than the socket does. */
+    /* Listeners only: takes the client's address from a trusted proxy's request. */
     void (*identify)(trp_session_origin_t *source, trp_gateway_session_t *session,
                      const troupe_http_request_t *request);
-    /* A listener's: whether a good request may become a WebSocket. Returns 0, or the status of the refusal. */
+    /* Listeners only: returns 0 to allow a valid upgrade request, or an HTTP status to refuse it. */
     uint32_t (*admit)(trp_session_origin_t *source, trp_gateway_session_t *session);
-    /* Its handshake has failed; no actor ever was. NULL: nothing is to be done. */
+    /* The handshake failed before an actor existed. May be NULL. */
     void (*failed)(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text);
-    /* It has passed, or there was none, and its actor is there. NULL: nothing is to be done. */
+    /* The session's actor has started. May be NULL. */
     void (*opened)(trp_session_origin_t *source, trp_gateway_session_t *session);
-    /* Its actor has ended. NULL: nothing is to be done. */
+    /* The session's actor has ended. May be NULL. */
     void (*ended)(trp_session_origin_t *source, const trp_gateway_session_t *session);
-    /* Its connection is closed, and its memory about to go. */
+    /* The connection is closed, and the session is about to be freed. */
     void (*left)(trp_session_origin_t *source, trp_gateway_session_t *session);
-    /* The last reference has gone. */
+    /* Called when the last reference is dropped. */
     void (*free)(trp_session_origin_t *source);
 } trp_session_origin_ops_t;
 
@@ -109,14 +108,14 @@ struct trp_session_origin {
     _Atomic uint32_t refs;
     _Atomic bool is_draining; /* See drain.h. */
     _Atomic bool is_cut;      /* The drain's deadline has passed. */
-    _Atomic bool is_closed;   /* Its actor has ended. */
+    _Atomic bool is_closed;   /* The listener's or connector's actor has ended. */
     trp_drain_gate_t *drain_gate;
     const trp_session_origin_ops_t *ops;
     trp_session_rules_t rules;
     trp_framer_t framer;
     const char *host;                         /* A connector's server; NULL for a listener. */
-    char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* For people; a listener's with the real port. */
-    _Atomic uint64_t connections;             /* Now. */
+    char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* For display. A listener's has the bound port. */
+    _Atomic uint64_t connections;             /* Currently open. */
     _Atomic uint64_t refused;
     _Atomic uint64_t handshakes_failed;
     _Atomic uint64_t cut; /* Sessions that a drain ended before they had finished. */
@@ -127,7 +126,7 @@ struct trp_session_origin {
     _Atomic uint64_t handshakes_delayed;
 };
 
-/* With one reference; the rules are good. */
+/* Starts with one reference. The rules must be valid. */
 void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *drain_gate,
                              const trp_session_origin_ops_t *ops, const trp_session_rules_t *rules);
 static inline trp_session_origin_t *trp_session_origin_ref(trp_session_origin_t *source)
@@ -138,21 +137,21 @@ static inline trp_session_origin_t *trp_session_origin_ref(trp_session_origin_t 
 /* Any thread. */
 void trp_session_origin_unref(trp_session_origin_t *source);
 
-/* Whether the gateway, and the source itself, may have this connection, which may be counted already. Any
+/* Whether a connection fits the origin's and the gateway's limits. `is_counted`: the counts already include it. Any
  * thread. */
 bool trp_session_origin_has_space(const trp_session_origin_t *source, uint32_t connections_max,
                                   bool is_counted);
-/* A connection of it comes and goes. Any thread. */
+/* Count a connection in and out. Any thread. */
 void trp_session_origin_enter(trp_session_origin_t *source);
 void trp_session_origin_leave(trp_session_origin_t *source);
 
 /* Adds an ending session's traffic to the totals. */
 void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                  troupe_session_end_t end);
-/* The traffic of those that have left. */
+/* Reads the totals of ended sessions. */
 void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic);
 
-/* Its actor has ended. */
+/* Records that the origin's actor has ended, and wakes draining threads. */
 void trp_session_origin_close(trp_session_origin_t *source);
 
 /* Whether a handshake runs before a session has an actor: see listener/handshake.h. */
@@ -161,7 +160,6 @@ static inline bool trp_session_origin_greets(const trp_session_origin_t *source)
     return source->rules.has_tls || source->framer.opcode != 0;
 }
 
-/* Whether nobody is let in any more. */
 static inline bool trp_session_origin_is_draining(const trp_session_origin_t *source)
 {
     /* Sequentially consistent: see trp_session_origin_leave. */
@@ -169,7 +167,7 @@ static inline bool trp_session_origin_is_draining(const trp_session_origin_t *so
            atomic_load_explicit(&source->drain_gate->is_closed, memory_order_seq_cst);
 }
 
-/* A client could not be let in: the monitor tells of it if that was for want of memory. */
+/* Counts a refusal for the listener monitor if it was due to lack of memory. */
 static inline void trp_session_origin_note_refusal(trp_session_origin_t *source, troupe_err_t error)
 {
     if (error == TROUPE_EOVERLOAD || error == TROUPE_ENOMEM) {

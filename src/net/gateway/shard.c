@@ -64,7 +64,7 @@ void trp_gateway_shard_destroy(trp_gateway_shard_t **shard_p)
     shard_drop(shard);
     trp_alarm_cancel(shard->d, &shard->retry);
     trp_alarm_cancel(shard->d, &shard->step);
-    if (shard->steps > 0) { /* Nobody is to wait for them. */
+    if (shard->steps > 0) { /* Release the draining threads. */
         trp_drain_gate_step(shard->drain_gate, -(int32_t)shard->steps);
     }
     trp_tls_idle_buffers_fini(&shard->idle_buffers);
@@ -86,7 +86,7 @@ static void shard_flush(trp_gateway_shard_t *shard)
     }
 }
 
-/* Up to the last that is there now: one may put itself off. */
+/* Works on a snapshot, because an outbox may reschedule itself. */
 static void shard_send(trp_list_t *outboxes)
 {
     trp_list_t now;
@@ -99,7 +99,7 @@ static void shard_send(trp_list_t *outboxes)
     }
 }
 
-/* Up to the last that is there now: who comes back has its next turn after the others. */
+/* Works on a snapshot, so that a rescheduled session waits for the next turn. */
 static void shard_resume(trp_gateway_shard_t *shard)
 {
     trp_list_t now;
@@ -251,7 +251,8 @@ static void shard_visit_list(trp_list_t *sessions, trp_session_fn fn, void *cont
 
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context)
 {
-    shard_visit_list(&shard->leaving, fn, context); /* First: a visit may put others there. */
+    /* First, because `fn` may move sessions to this list. */
+    shard_visit_list(&shard->leaving, fn, context);
     shard_visit_list(&shard->sessions, fn, context);
     TRP_LIST_FOREACH (at, &shard->entrances) {
         trp_entrance_t *entrance = TRP_CONTAINER_OF(at, trp_entrance_t, link);

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A shard: the gateway's part of one dispatcher. Its sessions, the buffer that they all read into, and
- * what is to be done at the end of a turn. Thread rule: that dispatcher. */
+/* The gateway's state on one dispatcher: its sessions, their shared read buffer, and the work deferred to the end of
+ * a turn. Thread rule: that dispatcher. */
 
 #ifndef TROUPE_GATEWAY_SHARD_H
 #define TROUPE_GATEWAY_SHARD_H
@@ -26,16 +26,16 @@ typedef struct trp_gateway_outbox {
     trp_node_link_t link; /* In the shard's list. */
     void (*send)(struct trp_gateway_outbox *outbox);
     void (*drop)(struct trp_gateway_outbox
-                     *outbox); /* The shard ends before that. NULL: nothing is to be done. */
+                     *outbox); /* Replaces `send` if the shard ends first. May be NULL. */
 } trp_gateway_outbox_t;
 
-/* Where sessions come in on this dispatcher: embedded in an acceptor or a connector. */
+/* The handle through which a drain reaches an acceptor or connector. Embedded in its owner. */
 typedef struct trp_entrance {
     trp_node_link_t link; /* In the shard's list. */
     trp_session_origin_t *source;
     /* Stops admitting clients. Idempotent. */
     void (*close)(struct trp_entrance *entrance);
-    /* Visits its sessions that are in no list of the shard; the one visited may go. NULL: there are none. */
+    /* Visits the sessions that the shard does not list. `fn` may free its session. May be NULL. */
     void (*visit)(struct trp_entrance *entrance, trp_session_fn fn, void *context);
 } trp_entrance_t;
 
@@ -43,22 +43,22 @@ struct trp_gateway_shard {
     trp_dispatcher_t *d;
     trp_gateway_t *gateway;
     trp_drain_gate_t *drain_gate;   /* The gateway's. */
-    trp_gateway_session_t *current; /* Whose input is being handled. */
+    trp_gateway_session_t *current; /* The session whose input is being handled. */
     trp_list_t sessions;            /* Stream sessions. */
     trp_list_t leaving;             /* Stream sessions that are draining. */
     trp_list_t entrances;
     trp_list_t dirty;
     trp_list_t resumes;
-    trp_list_t outboxes;             /* That have something to send, */
-    trp_list_t gatherers;            /* and those that wait for more of it, as `dirty` does. */
+    trp_list_t outboxes;             /* Sent at the end of the turn. */
+    trp_list_t gatherers;            /* Outboxes that are delayed for batching, like `dirty`. */
     uint64_t gather_until;           /* End of the batching delay; 0: none. */
     uint64_t gather_ns_max;          /* The gateway's. */
-    uint64_t write_ns;               /* What writing took the last time, or that. */
+    uint64_t write_ns;               /* Duration of the last write, capped at `gather_ns_max`. */
     bool has_enough;                 /* A session has a full batch, so output is not delayed. */
     trp_datagram_buffers_t *buffers; /* NULL: no datagrams so far. */
-    trp_alarm_t retry;               /* When there was no memory for the task. */
-    bool has_task;                   /* Posted, to look at the lists above. */
-    bool is_late;     /* It came while a session was being handled, and comes again after that. */
+    trp_alarm_t retry;               /* Used if the task cannot be allocated. */
+    bool has_task;                   /* The task that processes the lists is posted. */
+    bool is_late;     /* The task ran while `current` was set, and must be reposted. */
     trp_alarm_t step; /* Runs drain steps: see drain.c. */
     uint32_t steps;
     trp_tls_idle_buffers_t idle_buffers;
@@ -82,28 +82,29 @@ static inline trp_gateway_shard_t *trp_gateway_shard_of(const trp_dispatcher_t *
     return d->ext[TRP_EXT_GATEWAY];
 }
 
-/* Whether too much waits for all clients of the node together. */
+/* Whether the node's output limit is exceeded. */
 static inline bool trp_gateway_shard_is_crowded(const trp_gateway_shard_t *shard)
 {
     return trp_output_memory_is_over(&shard->memory);
 }
 
-/* The session's input is handled between these. Tasks may run meanwhile, at the end of an activation: the
- * lists are left alone then, since the session itself could be on them. */
+/* Bracket the handling of a session's input. Tasks can run in between, at the end of an activation. They then skip
+ * the shard's lists, which may contain this session. */
 void trp_gateway_shard_enter(trp_gateway_session_t *session);
 void trp_gateway_shard_leave(trp_gateway_shard_t *shard);
 
-/* The session's output leaves soon: at the end of this activation, or with what the next ones add to it. */
+/* Schedules a flush at the end of this activation, or batched with the next ones. */
 void trp_gateway_shard_flush_soon(trp_gateway_session_t *session);
-/* The session's input is looked at soon. */
+/* Schedules trp_reader_run. */
 void trp_gateway_shard_resume_soon(trp_gateway_session_t *session);
-/* The outbox is asked to send soon. */
+/* Schedules the outbox's `send`. */
 void trp_gateway_shard_send_soon(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox);
-/* The same, together with the output of sessions. What it sends takes other dispatchers so long to write. */
+/* Schedules `send` with the sessions' batched output. `write_ns` is how long other dispatchers take to write its
+ * data. */
 void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *outbox,
                               uint64_t write_ns);
 
-/* Visits all sessions; the one visited may go. */
+/* Visits all sessions. `fn` may free its session. */
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context);
 
 /* The buffers for datagram I/O; NULL: no memory. */

@@ -38,7 +38,7 @@ static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_pl
     return TROUPE_OK;
 }
 
-/* An interface by its name or, as RFC 4007 has it, its number; 0: there is none. */
+/* Finds an interface by name or number (RFC 4007). Returns 0 if there is none. */
 static uint32_t sockaddr_find_interface(const char *zone)
 {
     char name[IF_NAMESIZE];
@@ -50,7 +50,7 @@ static uint32_t sockaddr_find_interface(const char *zone)
     return index;
 }
 
-/* An address that is good on one link alone says on which one. */
+/* A link-local address requires a zone. */
 static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *ret_place)
 {
     struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_place->address;
@@ -121,7 +121,7 @@ static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, siz
     (void)inet_ntop(AF_INET6, &in->sin6_addr, host, sizeof(host));
     if (in->sin6_scope_id != 0) {
         zone[0] = '%';
-        if (if_indextoname(in->sin6_scope_id, zone + 1) == NULL) { /* It has gone. */
+        if (if_indextoname(in->sin6_scope_id, zone + 1) == NULL) { /* The interface was removed. */
             (void)trp_text_format(zone, sizeof(zone), "%%%u", (unsigned)in->sin6_scope_id);
         }
     }
@@ -191,7 +191,7 @@ troupe_err_t trp_sockaddr_error(void)
     }
 }
 
-/* The file of a unix socket stays when its process dies. It is removed when nobody answers there. */
+/* Removes the socket file that a dead process has left, which shows by a refused connect. */
 static void sockaddr_clear_unix(const trp_sockaddr_t *place)
 {
     const struct sockaddr_un *un = (const struct sockaddr_un *)&place->address;
@@ -211,7 +211,7 @@ static void sockaddr_clear_unix(const trp_sockaddr_t *place)
     }
 }
 
-/* As the kernel takes them: whole seconds, at least one (MAX_TCP_KEEPIDLE, MAX_TCP_KEEPINTVL). */
+/* Rounds up to seconds, within the kernel's range (MAX_TCP_KEEPIDLE, MAX_TCP_KEEPINTVL). */
 static int sockaddr_seconds(uint32_t ms)
 {
     const uint32_t most = 32767;
@@ -219,14 +219,13 @@ static int sockaddr_seconds(uint32_t ms)
     return (int)(seconds == 0 ? 1 : seconds < most ? seconds : most);
 }
 
-/* Bytes that the client's kernel does not take break the connection off after `stall_ms`. So does silence,
- * once it was asked whether it lives: the kernel compares TCP_USER_TIMEOUT with it each time that another
- * question is due, and does not count them (TCP_KEEPCNT) then. */
+/* Unacknowledged data or keepalive probes abort the connection after `stall_ms`. With TCP_USER_TIMEOUT the kernel
+ * ignores TCP_KEEPCNT, and checks the timeout whenever a probe is due. */
 static void sockaddr_set_timeouts(uint32_t stall_ms, uint32_t keepalive_ms, int fd)
 {
     int on = 1;
     int idle_s = sockaddr_seconds(keepalive_ms);
-    int timeout_ms = stall_ms < INT_MAX ? (int)stall_ms : INT_MAX; /* It would refuse more. */
+    int timeout_ms = stall_ms < INT_MAX ? (int)stall_ms : INT_MAX; /* The kernel's maximum. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
     if (keepalive_ms == TROUPE_KEEPALIVE_NEVER) {
         return;
@@ -258,7 +257,7 @@ static void sockaddr_set_options(const trp_sockaddr_t *place, const trp_gateway_
     if (how->shares) {
         (void)setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on));
     }
-    /* Connections inherit it: what an activation sends leaves as a whole anyway. */
+    /* Output is already batched per activation. Accepted connections inherit the option. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     sockaddr_set_timeouts(how->stall_ms, how->keepalive_ms, fd);
     trp_sockaddr_set_buffers(fd, how->buffer_size); /* Before TCP agrees on a window. */

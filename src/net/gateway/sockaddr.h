@@ -17,14 +17,14 @@
 typedef struct trp_sockaddr {
     struct sockaddr_storage address;
     socklen_t size;
-    bool is_dual; /* "*": IPv6 that takes IPv4 as well. */
+    bool is_dual; /* "*": a dual-stack IPv6 socket. */
 } trp_sockaddr_t;
 
 /* "127.0.0.1:7000", "[::1]:7000", "[fe80::1%eth0]:7000", "*:7000", "localhost:7000", "unix:/path". EINVAL; ENOENT:
  * there is no such interface (now). Names are not looked up: that would block. */
 troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place);
 
-/* A client's: unix sockets' clients have none worth keeping. */
+/* A client's address. For a Unix socket only the family is kept. */
 typedef union trp_gateway_address {
     struct sockaddr any;
     struct sockaddr_in in;
@@ -41,26 +41,25 @@ static inline socklen_t trp_sockaddr_client_size(const struct sockaddr *address)
                                             : sizeof(sa_family_t);
 }
 
-/* Writes it as text, cut off to fit. */
+/* Truncates the text to fit. */
 void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text,
                          size_t capacity);
 
-/* The same with the socket's own side, asked of the kernel; "": there is no socket. Where that is bound to all
- * addresses, `host` is the one in question, an in_addr or in6_addr as its family has it; NULL: its own. */
+/* Formats a socket's local address, or "" on failure. A non-NULL `host` (an in_addr or in6_addr, by family) replaces
+ * the bound host, for wildcard sockets. */
 void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t capacity);
 
-/* How a socket listens; connections inherit it. */
+/* Options of a listening socket. Accepted connections inherit them. */
 typedef struct trp_gateway_listening {
     uint32_t backlog;
-    uint32_t stall_ms; /* What was sent may wait so long. */
+    uint32_t stall_ms; /* TCP_USER_TIMEOUT. */
     uint32_t keepalive_ms;
-    uint32_t buffer_size; /* As below. */
+    uint32_t buffer_size; /* See trp_sockaddr_set_buffers. */
     bool shares;          /* Others may listen at the same port (SO_REUSEPORT). */
 } trp_gateway_listening_t;
 
-/* A socket that listens there. Port 0 is
- * replaced in *place by the one that it got. A dead unix socket's file is taken over. EADDRINUSE, EPERM,
- * EINVAL (no such address here), ESYSTEM. */
+/* Opens a listening socket, and replaces port 0 in the address with the bound port. Removes a stale Unix socket
+ * file. EADDRINUSE, EPERM, EINVAL (not a local address), ESYSTEM. */
 troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *place, const trp_gateway_listening_t *how,
                                  int *ret_fd);
 

@@ -18,16 +18,15 @@
 #include "base/text.h"
 #include "net/gateway/tls/tls.h"
 
-#define CLIENT_SOCKET_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
-#define CLIENT_SOCKET_STALL_MS                                                                     \
-    30000u /* The other side takes nothing, or its machine is silent, for so long. */
+#define CLIENT_SOCKET_SLICE_MS 50u /* The longest single wait, so that threads can be cancelled. */
+#define CLIENT_SOCKET_STALL_MS 30000u /* TCP_USER_TIMEOUT. */
 #define CLIENT_SOCKET_KEEPALIVE_MS 15000u
 
 bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns)
 {
     struct pollfd entry = {.fd = fd, .events = events};
     uint64_t now = 0;
-    do { /* Once in any case. */
+    do { /* Poll at least once. */
         now = trp_clock_now();
         uint64_t left_ns = deadline_ns > now ? deadline_ns - now : 0;
         uint64_t left_ms = (left_ns + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
@@ -38,7 +37,7 @@ bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns)
     return false;
 }
 
-/* The same for one that is being opened, which may be given up. */
+/* Like trp_client_socket_poll, but `is_over` cancels the wait. */
 static bool client_socket_wait(const trp_client_socket_t *sock, short events, uint64_t deadline_ns)
 {
     uint64_t now = trp_clock_now();
@@ -54,7 +53,7 @@ static bool client_socket_wait(const trp_client_socket_t *sock, short events, ui
 
 /* ---- TLS ------------------------------------------------------------------------------------- */
 
-/* Whether a call of OpenSSL only waits for the socket, and for what. */
+/* Whether the OpenSSL call would block. `ret_events` receives the events to poll for. */
 static bool tls_waits(const SSL *ssl, int result, short *ret_events)
 {
     int error = SSL_get_error(ssl, result);
@@ -62,7 +61,7 @@ static bool tls_waits(const SSL *ssl, int result, short *ret_events)
     return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
 }
 
-/* These calls run on the program's threads, whose own SSL_get_error would trip over what is left in the queue. */
+/* These calls run on application threads, where a leftover error would confuse the application's SSL_get_error. */
 static void tls_clear_errors(bool is_good)
 {
     if (!is_good) {
@@ -127,7 +126,7 @@ static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls,
     return err;
 }
 
-/* One look at what OpenSSL and the socket have. EAGAIN: nothing yet; `ret_events` is what to wait for. */
+/* Reads without blocking. After EAGAIN, poll for `ret_events`. */
 static troupe_err_t tls_read(trp_client_socket_t *sock, void *data, size_t capacity,
                              size_t *ret_size, short *ret_events)
 {
@@ -174,7 +173,7 @@ void trp_client_socket_fini(trp_client_socket_t *sock)
     (void)pthread_mutex_destroy(&sock->mutex);
 }
 
-/* From now on reads block, for a slice of time: a call that is answered soon costs no other system call. */
+/* Makes reads block for up to one slice, so that a quick reply needs no poll. */
 static bool client_socket_set_blocking(int fd)
 {
     const struct timeval slice = {0, CLIENT_SOCKET_SLICE_MS * 1000L};
@@ -225,7 +224,7 @@ void trp_client_socket_close(trp_client_socket_t *sock)
 {
     if (sock->ssl != NULL) {
         ERR_clear_error();
-        (void)SSL_shutdown(sock->ssl); /* The good-bye, if the socket takes it at once. */
+        (void)SSL_shutdown(sock->ssl); /* Best-effort close_notify. */
         SSL_free(sock->ssl);
         sock->ssl = NULL;
         ERR_clear_error();
@@ -256,7 +255,7 @@ static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, vo
                                              size_t capacity, uint64_t deadline_ns,
                                              size_t *ret_size)
 {
-    /* The socket gives up by itself after a slice; only when less time is left it is looked at. */
+    /* SO_RCVTIMEO bounds the read, so poll only if the deadline is near. */
     bool is_soon = deadline_ns < trp_clock_coarse() + 2 * CLIENT_SOCKET_SLICE_MS * TRP_NS_PER_MS;
     if (is_soon && !trp_client_socket_poll(sock->fd, POLLIN, deadline_ns)) {
         return TROUPE_ETIMEOUT;
@@ -282,7 +281,7 @@ static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data
         return TROUPE_ETIMEOUT;
     }
     err = tls_read(sock, data, capacity, ret_size, &events);
-    return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* A part of a record. */
+    return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* An incomplete record. */
 }
 
 troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,

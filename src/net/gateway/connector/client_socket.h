@@ -29,28 +29,28 @@ typedef struct trp_client_socket {
         *tls_problem; /* Why OpenSSL could not read, such as an alert; static. May be NULL. */
 } trp_client_socket_t;
 
-/* Opening is given up once `is_over` is true. */
+/* Setting `*is_over` cancels trp_client_socket_open. */
 void trp_client_socket_init(trp_client_socket_t *sock, const _Atomic bool *is_over);
 void trp_client_socket_fini(trp_client_socket_t *sock);
 
-/* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: the server failed verification; EPROTOCOL:
- * the
- * handshake has failed; ENOMEM. `ret_text` says more. */
+/* Connects, and runs the handshake if `tls` is set. EUNREACHABLE; ETIMEOUT; EAUTH: the server failed verification;
+ * EPROTOCOL: the handshake failed; ENOMEM. `ret_text` has details. */
 troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
                                     trp_tls_client_t *tls, uint64_t deadline_ns,
                                     char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
 /* Idempotent. */
 void trp_client_socket_close(trp_client_socket_t *sock);
-/* `to`, which is closed, gets the connection. */
+/* `to` must be closed. */
 void trp_client_socket_move(trp_client_socket_t *to, trp_client_socket_t *from);
 /* Makes reads and writes fail. Any thread, but not concurrently with close. */
 void trp_client_socket_cut(const trp_client_socket_t *sock);
 
-/* Waits for bytes. ETIMEOUT: none came until the deadline, or for some ten milliseconds; EUNREACHABLE: it has ended. */
+/* Waits for bytes. ETIMEOUT: none arrived by the deadline, or within about 50 ms; EUNREACHABLE: the connection has
+ * ended. */
 troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
                                     uint64_t deadline_ns, size_t *ret_size);
-/* Gives the kernel as much of both views as it takes at once; that may be nothing. With TLS all must be in `head`.
- * EUNREACHABLE: it has ended, and nothing was taken. */
+/* Writes as much of both views as possible without blocking, maybe nothing. With TLS, `rest` must be empty.
+ * EUNREACHABLE: the connection has ended. */
 troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
                                      size_t *ret_size);
 

@@ -24,7 +24,7 @@ const char *troupe_connector_state_name(troupe_connector_state_t state)
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-/* Which option can't mean anything for datagrams, and why; NULL: none. */
+/* Returns an error text if an option does not apply to datagrams, or NULL. */
 static const char *datagram_complain(const troupe_connect_options_t *options)
 {
     if (strncmp(options->address, "unix:", 5) == 0) {
@@ -37,7 +37,7 @@ static const char *datagram_complain(const troupe_connect_options_t *options)
                                     : NULL;
 }
 
-/* NULL: they are all right, as far as they are not those of its sessions. */
+/* Checks all but the session options. Returns an error text, or NULL. */
 static const char *options_complain(const troupe_connect_options_t *options)
 {
     if (options->address == NULL || strlen(options->address) >= TROUPE_CONNECT_ADDRESS_SIZE) {
@@ -106,7 +106,7 @@ static troupe_err_t connector_encrypt(trp_connector_t *connector,
     char text[TRP_TLS_TEXT_SIZE] = "";
     char host[TROUPE_TLS_NAME_SIZE];
     (void)trp_text_copy(host, sizeof(host), connector->config.target.host);
-    host[strcspn(host, "%")] = '\0'; /* The interface is of this machine, not of the certificate. */
+    host[strcspn(host, "%")] = '\0'; /* Certificates have no IPv6 zone. */
     troupe_err_t err = trp_tls_client_create(config, host, text, &connector->tls);
     if (err != TROUPE_OK) {
         connector_complain(connector, text);
@@ -197,7 +197,7 @@ trp_connect_failure_t trp_connect_failure_of(int error)
     }
 }
 
-/* ---- what is known of it --------------------------------------------------------------------- */
+/* ---- status --------------------------------------------------------------------- */
 
 void trp_connector_set_state(trp_connector_t *connector, troupe_connector_state_t state)
 {

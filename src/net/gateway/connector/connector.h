@@ -70,7 +70,7 @@ troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
 /* Reloads changed TLS files before connecting. A failure is logged, and the previous contents stay in use. */
 void trp_connector_renew_tls(trp_connector_t *connector);
 
-/* With one reference. Errors of trp_tls_client_create, which are logged. */
+/* Returns one reference. Logs and returns the errors of trp_tls_client_create. */
 troupe_err_t trp_connector_create(const trp_connector_args_t *args,
                                   const trp_session_origin_ops_t *ops,
                                   trp_connector_t **ret_connector);
@@ -82,7 +82,7 @@ static inline trp_connector_t *trp_connector_of(trp_session_origin_t *source)
 trp_connector_t *trp_connector_find(trp_gateway_t *gateway, uint64_t id);
 /* As troupe_connector_get. Any thread. */
 void trp_connector_get(trp_connector_t *connector, troupe_connector_info_t *ret_info);
-/* A trp_session_origin_ops_t's free. */
+/* Implements trp_session_origin_ops_t.free. */
 void trp_connector_free(trp_session_origin_t *source);
 
 /* ---- status of connector; the actor's dispatcher --------------------------------------------- */
@@ -90,7 +90,7 @@ void trp_connector_free(trp_session_origin_t *source);
 void trp_connector_set_state(trp_connector_t *connector, troupe_connector_state_t state);
 void trp_connector_set_session(trp_connector_t *connector, troupe_ref_t session);
 void trp_connector_note_attempt(trp_connector_t *connector);
-/* Counts it, and keeps the text. */
+/* Counts the failure, and copies the text. */
 void trp_connector_note_failure(trp_connector_t *connector, trp_connect_failure_t failure,
                                 const char *text);
 

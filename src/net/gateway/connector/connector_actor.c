@@ -1,15 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connecting, again and again:
+/* The connector's state machine:
  *
  *     resolving -> connecting -> [handshake] -> connected
  *         ^            |             |             |
  *         +-- waiting <+-------------+-------------+
  *
- * An attempt tries a name's addresses one after the other until a session begins. The next one begins with the address
- * whose session stood last, or behind the one that has failed: also a server that lets everybody in, and sends them
- * away, must not keep it from the others. */
+ * An attempt tries a name's addresses one after the other until a session begins. The next one begins with the
+ * address
+ * of the last long-lived session, or else after the one that failed. So a server that accepts and then disconnects
+ * every client cannot hide the other addresses. */
 
 #include "net/gateway/connector/connector_actor.h"
 
@@ -30,8 +31,8 @@
 #include "net/gateway/tls/tls.h"
 #include "net/gateway/udp/client.h"
 
-/* Waits are drawn from nothing to the whole back-off. The many clients of a server that restarts come back in a
- * flatter wave than when each waits for half of it at least, at the price of an attempt more while it is away. */
+/* Full jitter spreads the reconnects to a restarted server better than half jitter, at the cost of about one more
+ * attempt. */
 #define CONNECTOR_JITTER 1.0
 
 typedef struct trp_connector_actor {
@@ -42,11 +43,11 @@ typedef struct trp_connector_actor {
     trp_alarm_t wait;
     trp_backoff_t backoff;
     trp_resolve_t target;           /* For this attempt, or the last one. */
-    uint32_t next;                  /* Index into `target.places`. */
+    uint32_t next;                  /* The next of the target's addresses. */
     uint32_t first;                 /* The index at which the next attempt starts. */
-    uint64_t heard;                 /* Frames that had come before this attempt. */
-    uint32_t failures;              /* In a row. */
-    trp_gateway_session_t *session; /* The connection; NULL: there is none, or it was seen to. */
+    uint64_t heard;                 /* Frames received before this attempt. */
+    uint32_t failures;              /* Consecutive. */
+    trp_gateway_session_t *session; /* NULL if there is none, or its end was already handled. */
     uint64_t since_ns;              /* When the session's actor started. */
     bool is_giving_up;
 } connector_t;
@@ -81,7 +82,7 @@ static void connector_tell(const connector_t *own, bool is_last, const char *tex
                                                     : TROUPE_NEWS_CONNECT_FAILED,
                                             own->self->id, own->shared->config.address, text};
     trp_failure_events_tell(is_last ? NULL : &shard->attempts, shard->d, &item);
-    if (is_last) { /* Once a connector: it must not get lost among others. */
+    if (is_last) { /* Not rate-limited, since it happens once per connector. */
         TRP_LOG(shard->d->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.gives_up",
                 "address=%s attempts=%u text=%s", own->shared->config.address,
                 (unsigned)own->failures, text);
@@ -93,7 +94,7 @@ static void connector_tell(const connector_t *own, bool is_last, const char *tex
                     (unsigned)own->failures, text);
 }
 
-/* It tries again later, unless that was once too often. */
+/* Schedules a retry, or gives up after `attempts_max` failures. */
 static void connector_retry(connector_t *own, const char *text)
 {
     uint32_t max = own->shared->config.attempts_max;
@@ -123,7 +124,7 @@ static void connector_pass_over(const connector_t *own, const char *text)
             peer, text);
 }
 
-/* The next address, or it has failed. */
+/* Tries the next address, or fails the attempt. */
 static void connector_go_on(connector_t *own, trp_connect_failure_t failure, const char *text)
 {
     if (own->next < own->target.len) {
@@ -187,7 +188,7 @@ static void connector_try_stream(connector_t *own)
     }
 }
 
-/* The same with datagrams: its session is there at once, and whether anybody else is shows later. */
+/* A UDP session starts at once, whether or not a server exists. */
 static void connector_try_udp(connector_t *own)
 {
     own->since_ns = TRP_CLOCK_NEVER;
@@ -207,7 +208,7 @@ static void connector_try(connector_t *own)
     }
 }
 
-/* That came in sessions that have ended. */
+/* Frames received by ended sessions. */
 static uint64_t connector_frames(const connector_t *own)
 {
     troupe_traffic_t traffic;
@@ -221,7 +222,7 @@ static void connector_begin_trying(connector_t *own)
     trp_connect_attempt_set_time(&own->outbound, trp_clock_from_ms(own->shared->config.connect_ms));
     own->heard = connector_frames(own);
     own->next = 0;
-    own->first = 1 % own->target.len; /* Unless there will be a session. */
+    own->first = 1 % own->target.len; /* connector_count_end overrides this. */
     connector_try(own);
 }
 
@@ -287,7 +288,7 @@ static void connector_wait(connector_t *own)
                   trp_dispatcher_now(d) + trp_backoff_next(&own->backoff, &d->random));
 }
 
-/* ---- as a source ----------------------------------------------------------------------------- */
+/* ---- origin operations ----------------------------------------------------------------------------- */
 
 static troupe_actor_t *source_parent(trp_session_origin_t *source, trp_dispatcher_t *d)
 {
@@ -296,7 +297,7 @@ static troupe_actor_t *source_parent(trp_session_origin_t *source, trp_dispatche
     return own != NULL && !connector_is_stopping(own) ? own->self : NULL;
 }
 
-/* The client speaks first: as soon as it can write. */
+/* The client starts the handshake as soon as the socket is writable. */
 static troupe_err_t source_encrypt(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
     trp_connector_t *connector = trp_connector_of(source);
@@ -310,7 +311,7 @@ static void source_failed(trp_session_origin_t *source, trp_gateway_session_t *s
 {
     connector_t *own = trp_connector_of(source)->actor;
     if (own != NULL && own->session == session && !connector_is_stopping(own)) {
-        own->session = NULL; /* When it leaves it has been seen to. */
+        own->session = NULL; /* So that source_left ignores it. */
         trp_connector_set_state(own->shared, TROUPE_CONNECTOR_CONNECTING);
         connector_go_on(own, TRP_CONNECT_HANDSHAKE, text);
     }
@@ -325,7 +326,7 @@ static void source_opened(trp_session_origin_t *source, trp_gateway_session_t *s
     trp_connector_set_session(own->shared, trp_dispatcher_ref(d, session->cell->id));
 }
 
-/* Datagrams need no server for a session to stand. */
+/* A UDP session can last without a server, so only received frames show that one exists. */
 static bool connector_was_answered(const connector_t *own)
 {
     return own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM ||
@@ -384,7 +385,7 @@ static const trp_session_origin_ops_t connector_ops = {
     .free = trp_connector_free,
 };
 
-/* No further attempt. If there is a session the connector ends after it. */
+/* Stops connecting. The connector ends after its current session, if any. */
 static void connector_close(trp_entrance_t *entrance)
 {
     connector_t *own = TRP_CONTAINER_OF(entrance, connector_t, entrance);
@@ -439,7 +440,7 @@ static troupe_err_t connector_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* Streams' sessions tell of their end when their socket is closed; UDP clients end as a whole. */
+/* Handles the end of a UDP client actor. Stream sessions report their end through source_left. */
 static troupe_err_t connector_signal(troupe_actor_t *self, void *state,
                                      const troupe_signal_t *signal)
 {
@@ -458,7 +459,7 @@ static troupe_err_t connector_signal(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* Its session's actor has ended before; the session may still be sending what is left. */
+/* The session's actor has already ended, but the session may still be flushing. */
 static void connector_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;
@@ -489,7 +490,7 @@ const troupe_behavior_t trp_connector_behavior = {
 
 /* ---- one attempt to connect ------------------------------------------------------------------ */
 
-/* Gives the descriptor up. */
+/* Stops polling, and transfers the descriptor to the caller. */
 static int connect_attempt_release(trp_connect_attempt_t *outbound)
 {
     const uint64_t now = trp_dispatcher_now(outbound->d);
@@ -507,7 +508,7 @@ static void connect_attempt_fail(trp_connect_attempt_t *outbound, int error)
     outbound->done(outbound, -1, error);
 }
 
-/* A unix socket, or one of this machine, may be there at once: it is told of as writable as well. */
+/* A local connect may complete at once. It is reported as writable too. */
 static void connect_attempt_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
 {
     (void)d;

@@ -28,14 +28,14 @@ struct trp_connect_attempt {
     trp_connect_attempt_fn done;
     trp_poll_t poll; /* Its descriptor is -1 while idle. */
     trp_alarm_t deadline;
-    uint64_t left_ns; /* For the addresses to come. */
+    uint64_t left_ns; /* Time left for the remaining addresses. */
     uint64_t due_ns;  /* The deadline for the current address. */
 };
 
 void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d,
                               trp_connect_attempt_fn done);
 
-/* The time for all addresses of an attempt; before the first. */
+/* Sets the total time for all addresses. Call before trying the first. */
 static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound, uint64_t ns)
 {
     outbound->left_ns = ns;

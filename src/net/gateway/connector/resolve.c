@@ -7,7 +7,7 @@
 
 #include "base/address.h"
 
-/* An interface may come later, and have another number each time: it is looked up as a name is. */
+/* An interface may appear later or change its index, so a zone is looked up like a name. */
 static bool resolve_has_zone(const trp_resolve_t *target)
 {
     return strchr(target->host, '%') != NULL;

@@ -16,19 +16,18 @@
 typedef struct trp_resolve {
     char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */
     uint16_t port;
-    bool is_known;    /* A literal address, already in `places`. */
-    const char *text; /* Why there are none; static. */
+    bool is_known;    /* A literal address, which needs no lookup. */
+    const char *text; /* Why the lookup failed; static. */
     uint32_t len;
     trp_sockaddr_t places[TRP_RESOLVE_PLACES_MAX];
 } trp_resolve_t;
 
 /* EINVAL: the address is malformed. */
 troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target);
-/* A troupe_work_fn: fills `places` of a name that was parsed. */
+/* A troupe_work_fn that looks up a parsed trp_resolve_t. */
 troupe_err_t trp_resolve_lookup(void *target);
 
-/* Turns the places so that this one is the first, if it is there: names are looked up again, and name services answer
- * in another order each time. */
+/* Rotates the given address to the front, if present. DNS may order its answers differently each time. */
 void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *place);
 
 #endif

@@ -24,7 +24,7 @@ static trp_framer_result_t framer_more(trp_framer_state_t *state, trp_view_t byt
 
 /* ---- a size before the body ------------------------------------------------------------------- */
 
-/* `head` bytes and then a body of `size`, as far as they are there and allowed. */
+/* Cuts a frame whose header and body sizes are known. */
 static trp_framer_result_t framer_cut(const trp_framer_t *framer, trp_framer_state_t *state,
                                       trp_view_t bytes, size_t head, uint64_t size,
                                       trp_framed_t *ret_frame)
@@ -78,8 +78,7 @@ static trp_framer_result_t next_message(const trp_framer_t *framer, trp_framer_s
                       ret_frame);
 }
 
-/* A byte that says "more" makes the number at least so large that it needs one byte more: what is above
- * the limit is told before its end, and no varint is longer than the limit's. */
+/* Each continuation byte raises the least possible value, so an oversized varint is rejected before it ends. */
 static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_state_t *state,
                                        trp_view_t bytes, trp_framed_t *ret_frame)
 {
@@ -99,9 +98,9 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
     return framer_more(state, bytes, bytes.size + 1);
 }
 
-/* ---- the program's own ------------------------------------------------------------------------ */
+/* ---- custom framing ------------------------------------------------------------------------ */
 
-/* The program can't tell yet. What it can't tell from a whole frame's worth of bytes it never will. */
+/* The custom function needs more bytes. That is an error once a frame of the maximum size is buffered. */
 static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state,
                                        trp_view_t bytes, size_t searched)
 {
@@ -113,7 +112,7 @@ static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_st
     return bytes.size < enough ? framer_more(state, bytes, bytes.size + 1) : TRP_FRAMER_TOO_LARGE;
 }
 
-/* Nothing that the program says is added up before it is known to be small. */
+/* Bounds each size before adding them, to prevent overflow. */
 static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe_frame_cut_t *cut)
 {
     if (cut->head_size > TROUPE_FRAME_HEAD_SIZE_MAX ||
@@ -136,7 +135,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
         return framer_more(state, bytes, 1);
     }
     if (bytes.size < state->needed) {
-        return TRP_FRAMER_MORE; /* The program has said how large the frame is. */
+        return TRP_FRAMER_MORE; /* The frame's size is already known. */
     }
     troupe_err_t err = framer->cut(framer->context, bytes.data, bytes.size, &cut);
     if (err == TROUPE_EAGAIN) {
@@ -155,7 +154,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     return TRP_FRAMER_FRAME;
 }
 
-/* ---- a mark behind the body ------------------------------------------------------------------- */
+/* ---- delimiters ------------------------------------------------------------------- */
 
 static trp_framer_result_t delimited_found(const trp_framer_t *framer, trp_view_t bytes, size_t at,
                                            trp_framed_t *ret_frame)
@@ -171,7 +170,7 @@ static trp_framer_result_t delimited_found(const trp_framer_t *framer, trp_view_
     return TRP_FRAMER_FRAME;
 }
 
-/* Whether a delimiter that begins no later than a body must end may still come. */
+/* Whether a delimiter could still begin within `frame_size_max`. */
 static bool delimited_may_end(const trp_framer_t *framer, trp_view_t bytes, size_t searched)
 {
     size_t max = framer->frame_size_max;
@@ -213,7 +212,7 @@ static trp_framer_result_t next_delimited(const trp_framer_t *framer, trp_framer
     return framer_more(state, bytes, is_short ? framer->delimiter_size : bytes.size + 1);
 }
 
-/* ---- any ------------------------------------------------------------------------------------- */
+/* ---- all kinds ------------------------------------------------------------------------------------- */
 
 static trp_framer_result_t next_none(const trp_framer_t *framer, trp_framer_state_t *state,
                                      trp_view_t bytes, trp_framed_t *ret_frame)
@@ -253,16 +252,16 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-/* NOLINTNEXTLINE(misc-redundant-expression): that both are the same now is no promise. */
+/* NOLINTNEXTLINE(misc-redundant-expression): the two limits may diverge. */
 _Static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
 _Static_assert(TROUPE_FRAME_SIZE_MAX <= UINT32_MAX - 2 * TRP_FRAMER_HEAD_MAX,
                "a state counts the bytes of a frame in 32 bits");
 _Static_assert(TRP_VARINT_SIZE_MAX <= TRP_FRAMER_HEAD_MAX, "a varint is a head");
 
-/* The end of a line has two bytes if the peer sends CR, too. */
+/* CR LF. */
 #define LINE_END_SIZE_MAX 2u
 
-/* ---- complaints ------------------------------------------------------------------------------ */
+/* ---- validation ------------------------------------------------------------------------------ */
 
 static const char *complain_length(const troupe_framing_t *framing)
 {
@@ -287,7 +286,7 @@ static const char *complain_fixed(const troupe_framing_t *framing, size_t frame_
     return is_good ? NULL : "framing.fixed_size is more than framing.frame_size_max";
 }
 
-/* NULL: the fields that this kind has are all right. */
+/* Returns an error text, or NULL. */
 static const char *complain_kind(const troupe_framing_t *framing, size_t frame_size_max)
 {
     switch (framing->kind) {
@@ -330,7 +329,7 @@ static void init_length(const troupe_framing_t *framing, trp_framer_t *framer)
     framer->counted_size = framing->length_counts_all ? size : 0;
     framer->is_big_endian = framing->is_big_endian;
     framer->is_plain = size == 4 && !framing->is_big_endian && !framing->length_counts_all;
-    /* A short length can't say the default limit. */
+    /* A short prefix cannot encode the default limit. */
     uint64_t sayable = (UINT64_MAX >> (64 - 8 * size)) - framer->counted_size;
     if (framer->frame_size_max > sayable) {
         framer->frame_size_max = (size_t)sayable;
@@ -422,11 +421,9 @@ bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
 
 /* ---- encoding -------------------------------------------------------------------------------- */
 
-/* Framing what is sent. */
+/* ---- headers --------------------------------------------------------------------------- */
 
-/* ---- before a body --------------------------------------------------------------------------- */
-
-/* The limit is never more than the length can say. */
+/* init_length ensures that the size fits the prefix. */
 static size_t head_length(const trp_framer_t *framer, size_t body_size, uint8_t *ret_head)
 {
     uint64_t value = (uint64_t)body_size + framer->counted_size;
@@ -488,7 +485,7 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
     return TROUPE_OK;
 }
 
-/* ---- a body and what is behind it -------------------------------------------------------------- */
+/* ---- bodies and trailers -------------------------------------------------------------- */
 
 static bool check_holds(trp_view_t bytes, const trp_framer_t *framer)
 {
@@ -496,7 +493,7 @@ static bool check_holds(trp_view_t bytes, const trp_framer_t *framer)
            memmem(bytes.data, bytes.size, framer->delimiter, framer->delimiter_size) != NULL;
 }
 
-/* Whether a delimiter is found before the one that follows: "aa" behind "a" is. */
+/* Whether the body's end and the delimiter form an earlier match, as with body "a" and delimiter "aa". */
 static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 {
     uint8_t seam[2 * TROUPE_DELIMITER_SIZE_MAX];
@@ -511,8 +508,8 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
     return check_holds(trp_view_make(seam, kept + size - 1), framer);
 }
 
-/* Whether a body comes out at the other end as it went in. EINVAL: a delimiter would be found in it or
- * across its end, or its last byte would be taken for a part of the line's end. */
+/* Checks that the receiver would parse the same body. EINVAL: invalid UTF-8 text, an early delimiter, or a line that
+ * ends in CR. */
 static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
 {
     if (framer->opcode == TRP_WS_TEXT) {

@@ -2,17 +2,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The framer: cuts a stream into frames, without a copy. Pure. A framer is immutable and shared by all
- * sessions of a listener; what is remembered of one stream between two looks is a state of its own.
- * Nothing that a peer claims is believed before it is compared with the limit.
+ * sessions of a listener. Each stream has its own trp_framer_state_t.
+ * Every length from a peer is checked against the limit before use.
  *
  *     head      body                tail
- *     00 00 05  h e l l o                     a length, a varint, or what the program wrote
+ *     00 00 05  h e l l o                     a length, a varint, or a custom header
  *               h e l l o           \r \n     a delimiter or the end of a line
  *
- * Lengths of 2 and 4 bytes are what tens of millions of frames a second come with: they are cut
- * inline, and whatever is not a whole and good frame is left to the function that knows all kinds.
+ * Lengths of 2 and 4 bytes are the hot path, and are parsed
+ * inline. Other framings and partial or invalid frames go to trp_framer_next_other.
  *
- * Thread rule: a framer by any, a state by its owner. */
+ * Thread rule: any thread may use a framer; a state belongs to its owner. */
 
 #ifndef TROUPE_GATEWAY_FRAMING_FRAMER_H
 #define TROUPE_GATEWAY_FRAMING_FRAMER_H
@@ -28,13 +28,13 @@
 #include "base/view.h"
 
 #define TRP_FRAMER_HEAD_MAX TROUPE_FRAME_HEAD_SIZE_MAX
-/* The messages of a WebSocket come to be cut behind a little-endian length of 4 bytes, text with this bit. */
+/* Decoded WebSocket messages have a 4-byte little-endian length prefix. This bit marks text. */
 #define TRP_FRAMER_TEXT 0x80000000u
 
 typedef struct trp_framer {
-    size_t frame_size_max; /* Bytes of a body; never more than a length can say. */
+    size_t frame_size_max; /* Body bytes; capped at what the length prefix can encode. */
     bool is_plain;         /* A little-endian length of 4 bytes that counts the body alone. */
-    uint8_t inline_size;   /* The length's bytes if they are 2 or 4, else 0. */
+    uint8_t inline_size;   /* `length_size` if that is 2 or 4, else 0. */
     uint8_t length_size;
     uint8_t counted_size; /* Prefix bytes that the length includes: none or all. */
     uint8_t delimiter_size;
@@ -48,22 +48,22 @@ typedef struct trp_framer {
     void *context;
 } trp_framer_t;
 
-/* Zeroed memory is the beginning of a stream. */
+/* Starts zeroed. */
 typedef struct trp_framer_state {
-    uint32_t searched; /* Bytes at the front that are not looked at again; CUSTOM: the program's. */
-    /* Written with TRP_FRAMER_MORE: with fewer bytes, from where these began, there is no frame. At
-     * most `frame_size_max` and the overhead, whatever the peer claims. */
+    uint32_t searched; /* Leading bytes already scanned. With CUSTOM, the program sets it. */
+    /* Set with TRP_FRAMER_MORE: the least number of bytes that could complete the frame, counted from its start.
+     * Never above `frame_size_max` plus overhead. */
     uint32_t needed;
 } trp_framer_state_t;
 
 typedef struct trp_framed {
-    trp_view_t body; /* Lies in the bytes that were looked at. */
-    size_t consumed; /* Bytes off their front that the frame takes; never 0. */
+    trp_view_t body; /* Points into the input. */
+    size_t consumed; /* Input bytes used; never 0. */
 } trp_framed_t;
 
 typedef enum trp_framer_result {
     TRP_FRAMER_FRAME,
-    TRP_FRAMER_MORE, /* No whole frame is there. */
+    TRP_FRAMER_MORE, /* The frame is incomplete. */
     TRP_FRAMER_TOO_LARGE,
     TRP_FRAMER_BAD,   /* The bytes cannot start a valid frame. */
     TRP_FRAMER_FAULT, /* The program's `cut` returned an invalid result. */
@@ -81,7 +81,6 @@ size_t trp_framer_overhead(const trp_framer_t *framer);
 
 /* ---- cutting --------------------------------------------------------------------------------- */
 
-/* The length that stands at `data`. */
 static inline uint64_t trp_framer_load_inline(const trp_framer_t *framer, const uint8_t *data)
 {
     if (framer->inline_size == sizeof(uint32_t)) {
@@ -93,9 +92,9 @@ static inline uint64_t trp_framer_load_inline(const trp_framer_t *framer, const 
 trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state,
                                           trp_view_t bytes, trp_framed_t *ret_frame);
 
-/* Looks for a frame at the front of `bytes`, which begin where the last frame ended, and are no fewer
- * than at the last look. ret_frame is written with TRP_FRAMER_FRAME only. Any result but
- * that and TRP_FRAMER_MORE is the end of the stream: what comes behind it can't be cut. */
+/* Parses one frame. `bytes` must start where the last frame ended, and include all bytes of a previous incomplete
+ * call. Sets `ret_frame` only with TRP_FRAMER_FRAME. Results other than that and TRP_FRAMER_MORE are fatal for the
+ * stream. */
 static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
                                                   trp_framer_state_t *state, trp_view_t bytes,
                                                   trp_framed_t *ret_frame)
@@ -119,7 +118,7 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
     return TRP_FRAMER_FRAME;
 }
 
-/* The same of a WebSocket's messages, whose size was checked as they were decoded. */
+/* Like trp_framer_next for WebSocket messages, whose size the decoder has checked. */
 static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *framer,
                                                           trp_framer_state_t *state,
                                                           trp_view_t bytes, trp_framed_t *ret_frame)
@@ -135,9 +134,8 @@ static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *fr
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* Writes what goes before a body of that size. ETOOBIG: it is larger than the limit or than its length
- * can say; EINVAL: it hasn't the fixed size, or the program's `head` claims to have written too much;
- * what else that one returns. */
+/* Writes the header for a body. ETOOBIG: over the limit; EINVAL: not the fixed size, or the custom header is too
+ * long; or the custom function's error. */
 troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
                              uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size);
 
@@ -151,7 +149,8 @@ troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
                                    uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,
                                    trp_view_t *ret_tail);
 
-/* Head, tail and check of a body that lies in one piece, with their errors. */
+/* Validates a contiguous body, and returns its header and trailer. Errors as above, and EINVAL if the framing cannot
+ * carry the body. */
 static inline troupe_err_t trp_framer_wrap(const trp_framer_t *framer, trp_view_t body,
                                            uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
                                            size_t *ret_head_size, trp_view_t *ret_tail)

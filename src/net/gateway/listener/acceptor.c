@@ -20,28 +20,29 @@
 
 #define ACCEPT_FILTER_NOWHERE UINT32_MAX
 
-#define PEEK_SIZE 1024u /* Bytes of a client that are looked at. */
+#define PEEK_SIZE 1024u
 
 typedef struct acceptor {
     trp_entrance_t entrance;
     /* The listening socket; -1: another acceptor listens for this one, or it has closed. */
     trp_poll_t poll;
     trp_gateway_shard_t *shard;
-    /* Reference: a dispatcher that ends without asking anybody may end the listener before. */
+    /* Reference, because a forced dispatcher shutdown may end the listener first. */
     trp_gateway_listener_t *listener;
     uint32_t index;
-    uint32_t next; /* Acceptor that gets the next connection, when this one hands out. */
+    uint32_t next; /* The round-robin position, if this acceptor distributes clients. */
     trp_alarm_t pause;
     trp_gateway_handshake_queue_t handshakes;
     bool is_polled;
 } acceptor_t;
 
-/* A connection on its way to another acceptor. It is one of the source's already: a drain waits for it. */
+/* An accepted connection on its way to an acceptor. In transit it counts as a connection, so that a drain waits for
+ * it. */
 typedef struct acceptor_gift {
     trp_gateway_listener_t *listener; /* Reference. */
     uint32_t index;
     bool is_counted;
-    bool is_heard; /* It has been at an acceptor, and goes to the one that suits it. */
+    bool is_heard; /* Already placed by peeking. */
     trp_gateway_client_t client;
 } acceptor_gift_t;
 
@@ -94,8 +95,8 @@ static void gift_send(trp_dispatcher_t *d, acceptor_gift_t *gift, uint32_t dispa
     }
 }
 
-/* Takes the connection back from a session that has not started, and frees the session. The listener is referenced
- * and counts one more connection, so that a drain does not find it empty meanwhile. gift_release ends both. */
+/* Takes the connection from a session that has not started, and frees the session. Holds a reference and a
+ * connection count until handoff_release, so that a drain does not finish meanwhile. */
 static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
 {
     acceptor_gift_t gift = {.listener =
@@ -103,7 +104,7 @@ static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
                             .is_counted = true,
                             .client = {.fd = session->poll.fd, .size = session->client_size}};
     memcpy(&gift.client.address, &session->client, session->client_size);
-    session->is_paused = true; /* Out of this dispatcher's epoll set. */
+    session->is_paused = true; /* Removes it from this dispatcher's epoll set. */
     trp_gateway_session_watch(session);
     trp_session_origin_enter(&gift.listener->source);
     trp_gateway_session_forget(session);
@@ -112,7 +113,7 @@ static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
 
 /* ---- peek ----------------------------------------------------------------------------------- */
 
-/* Gives the connection to that acceptor, with all that the client has said still unread. */
+/* Moves the connection to another acceptor, with its input unread. */
 static void peek_give(trp_gateway_session_t *session, uint32_t index, uint32_t dispatcher)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -148,7 +149,7 @@ static void peek_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events
         return;
     }
     uint32_t place = d->index;
-    if (size > 0) { /* Else the session finds out what is wrong. */
+    if (size > 0) { /* Otherwise the session's first read handles the EOF or error. */
         place = peek->place(peek->context, trp_view_make(first, (size_t)size), d->index);
     }
     if (place == d->index || !peek_pass_on(session, place)) {
@@ -156,14 +157,14 @@ static void peek_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events
     }
 }
 
-/* It may have nothing to say, or wait to be spoken to. */
+/* A silent client stays here. It may expect the server to send first. */
 static void peek_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_gateway_handshake_pass(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline), NULL);
 }
 
-/* The session may be gone afterwards. */
+/* May free the session. */
 static void peek_begin(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -185,8 +186,7 @@ static void acceptor_poll(trp_dispatcher_t *d, acceptor_t *acceptor)
     }
 }
 
-/* Without a descriptor or memory the next connection can't be taken, and epoll would tell of it again
- * and again: it waits in the kernel's queue meanwhile. */
+/* Stops polling while accepting is impossible or rate-limited, since epoll would spin. Clients wait in the backlog. */
 static void acceptor_pause(trp_dispatcher_t *d, acceptor_t *acceptor, uint64_t wait_ns)
 {
     trp_dispatcher_poll_remove(d, &acceptor->poll);
@@ -199,7 +199,6 @@ static void acceptor_on_pause(trp_dispatcher_t *d, trp_alarm_t *alarm)
     acceptor_poll(d, TRP_CONTAINER_OF(alarm, acceptor_t, pause));
 }
 
-/* Whether the client's first bytes are looked at: while there are few, and another acceptor might suit it better. */
 static bool acceptor_hears(const acceptor_gift_t *gift)
 {
     const trp_gateway_listener_t *listener = gift->listener;
@@ -241,8 +240,8 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
     return err;
 }
 
-/* Why the client can't come in; NULL: it can, and is counted for its address. A client who comes from another
- * acceptor when the handshakes have ended here, for a drain, is as late as those were. */
+/* Returns the reason to refuse the client, or NULL after counting it for its address. A drain aborts pending
+ * handshakes, so it also refuses clients in transit that need one. */
 static const char *acceptor_objection(const acceptor_gift_t *gift)
 {
     trp_gateway_listener_t *listener = gift->listener;
@@ -263,7 +262,7 @@ static const char *acceptor_objection(const acceptor_gift_t *gift)
     return NULL;
 }
 
-/* Takes the descriptor over. */
+/* Takes ownership of the descriptor. */
 static void acceptor_let_in(trp_dispatcher_t *d, const acceptor_gift_t *gift)
 {
     trp_gateway_listener_t *listener = gift->listener;
@@ -286,7 +285,7 @@ static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     gift_release(gift->listener);
 }
 
-/* To the acceptor that it was shown to, if that is there already. */
+/* Passes the client to the chosen acceptor, or keeps it if that acceptor has not started. */
 static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
                                acceptor_gift_t *gift)
 {
@@ -349,7 +348,7 @@ static void proxy_fail(trp_gateway_session_t *session, troupe_err_t err)
     trp_gateway_session_free(session);
 }
 
-/* False: it has to wait. Else the session is gone. */
+/* Returns false if the header is incomplete. Otherwise frees the session. */
 static bool proxy_try(trp_dispatcher_t *d, trp_gateway_session_t *session)
 {
     trp_proxy_header_t header;
@@ -414,13 +413,13 @@ static void proxy_begin(trp_dispatcher_t *d, const acceptor_gift_t *gift)
 
 /* ---- the listening socket -------------------------------------------------------------------- */
 
-/* Errors of a connection that broke before it was taken say nothing of the next one. */
+/* These errors affect only one connection. */
 static bool acceptor_can_go_on(int error)
 {
     return error == ECONNABORTED || error == EINTR || error == EPROTO || error == EPERM;
 }
 
-/* The next connection. 0: there may be another one behind it; else an errno, EAGAIN if there was none. */
+/* Accepts one connection. Returns 0 to continue, or an errno (EAGAIN if the backlog is empty). */
 static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
 {
     acceptor_gift_t gift = {.listener = acceptor->listener,
@@ -550,12 +549,7 @@ const troupe_behavior_t trp_acceptor_behavior = {
 
 /* ---- the accept filter ----------------------------------------------------------------------- */
 
-/* The usher: whether a client may come in, and by which acceptor. It is asked before anything is spent on the
- * client but its descriptor.
- *
- * Thread rule: the dispatcher of the acceptor that accepted. */
-
-/* Without a socket an acceptor each, the one that has it gives the others their turn. */
+/* With a single socket, distributes clients round robin. */
 static uint32_t accept_filter_show_any(const trp_gateway_listener_t *listener, uint32_t own,
                                        uint32_t *next)
 {
@@ -567,8 +561,8 @@ static uint32_t accept_filter_show_any(const trp_gateway_listener_t *listener, u
     return index;
 }
 
-/* Index of the acceptor for a client that has come to the acceptor `own`, or ACCEPT_FILTER_NOWHERE. `next` is that
- * acceptor's turn, when it hands out in turn. */
+/* Returns the index of the client's acceptor, or ACCEPT_FILTER_NOWHERE. The usher runs here, on the accepting
+ * dispatcher, before the client costs more than a descriptor. `next` is the round-robin position of acceptor `own`. */
 static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
                                    const trp_gateway_client_t *client, uint32_t own, uint32_t *next)
 {

@@ -19,8 +19,8 @@ typedef struct trp_acceptor_args {
     uint32_t index; /* Among the acceptors. */
 } trp_acceptor_args_t;
 
-/* Lets the listener know the acceptor that has begun. One that begins while the listener drains closes at once: the
- * listener's own step was taken on this dispatcher before. */
+/* Registers a started acceptor. If the listener is draining, the acceptor closes at once, because it may have missed
+ * the drain step. */
 static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint32_t index,
                                          uint64_t id, trp_entrance_t *entrance)
 {

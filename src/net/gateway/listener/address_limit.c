@@ -11,7 +11,7 @@
 #include "base/memory.h"
 #include "base/random.h"
 
-#define ADDRESS_LIMIT_NETWORK_SIZE 8u /* Bytes of an IPv6 address. */
+#define ADDRESS_LIMIT_NETWORK_SIZE 8u /* An IPv6 /64 prefix. */
 
 typedef struct address_limit_key {
     sa_family_t family;
@@ -19,7 +19,7 @@ typedef struct address_limit_key {
 } address_limit_key_t;
 
 typedef struct address_limit_entry {
-    struct address_limit_entry *next; /* Among the spare ones. */
+    struct address_limit_entry *next; /* In the free list. */
     address_limit_key_t key;
     uint32_t count;
 } address_limit_entry_t;
@@ -44,7 +44,8 @@ static bool address_limit_key_of(const struct sockaddr *address, address_limit_k
     if (memcmp(bytes, mapped, sizeof(mapped)) == 0) {
         ret_key->family = AF_INET;
         memcpy(ret_key->bytes, bytes + sizeof(mapped), sizeof(struct in_addr));
-    } else if (IN6_IS_ADDR_LINKLOCAL(&in6->sin6_addr)) { /* All of a link have the same network. */
+        /* All link-local hosts share one prefix. */
+    } else if (IN6_IS_ADDR_LINKLOCAL(&in6->sin6_addr)) {
         ret_key->family = AF_UNSPEC;
         memcpy(ret_key->bytes, bytes + ADDRESS_LIMIT_NETWORK_SIZE, ADDRESS_LIMIT_NETWORK_SIZE);
     } else {
@@ -69,7 +70,6 @@ static bool address_limit_is(const void *peer, const void *key)
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
-/* Addresses come and go with their connections: their entries are used again. */
 static address_limit_entry_t *address_limit_entry_new(trp_address_limit_t *address_limit,
                                                       const address_limit_key_t *key)
 {
@@ -158,7 +158,6 @@ void trp_address_limit_init(trp_address_limit_t *address_limit, uint32_t max)
     address_limit->max = max;
 }
 
-/* Whoever entered has left. */
 void trp_address_limit_fini(trp_address_limit_t *address_limit)
 {
     TRP_ASSERT(address_limit->table.len == 0);

@@ -27,7 +27,7 @@ typedef struct trp_address_limit {
 void trp_address_limit_init(trp_address_limit_t *address_limit, uint32_t max);
 void trp_address_limit_fini(trp_address_limit_t *address_limit);
 
-/* False: the address has as many as it may, or there is no memory to count it. */
+/* Returns false if the address is at its limit, or there is no memory. */
 bool trp_address_limit_enter(trp_address_limit_t *address_limit, const struct sockaddr *address);
 /* Undoes a successful enter. */
 void trp_address_limit_leave(trp_address_limit_t *address_limit, const struct sockaddr *address);

@@ -36,7 +36,7 @@ static void handshake_note(trp_gateway_session_t *session, const char *text)
     }
 }
 
-/* The client may still read why: the connection ends as one whose actor has ended. */
+/* Closes gracefully, so that the client can read the alert or error response. */
 static void handshake_fail(trp_gateway_session_t *session, const char *text)
 {
     handshake_note(session, text);
@@ -46,12 +46,12 @@ static void handshake_fail(trp_gateway_session_t *session, const char *text)
 void trp_gateway_handshake_wait(trp_gateway_session_t *session)
 {
     trp_gateway_session_watch(session);
-    if (session->is_broken) { /* The kernel has no memory to wait with. */
+    if (session->is_broken) { /* epoll is out of memory. */
         trp_gateway_session_free(session);
     }
 }
 
-/* ---- passing --------------------------------------------------------------------------------- */
+/* ---- completing --------------------------------------------------------------------------------- */
 
 void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior)
 {
@@ -69,13 +69,13 @@ void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_beh
     trp_reader_run(session); /* Data may have come with the end of the handshake. */
 }
 
-/* A trusted proxy, which alone is not counted for its address, has connected and left without a word. */
+/* Whether a trusted proxy connected and closed without sending. Only trusted proxies have `is_counted` unset. */
 static bool handshake_is_health_check(const trp_gateway_session_t *session)
 {
     return session->source->host == NULL && !session->is_counted && !trp_tls_has_read(session);
 }
 
-/* As far as it goes now. */
+/* Advances the handshake without blocking. */
 static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
 {
     trp_upgrade_step_t step = {.result = TRP_UPGRADE_DONE};
@@ -90,7 +90,7 @@ static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
     return session->source->framer.opcode != 0 ? trp_upgrade_run(session) : step;
 }
 
-/* False: it has to wait. Else the session may be gone. */
+/* Returns false if the handshake must wait. Otherwise the session may have been freed. */
 static bool handshake_try(trp_gateway_session_t *session)
 {
     const trp_upgrade_step_t step = handshake_step(session);
@@ -117,7 +117,7 @@ static void handshake_run(trp_gateway_session_t *session)
     }
 }
 
-/* ---- waiting for their turn ------------------------------------------------------------------ */
+/* ---- the rate limit ------------------------------------------------------------------ */
 
 static void queue_arm(trp_gateway_handshake_queue_t *queue)
 {
@@ -155,7 +155,7 @@ void trp_gateway_handshake_queue_fini(trp_gateway_handshake_queue_t *queue)
     trp_alarm_cancel(queue->d, &queue->alarm);
 }
 
-/* Whether the client, whose first bytes are there, is greeted at once. */
+/* Called when input arrives. Returns whether the handshake may run now, or else queues it. */
 static bool handshake_is_admitted(trp_gateway_session_t *session)
 {
     trp_gateway_handshake_queue_t *queue = session->tls->queue;
@@ -188,8 +188,8 @@ static void handshake_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t e
     }
 }
 
-/* A dispatcher that was held up comes to its alarms before its sockets, where the end of a punctual handshake may lie. So
- * there is a last look, but no more time; and none for a handshake that has not begun, which can't end in one step. */
+/* A delayed dispatcher runs alarms before it polls, so the end of a timely handshake may be unread. Try once more,
+ * unless the handshake has not begun and so cannot finish in one step. */
 static void handshake_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;

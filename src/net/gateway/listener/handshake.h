@@ -17,7 +17,7 @@ typedef struct trp_gateway_handshake_queue {
     trp_dispatcher_t *d;
     trp_shared_rate_t *shared_rate;
     trp_list_t waiting; /* Sessions, by their resume_link. */
-    trp_alarm_t alarm;  /* Set while there are any. */
+    trp_alarm_t alarm;  /* Armed while sessions wait. */
 } trp_gateway_handshake_queue_t;
 
 /* `shared_rate` must outlive the queue. */
@@ -26,12 +26,12 @@ void trp_gateway_handshake_queue_init(trp_gateway_handshake_queue_t *queue, trp_
 /* The queue must be empty: see trp_gateway_handshakes_end. */
 void trp_gateway_handshake_queue_fini(trp_gateway_handshake_queue_t *queue);
 
-/* Begins it, by way of the queue unless that is NULL; when it is through the session starts. EOVERLOAD: no
- * memory; nothing has changed. */
+/* Starts the handshake, after which the session starts. `queue` may be NULL. After EOVERLOAD the caller must dispose
+ * of the session. */
 troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
                                          trp_gateway_handshake_queue_t *queue);
 
-/* Steps of whatever comes before a session's actor: waits for the client; lets it in. The session may be gone then. */
+/* For a session without an actor: wait for the socket, or start the actor. Both may free the session. */
 void trp_gateway_handshake_wait(trp_gateway_session_t *session);
 void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior);
 

@@ -46,7 +46,7 @@ static const char *stream_complain(const troupe_listener_options_t *options)
                : NULL;
 }
 
-/* Which option can't mean anything for the transport, and why; NULL: none. */
+/* Returns an error text if an option does not apply to the transport, or NULL. */
 static const char *transport_complain(const troupe_listener_options_t *options,
                                       const trp_sockaddr_t *place)
 {
@@ -70,7 +70,7 @@ static const char *transport_complain(const troupe_listener_options_t *options,
                : NULL;
 }
 
-/* NULL: they are all right, as far as they are not those of its sessions. */
+/* Checks all but the session options. Returns an error text, or NULL. */
 static const char *options_complain(const troupe_listener_options_t *options)
 {
     trp_sockaddr_t place;
@@ -93,8 +93,8 @@ static const char *options_complain(const troupe_listener_options_t *options)
                                                              : transport_complain(options, &place);
 }
 
-/* A listener's clients come unasked: by default those who are there for nothing have to go. Where there is a
- * heartbeat, it finds out. */
+/* Anyone can connect to a listener, so idle clients time out by default. On streams, a heartbeat replaces that
+ * default. */
 static void config_set_timeouts(const troupe_session_options_t *options,
                                 trp_timeouts_limits_t *timeouts)
 {
@@ -113,7 +113,7 @@ static void config_set_timeouts(const troupe_session_options_t *options,
     }
 }
 
-/* The options are good. */
+/* The options must be valid. */
 static void config_set(const troupe_listener_options_t *options,
                        trp_gateway_listener_config_t *config)
 {
@@ -156,9 +156,9 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
                                 : TROUPE_OK;
 }
 
-/* ---- as a source ---------------------------------------------------------------------------- */
+/* ---- origin operations ---------------------------------------------------------------------------- */
 
-/* Its acceptor on that dispatcher; NULL: not there (any more). */
+/* Returns the acceptor on that dispatcher, or NULL. */
 static troupe_actor_t *listener_parent(trp_session_origin_t *source, trp_dispatcher_t *d)
 {
     const trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
@@ -232,7 +232,7 @@ static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t 
     trp_failure_events_tell(&shard->handshakes, shard->d, &item);
 }
 
-/* It came in by an acceptor that has closed since. */
+/* A session that starts during a drain may have missed the drain step. */
 static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
     if (trp_session_origin_is_draining(source)) {
@@ -281,7 +281,7 @@ static const trp_session_origin_ops_t listener_ops = {
     .free = listener_free,
 };
 
-/* ---- what is shared -------------------------------------------------------------------------- */
+/* ---- shared state -------------------------------------------------------------------------- */
 
 troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
                                          trp_gateway_listener_t **ret_listener)
@@ -316,11 +316,11 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
 
 int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index)
 {
-    /* Pairs with itself: of an acceptor and the listener one has it. */
+    /* Pairs with itself: either the acceptor or the listener gets the socket. */
     return atomic_exchange_explicit(&listener->sockets[index], -1, memory_order_acq_rel);
 }
 
-/* A unix socket's file goes first: after that its name is free for another listener's. */
+/* Unlinks a Unix socket before closing it, because afterwards the path could belong to another listener. */
 void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
 {
     if (fd < 0) {
@@ -365,7 +365,7 @@ static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
     return err;
 }
 
-/* In the place of `before`; NULL: of whichever is there. */
+/* Installs `next` if `before` is still current or is NULL. Takes over the reference. */
 static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before,
                              trp_tls_context_t *next)
 {
@@ -409,7 +409,7 @@ void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
                               troupe_listener_info_t *ret_info)
 {
     const trp_session_origin_t *source = &listener->source;
-    /* First, and acquire: who sees that a session has gone sees what it has counted. */
+    /* Load first, with acquire, so that the counters include every session that has ended. */
     uint64_t connections = atomic_load_explicit(&source->connections, memory_order_acquire);
     *ret_info = (troupe_listener_info_t){
         .size = sizeof(*ret_info),

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A listener: what its acceptors and sessions share. Thread rule: immutable once it listens, but for the atomics. */
+/* The state shared by a listener's acceptors and sessions. Thread rule: immutable once listening, except for the
+ * atomics and `tls`. */
 
 #ifndef TROUPE_GATEWAY_LISTENER_LISTENER_H
 #define TROUPE_GATEWAY_LISTENER_LISTENER_H
@@ -40,7 +41,7 @@ typedef struct trp_gateway_listener_config {
     troupe_usher_fn usher;
     void *usher_context;
     bool replaces_silent;
-    uint32_t amplification_max; /* TROUPE_AMPLIFICATION_ANY. */
+    uint32_t amplification_max; /* May be TROUPE_AMPLIFICATION_ANY. */
     uint32_t unconfirmed_max;   /* 0: no bound. */
     trp_peek_t peek;
     bool has_proxy_protocol;
@@ -48,7 +49,7 @@ typedef struct trp_gateway_listener_config {
     const trp_trusted_proxies_t *trusted_proxies; /* The gateway's. */
 } trp_gateway_listener_config_t;
 
-/* The args of the listener's actor. Without TLS they end before its part, which is large. */
+/* The args of the listener's actor. The large `tls` member is omitted if unused. */
 typedef struct trp_gateway_listener_args {
     trp_gateway_listener_config_t config;
     trp_tls_config_t tls;
@@ -62,15 +63,16 @@ static inline size_t trp_gateway_listener_args_size(const trp_gateway_listener_a
 typedef struct trp_gateway_listener {
     trp_session_origin_t source;
     trp_gateway_listener_config_t config;
-    char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* Of its unix socket; "": it has none. */
+    char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* The Unix socket's path, or "". */
     uint32_t acceptors_len;
-    uint32_t sockets_len; /* One an acceptor, or one for all: then the first acceptor hands out. */
+    /* One per acceptor, or a single socket whose clients acceptor 0 distributes. */
+    uint32_t sockets_len;
     _Atomic int sockets[TRP_DISPATCHERS_MAX];        /* -1: an acceptor has taken it over. */
-    _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Ids; 0: not there (yet). */
+    _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Actor ids; 0: not started. */
     uint64_t id;                                     /* The actor's id. */
     trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
-    trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
+    trp_tls_context_t *tls; /* For new connections. Reference; guarded by `tls_mutex`. */
     /* A request's purpose shows only when it has been read. So a WebSocket listener takes some more connections
      * from an address, and applies the limit itself to upgrades. */
     trp_address_limit_t address_limit;
@@ -101,7 +103,7 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
                                             trp_gateway_listener_args_t *ret_args,
                                             const char **ret_text);
 
-/* The errors of trp_tls_context_create, which are logged. */
+/* Logs and returns the errors of trp_tls_context_create. */
 troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
                                          trp_gateway_listener_t **ret_listener);
 static inline trp_gateway_listener_t *trp_gateway_listener_ref(trp_gateway_listener_t *listener)
@@ -114,7 +116,7 @@ void trp_gateway_listener_unref(trp_gateway_listener_t **listener);
 
 /* Transfers a socket to the caller. -1: already taken, or absent. Any thread. */
 int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index);
-/* Closes a socket of its streams that was taken; -1 is allowed. Any thread. */
+/* Closes a descriptor from trp_gateway_listener_take_socket; -1 is allowed. Any thread. */
 void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
 
 /* Any thread. */
@@ -123,10 +125,10 @@ void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
 
 /* A reference to the TLS context for new connections, or NULL. Any thread. */
 trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
-/* Connections to come use these certificates. Any thread. */
+/* Loads certificates for new connections. Any thread. */
 troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
                                             const trp_tls_config_t *config);
-/* The same with what the files of `before` say now, unless another one has taken its place meanwhile. */
+/* Reloads the files of `before`. Discards the result if that context was replaced meanwhile. */
 troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
                                              const trp_tls_context_t *before);
 

@@ -13,7 +13,7 @@
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
-/* Those that no acceptor has taken over. */
+/* Closes the sockets that no acceptor has taken. */
 static void listener_close(trp_gateway_listener_t *listener)
 {
     for (uint32_t i = 0; i < listener->sockets_len; i++) {
@@ -26,8 +26,7 @@ static bool listener_is_datagram(const trp_gateway_listener_t *listener)
     return listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM;
 }
 
-/* One socket an acceptor, among which the kernel spreads the connections, or one for all; a unix socket can't be
- * shared. */
+/* Opens one SO_REUSEPORT socket per acceptor, or one for all. A Unix socket cannot be shared. */
 static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
 {
     trp_sockaddr_t place;
@@ -85,7 +84,7 @@ static troupe_err_t listener_spawn_acceptors(troupe_actor_t *self, trp_gateway_l
     return err;
 }
 
-/* Acceptors that are there, or on their way, have references, or find that there is none to be had. */
+/* Running acceptors have their own references. Those that start later fail to find the listener. */
 static void listener_end(trp_gateway_listener_t *listener)
 {
     listener_close(listener);
@@ -112,7 +111,7 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
         trp_gateway_listener_unref(&listener);
         return err;
     }
-    trp_gateway_enter(config->gateway, listener); /* Where its acceptors look for it. */
+    trp_gateway_enter(config->gateway, listener); /* First, so that acceptors can find it. */
     err = listener_spawn_acceptors(self, listener);
     if (err != TROUPE_OK) {
         trp_gateway_leave(config->gateway, listener);
@@ -160,7 +159,7 @@ static troupe_err_t listener_signal(troupe_actor_t *self, void *state,
     return signal->reason != TROUPE_OK ? signal->reason : TROUPE_ESTOPPED;
 }
 
-/* A restart begins with the same args: with the options of TLS that it had last, not with the first ones. */
+/* Saves the current TLS options in the actor's args, which a restart reuses. */
 static void listener_keep_tls(troupe_actor_t *self, trp_gateway_listener_t *listener)
 {
     trp_gateway_listener_args_t *args = trp_cell_args(self);
@@ -171,7 +170,7 @@ static void listener_keep_tls(troupe_actor_t *self, trp_gateway_listener_t *list
     trp_tls_context_unref(&tls);
 }
 
-/* The acceptors, and with them the sessions, have ended before. */
+/* The acceptors, and with them the sessions, have already ended. */
 static void listener_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;

@@ -15,11 +15,11 @@
 
 typedef struct trp_proxy_header {
     size_t size;
-    /* AF_UNSPEC if the proxy speaks for itself, as in a health check, or has no IP address to tell. */
+    /* AF_UNSPEC for the proxy's own connection, such as a health check, or a client without an IP address. */
     trp_gateway_address_t client;
 } trp_proxy_header_t;
 
-/* Reads the header at the front of `bytes`. EAGAIN: the bytes are only its beginning. EPROTOCOL. */
+/* Reads the header at the front of `bytes`. EAGAIN: it is incomplete. EPROTOCOL. */
 troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header);
 
 #endif

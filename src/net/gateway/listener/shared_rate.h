@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A shared rate: how often something may happen in a second, on all dispatchers together. A bucket for each would have
- * to hold one at least, which is too much for a rate below their number.
+/* A rate limit shared by all dispatchers. A bucket per dispatcher would need
+ * at least one token each, which is too many for low rates.
  *
- * One word says when the next one would be due if they came evenly. It may come earlier, up to a second's worth at once:
+ * `due_ns` is when the next event would occur at an even rate. Events may be early, in bursts of a second's worth:
  *
  *     now              due
- *      |--- ahead ------|        a second, less what one takes: the last that may come now
+ *      |--- ahead ------|        at most one second minus one interval
  *
- * Zeroed, but for its rate, it was never used. Any thread. */
+ * To initialize, zero it and set `per_s`. Any thread. */
 
 #ifndef TROUPE_GATEWAY_LISTENER_SHARED_RATE_H
 #define TROUPE_GATEWAY_LISTENER_SHARED_RATE_H
@@ -21,7 +21,7 @@
 #include "base/clock.h"
 
 typedef struct trp_shared_rate {
-    uint32_t per_s;          /* Constant; 0: without a bound. */
+    uint32_t per_s;          /* Constant; 0: no limit. */
     _Atomic uint64_t due_ns; /* Relaxed everywhere: it guards nothing else. */
 } trp_shared_rate_t;
 
@@ -31,7 +31,7 @@ static inline uint64_t trp_shared_rate_wait_for(uint32_t per_s, uint64_t due_ns,
     return due_ns > earliest ? due_ns - earliest : 0;
 }
 
-/* How long to wait before one may be taken; 0: it may now. */
+/* The time until a token is available, or 0. */
 static inline uint64_t trp_shared_rate_wait(const trp_shared_rate_t *shared_rate, uint64_t now_ns)
 {
     uint64_t due_ns = atomic_load_explicit(&shared_rate->due_ns, memory_order_relaxed);
@@ -39,7 +39,7 @@ static inline uint64_t trp_shared_rate_wait(const trp_shared_rate_t *shared_rate
                                    : trp_shared_rate_wait_for(shared_rate->per_s, due_ns, now_ns);
 }
 
-/* Takes one; false: not yet. */
+/* Takes a token if one is available. */
 static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t now_ns)
 {
     if (shared_rate->per_s == 0) {
@@ -57,7 +57,7 @@ static inline bool trp_shared_rate_take(trp_shared_rate_t *shared_rate, uint64_t
     return true;
 }
 
-/* Gives one back that was taken, as there was no use for it. */
+/* Returns an unused token. */
 static inline void trp_shared_rate_return(trp_shared_rate_t *shared_rate)
 {
     if (shared_rate->per_s != 0) {

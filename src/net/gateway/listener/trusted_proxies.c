@@ -9,10 +9,9 @@
 #include "base/text.h"
 #include "net/gateway/websocket/http.h"
 
-#define PROXIES_TEXT_SIZE                                                                          \
-    64u /* Room for an address with brackets, and a port or a prefix length. */
+#define PROXIES_TEXT_SIZE 64u /* Fits brackets, and a port or prefix length. */
 #define PROXIES_BITS 128u
-#define PROXIES_MAPPED_BITS 96u /* Before an IPv4 address that is mapped into IPv6. */
+#define PROXIES_MAPPED_BITS 96u /* The prefix of an IPv4-mapped address. */
 
 static bool network_of(const struct sockaddr *address, trp_network_t *ret_network)
 {
@@ -35,7 +34,7 @@ static bool network_contains(const trp_network_t *network, const trp_network_t *
            (rest == 0 || (network->bytes[size] ^ host->bytes[size]) >> (8u - rest) == 0);
 }
 
-/* An IPv6 address may stand in brackets. */
+/* An IPv6 address may be in brackets. */
 static bool host_parse(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
 {
     char bare[PROXIES_TEXT_SIZE];
@@ -117,7 +116,7 @@ bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
     for (troupe_text_t hop; trp_http_next(&hops, &hop);) {
         trp_gateway_address_t address;
         if (!hop_parse(hop, &address)) {
-            is_found = false; /* Nobody vouches for what stands before it. */
+            is_found = false; /* Entries before a malformed one cannot be trusted. */
         } else if (!is_found || !trp_trusted_proxies_contain(proxies, &address.any)) {
             *ret_client = address;
             is_found = true;

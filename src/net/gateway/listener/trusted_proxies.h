@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The proxies whose word on a client's address is believed, and what they say in X-Forwarded-For.
+/* The proxies that are trusted to report a client's address, and the parsing of X-Forwarded-For.
  *
  * Thread rule: pure. */
 
@@ -32,8 +32,8 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text);
 bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies,
                                  const struct sockaddr *address);
 
-/* The client of a request that came from a trusted proxy: the last address of X-Forwarded-For that is no trusted
- * proxy. Whatever stands before it was written by the client. False: the request names none. */
+/* Finds the last address in X-Forwarded-For that is not a trusted proxy. The client could have forged earlier ones.
+ * The request must come from a trusted proxy. Returns false if it names no client. */
 bool trp_trusted_proxies_find_client(const trp_trusted_proxies_t *proxies,
                                      const troupe_http_request_t *request,
                                      trp_gateway_address_t *ret_client);

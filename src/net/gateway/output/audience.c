@@ -152,7 +152,7 @@ static void membership_end(trp_membership_t **at)
     audience_unref(part->audience);
 }
 
-/* ---- company --------------------------------------------------------------------------------- */
+/* ---- session hooks --------------------------------------------------------------------------------- */
 
 static void memberships_settle(trp_gateway_session_t *session)
 {
@@ -227,7 +227,7 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
     if (session->transport->put_round != NULL) {
         atomic_store_explicit(&audience->has_datagrams, true, memory_order_relaxed);
     }
-    audience_settle(part); /* That was sent before. */
+    audience_settle(part); /* The new member must not get earlier frames. */
     *member = (trp_membership_t){.next = session->memberships, .part = part, .session = session};
     session->memberships = member;
     session->company = &audience_company;
@@ -292,9 +292,7 @@ troupe_err_t troupe_audience_send_latest(troupe_actor_t *self, troupe_audience_t
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
-/* Pace: who sends to a paced audience waits for its members. */
-
-/* ---- letting go ------------------------------------------------------------------------------ */
+/* ---- resuming senders ------------------------------------------------------------------------------ */
 
 static void part_release(trp_audience_part_t *part)
 {
@@ -319,7 +317,7 @@ static void release_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     audience_unref(*audience);
 }
 
-/* Without memory now, whoever catches up next tries again. */
+/* Resumes parked senders on all dispatchers. If a task cannot be allocated, the next call retries. */
 static void audience_release(troupe_audience_t *audience, trp_dispatcher_t *d)
 {
     for (uint32_t i = 0; i < audience->parts_len; i++) {
@@ -348,7 +346,8 @@ static size_t member_mark(const trp_membership_t *member)
     return half < TRP_GATEWAY_BEHIND_SIZE ? half : TRP_GATEWAY_BEHIND_SIZE;
 }
 
-/* Whether a straggler may fall further behind. Those of all audiences leave most of the node's room for output to others. */
+/* Whether a straggler may fall further behind. All stragglers together must leave most of the node's output limit
+ * free. */
 static bool member_has_leeway(const trp_membership_t *member)
 {
     const trp_output_memory_t *memory = &member->part->shard->memory;
@@ -364,7 +363,8 @@ static uint32_t member_lag(const trp_membership_t *member)
     return member_has_leeway(member) ? 1 : TRP_GATEWAY_STRAGGLERS_MAX + 1;
 }
 
-/* When many are behind, the sender is too fast. A few of many may have stopped: that shows while the others go on. */
+/* If many members are behind, the sender is too fast. A few may just be stuck, which the timer detects without
+ * delaying the rest. */
 static bool part_must_be_waited_for(const trp_audience_part_t *part)
 {
     uint32_t members = atomic_load_explicit(&part->members_len, memory_order_relaxed);
@@ -372,7 +372,7 @@ static bool part_must_be_waited_for(const trp_audience_part_t *part)
            part->lag > members / TRP_GATEWAY_STRAGGLER_SHARE;
 }
 
-/* After anything has changed of a member that is behind, or was. */
+/* Updates the member's weight, and whether senders must wait for its part. */
 static void member_weigh(trp_membership_t *member)
 {
     trp_audience_part_t *part = member->part;
@@ -396,7 +396,7 @@ static void patience_set(trp_audience_part_t *part)
     trp_alarm_set(d, &part->patience, trp_dispatcher_now(d) + part->audience->patience);
 }
 
-/* A member that has taken nothing since the last look is not waited for until it has caught up. */
+/* Stops waiting for a member that has read nothing since the last check, until it catches up. */
 static void member_judge(trp_membership_t *member)
 {
     uint64_t bytes_out = member->session->bytes_out;
@@ -414,16 +414,17 @@ static void patience_on_end(trp_dispatcher_t *d, trp_alarm_t *alarm)
     TRP_LIST_FOREACH (at, &part->members) {
         member_judge(TRP_CONTAINER_OF(at, trp_membership_t, link));
     }
-    patience_set(part); /* As long as one is behind. */
+    patience_set(part); /* member_catch_up cancels it. */
 }
 
 static void member_fall_behind(trp_membership_t *member)
 {
     trp_audience_part_t *part = member->part;
     member->is_behind = true;
-    member->bytes_out = UINT64_MAX; /* The next look, which may be near, is its first... */
+    /* The timer may fire soon, so its first check only takes a sample. */
+    member->bytes_out = UINT64_MAX;
     if (part->behind_len++ == 0) {
-        member->bytes_out = member->session->bytes_out; /* ...or a whole patience away. */
+        member->bytes_out = member->session->bytes_out; /* A new timer allows a full period. */
         part->patience.fn = patience_on_end;
         patience_set(part);
     }
@@ -455,7 +456,7 @@ static void audience_measure(trp_membership_t *member)
     }
 }
 
-/* It leaves: it isn't waited for any more. */
+/* Stops counting and waiting for a member that leaves. */
 static void audience_forget(trp_membership_t *member)
 {
     atomic_fetch_sub(&member->part->audience->members_len, 1);
@@ -466,14 +467,14 @@ static void audience_forget(trp_membership_t *member)
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
-/* Members are behind, or what they will be behind by is still on its way to them. */
+/* Whether members are behind, or too much is in flight to their dispatchers. */
 static bool audience_is_behind(const troupe_audience_t *audience)
 {
     return atomic_load(&audience->waited_len) > 0 ||
            atomic_load(&audience->underway_size) > TRP_GATEWAY_BEHIND_SIZE;
 }
 
-/* The actor that has just sent is parked after its activation, if members are behind, or their dispatchers. */
+/* Parks the sender after its activation if the audience is behind. */
 static void audience_pace(trp_audience_part_t *part)
 {
     trp_dispatcher_t *d = part->shard->d;
@@ -482,8 +483,7 @@ static void audience_pace(trp_audience_part_t *part)
         return;
     }
     atomic_store(&part->is_parking, true);
-    /* Sequentially consistent, as in audience_release: whoever let the last one go before may not have
-     * seen that somebody would wait. */
+    /* Check again, because audience_release may have missed the flag. Both sides are sequentially consistent. */
     if (audience_is_behind(audience)) {
         trp_parking_enter(d, &part->parking);
     }
@@ -501,20 +501,18 @@ static void audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, s
 
 /* ---- batches --------------------------------------------------------------------------------- */
 
-/* Rounds: frames that leave together, and their way to the members of all parts. */
-
-/* A round's bytes, with what is before them in the block: the pool's largest block is a round. */
+/* A batch and its body header fill the pool's largest block. */
 #define BATCH_SIZE ((size_t)TRP_POOL_BLOCK_MAX - sizeof(trp_body_t))
 
-/* A round on its way to another dispatcher. */
+/* A batch on its way to another dispatcher. */
 typedef struct batch_task {
     troupe_audience_t *audience; /* Reference. */
-    trp_batch_t round;           /* With a reference of the body. */
+    trp_batch_t round;           /* Holds a reference to the body. */
 } batch_task_t;
 
 /* ---- to members ------------------------------------------------------------------------------ */
 
-/* Frames wait aside, each with its key. Returns how many it took. */
+/* Conflates each frame by its key. Returns the number accepted. */
 static uint32_t member_put_aside(trp_gateway_session_t *session, const trp_batch_t *round)
 {
     const uint8_t *bytes = trp_body_bytes(round->body);
@@ -541,7 +539,7 @@ static uint32_t member_put(trp_gateway_session_t *session, const trp_batch_t *ro
     return err == TROUPE_OK ? round->frames : 0;
 }
 
-/* Datagrams leave with all others of their acceptor; nobody but its socket can say that a client is behind. */
+/* Flushes the member, or schedules that. A UDP member is flushed with its acceptor's socket, so it is only measured. */
 static void member_leave(trp_membership_t *member, bool is_last)
 {
     trp_gateway_session_t *session = member->session;
@@ -549,7 +547,7 @@ static void member_leave(trp_membership_t *member, bool is_last)
         audience_measure(member);
     } else if (is_last && session->shard->current != session) {
         trp_writer_flush(session);
-    } else { /* Whose input is being handled sends at the end of that. */
+    } else { /* The current session is flushed after its input. */
         (void)trp_writer_leave(session, TROUPE_OK);
     }
 }
@@ -569,7 +567,7 @@ static void member_give(trp_membership_t *member, const trp_batch_t *round, bool
 
 static void part_deliver(trp_audience_part_t *part, const trp_batch_t *round, bool is_last)
 {
-    /* Here, so that it is not counted again for each member. */
+    /* Count the body once, instead of for each member. */
     if (trp_body_enter_output(round->body)) {
         trp_output_memory_look(&part->shard->memory);
     }
@@ -601,7 +599,7 @@ static void batch_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     batch_release(task);
 }
 
-/* The node ends. */
+/* Runs if the node ends first. */
 static void batch_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
@@ -632,9 +630,9 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
     }
 }
 
-/* ---- a round --------------------------------------------------------------------------------- */
+/* ---- the open batch --------------------------------------------------------------------------------- */
 
-/* Takes the body over. */
+/* Delivers the batch to all parts, and drops its body reference. */
 static void batch_leave(trp_audience_part_t *part, const trp_batch_t *round, bool is_last)
 {
     round->body->size = round->size;
@@ -652,7 +650,6 @@ static void batch_seal(trp_audience_part_t *part, bool is_last)
     }
 }
 
-/* The end of a turn. */
 static void batch_on_turn(trp_gateway_outbox_t *outbox)
 {
     trp_audience_part_t *part = TRP_CONTAINER_OF(outbox, trp_audience_part_t, outbox);
@@ -660,7 +657,6 @@ static void batch_on_turn(trp_gateway_outbox_t *outbox)
     audience_unref(part->audience);
 }
 
-/* The shard ends before the turn. */
 static void batch_on_drop(trp_gateway_outbox_t *outbox)
 {
     trp_audience_part_t *part = TRP_CONTAINER_OF(outbox, trp_audience_part_t, outbox);
@@ -671,7 +667,7 @@ static void batch_on_drop(trp_gateway_outbox_t *outbox)
     audience_unref(part->audience);
 }
 
-/* Moves the open round to the members' output, which orders it before a following join, leave or direct send. */
+/* Moves the open batch to the members' output, which orders it before a following join, leave or direct send. */
 static void audience_settle(trp_audience_part_t *part)
 {
     batch_seal(part, false);
@@ -704,7 +700,7 @@ static void batch_add(trp_batch_t *round, const uint64_t *key, const trp_parts_t
     trp_batch_note(round, key, size);
 }
 
-/* A frame that is larger than a round leaves alone, behind what came before it. */
+/* A frame that exceeds BATCH_SIZE gets its own batch, which follows the open one. */
 static troupe_err_t batch_put_large(trp_audience_part_t *part, const uint64_t *key,
                                     const trp_parts_t *parts, size_t size)
 {
@@ -736,7 +732,7 @@ static troupe_err_t batch_put(trp_audience_part_t *part, const uint64_t *key,
     return TROUPE_OK;
 }
 
-/* A round has notes of one kind. */
+/* A batch has notes of one kind. */
 static void batch_begin(trp_audience_part_t *part, const uint64_t *key)
 {
     const trp_batch_notes_t notes = key != NULL                                  ? TRP_BATCH_KEYS
@@ -748,7 +744,7 @@ static void batch_begin(trp_audience_part_t *part, const uint64_t *key)
     }
 }
 
-/* Adds a frame to the round. As troupe_audience_send and, with a key, _send_latest. */
+/* Implements troupe_audience_send and, with a key, troupe_audience_send_latest. */
 static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
@@ -762,7 +758,7 @@ static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key,
     parts.head = trp_view_make(head, head_size);
     size_t size = head_size + body.size + parts.tail.size;
     if (size == 0 && !trp_audience_has_datagrams(part->audience)) {
-        return TROUPE_OK; /* In a stream without framing, nothing is nothing. */
+        return TROUPE_OK; /* An empty unframed message has no bytes to send. */
     }
     batch_begin(part, key);
     err = size > BATCH_SIZE - TRP_BATCH_NOTE_SIZE ? batch_put_large(part, key, &parts, size)

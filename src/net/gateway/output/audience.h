@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An audience: its parts, one a dispatcher, and its members.
+/* An audience has one part per dispatcher, which lists the members there.
  *
- *     send on dispatcher 0 -> part 0: the round is being written
+ *     send on dispatcher 0 -> part 0: a batch is being written
  *          end of the turn, or it is full: sealed
  *             +-> members of part 0, by reference
  *             +-> a task -> part 1 -> its members, by reference to the same bytes
  *
- * References: one of the program, one of each member, one of each part that has a round, one of each task.
+ * The program, each member, each part with an open batch and each task hold a reference.
  *
  * Thread rule: a part, and the members in it, belong to its dispatcher; the rest is atomic or immutable. */
 
@@ -27,15 +27,15 @@
 #include "net/gateway/shard.h"
 
 typedef struct trp_audience_part {
-    trp_gateway_outbox_t outbox; /* In the shard's list while there is a round. */
+    trp_gateway_outbox_t outbox; /* In the shard's list while a batch is open. */
     troupe_audience_t *audience;
-    trp_gateway_shard_t *shard; /* Since it was used first. */
+    trp_gateway_shard_t *shard; /* Set on first use. */
     trp_list_t members;
-    trp_batch_t round;     /* Frames that have not left. */
+    trp_batch_t round;     /* Frames not yet passed to members. */
     trp_parking_t parking; /* Actors that have sent while members were behind. */
     uint32_t behind_len;   /* Members that are behind. */
-    trp_alarm_t patience;  /* While there are some. */
-    uint32_t lag;          /* The sum of its members'. */
+    trp_alarm_t patience;  /* Armed while members are behind. */
+    uint32_t lag;          /* The sum of the members' `lag`. */
     bool is_waited_for;
     _Atomic bool is_parking;
     _Atomic uint32_t members_len;
@@ -50,12 +50,12 @@ struct troupe_audience {
     trp_framer_t framer;
     bool is_paced;
     _Atomic bool
-        has_datagrams; /* A UDP session has ever joined, so rounds keep frame boundaries. */
-    uint64_t patience; /* Nanoseconds for a member that takes nothing. */
+        has_datagrams; /* A UDP session has ever joined, so batches keep frame boundaries. */
+    uint64_t patience; /* Nanoseconds to wait for a member that reads nothing. */
     _Atomic uint32_t members_len;
     _Atomic uint32_t waited_len;  /* Parts that senders wait for. */
     _Atomic size_t underway_size; /* Bytes on their way to other dispatchers. */
-    _Atomic uint64_t write_ns;    /* Duration of the last write of a round. */
+    _Atomic uint64_t write_ns;    /* Duration of the last write of a batch. */
     uint32_t parts_len;
     trp_audience_part_t parts[];
 };
@@ -66,10 +66,10 @@ struct trp_membership {
     struct trp_membership *next;
     trp_audience_part_t *part;
     trp_gateway_session_t *session;
-    uint64_t bytes_out; /* The session's, when it was looked at last. */
-    uint32_t lag;       /* For how many stragglers it counts. */
+    uint64_t bytes_out; /* The session's count at the last check. */
+    uint32_t lag;       /* Its weight against the straggler limit. */
     bool is_behind;
-    bool is_given_up; /* It is behind, and took nothing for too long. */
+    bool is_given_up; /* It made no progress, so senders no longer wait for it. */
 };
 
 static inline troupe_audience_t *trp_audience_ref(troupe_audience_t *audience)

@@ -58,7 +58,7 @@ static void conflation_free_if_empty(trp_conflation_t **conflation)
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
-/* A piece by reference, although nobody shares the body: it fits any frame, and is exchanged in place. */
+/* Uses a separate body, which fits any frame size and can be swapped without relinking the piece. */
 static trp_piece_t *frame_copy(trp_output_memory_t *memory, const trp_parts_t *parts)
 {
     size_t size = trp_parts_size(parts);

@@ -8,7 +8,7 @@
 /* The note for frames that were sent without keys. */
 typedef struct frame_batch_cut {
     uint32_t size;
-    uint32_t frames; /* In a row. */
+    uint32_t frames; /* Consecutive. */
 } frame_batch_cut_t;
 
 /* ---- notes ----------------------------------------------------------------------------------- */

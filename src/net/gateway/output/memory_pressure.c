@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* When too much waits for all clients of the node together: who has the most is evicted. */
+/* Evicts the clients with the largest backlog when the node's output limit is exceeded. */
 
 #include "base/assert.h"
 #include "net/gateway/output/writer.h"
@@ -11,7 +11,8 @@
 static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
                           bool is_sent_away)
 {
-    trp_output_memory_tell(&shard->memory); /* So that nobody is evicted for what is free by now. */
+    /* Report the freed memory, to avoid needless evictions. */
+    trp_output_memory_tell(&shard->memory);
     trp_counter_add_shared(&source->crowded, 1);
     TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
                     TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "output.crowded",
@@ -19,8 +20,8 @@ static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *sour
                     is_sent_away, "too much waits for clients");
 }
 
-/* Half of what waits is dropped where frames may be; if none can be, or may be, the client is sent away. Returns
- * how much less waits. */
+/* Drops half of the backlog if the policy allows. If nothing can be dropped, disconnects the client. Returns the
+ * bytes freed. */
 static size_t pressure_evict_session(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;
@@ -39,7 +40,7 @@ static size_t pressure_evict_session(trp_gateway_session_t *session)
     return size - trp_gateway_session_waiting(session);
 }
 
-/* Half of what waits for the socket: no client is to blame for it, and none is sent away. */
+/* Drops half of the socket's backlog. No client caused it, so none is disconnected. */
 static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
 {
     size_t size = trp_datagram_waiting(udp_socket);
@@ -48,8 +49,8 @@ static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
     return size - trp_datagram_waiting(udp_socket);
 }
 
-/* One of those with the most; of two alike, the one that loses datagrams and no client. Adds how much less waits; false:
- * nobody lags. */
+/* Evicts a client of the top rank, preferring a UDP socket since that disconnects no client. Adds the freed bytes to
+ * `size`. Returns false if no client is slow. */
 static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
     trp_node_link_t *udp_socket =
@@ -66,7 +67,7 @@ static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
     return udp_socket != NULL || session != NULL;
 }
 
-/* One after the other, as long as nobody elsewhere has more. */
+/* Evicts while the limit is exceeded and no other dispatcher has a slower client. */
 static void pressure_evict(trp_gateway_shard_t *shard)
 {
     const trp_slow_clients_t *slow_clients = &shard->slow_clients;
@@ -87,7 +88,8 @@ static void call_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     atomic_store_explicit(&(*board)->is_called, false, memory_order_relaxed);
 }
 
-/* One call at a time: who has the most may change with each eviction. False: the last one waits for its answer. */
+/* Asks another dispatcher to evict. Each eviction can change the ranking, so only one request may be pending.
+ * Returns whether it was posted. */
 static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
 {
     trp_slow_clients_board_t *board = shard->slow_clients.board;
@@ -102,7 +104,7 @@ static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
     return true;
 }
 
-/* False: somebody elsewhere has more, and does not answer yet. */
+/* Returns false if the slowest client's dispatcher cannot be asked now. */
 static bool pressure_find_victim(trp_gateway_shard_t *shard)
 {
     uint32_t index = trp_slow_clients_find(&shard->slow_clients);
@@ -122,7 +124,7 @@ void trp_memory_pressure_check(trp_gateway_shard_t *shard)
 
 /* ---- during a turn --------------------------------------------------------------------------- */
 
-/* A kernel that was full tells when it no longer is. */
+/* Skips the write if the socket is known to be full, since EPOLLOUT will follow. */
 static void session_push(trp_gateway_session_t *session)
 {
     if (trp_gateway_session_lags(session)) {
@@ -144,7 +146,7 @@ static void shard_push(trp_gateway_shard_t *shard)
     trp_output_memory_tell(&shard->memory);
 }
 
-/* As much goes here as has come since the last time. */
+/* Frees as much locally as this dispatcher has added since its last report. */
 static void shard_hold(trp_gateway_shard_t *shard)
 {
     size_t size = 0;

@@ -8,8 +8,8 @@
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 
-#define PIECE_BLOCK 8u  /* 16 KiB: what a busy session writes at a time; an idle one has none. */
-#define SHARED_BLOCK 0u /* 64 bytes: a piece without room. */
+#define PIECE_BLOCK 8u  /* 16 KiB: one write of a busy session. An idle session has none. */
+#define SHARED_BLOCK 0u /* 64 bytes: a piece without a buffer. */
 /* Output is dropped in units of an eighth of its limit, or of one piece if that is smaller. */
 #define UNIT_BLOCK_MIN 4u /* 1 KiB */
 #define UNIT_SHARE 8u
@@ -31,7 +31,7 @@ static trp_piece_t *piece_new(const trp_output_queue_t *output, trp_output_memor
     return piece;
 }
 
-/* A piece that has no more room than it needs. */
+/* Copies the view into a piece of exactly that capacity. */
 static trp_piece_t *piece_copy(trp_output_memory_t *memory, trp_view_t view)
 {
     uint32_t block = trp_pool_class(offsetof(trp_piece_t, data) + view.size);
@@ -110,7 +110,7 @@ static void output_end_unit(trp_output_queue_t *output)
     }
 }
 
-/* Behind all; `last` is still the one before. */
+/* Links pieces after `last`, without advancing it. */
 static void output_link(trp_output_queue_t *output, trp_piece_t *first)
 {
     if (output->last == NULL) {
@@ -121,7 +121,7 @@ static void output_link(trp_output_queue_t *output, trp_piece_t *first)
     }
 }
 
-/* Makes sure of room for `size` bytes; the new pieces lie behind `last`. */
+/* Ensures space for `size` bytes. New pieces are linked after `last`. */
 static bool output_reserve(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size)
 {
     size_t space = output_space(output);
@@ -162,7 +162,7 @@ static void output_put(trp_output_queue_t *output, trp_view_t view)
     }
 }
 
-/* All views together are so many frames. */
+/* The views together hold `frames` frames. */
 static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memory,
                           const trp_view_t *views, size_t len, uint32_t frames)
 {
@@ -170,7 +170,7 @@ static bool output_append(trp_output_queue_t *output, trp_output_memory_t *memor
     for (size_t i = 0; i < len; i++) {
         size += views[i].size;
     }
-    if (size == 0) { /* Frames of nothing need no piece that they end in. */
+    if (size == 0) { /* Empty frames count as written at once. */
         output->frames_written += frames;
         return true;
     }
@@ -200,7 +200,7 @@ bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *me
     return output_append(output, memory, views, len, 1);
 }
 
-/* Head, body and tail are a piece each: nothing can fail once they are there. */
+/* Allocates all three pieces first, so that a failure leaves the queue unchanged. */
 bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory,
                               const trp_parts_t *parts, trp_body_t *body)
 {

@@ -3,15 +3,15 @@
 
 /* Frames that wait for a socket: a list of pieces from the dispatcher's pool of message memory.
  *
- *     first -> [begin ...... end] -> [begin ...... end   room] <- last
+ *     first -> [begin ...... end] -> [begin ...... end   free] <- last
  *
- * A piece has room of its own, or is a part of a shared body, which it holds a reference of: what goes to
- * many sockets lies in memory once.
+ * A piece has its own buffer or references a shared body, so data for
+ * many sockets is stored once.
  *
- * A frame counts where it ends. It is *written* when its whole piece is: what the kernel has of the first
- * piece is not looked at frame by frame, so that frames have no borders that sending would have to note.
- * Output whose frames may be dropped is kept in *units* instead: no frame goes on from one unit into the
- * next, and only whole units go, never the first, of which the kernel may have a part.
+ * A frame belongs to the piece in which it ends, and counts as *written* when that whole
+ * piece is written. So sending need not record frame boundaries.
+ * Output whose frames may be dropped is kept in *units* of pieces. No frame spans two
+ * units. Only whole units are dropped, and never the first, which may be partly written.
  *
  * Thread rule: the dispatcher that the pool belongs to. */
 
@@ -30,26 +30,26 @@
 
 typedef struct trp_piece {
     struct trp_piece *next;
-    trp_body_t *body;     /* Reference; NULL: the bytes are its own. */
+    trp_body_t *body;     /* Reference; NULL if the bytes are in `data`. */
     const uint8_t *bytes; /* Points into `data` or the body. */
     uint32_t begin;
     uint32_t end;
     uint32_t capacity;
     uint32_t frames; /* Frames that end in this piece. */
     uint64_t key;    /* For conflated frames: see conflation.h. */
-    uint8_t block;   /* The pool's class of its memory. */
+    uint8_t block;   /* Pool class. */
     bool is_inner;   /* Continues the previous piece's unit. */
     uint8_t data[];
 } trp_piece_t;
 
-/* Zeroed memory is an empty output that nothing is ever dropped from. */
+/* Zeroed memory is an empty queue without units. */
 typedef struct trp_output_queue {
     trp_piece_t *first;
     trp_piece_t *last;
     size_t size;
     uint64_t frames_written;
     uint8_t unit_block; /* The class of a unit's first piece; 0: there are no units. */
-    uint32_t seen;      /* Frames that had been sent at the last look: see trp_timeouts_excuse. */
+    uint32_t seen;      /* `frames_out` at the last idle check: see trp_timeouts_excuse. */
 } trp_output_queue_t;
 
 /* Appended completely or not at all. */
@@ -65,7 +65,7 @@ static inline size_t trp_parts_size(const trp_parts_t *parts)
     return parts->head.size + parts->body.size + parts->tail.size;
 }
 
-/* Frames may be dropped from the output when more than `size_max` bytes wait. */
+/* Enables dropping, with a unit size that suits the limit `size_max`. */
 void trp_output_keep_units(trp_output_queue_t *output, size_t size_max);
 
 bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *memory,
@@ -97,33 +97,32 @@ static inline bool trp_output_append(trp_output_queue_t *output, trp_output_memo
     return true;
 }
 
-/* The same with the body, 1 to 4 GiB - 1 bytes, by reference; parts->body is not looked at. */
+/* Appends `body` (1 byte to 4 GiB - 1) by reference. Ignores parts->body. */
 bool trp_output_append_shared(trp_output_queue_t *output, trp_output_memory_t *memory,
                               const trp_parts_t *parts, trp_body_t *body);
 
-/* The same with a copy of any number of views, which are one frame. */
+/* Appends a copy of the views as one frame. */
 bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory,
                              const trp_view_t *views, size_t len);
 
-/* A piece that is all of a body, 1 to 4 GiB - 1 bytes, to join an output later. NULL: the ceiling is reached. */
+/* Creates an unlinked piece that references `body` (1 byte to 4 GiB - 1). NULL: the ceiling is reached. */
 trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body);
-/* Frees a piece that joined none. */
+/* Frees an unlinked piece. */
 void trp_output_release(trp_output_memory_t *memory, trp_piece_t *piece);
-/* Takes the piece over. */
+/* Appends the piece, and takes ownership. */
 void trp_output_join(trp_output_queue_t *output, trp_output_memory_t *memory, trp_piece_t *piece);
 
 /* Describes the first bytes for writev; returns the number of entries. */
 size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_pieces, size_t capacity);
-/* `size` bytes off the front are written. */
+/* Removes `size` written bytes from the front. */
 void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size);
 
 /* The functions below return a number of frames. */
 
-/* Those that wait, counted by walking. */
+/* Counts the queued frames in linear time. */
 uint64_t trp_output_frames(const trp_output_queue_t *output);
-/* Throws the oldest units away until `size` bytes less wait, or there are none that may go. */
+/* Drops the oldest units until `size` bytes are freed, or only the first is left. */
 uint64_t trp_output_drop(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size);
-/* Throws all away. */
 uint64_t trp_output_clear(trp_output_queue_t *output, trp_output_memory_t *memory);
 
 #endif

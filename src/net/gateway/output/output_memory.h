@@ -1,13 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The memory of what waits for clients: blocks of the dispatcher's pool, and how many there are.
+/* Allocates output blocks from the dispatcher's pool, and accounts for them.
  *
- * The node's depot has the sum of all dispatchers. It is told in steps, so that sending touches nothing that
- * dispatchers share. Bodies that are sent by reference count themselves (trp_body_enter_output), once for all
- * the clients that wait for them.
+ * The node's depot holds the total. It is updated in steps, so that most sends touch no shared memory. A shared body
+ * is counted once for all its clients (trp_body_enter_output).
  *
- * Thread rule: the dispatcher that the pool belongs to. */
+ * Thread rule: the pool's dispatcher. */
 
 #ifndef TROUPE_GATEWAY_OUTPUT_OUTPUT_MEMORY_H
 #define TROUPE_GATEWAY_OUTPUT_OUTPUT_MEMORY_H
@@ -22,7 +21,7 @@
 
 typedef struct trp_output_memory {
     trp_pool_t *pool;
-    ptrdiff_t untold; /* Bytes taken, less those given back, that the depot does not know of. */
+    ptrdiff_t untold; /* The net change in bytes since the last report to the depot. */
     size_t size_max;  /* Bytes that all dispatchers may have together. */
     bool is_crowded;  /* An allocation exceeded `size_max`; see memory_pressure.c. */
 } trp_output_memory_t;
@@ -38,13 +37,12 @@ static inline bool trp_output_memory_is_over(const trp_output_memory_t *memory)
     return trp_output_memory_total(memory) > memory->size_max;
 }
 
-/* The depot has just been told of more. */
+/* Call after the depot's total has grown. */
 static inline void trp_output_memory_look(trp_output_memory_t *memory)
 {
     memory->is_crowded = trp_output_memory_is_over(memory);
 }
 
-/* Tells the depot now. */
 static inline void trp_output_memory_tell(trp_output_memory_t *memory)
 {
     /* Wraps to the right sum when it is negative. */

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Slow clients: sessions whose kernel does not take all that they send, by how much waits for each. When too much
- * waits for all clients of the node together, the one with the most pays, and the others go on.
+/* Ranks slow clients, whose output the kernel did not fully accept, by backlog. Above the node's
+ * output limit, the client with the largest backlog is evicted.
  *
  *     ranks[session][1]  -> session -> session          less than 32 KiB
  *     ranks[session][2]  -> session                     less than 64 KiB
@@ -10,8 +10,8 @@
  *     ...
  *     ranks[session][n]  -> session                     the top: published on the node's board
  *
- * A session whose client keeps up is in no rank, so that fast clients cost nothing here and never pay. Sessions of
- * datagrams have one socket, that of their acceptor, and are one slow client together.
+ * A session whose client keeps up is in no rank, so that fast clients cost nothing here and are not evicted. The UDP
+ * sessions of an acceptor share its socket, and count as one client.
  *
  * Thread rule: slow clients belong to their dispatcher; the board is atomic. */
 
@@ -26,7 +26,7 @@
 #include "actor/api/runtime.h"
 #include "base/list.h"
 
-#define TRP_SLOW_CLIENT_RANKS 24u /* From the last one on, all sizes. */
+#define TRP_SLOW_CLIENT_RANKS 24u /* The last rank has no upper bound. */
 
 typedef enum trp_slow_client_kind {
     TRP_SLOW_CLIENT_UDP = 0,
@@ -37,14 +37,14 @@ typedef enum trp_slow_client_kind {
 /* One per node. */
 typedef struct trp_slow_clients_board {
     _Atomic uint8_t tops[TRP_DISPATCHERS_MAX];
-    _Atomic bool is_called; /* Another dispatcher was asked to let its top one pay. */
+    _Atomic bool is_called; /* An eviction task for another dispatcher is pending. */
 } trp_slow_clients_board_t;
 
 /* One per dispatcher. */
 typedef struct trp_slow_clients {
     trp_slow_clients_board_t *board;
     uint32_t index; /* On the board. */
-    uint32_t top;   /* The highest rank that somebody has; 0: nobody lags. */
+    uint32_t top;   /* The highest occupied rank; 0: no slow clients. */
     trp_list_t ranks[TRP_SLOW_CLIENT_KINDS][TRP_SLOW_CLIENT_RANKS];
 } trp_slow_clients_t;
 
@@ -57,7 +57,7 @@ uint8_t trp_slow_clients_place(trp_slow_clients_t *slow_clients, trp_slow_client
 /* A client of that kind in the highest occupied rank, or NULL. */
 trp_node_link_t *trp_slow_clients_slowest(trp_slow_clients_t *slow_clients,
                                           trp_slow_client_kind_t kind);
-/* The dispatcher whose top is the highest of the node; this one, if it is one of them. */
+/* Returns the dispatcher with the highest rank. A tie goes to the caller's. */
 uint32_t trp_slow_clients_find(const trp_slow_clients_t *slow_clients);
 
 #endif

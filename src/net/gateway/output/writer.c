@@ -11,7 +11,8 @@
 #include "net/gateway/limits.h"
 #include "net/gateway/session_origin.h"
 
-/* ---- room ------------------------------------------------------------------------------------ */
+/* ---- the session's output limit
+ * ------------------------------------------------------------------------------------ */
 
 /* Conflated frames join the output, until that has `size` bytes. */
 static void writer_join(trp_gateway_session_t *session, size_t size)
@@ -19,8 +20,8 @@ static void writer_join(trp_gateway_session_t *session, size_t size)
     trp_conflation_join(&session->conflation, &session->output, &session->shard->memory, size);
 }
 
-/* There is no room for `size` bytes more. Whether that is the client's fault is known only once the kernel was asked:
- * what a turn has sent so far was shown to none, and who lagged may have read meanwhile. OK: there is room now. */
+/* Applies the slow-client policy when `size` more bytes do not fit. Writes first, because this turn's output has not
+ * been offered to the kernel, and the client may have caught up. OK: the frame may be queued. */
 static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *session, size_t size)
 {
     const trp_session_rules_t *rules = &session->source->rules;
@@ -34,7 +35,7 @@ static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *sessio
     }
     switch (rules->slow_client) {
     case TROUPE_SLOW_CLIENT_DROP_OLDEST:
-        if (session->conflation != NULL) { /* They are the newest, but not for ever. */
+        if (session->conflation != NULL) { /* Conflated frames must become droppable too. */
             writer_join(session, SIZE_MAX);
         }
         session->frames_overtaken +=
@@ -103,8 +104,8 @@ static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session
     return (trp_ws_opcode_t)session->source->framer.opcode;
 }
 
-/* A copy of the body, or a reference of the one that is `shared`. It is wrapped first: what can't be sent must neither
- * make room for itself nor count against the client. */
+/* Queues a copy of `body`, or a reference to `shared`. Framing comes first, so that an invalid frame cannot trigger
+ * the slow-client policy. */
 static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                       trp_view_t body, trp_body_t *shared)
 {
@@ -198,9 +199,9 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
     return writer_count(session, err, frames);
 }
 
-/* ---- aside ----------------------------------------------------------------------------------- */
+/* ---- conflation ----------------------------------------------------------------------------------- */
 
-/* Only what is more than the frame that it replaces needs room. */
+/* Only the growth over the replaced frame counts against the limit. */
 static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t key,
                                      const trp_parts_t *parts)
 {
@@ -208,7 +209,7 @@ static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t ke
     size_t before = trp_conflation_size(session->conflation, key);
     size_t more = size > before ? size - before : 0;
     troupe_err_t err = session->is_mute ? TROUPE_ESTOPPED : TROUPE_OK;
-    if (err == TROUPE_OK && size == 0) { /* Without framing there is nothing to be kept. */
+    if (err == TROUPE_OK && size == 0) { /* An empty unframed message. */
         session->output.frames_written++;
         return TROUPE_OK;
     }
@@ -216,12 +217,12 @@ static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t ke
         trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
         err = more > 0 ? writer_judge_slow(session, more) : TROUPE_OK;
     }
-    if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* All has left by now. */
+    if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* The client has caught up. */
         return trp_output_append(&session->output, &session->shard->memory, parts)
                    ? TROUPE_OK
                    : TROUPE_EOVERLOAD;
     }
-    if (err == TROUPE_OK) { /* The one before may have joined the output to make room. */
+    if (err == TROUPE_OK) { /* The previous frame may have moved to the output meanwhile. */
         before = trp_conflation_size(session->conflation, key);
         err = trp_conflation_put(&session->conflation, &session->shard->memory,
                                  &session->shard->d->random, key, parts);

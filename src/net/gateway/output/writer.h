@@ -17,7 +17,7 @@ troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                trp_view_t body);
 
-/* Whether a frame of that size can be written right behind the last one, with nothing before it. */
+/* Whether the frame fits the last piece, and no audience or conflated frame must precede it. */
 static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *session,
                                                    size_t size)
 {
@@ -61,24 +61,23 @@ static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *sessio
 
 /* As trp_writer_put, by reference unless it is short. */
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body);
-/* The same from up to TROUPE_PARTS_MAX views; the framing has no delimiter that could be in them. */
+/* Queues one frame from up to TROUPE_PARTS_MAX views. The framing must have no delimiter. */
 troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
                                   size_t len);
-/* The same of a frame that is wrapped already, and has so many bytes. */
+/* Queues an already framed message of `size` bytes. */
 troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
                                     size_t len, size_t size);
 
-/* The same, or aside while the client takes nothing: see conflation.h. */
+/* Like trp_writer_put, but conflates while the client is slow: see conflation.h. */
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
-/* Puts a frame that is wrapped already aside while the client lags. */
+/* Like trp_writer_put_latest for an already framed message. */
 troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame);
 
-/* Puts what an audience was sent into the output: all of the body, which is so many frames, by reference
- * unless it is short. Errors as troupe_session_send. */
+/* Queues a body that holds `frames` complete frames, by reference unless it is short. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
                                    uint32_t frames);
 
-/* The same, by reference or not as the caller says. */
+/* Like trp_writer_put_frames, but the caller chooses whether to copy. */
 troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
                                  bool is_copied);
 
@@ -86,7 +85,7 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
  * if needed. Any session of the shard may become broken, but none is freed. (memory_pressure.c) */
 void trp_memory_pressure_relieve(trp_gateway_shard_t *shard);
 
-/* After something was put: what waits for all clients stays within its bound also during a turn. */
+/* Call after a put, to enforce the node's output limit within a turn. */
 static inline void trp_writer_keep_bound(trp_gateway_shard_t *shard)
 {
     if (TRP_UNLIKELY(shard->memory.is_crowded)) {
@@ -104,20 +103,17 @@ static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, trou
     return err;
 }
 
-/* Gives the kernel what it takes now; the session stays, and so does what the kernel doesn't take.
- * Nobody else is told or pays. */
+/* Writes what the kernel accepts. Never frees the session, notifies audiences or evicts other clients. */
 void trp_writer_push(trp_gateway_session_t *session);
 
-/* One write, for a caller that flushes soon. TLS takes one piece then: the few bytes that a read has caused beyond
- * that would
- * be a record and a system call of their own. */
+/* Makes one write, for a caller that flushes soon. TLS writes only one piece, which avoids a record and a system
+ * call for a short remainder. */
 void trp_writer_send_some(trp_gateway_session_t *session);
 
 /* Checks the node's output limit after a partial write. May break any session of the shard. (memory_pressure.c) */
 void trp_memory_pressure_check(trp_gateway_shard_t *shard);
 
-/* Gives the kernel what it takes, and waits for the socket when it doesn't take all; goes on with
- * closing when the session is. The session may be gone then. */
+/* Writes what the kernel accepts, and polls for the rest. Continues a pending close, which may free the session. */
 void trp_writer_flush(trp_gateway_session_t *session);
 
 #endif

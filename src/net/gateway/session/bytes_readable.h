@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <sys/ioctl.h>
 
-/* In bytes; 0 as well for a socket that can't say. */
+/* Bytes received but not yet read; 0 if unknown. */
 static inline uint64_t trp_bytes_readable(int fd)
 {
     int size = 0;

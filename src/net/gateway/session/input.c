@@ -36,7 +36,7 @@ static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
     trp_depot_discharge(pool->depot, capacity);
 }
 
-/* Powers of two, so that a byte is copied twice at most on the average. */
+/* Powers of two keep the amortized cost at two copies per byte. */
 static size_t capacity_for(size_t size)
 {
     size_t capacity = (size_t)1 << TRP_POOL_BLOCK_MIN_BITS;

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The beginning of a frame whose rest has not come yet. It grows with what has come, never with what a
- * client claims will come. Blocks are of the dispatcher's pool, larger ones of the system and charged to
- * the node's ceiling. Thread rule: the dispatcher that the pool belongs to. */
+/* Buffers unprocessed input. It grows with the bytes received, never with a claimed length. Small blocks come from
+ * the pool, and large ones from the heap, charged to the node's ceiling. Thread rule: the pool's dispatcher. */
 
 #ifndef TROUPE_GATEWAY_SESSION_INPUT_H
 #define TROUPE_GATEWAY_SESSION_INPUT_H
@@ -24,7 +23,7 @@ typedef struct trp_input {
 
 /* Reserves at least `space` more bytes. False: the ceiling is reached; nothing has changed. */
 bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space);
-/* Appends a copy. False as above; `is_pressing`: it may take what is kept for system messages. */
+/* Appends a copy. False as above. `may_use_reserve` allows the memory reserved for system messages. */
 bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing);
 /* Takes bytes off the front; an empty input gives its block back. */
 void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size);

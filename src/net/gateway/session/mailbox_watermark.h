@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How much a session's actor may have waiting so that its client goes on being heard. Others fill its mailbox, too:
+/* The mailbox level at which a session stops reading. Other senders fill the mailbox too:
  *
  *     mail:  0 ............... the mark ............... the bound
- *            frames go in      they wait outside        nobody's message goes in
+ *            frames go in      they wait outside        all messages are dropped
  *
- * What finds a mailbox full is dropped, but a stream has no holes: so it is looked at before each frame.
+ * A stream must not lose frames, so the level is checked before each one.
  * Thread rule: the actor's dispatcher. */
 
 #ifndef TROUPE_GATEWAY_SESSION_MAILBOX_WATERMARK_H

@@ -14,9 +14,9 @@
 #include "net/gateway/shard.h"
 
 typedef enum reader_verdict {
-    READER_MORE,  /* All frames are handled; the next one isn't there as a whole. */
+    READER_MORE,  /* All complete frames were handled. */
     READER_LATER, /* Frames are left, to be handled later. */
-    READER_OVER,  /* Nothing of this session is handled any more. */
+    READER_OVER,  /* The session takes no more input. */
 } reader_verdict_t;
 
 static void reader_discard(trp_gateway_session_t *session);
@@ -28,7 +28,7 @@ static bool reader_is_over(const trp_gateway_session_t *session)
     return session->cell == NULL || session->is_ended;
 }
 
-/* The next frame off the front of `bytes`. READER_LATER: there is one. */
+/* Takes the next frame from `bytes`. Returns READER_LATER on success. */
 static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session,
                                                       trp_view_t *bytes, bool has_types,
                                                       trp_view_t *ret_body)
@@ -61,14 +61,14 @@ static troupe_type_t reader_type(const trp_gateway_session_t *session, trp_view_
     return is_text ? TROUPE_TYPE_TEXT : TROUPE_TYPE_BYTES;
 }
 
-/* Frames are taken by the actor out of the buffer as long as it is free for them. */
+/* Delivers frames inline, straight from the buffer, while the actor can take them. */
 static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
                                                            trp_view_t *bytes, bool has_types)
 {
     trp_dispatcher_t *d = session->shard->d;
     troupe_actor_t *cell = session->cell;
     reader_verdict_t verdict = READER_LATER;
-    trp_view_t rest = *bytes; /* In registers. */
+    trp_view_t rest = *bytes; /* A local copy stays in registers. */
     trp_view_t body;
     bool is_free = true;
     trp_spot_t spot;
@@ -85,7 +85,7 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t
     return reader_is_over(session) ? READER_OVER : verdict;
 }
 
-/* Two loops, so that plain frames don't pay for the types of a WebSocket's. */
+/* Two instances, so that plain frames do not pay for WebSocket message types. */
 static TRP_NOINLINE reader_verdict_t reader_hand_over_bytes(trp_gateway_session_t *session,
                                                             trp_view_t *bytes)
 {
@@ -98,7 +98,7 @@ static TRP_NOINLINE reader_verdict_t reader_hand_over_typed(trp_gateway_session_
     return reader_hand_over(session, bytes, true);
 }
 
-/* There is no memory for what has come: reading goes on when there may be some. */
+/* Pauses reading after an allocation failure. Ends the session after too many. */
 static reader_verdict_t reader_starve(trp_gateway_session_t *session)
 {
     if (session->starved == TRP_GATEWAY_STARVED_MAX) {
@@ -129,15 +129,15 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
     return true;
 }
 
-/* Nothing is read until its mailbox has eased. */
+/* Pauses reading until trp_reader_on_eased resumes it. */
 static void reader_await_actor(trp_gateway_session_t *session)
 {
     session->is_paused = true;
     trp_cell_set_awaited(session->cell, true);
 }
 
-/* Whether an actor that works has frames for more than a turn. If reading went on, the mailbox of a client that keeps
- * sending would never be empty again, and no frame be taken on the spot. Who has a rate is held back by that. */
+/* Whether a runnable actor has more frames than one turn handles. Reading on would keep a steady client's mailbox
+ * from emptying, and so prevent inline delivery. A rate limit already avoids that. */
 static bool reader_is_ahead(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
@@ -156,7 +156,8 @@ static bool reader_holds_back(trp_gateway_session_t *session)
     }
     if (trp_mail_mark_is_reached(mark, cell)) {
         reader_await_actor(session);
-    } else { /* There may be no mail for which the actor will have a turn. */
+        /* The stash fills the mailbox, so the actor may get no turn that would resume reading. */
+    } else {
         trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
     }
     return true;
@@ -175,8 +176,8 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
     }
 }
 
-/* The actor is busy or blocked: frames wait in its mailbox, up to a mark. Those that find no room there, or no
- * memory, stay where they are, since a stream has no holes. */
+/* Queues frames for a busy or blocked actor, up to the watermark. Frames that cannot be queued stay in the buffer,
+ * because a stream must not lose any. */
 static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t *bytes)
 {
     const size_t size = bytes->size;
@@ -254,7 +255,7 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
 
 /* ---- the rate of frames ---------------------------------------------------------------------- */
 
-/* As reader_handle, no faster than the client may send. */
+/* Like reader_handle, with the rate limit. */
 static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session,
                                                            trp_view_t *bytes)
 {
@@ -285,7 +286,7 @@ static reader_verdict_t reader_serve(trp_gateway_session_t *session, trp_view_t 
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
-/* Where the next read goes, behind what is left of the last one. */
+/* Chooses the destination of the next read: the shard's buffer, or the session's input if much is left over. */
 static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
 {
     trp_gateway_shard_t *shard = session->shard;
@@ -301,7 +302,7 @@ static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
     return true;
 }
 
-/* Frames that came and will not be handled are dead letters as those are that waited in the mailbox. */
+/* Turns unhandled frames into dead letters, like those in the mailbox. */
 static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -325,7 +326,7 @@ void trp_reader_write_off(trp_gateway_session_t *session)
     trp_input_clear(input, &session->shard->d->pool);
 }
 
-/* Handles what the session's own input holds, and takes it off. */
+/* Handles and consumes the session's buffered input. */
 static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 {
     trp_pool_t *pool = &session->shard->d->pool;
@@ -341,7 +342,7 @@ static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
     return verdict;
 }
 
-/* Handles `got` bytes at `place` together with what was left before; keeps what is left now. */
+/* Handles the leftover input and the `got` new bytes, and keeps the remainder. */
 static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *place, size_t got)
 {
     trp_pool_t *pool = &session->shard->d->pool;
@@ -357,8 +358,8 @@ static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *pla
         trp_input_clear(input, pool);
     }
     reader_verdict_t verdict = reader_serve(session, &bytes);
-    /* Frames that are there wait for a moment. The beginning of one waits for as long as its client likes,
-     * and gets nothing of what is kept for system messages. */
+    /* Complete frames wait only briefly, so they may use the system reserve. A partial frame may not, because the
+     * client decides how long it stays. */
     if (verdict != READER_OVER && bytes.size > 0 &&
         !trp_input_append(input, pool, bytes, verdict == READER_LATER && session->ahead == 0)) {
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
@@ -386,7 +387,7 @@ static reader_verdict_t reader_read(trp_gateway_session_t *session, bool *ret_ma
     ssize_t got = session->transport->read(session, place, TRP_GATEWAY_READ_SIZE);
     if (got > 0) {
         session->bytes_in += (uint64_t)got;
-        session->starved = 0; /* It is not read while it starves. */
+        session->starved = 0; /* Reading resumed, so the shortage is over. */
         *ret_may_read = (size_t)got == TRP_GATEWAY_READ_SIZE || reader_is_pending(session);
         return reader_take(session, place, (size_t)got);
     }
@@ -405,15 +406,14 @@ static reader_verdict_t reader_handle_rest(trp_gateway_session_t *session)
 
 /* ---- a turn ---------------------------------------------------------------------------------- */
 
-/* Whether what a read has caused leaves before the next one. A client that is alone works on it meanwhile,
- * where it would wait for the end of the turn; among many, others work, and fewer system calls are worth
- * more. */
+/* Whether to write between reads. A lone client can then work in parallel. With many ready clients, fewer system
+ * calls matter more. */
 static bool reader_sends_early(const trp_gateway_session_t *session)
 {
     return session->shard->d->ready_len <= 1;
 }
 
-/* Reads until nothing is there, or others must have their turn. */
+/* Reads until the socket is empty or the session must yield. */
 static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *ret_may_read)
 {
     reader_verdict_t verdict = READER_MORE;
@@ -432,9 +432,8 @@ static bool reader_is_amid(const trp_gateway_session_t *session)
     return session->transport->is_amid != NULL && session->transport->is_amid(session);
 }
 
-/* For the client's patience. What is left when all was read is the beginning of a frame, or, below that, of a
- * record of TLS, which gives no byte until it is whole. The former may have come long ago, and have waited behind
- * frames that were to be handled later. */
+/* Updates the timeouts. With `is_all`, any leftover is a partial frame or TLS record. It is recorded even without
+ * new bytes, because it may have been waiting behind deferred frames. */
 static void reader_note(trp_gateway_session_t *session, bool has_bytes, bool has_frame, bool is_all)
 {
     bool is_partial = is_all && (session->input.size > 0 || reader_is_amid(session));
@@ -445,8 +444,7 @@ static void reader_note(trp_gateway_session_t *session, bool has_bytes, bool has
     }
 }
 
-/* A socket that has more to give is told of again: only frames that are left, and what the transport holds,
- * must not be forgotten. */
+/* epoll reports unread socket data again. Only leftover frames and the transport's buffered input need rescheduling. */
 static void reader_turn(trp_gateway_session_t *session)
 {
     bool may_read = true;
@@ -472,9 +470,9 @@ void trp_reader_run(trp_gateway_session_t *session)
         reader_discard(session);
         return;
     }
-    /* Another read would give the client's end once more, and the second one ends an actor that goes on. */
+    /* Another read would report EOF again, which would end a half-closed session. */
     if (TRP_LIKELY(!session->is_ended)) {
-        __builtin_prefetch(session->cell); /* It comes while the kernel reads. */
+        __builtin_prefetch(session->cell); /* Overlaps with the system call. */
         __builtin_prefetch(&session->cell->urgent);
         __builtin_prefetch(session->cell->state);
         trp_gateway_shard_enter(session);

@@ -9,40 +9,38 @@
 #include "net/gateway/session/session.h"
 #include "net/gateway/session_origin.h"
 
-/* Handles what has been read and reads on, up to the session's share. The session may be gone then.
- * Outside callbacks. */
+/* Handles buffered input, and then reads up to TRP_GATEWAY_READS_MAX times. May free the session. Call outside
+ * callbacks. */
 void trp_reader_run(trp_gateway_session_t *session);
 
 /* Gives the actor a frame at once, whatever mail waits, and even if it is held, parked or paused. So a client that is
- * behind with its output is still heard. The dispatcher has no `message` meanwhile. The actor must not fail or stop,
+ * behind with its output is still read. The dispatcher has no `message` meanwhile. The actor must not fail or stop,
  * and bounds its input with trp_gateway_session_hold. Outside callbacks. */
 void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame);
 
 /* Called by the actor module when a paused session's mailbox may have shrunk. */
 void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 
-/* The actor has ended: frames that were read and that it has not taken become dead letters. */
+/* Turns the buffered frames into dead letters after the actor has ended. */
 void trp_reader_write_off(trp_gateway_session_t *session);
 
 /* ---- the limit on frames per second ---------------------------------------------------------- */
-
-/* The rate of a stream's frames. Thread rule: the session's dispatcher. */
 
 /* The metering state of one stream. */
 typedef struct trp_frame_rate {
     const trp_session_origin_t *source;
     trp_token_bucket_fill_t *tokens;
     uint32_t *metered_size;
-    trp_framer_state_t framing; /* At the front of its bytes. */
+    trp_framer_state_t framing; /* The state at the start of the input. */
 } trp_frame_rate_t;
 
-/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
+/* Takes a token for each complete frame. This is a separate scan, so sessions without a rate limit pay nothing.
  *
  *     bytes:  [frame][frame][frame][frame][fra
  *             metered------>|                     these have their tokens, and may be handled
  *
- * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of
- * them, or 0 when nothing is held back. */
+ * Returns the bytes that may be handled now. `ret_wait_ns` is the time until the next
+ * token, or 0 when nothing is held back. */
 trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
                                uint64_t *ret_wait_ns);
 

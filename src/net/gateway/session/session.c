@@ -23,7 +23,7 @@ _Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS +
 
 static void session_start_timeouts(trp_gateway_session_t *session);
 
-/* ---- what is waited for ---------------------------------------------------------------------- */
+/* ---- polling ---------------------------------------------------------------------- */
 
 static uint32_t session_wants(const trp_gateway_session_t *session)
 {
@@ -34,8 +34,7 @@ static uint32_t session_wants(const trp_gateway_session_t *session)
     return (reads ? (uint32_t)EPOLLIN : 0) | (writes ? (uint32_t)EPOLLOUT : 0);
 }
 
-/* A descriptor that is waited for nothing is taken out: the kernel would tell of a broken connection
- * again and again. */
+/* Removes a descriptor with no events of interest, since epoll would keep reporting a broken connection. */
 void trp_gateway_session_watch(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -51,7 +50,7 @@ void trp_gateway_session_watch(trp_gateway_session_t *session)
     } else {
         err = trp_dispatcher_poll_set(d, &session->poll, wants);
     }
-    if (err != TROUPE_OK) { /* The kernel has no memory for it. */
+    if (err != TROUPE_OK) { /* epoll is out of memory. */
         trp_gateway_session_break(session);
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
         return;
@@ -66,11 +65,11 @@ static void session_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t eve
     bool did_want_out = session->wants_out && (events & EPOLLIN) == 0;
     session->wants_out = false;
     if (did_want_out && session->cell != NULL) {
-        trp_reader_run(session); /* It was reading that had to write. */
+        trp_reader_run(session); /* A TLS read was waiting to write. */
         return;
     }
     if ((events & EPOLLIN) == 0 || (session->events & EPOLLIN) == 0) {
-        trp_writer_flush(session); /* Finds out what is wrong when something is. */
+        trp_writer_flush(session); /* The write also detects socket errors. */
         return;
     }
     trp_reader_run(session);
@@ -124,7 +123,7 @@ static trp_gateway_session_t *session_new(trp_gateway_shard_t *shard, trp_sessio
     return session;
 }
 
-/* The actor's args are the user's, and behind them the pointer that attaches the session. */
+/* The actor's args are the user's, followed by the session pointer. */
 troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *acceptor,
                                        const troupe_behavior_t *behavior)
 {
@@ -151,7 +150,7 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
     return err;
 }
 
-/* From whoever had the connection before. */
+/* Replaces the handshake's callbacks and timer. */
 static void session_take_over(trp_gateway_session_t *session)
 {
     session->is_handshaking = false;
@@ -186,7 +185,7 @@ troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_or
     bool is_unix = client->address.ss_family == AF_UNIX;
     session->client_size = is_unix ? sizeof(session->client.any.sa_family) : client->size;
     memcpy(&session->client, &client->address, session->client_size);
-    if (is_unix) { /* Others have them of their listener, or of the connector. */
+    if (is_unix) { /* TCP sockets already have their buffer sizes. */
         trp_sockaddr_set_buffers(client->fd, source->rules.socket_buffer_size);
     }
     *ret_session = session;
@@ -208,7 +207,7 @@ void trp_gateway_session_forget(trp_gateway_session_t *session)
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
-/* Behind the frames that came before. */
+/* The message stays in order with earlier frames. */
 static void session_tell(trp_gateway_session_t *session, trp_system_kind_t kind)
 {
     trp_dispatcher_t *d = session->shard->d;
@@ -222,7 +221,7 @@ static void session_on_half_closed(trp_dispatcher_t *d, trp_alarm_t *alarm)
                             TROUPE_SESSION_BY_CLIENT);
 }
 
-/* The client may still read what the actor has to say. */
+/* The actor may keep sending for `half_closed_ms`. */
 static void session_half_close(trp_gateway_session_t *session)
 {
     session->is_half_closed = true;
@@ -272,8 +271,8 @@ void trp_gateway_session_send_away(trp_gateway_session_t *session)
     trp_gateway_session_break(session);
 }
 
-/* Said once: OpenSSL, asked again, would take what the client still sends for a fault. So what the transport
- * waited for before, and may have had since, must not look like a good-bye that is still to be written. */
+/* A completed shutdown must not be repeated, or OpenSSL would treat further input as an error. So a stale
+ * `wants_out` is cleared first: it would look like an unsent close_notify. */
 static void session_say_end(trp_gateway_session_t *session)
 {
     session->wants_out = false;
@@ -296,8 +295,8 @@ void trp_gateway_session_shut(trp_gateway_session_t *session)
 void trp_gateway_session_finish(trp_gateway_session_t *session)
 {
     TRP_ASSERT(session->cell == NULL);
-    /* Until the client has closed its side, too, the socket stays: closing it with unread bytes would break
-     * the connection off and could cost the client the last of what it was sent. */
+    /* Linger until the client closes. Closing with unread input would reset the connection, and the client could
+     * lose the last output. */
     if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
         session_say_end(session);
         session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
@@ -339,10 +338,10 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
     trp_session_origin_unref(source);
 }
 
-/* ---- hooks of the actor room ----------------------------------------------------------------- */
+/* ---- hooks of the actor module ----------------------------------------------------------------- */
 
-/* Its actor was killed: the client gets what its kernel takes now, and is not waited for. Only one that got all is told
- * that this was the end. */
+/* For a killed actor: writes what the kernel accepts, without lingering. Signals a clean end only if all output was
+ * written. */
 static void session_cut_off(trp_gateway_session_t *session)
 {
     trp_writer_push(session);
@@ -381,10 +380,10 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
         session->end = TROUPE_SESSION_BY_ACTOR;
     }
     /* From here on `is_ended` says that the client has closed its side, which a WebSocket's close
-     * frame does not: pongs and TLS's good-bye may follow. */
+     * frame does not: pongs and TLS's close_notify may follow. */
     session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT &&
                         session->source->framer.opcode == 0;
-    session->is_shut = false; /* Whoever shut its side only is closed now. */
+    session->is_shut = false; /* A half-close by the actor still needs the full shutdown. */
     session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
     if (session->shard->current != session) {
         trp_writer_flush(session);
@@ -398,9 +397,7 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 
 /* ---- timeouts -------------------------------------------------------------------------------- */
 
-/* How a session's one alarm looks after the client's silence, and after ours. */
-
-/* Once the client was told that nothing more comes it can't be asked whether it is there. */
+/* The limits that apply now. A session that has half-closed cannot send heartbeats. */
 static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session)
 {
     trp_timeouts_limits_t limits = session->source->rules.timeouts;
@@ -422,7 +419,7 @@ static void session_arm(trp_gateway_session_t *session)
     }
 }
 
-/* A heartbeat that can't be sent has to be answered as well: the client does not read. */
+/* An answer is due even if the heartbeat cannot be queued, since the client is then not reading. */
 static void session_beat(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_session_rules_t *rules = &session->source->rules;
@@ -435,7 +432,7 @@ static void session_beat(trp_gateway_session_t *session, uint64_t now)
     trp_gateway_shard_flush_soon(session);
 }
 
-/* The dispatcher was busy for so long that it has not read what the client said: that was no silence. */
+/* Unread input means that the dispatcher was busy, not that the client was silent. */
 static void session_hear_unread(trp_gateway_session_t *session, const trp_timeouts_limits_t *limits,
                                 uint64_t now)
 {
@@ -513,7 +510,7 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (session->is_ended) {
         return; /* Its actor is about to end. */
     }
-    if (session->is_paused) { /* Nothing was read, for the actor's sake. */
+    if (session->is_paused) { /* A pause in reading is not the client's silence. */
         trp_timeouts_forgive(&session->timeouts, d->now);
     }
     if (session->resume_ns <= d->now) {
@@ -522,7 +519,6 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
     session_check_timeouts(session, d->now);
 }
 
-/* The client's silence is judged from now on. */
 static void session_start_timeouts(trp_gateway_session_t *session)
 {
     session->deadline.fn = session_on_timeout;

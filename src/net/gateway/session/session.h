@@ -8,7 +8,7 @@
  *     open ----------> closing ---------> lingering ---> gone
  *       |  actor ends     |  all is sent      |  the client closes, or a deadline passes
  *       |                 +-------------------+---> gone     the connection is broken
- *       +-- the client ends, breaks off, errs: the actor is poisoned, and ends
+ *       +-- EOF, a reset or a bad frame: the actor is poisoned, and ends
  *
  * It may outlive its actor, never the other way round: the actor's cell holds a pointer to it.
  * Thread rule: the dispatcher of its shard. */
@@ -44,7 +44,7 @@ typedef struct trp_membership trp_membership_t;
 /* Callbacks to the audiences that the session has joined. */
 typedef struct trp_company {
     void (*settle)(trp_gateway_session_t *session); /* The actor is about to send. */
-    void (*sent)(trp_gateway_session_t *session);   /* The kernel has taken what it takes now. */
+    void (*sent)(trp_gateway_session_t *session);   /* Output was written. */
     void (*ended)(trp_gateway_session_t *session);  /* The actor has ended. */
 } trp_company_t;
 
@@ -57,47 +57,46 @@ struct trp_gateway_session {
     trp_gateway_shard_t *shard;
     trp_session_origin_t *source; /* Reference. */
     uint8_t events;               /* Polled events; 0: not in the epoll set. */
-    bool is_handshaking;          /* Its handshake is on; it has no actor yet. */
+    bool is_handshaking;          /* No actor exists yet. */
     bool wants_out;               /* The transport waits until it can write. */
-    bool is_paused;               /* Enough mail waits in the mailbox. */
-    bool is_held;                 /* The actor wants no more for now: it stays paused. */
-    bool is_owing;                /* The actor has answers to give, which a drain waits for. */
+    bool is_paused;               /* Reading is paused. */
+    bool is_held;                 /* The actor has paused reading: see trp_gateway_session_hold. */
+    bool is_owing;                /* The actor owes replies, which a drain waits for. */
     bool has_failed;              /* The actor has ended by a failure. */
     bool is_ended;                /* Nothing is read for the actor any more. */
-    bool is_half_closed;          /* The client has ended its side, and the actor goes on. */
-    bool is_mute;                 /* Nothing more is taken from the actor. */
+    bool is_half_closed;          /* The client has half-closed, and the actor continues. */
+    bool is_mute;                 /* Further sends are refused. */
     bool is_counted : 1;          /* In a listener's address limit. */
     bool is_upgrade_counted : 1;  /* In its limit for WebSockets. */
     bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
     bool had_backlog : 1;         /* Output waited before the last heartbeat. */
     bool is_duplex : 1;           /* Its frames overtake the mailbox: see trp_reader_overtake. */
     bool is_broken;               /* Nothing can be sent any more. */
-    bool is_shut;                 /* The client was told that all was sent. */
-    bool is_leaving;              /* drain.c ends it, in order, */
-    bool is_read_out;             /* and has read what its client had sent by then. */
-    uint8_t ahead;            /* Paused below the mark, for so many turns of the actor at most. */
-    uint16_t starved;         /* Times in a row that there was no memory for what it reads. */
-    uint8_t slow_client_rank; /* 0: none. */
-    uint8_t discarded_for;    /* The reason; a troupe_unsent_t. */
+    bool is_shut;                 /* The end of the output was signalled to the client. */
+    bool is_leaving;              /* Draining: see drain.c. */
+    bool is_read_out;             /* The input from before the drain has been read. */
+    uint8_t ahead;                /* The most actor turns left of a pause below the mark. */
+    uint16_t starved;             /* Consecutive allocation failures for input. */
+    uint8_t slow_client_rank;     /* 0: none. */
+    uint8_t discarded_for;        /* The troupe_unsent_t of `frames_discarded`. */
     troupe_session_end_t end;
     trp_framer_state_t framing;
     trp_output_queue_t output;
-    trp_conflation_t *conflation;  /* Waits aside; NULL: nothing does. */
-    const trp_company_t *company;  /* NULL: none. */
-    trp_membership_t *memberships; /* In audiences: its company. */
+    trp_conflation_t *conflation; /* NULL if empty. */
+    const trp_company_t *company; /* NULL unless it is in an audience. */
+    trp_membership_t *memberships;
     trp_attribute_value_t *attributes;
-    trp_node_link_t link; /* In the shard's list of all. */
+    trp_node_link_t link; /* In a list of the shard or the UDP socket. */
     union {
         struct { /* Streams only. */
             trp_input_t input;
-            uint32_t metered_size;       /* Bytes at its front that `frame_rate` has counted. */
-            uint32_t taken_at_beat;      /* Bytes that the client had at the heartbeat; wraps. */
-            trp_node_link_t dirty_link;  /* Has output that nobody flushes yet. */
-            trp_node_link_t resume_link; /* Has input to be looked at without an event. */
-            trp_node_link_t
-                slow_client_link; /* The kernel does not take all: see output/slow_clients.h. */
-            uint64_t alarm_ns; /* When `deadline` fires while there is an actor; TRP_CLOCK_NEVER. */
-            /* Nothing is read until then; TRP_CLOCK_NEVER: that has another reason. */
+            uint32_t metered_size;            /* Leading bytes of `input` that have their tokens. */
+            uint32_t taken_at_beat;           /* Bytes sent before the last heartbeat; wraps. */
+            trp_node_link_t dirty_link;       /* Linked while a flush is scheduled. */
+            trp_node_link_t resume_link;      /* Linked while a read is scheduled. */
+            trp_node_link_t slow_client_link; /* See output/slow_clients.h. */
+            uint64_t alarm_ns; /* When the timeout alarm fires, or TRP_CLOCK_NEVER. */
+            /* The end of a timed pause in reading, or TRP_CLOCK_NEVER. */
             uint64_t resume_ns;
             trp_timeouts_t timeouts;
         };
@@ -105,7 +104,7 @@ struct trp_gateway_session {
     };
     trp_alarm_t deadline; /* For the handshake, timeouts, flushing and lingering. */
     uint64_t since_ns;    /* When it was opened. */
-    uint64_t leave; /* Leaving: the bytes up to which it reads; then how long mail is waited for. */
+    uint64_t leave; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
     trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
     uint64_t frames_in;
     uint64_t frames_out;
@@ -119,7 +118,7 @@ struct trp_gateway_session {
     trp_gateway_address_t client;
 };
 
-/* A connection that was taken. */
+/* An established connection. */
 typedef struct trp_gateway_client {
     int fd;
     socklen_t size;
@@ -130,29 +129,29 @@ typedef struct trp_gateway_client {
 troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_origin_t *source,
                                       const trp_gateway_client_t *client,
                                       trp_gateway_session_t **ret_session);
-/* Makes its actor, as a child of `acceptor`, and reads. A NULL behavior selects the source's. */
+/* Spawns the actor as a child of `acceptor`, and starts reading. A NULL behavior selects the origin's. */
 troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *acceptor,
                                        const troupe_behavior_t *behavior);
-/* Ends one that has not started, in order: what the transport has said may still be read. */
+/* Gracefully closes a session that has no actor, so that the client can read pending output. */
 void trp_gateway_session_dismiss(trp_gateway_session_t *session);
-/* Frees one that has not started; the descriptor is the caller's again. */
+/* Frees a session that has no actor, and leaves the descriptor to the caller. */
 void trp_gateway_session_forget(trp_gateway_session_t *session);
 
 /* Spawns the session's actor as a child of `acceptor`. */
 troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *acceptor,
                                        const troupe_behavior_t *behavior);
 
-/* The connection takes no more from the client, for that reason: the actor ends after its mail. */
+/* Stops reading and records the reason. The actor ends after its queued mail. */
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end);
-/* Nothing can be sent any more. */
+/* Marks the connection as broken, discards its output, and ends the actor. */
 void trp_gateway_session_break(trp_gateway_session_t *session);
-/* The actor has nothing more to say: the client is told so once all has left. */
+/* Refuses further sends, and half-closes once the output is empty. */
 void trp_gateway_session_shut(trp_gateway_session_t *session);
 /* Discards the queued output. */
 void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason);
-/* Nothing can be sent any more, as the client does not read; it goes on with ending when its output is flushed next. */
+/* Disconnects a slow client. The close continues at the next flush. */
 void trp_gateway_session_send_away(trp_gateway_session_t *session);
-/* Goes on with closing when the actor has ended; the session may be gone then. */
+/* Continues closing after the actor has ended. May free the session. */
 void trp_gateway_session_finish(trp_gateway_session_t *session);
 /* Closes the connection at once. Its actor has ended. */
 void trp_gateway_session_free(trp_gateway_session_t *session);
@@ -164,7 +163,7 @@ void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
 void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns);
 void trp_gateway_session_resume(trp_gateway_session_t *session);
 
-/* The same for as long as the actor likes. What is in its mailbox, or its activation, still comes. */
+/* Pauses or resumes reading for the actor. Frames in the mailbox or the current activation are still delivered. */
 void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held);
 
 /* Bytes that wait for the client. */
@@ -172,19 +171,19 @@ static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *se
 {
     return session->output.size + (session->conflation == NULL ? 0 : session->conflation->size);
 }
-/* Whether the client had not taken all of what it was sent when it was asked last. */
+/* Whether the last write left output queued. */
 static inline bool trp_gateway_session_lags(const trp_gateway_session_t *session)
 {
     return session->slow_client_rank > 0;
 }
-/* Puts it among the slow clients, or takes it out, by what waits for it. */
+/* Updates the session's rank among the slow clients. */
 void trp_gateway_session_lag(trp_gateway_session_t *session);
 /* Statistics. The last function requires an actor, and omits the address text. */
 troupe_traffic_t trp_gateway_session_traffic(const trp_gateway_session_t *session);
 troupe_datagram_drops_t trp_gateway_session_drops(const trp_gateway_session_t *session);
 troupe_session_info_t trp_gateway_session_info(const trp_gateway_session_t *session);
 
-/* Brings what the dispatcher waits for in line with the session's state. */
+/* Updates the polled events to match the session's state. */
 void trp_gateway_session_watch(trp_gateway_session_t *session);
 /* NULL if `self` is not a session's actor. */
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self);

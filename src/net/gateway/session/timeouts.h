@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How long a client is waited for: for anything to come (`idle`), for the rest of a frame (`frame`), which a
- * byte now and then does not prolong, and, when it was asked whether it is still there (`beat`), for
- * anything at all (`answer`).
+/* A client's timeouts: for any input (`idle`), for the rest of a frame (`frame`), and for any input after a
+ * heartbeat (`answer`). Trickling bytes does not extend the frame timeout.
  *
- * Times are only noted when bytes come; an alarm at trp_timeouts_due looks at them when it fires, so that
- * nothing is armed or disarmed on the path of a frame. Pure; thread rule: one at a time. */
+ * Input only records timestamps. An alarm at trp_timeouts_due checks them, so complete frames never touch a timer.
+ * Thread rule: one thread at a time. */
 
 #ifndef TROUPE_GATEWAY_SESSION_TIMEOUTS_H
 #define TROUPE_GATEWAY_SESSION_TIMEOUTS_H
@@ -20,9 +19,9 @@
 #include "base/number.h"
 
 typedef struct trp_timeouts_limits {
-    uint64_t idle_ns;  /* TRP_CLOCK_NEVER: for ever. */
-    uint64_t frame_ns; /* TRP_CLOCK_NEVER disables any of these. */
-    uint64_t beat_ns;  /* Silence before a heartbeat is sent. */
+    uint64_t idle_ns; /* TRP_CLOCK_NEVER disables any of these. */
+    uint64_t frame_ns;
+    uint64_t beat_ns; /* Silence before a heartbeat is sent. */
     uint64_t answer_ns;
     uint64_t first_ns; /* Silence before the first frame; see trp_timeouts_silence. */
     bool lets_listen;  /* `first_ns` applies only to clients that are sent nothing. */
@@ -30,14 +29,13 @@ typedef struct trp_timeouts_limits {
 } trp_timeouts_limits_t;
 
 typedef struct trp_timeouts {
-    uint64_t heard_ns; /* When something came last. */
-    uint64_t
-        partial_ns; /* When the beginning of a frame came whose rest is missing; 0: there is none. */
-    uint64_t asked_ns; /* When it was asked last; an answer is due if nothing has come since. */
+    uint64_t heard_ns;   /* The last input. */
+    uint64_t partial_ns; /* The start of an incomplete frame, or 0. */
+    uint64_t asked_ns;   /* The last heartbeat. An answer is due if no input has followed. */
 } trp_timeouts_t;
 
-/* Bytes have come; `has_frame`: the rest of a frame was among them; `is_partial`: they end in the midst of
- * one. True: a frame has begun, and trp_timeouts_due may be earlier than it was. */
+/* Records input. `has_frame`: it completed a frame. `is_partial`: it ends inside one. Returns true if a frame has
+ * begun, so that trp_timeouts_due may be earlier. */
 static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bool has_frame,
                                       bool is_partial)
 {
@@ -53,7 +51,7 @@ static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bo
     return true;
 }
 
-/* Nothing has come that can be read; `is_partial`: but a part of it. True as above. */
+/* Records a read without data. `is_partial`: part of a frame or TLS record is buffered. Returns as above. */
 static inline bool trp_timeouts_note(trp_timeouts_t *timeouts, uint64_t now, bool is_partial)
 {
     if (!is_partial) {
@@ -90,7 +88,7 @@ static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts,
                                      : TRP_CLOCK_NEVER;
 }
 
-/* TRP_CLOCK_NEVER: it was not asked, or has answered. */
+/* TRP_CLOCK_NEVER if no heartbeat is unanswered. */
 static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts,
                                                const trp_timeouts_limits_t *limits)
 {
@@ -99,7 +97,7 @@ static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts,
                : TRP_CLOCK_NEVER;
 }
 
-/* When it is to be asked; TRP_CLOCK_NEVER: it was. */
+/* When to send a heartbeat; TRP_CLOCK_NEVER while one is unanswered. */
 static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *timeouts,
                                              const trp_timeouts_limits_t *limits)
 {
@@ -127,7 +125,6 @@ static inline void trp_timeouts_excuse(trp_timeouts_t *timeouts,
     }
 }
 
-/* When it has said nothing for too long, be it asked or not. */
 static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
                                                 const trp_timeouts_limits_t *limits)
 {
@@ -135,7 +132,7 @@ static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
                    trp_timeouts_idle_due(timeouts, limits));
 }
 
-/* Why the session ends for the client's silence; TROUPE_SESSION_OPEN: it does not. */
+/* Returns the reason for an expired timeout, or TROUPE_SESSION_OPEN. */
 static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *timeouts,
                                                       const trp_timeouts_limits_t *limits,
                                                       uint64_t now)
@@ -150,7 +147,7 @@ static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *time
                                                           : TROUPE_SESSION_OPEN;
 }
 
-/* When something is to be done if nothing more comes. */
+/* The time of the next timeout or heartbeat. */
 static inline uint64_t trp_timeouts_due(const trp_timeouts_t *timeouts,
                                         const trp_timeouts_limits_t *limits)
 {

@@ -22,32 +22,32 @@ struct trp_parts;
 
 /* Streams implement the first group of operations, and datagrams the second. */
 typedef struct trp_transport {
-    /* Like read(2): 0 when the client has ended its side in order; -1 with EAGAIN when nothing is there,
-     * or with another errno when the connection is broken. */
+    /* Like read(2): 0 at a clean end of stream; -1 with EAGAIN if no data is available, or another errno if the
+     * connection is broken. */
     ssize_t (*read)(trp_gateway_session_t *session, void *to, size_t capacity);
-    /* Whether it holds bytes that the kernel does not tell of. NULL: it never does. */
+    /* Whether the transport has buffered input, which epoll does not report. May be NULL. */
     bool (*is_pending)(const trp_gateway_session_t *session);
     /* Whether a partial record has arrived that yields no bytes yet. NULL: never. */
     bool (*is_amid)(const trp_gateway_session_t *session);
-    /* WebSocket: makes a frame of `parts->body` in the framer's stead, with its head in `head`; the body may become
-     * another, which is there until the next call. NULL: of all others. */
+    /* WebSocket only, otherwise NULL: frames `parts->body` instead of the framer, writing the header to `head`. May
+     * replace the body with a buffer that is valid until the next call. */
     troupe_err_t (*wrap)(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
                          struct trp_parts *parts);
-    /* Like writev(2); may take fewer bytes than there are. What it refused comes again in front. */
+    /* Like writev(2). After a partial write, the next call must start with the unwritten bytes. */
     ssize_t (*write)(trp_gateway_session_t *session, struct iovec *pieces, size_t len);
     /* Tells the client that all was sent. False: the connection is broken. */
     bool (*shut)(trp_gateway_session_t *session);
-    /* Frees what it has of the session. NULL: nothing. */
+    /* Frees the transport's state. May be NULL. */
     void (*release)(trp_gateway_session_t *session);
     /* Datagrams: sends a frame; as troupe_session_send. */
     troupe_err_t (*put)(trp_gateway_session_t *session, trp_view_t body);
     /* Datagrams: the same as troupe_session_send_latest. */
     troupe_err_t (*put_latest)(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
-    /* Datagrams: sends what an audience was sent; returns how many frames were taken. */
+    /* Datagrams: queues an audience's batch. Returns the number of frames accepted. */
     uint32_t (*put_round)(trp_gateway_session_t *session, const trp_batch_t *round);
-    /* Datagrams: frames that wait, counted. */
+    /* Datagrams: counts the queued frames. */
     uint64_t (*frames)(const trp_gateway_session_t *session);
-    /* Datagrams: the actor has ended; the session may be gone then. */
+    /* Datagrams: called when the actor has ended. May free the session. */
     void (*ended)(trp_gateway_session_t *session);
 } trp_transport_t;
 

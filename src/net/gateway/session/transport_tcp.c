@@ -10,12 +10,12 @@
 
 static ssize_t tcp_read(trp_gateway_session_t *session, void *to, size_t capacity)
 {
-    return recv(session->poll.fd, to, capacity, 0); /* A shorter way in the kernel than read. */
+    return recv(session->poll.fd, to, capacity, 0); /* Cheaper than read(2). */
 }
 
 static ssize_t tcp_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
 {
-    if (len == 1) { /* Cheaper than a message of one piece, by a tenth of a small write. */
+    if (len == 1) { /* About 10 % cheaper than sendmsg for a small write. */
         return send(session->poll.fd, pieces->iov_base, pieces->iov_len,
                     MSG_NOSIGNAL | MSG_DONTWAIT);
     }

@@ -28,7 +28,7 @@ typedef struct trp_disconnect {
     troupe_text_t close_reason;
 } trp_disconnect_t;
 
-/* A client is turned away before it has an actor. */
+/* Logs a client that was refused. */
 void trp_disconnect_log_refusal(trp_disconnect_log_t *log, const trp_session_origin_t *source,
                                 const struct sockaddr *client, const char *text);
 

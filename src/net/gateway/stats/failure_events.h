@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Single failures as events: a client's handshake, an attempt to connect. (The monitor tells of many at once.) Each
- * kind has its own bound, so that a flood of one does not hide the others. Thread rule: the dispatcher that has
- * them. */
+/* Raises events for single failed handshakes and connection attempts; listener_monitor.h reports totals. Each kind
+ * has its own rate limit, so that a flood of one does not hide another. Thread rule: the owner dispatcher. */
 
 #ifndef TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H
 #define TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H

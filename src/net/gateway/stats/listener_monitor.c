@@ -26,7 +26,7 @@ static const char *const news_texts[] = {
 _Static_assert(TRP_ARRAY_LEN(news_texts) == TROUPE_NEWS_FULL + TRP_LISTENER_MONITOR_LEN,
                "each episode has its words");
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* ---- reporting --------------------------------------------------------------------------------- */
 
 static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, uint64_t count)
 {
@@ -52,7 +52,7 @@ static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, u
     trp_events_raise(d, &event);
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- sampling --------------------------------------------------------------------------------- */
 
 static uint64_t monitor_count(const trp_gateway_listener_t *listener, uint32_t news)
 {

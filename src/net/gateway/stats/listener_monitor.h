@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The monitor of a listener: once a second it compares counters with what they were, and raises an event
- * when clients begin to be refused, or to fail, and another one when that is over. So nothing is added where
- * a flood of clients is turned away, and no flood of events follows. Thread rule: the listener's dispatcher. */
+/* Samples a listener's counters once a second, and raises an event when an episode of refusals or failures begins or
+ * ends. A flood of clients thus causes no extra work per client, and no flood of events. Thread rule: the listener's
+ * dispatcher. */
 
 #ifndef TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
 #define TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
@@ -16,9 +16,9 @@
 #define TRP_LISTENER_MONITOR_LEN 5u /* Kinds of episodes: from TROUPE_NEWS_FULL on. */
 
 typedef struct trp_episode {
-    uint64_t seen;  /* The counter at the last look. */
-    uint64_t count; /* Since it began; 0: there is none. */
-    uint32_t quiet; /* Looks since it grew. */
+    uint64_t seen;  /* The counter at the last check. */
+    uint64_t count; /* Total of this episode; 0: none is active. */
+    uint32_t quiet; /* Checks since the counter last grew. */
 } trp_episode_t;
 
 typedef struct trp_listener_monitor {

@@ -21,7 +21,7 @@
 #include "net/gateway/shard.h"
 #include "net/gateway/sockaddr.h"
 
-/* The rows are a heap: the least busy is the first, and the next to make room. */
+/* The rows form a min-heap, so the least busy session is replaced first. */
 typedef struct top_sessions_gather {
     trp_scatter_gather_t base;
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* "": all. */
@@ -111,7 +111,7 @@ static void top_sessions_free(trp_scatter_gather_t *base)
     trp_top_sessions_fini(&((top_sessions_gather_t *)base)->top);
 }
 
-/* ---- who asks -------------------------------------------------------------------------------- */
+/* ---- the calling thread -------------------------------------------------------------------------------- */
 
 static int top_sessions_compare(const void *a, const void *b)
 {
@@ -150,7 +150,7 @@ void trp_top_sessions_fini(trp_top_sessions_t *top)
     *top = (trp_top_sessions_t){.rows = NULL};
 }
 
-/* ---- two looks --------------------------------------------------------------------------------- */
+/* ---- comparing snapshots --------------------------------------------------------------------------------- */
 
 static int top_sessions_compare_ids(const void *a, const void *b)
 {
@@ -174,11 +174,9 @@ const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *ea
 
 /* ---- visiting all sessions ------------------------------------------------------------------- */
 
-/* A listener's sessions for a program that looks for one of them. (The tools ask for the busiest: top_sessions.h.) */
+#define SESSIONS_MORE 64u /* Spare rows, besides an eighth, for sessions that start meanwhile. */
 
-#define SESSIONS_MORE 64u /* That may come between the question and the answer; and an eighth. */
-
-/* The address becomes text on the asker's thread. */
+/* The calling thread formats the address. */
 typedef struct sessions_row {
     troupe_ref_t who;
     trp_gateway_address_t client;
@@ -188,11 +186,11 @@ typedef struct sessions_row {
 
 typedef struct sessions_gather {
     trp_scatter_gather_t base;
-    const trp_session_origin_t *source; /* Only compared: the asker may have given it up. */
+    const trp_session_origin_t *source; /* Only compared, since it may be freed after a timeout. */
     sessions_row_t *rows;
     size_t len;
     size_t capacity;
-    bool is_full; /* There were more. */
+    bool is_full; /* Some sessions did not fit. */
 } sessions_gather_t;
 
 /* ---- a visit: on the dispatchers ------------------------------------------------------------- */
@@ -224,7 +222,7 @@ static void sessions_free(trp_scatter_gather_t *base)
     trp_free(((sessions_gather_t *)base)->rows);
 }
 
-/* ---- a visit: who asks ----------------------------------------------------------------------- */
+/* ---- a visit: the calling thread ----------------------------------------------------------------------- */
 
 static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_origin_t *source,
                                   uint64_t deadline_ns, sessions_gather_t **ret_gather)
@@ -249,7 +247,7 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_orig
     return TROUPE_OK;
 }
 
-/* Again, if more have come than there was room for. */
+/* Retries until all sessions fit. */
 static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_session_origin_t *source,
                                       uint64_t deadline_ns, sessions_gather_t **ret_gather)
 {

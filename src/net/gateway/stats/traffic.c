@@ -17,7 +17,7 @@
 typedef struct traffic_gather {
     trp_scatter_gather_t base;
     trp_traffic_table_t table;
-    size_t last; /* Row of the last session: the next one's is mostly the same. */
+    size_t last; /* The row last found, which usually matches again. */
 } traffic_gather_t;
 
 /* ---- on the dispatchers ---------------------------------------------------------------------- */
@@ -32,7 +32,7 @@ static trp_traffic_row_t *gather_find(traffic_gather_t *gather, const trp_sessio
             return &table->rows[at];
         }
     }
-    return NULL; /* It began after the question. */
+    return NULL; /* The origin is not part of this query. */
 }
 
 static void gather_add_sent(troupe_frames_sent_t *all, const troupe_frames_sent_t *own)
@@ -71,7 +71,7 @@ static void traffic_free(trp_scatter_gather_t *base)
     trp_traffic_fini(&((traffic_gather_t *)base)->table);
 }
 
-/* ---- who asks -------------------------------------------------------------------------------- */
+/* ---- the calling thread -------------------------------------------------------------------------------- */
 
 static trp_traffic_row_t *table_add(trp_traffic_table_t *table, trp_session_origin_t *source,
                                     bool is_connector)
@@ -87,7 +87,7 @@ static trp_traffic_row_t *table_add(trp_traffic_table_t *table, trp_session_orig
     return row;
 }
 
-/* Its protocol is there for as long as the listener is in the gateway's list. */
+/* The protocol is valid only while the listener is in the gateway's list. */
 static void table_add_listener(trp_traffic_table_t *table, const trp_gateway_t *gateway,
                                trp_gateway_listener_t *listener)
 {

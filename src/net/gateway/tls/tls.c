@@ -34,9 +34,9 @@ static void tls_release(trp_gateway_session_t *session)
     trp_pool_put(&session->shard->d->pool, TLS_CLASS, tls);
 }
 
-/* ---- OpenSSL's answers ----------------------------------------------------------------------- */
+/* ---- errors ----------------------------------------------------------------------- */
 
-/* The errno of a call that gave nothing; 0: the client has ended its side in order. */
+/* Maps a failed OpenSSL call to an errno, or to 0 for close_notify. */
 static int tls_judge(trp_gateway_session_t *session)
 {
     int saved = errno;
@@ -55,20 +55,19 @@ static int tls_judge(trp_gateway_session_t *session)
     }
 }
 
-/* As read(2) and write(2) say it. */
+/* Returns the failure in the style of read(2) and write(2). */
 static ssize_t tls_explain(trp_gateway_session_t *session)
 {
     int error = tls_judge(session);
     ERR_clear_error();
-    errno = error; /* Last, as others change it. */
+    errno = error; /* Last, because other calls overwrite errno. */
     return error == 0 ? 0 : -1;
 }
 
-/* ---- new keys -------------------------------------------------------------------------------- */
+/* ---- key updates -------------------------------------------------------------------------------- */
 
-/* TLS 1.3 has no renegotiation, but a client may change its keys at any time and ask for the same, which costs
- * it a record of a few bytes. OpenSSL goes on for as long as there are such records, and would never come
- * back to us: with the stream cut off it does. */
+/* A TLS 1.3 client can request key updates with tiny records, and OpenSSL does not return while more arrive. Above
+ * the rate limit, shutting the socket down makes it return. */
 static void tls_on_message(int is_written, int version, int type, const void *data, size_t size,
                            SSL *ssl, void *argument)
 {
@@ -128,8 +127,8 @@ bool trp_tls_has_begun(const trp_gateway_session_t *session)
 
 /* ---- the transport --------------------------------------------------------------------------- */
 
-/* A call of SSL_read gives one record at most, and the kernel does not tell of those that OpenSSL has read
- * ahead: all that are there are taken in one go. */
+/* SSL_read returns at most one record, and epoll does not report OpenSSL's read-ahead, so this loops over all
+ * buffered records. */
 static ssize_t tls_read(trp_gateway_session_t *session, void *to, size_t capacity)
 {
     trp_tls_t *tls = session->tls;
@@ -161,8 +160,8 @@ static bool tls_is_amid(const trp_gateway_session_t *session)
     return trp_tls_is_amid(session->tls->ssl);
 }
 
-/* A record at a time. One that the socket did not take is encrypted already: OpenSSL is shown the same
- * bytes again, as they are still in front. */
+/* Writes one record. After EAGAIN the record is already encrypted, and OpenSSL needs the same bytes again. They stay
+ * at the front of the output. */
 static ssize_t tls_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
 {
     (void)len;
@@ -178,7 +177,7 @@ static ssize_t tls_write(trp_gateway_session_t *session, struct iovec *pieces, s
     return -1;
 }
 
-/* A handshake that has failed leaves nothing to say good-bye with: OpenSSL has sent its alert. */
+/* A failed handshake needs no close_notify, because OpenSSL has sent an alert. */
 static bool tls_shut(trp_gateway_session_t *session)
 {
     const trp_tls_t *tls = session->tls;
@@ -186,11 +185,11 @@ static bool tls_shut(trp_gateway_session_t *session)
     if (tls->is_greeted && SSL_shutdown(tls->ssl) < 0) {
         (void)tls_explain(session);
         if (session->wants_out) {
-            return true; /* It is asked again. */
+            return true; /* Retried when the socket is writable. */
         }
     }
     if (session->cell != NULL) {
-        return true; /* It goes on reading, for which OpenSSL may have to write. */
+        return true; /* The session still reads, for which OpenSSL may have to write. */
     }
     return shutdown(session->poll.fd, SHUT_WR) == 0;
 }
@@ -228,7 +227,7 @@ troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_co
     return TROUPE_OK;
 }
 
-/* ---- facts ----------------------------------------------------------------------------------- */
+/* ---- connection info ----------------------------------------------------------------------------------- */
 
 void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
 {

@@ -22,9 +22,9 @@ typedef struct trp_tls {
     trp_tls_context_t *context; /* Reference: its callbacks are called during the handshake. */
     trp_tls_warmth_t warmth;
     bool is_greeted; /* The handshake is complete. */
-    bool is_over;    /* What comes next from OpenSSL is the end or an error. */
+    bool is_over;    /* The next read returns EOF or an error. */
     trp_token_bucket_fill_t key_updates;
-    trp_gateway_handshake_queue_t *queue; /* The queue still to be passed, or NULL. */
+    trp_gateway_handshake_queue_t *queue; /* The rate limit that has yet to admit it, or NULL. */
 } trp_tls_t;
 
 typedef enum trp_tls_result {
@@ -37,7 +37,7 @@ typedef enum trp_tls_result {
  * EOVERLOAD: no memory. */
 troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context);
 
-/* Goes on with the handshake; `ret_text` says why it has failed, static. */
+/* Continues the handshake. On failure, `ret_text` receives a static reason. */
 trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text);
 /* Whether the peer has sent any byte. */
 bool trp_tls_has_read(const trp_gateway_session_t *session);
@@ -48,10 +48,8 @@ void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info);
 
 /* ---- the socket BIO -------------------------------------------------------------------------- */
 
-/* A socket as OpenSSL sees it. OpenSSL's own writes with write(2), and a client that is gone would raise
- * SIGPIPE in a program that never asked for it. Thread rule: any; one at a time. */
-
-/* NULL: no memory. The descriptor stays the caller's. */
+/* Creates a socket BIO that, unlike OpenSSL's own, never raises SIGPIPE. The caller keeps the descriptor. NULL: no
+ * memory. Any thread. */
 BIO *trp_tls_socket_new(int fd);
 
 #endif

@@ -59,13 +59,13 @@ troupe_err_t trp_tls_client_configure(const troupe_tls_client_options_t *options
     return *ret_text == NULL ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-/* ---- making one ------------------------------------------------------------------------------ */
+/* ---- the context ------------------------------------------------------------------------------ */
 
-/* Servers of TLS 1.3 send tickets behind the handshake, as often as they like: the last is the best. */
+/* A TLS 1.3 server may send tickets at any time. The latest is kept. */
 static int client_on_ticket(SSL *ssl, SSL_SESSION *ticket)
 {
     trp_tls_client_t *client = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
-    /* Whoever shows a ticket is not looked at again: not by a list that has expired meanwhile, nor by new files. */
+    /* Resumption skips verification, so keep no ticket if a CRL could expire or the context was replaced. */
     if (client->config.judge.crl_file[0] != '\0') {
         return 0;
     }
@@ -76,7 +76,7 @@ static int client_on_ticket(SSL *ssl, SSL_SESSION *ticket)
         client->ticket = ticket;
     }
     (void)pthread_mutex_unlock(&client->mutex);
-    return is_kept; /* Then the reference is ours. */
+    return is_kept; /* 1 keeps the reference. */
 }
 
 static bool client_set_rules(trp_tls_client_t *client, SSL_CTX *context)
@@ -128,7 +128,6 @@ static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *
     return err == TROUPE_OK ? trp_tls_peer_check_lists(&config->judge, context, ret_text) : err;
 }
 
-/* A context with all that the files say. */
 static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text,
                                         SSL_CTX **ret_context)
 {
@@ -172,7 +171,7 @@ troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TL
     troupe_err_t err = client_make_context(client, ret_text, &context);
     if (err == TROUPE_OK) {
         (void)pthread_mutex_lock(&client->mutex);
-        SSL_CTX_free(client->context); /* Connections that stand keep it. */
+        SSL_CTX_free(client->context); /* Open connections hold their own references. */
         SSL_SESSION_free(client->ticket);
         client->context = context;
         client->ticket = NULL;
@@ -203,7 +202,7 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
                strlen(name)) {
         (void)trp_text_copy(ret_text, TRP_TLS_TEXT_SIZE, "the server's name is too long");
     } else {
-        client->stamp = client_stamp(config); /* First: what changes meanwhile is read again. */
+        client->stamp = client_stamp(config); /* Before loading, so that no change is missed. */
         err = client_make_context(client, ret_text, &client->context);
     }
     if (err != TROUPE_OK) {
@@ -228,8 +227,7 @@ void trp_tls_client_destroy(trp_tls_client_t **client_p)
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-/* A name is told to the server and looked for in its certificate; an address only the latter (RFC 6066,
- * 3). */
+/* Sets the name to verify. A host name is also sent as SNI, but an IP address must not be (RFC 6066, 3). */
 static bool connection_set_name(SSL *ssl, const char *name)
 {
     X509_VERIFY_PARAM *rules = SSL_get0_param(ssl);
@@ -254,7 +252,7 @@ SSL *trp_tls_client_connect(trp_tls_client_t *client)
     }
     (void)pthread_mutex_lock(&client->mutex);
     if (ssl != NULL && client->ticket != NULL) {
-        (void)SSL_set_session(ssl, client->ticket); /* Without it the handshake is a whole one. */
+        (void)SSL_set_session(ssl, client->ticket); /* On failure, a full handshake follows. */
     }
     (void)pthread_mutex_unlock(&client->mutex);
     if (ssl != NULL) {

@@ -25,7 +25,7 @@ typedef struct trp_tls_client_config {
     char certificate_file[TROUPE_TLS_PATH_SIZE];
     char key_file[TROUPE_TLS_PATH_SIZE];
     bool is_unverified;
-    uint32_t protocols_size; /* As ALPN has it on the wire. */
+    uint32_t protocols_size; /* In ALPN wire format. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
     troupe_tls_version_t version_min;
     trp_tls_judge_t judge; /* Checks the server. */
@@ -34,7 +34,7 @@ typedef struct trp_tls_client_config {
 typedef struct trp_tls_client {
     trp_tls_client_config_t config;
     pthread_mutex_t
-        mutex; /* Guards the context and its ticket: an earlier connection may be read elsewhere. */
+        mutex; /* Guards `context` and `ticket`, since another thread may read an older connection. */
     SSL_CTX *context;
     char server_name[TROUPE_TLS_NAME_SIZE];
     SSL_SESSION *ticket; /* The last session, for resumption; or NULL. */
@@ -50,7 +50,7 @@ troupe_err_t trp_tls_client_create(const trp_tls_client_config_t *config, const 
                                    char ret_text[TRP_TLS_TEXT_SIZE], trp_tls_client_t **ret_client);
 /* Reloads changed files before connecting. On failure nothing changes. Errors as above. */
 troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TLS_TEXT_SIZE]);
-/* No connection is left. NULL is allowed; nulls the pointer. */
+/* All connections must be closed. Clears the pointer; NULL is allowed. */
 void trp_tls_client_destroy(trp_tls_client_t **client);
 
 /* Creates a connection; NULL: no memory. */

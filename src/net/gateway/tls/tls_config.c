@@ -30,7 +30,7 @@ bool trp_tls_name_matches(const char *pattern, const char *name)
     if (strncmp(pattern, "*.", 2) != 0) {
         return strcasecmp(pattern, name) == 0;
     }
-    const char *dot = strchr(name, '.'); /* The star is one label, and not an empty one. */
+    const char *dot = strchr(name, '.'); /* The wildcard matches one nonempty label. */
     return dot != NULL && dot != name && strcasecmp(pattern + 1, dot) == 0;
 }
 
@@ -74,7 +74,6 @@ static const char *config_copy_identities(const troupe_tls_options_t *options,
 
 /* ---- protocols ------------------------------------------------------------------------------- */
 
-/* "a,bc" to 1 a 2 b c. */
 const char *trp_tls_config_protocols(const char *list,
                                      uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
                                      uint32_t *ret_size)
@@ -95,7 +94,7 @@ const char *trp_tls_config_protocols(const char *list,
     return NULL;
 }
 
-/* ---- beyond the authorities ------------------------------------------------------------------ */
+/* ---- CRL and callback ------------------------------------------------------------------ */
 
 const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
                                  bool is_verifying, trp_tls_judge_t *ret_judge)
@@ -158,9 +157,7 @@ troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_co
     return *ret_text == NULL ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-/* ---- the files ------------------------------------------------------------------------------- */
-
-/* ---- what is wrong --------------------------------------------------------------------------- */
+/* ---- file errors --------------------------------------------------------------------------- */
 
 troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path)
 {
@@ -172,14 +169,14 @@ troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what
     return TROUPE_EINVAL;
 }
 
-/* OpenSSL's words for a file that isn't there are no help. */
+/* OpenSSL's message for a missing file is unhelpful. */
 troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path)
 {
     if (access(path, R_OK) == 0) {
         return TROUPE_OK;
     }
     int error = errno;
-    /* The shortest private key, of Ed25519, has 64 characters in base64. */
+    /* Do not log a key that was passed as a path. The shortest (Ed25519) has 64 characters in base64. */
     path = strlen(path) < 64 || trp_text_is_path(path) ? path : TRP_TEXT_HIDDEN_PATH;
     (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: %s", path, trp_text_of_errno(error));
     return error == ENOENT || error == ENOTDIR ? TROUPE_ENOENT : TROUPE_EPERM;

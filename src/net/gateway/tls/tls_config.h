@@ -13,14 +13,14 @@
 #include <troupe/tls.h>
 
 typedef struct trp_tls_config_identity {
-    char server_name[TROUPE_TLS_NAME_SIZE]; /* In lower case; "": all others. */
+    char server_name[TROUPE_TLS_NAME_SIZE]; /* Case-insensitive; "" is the default identity. */
     char certificate_file[TROUPE_TLS_PATH_SIZE];
     char key_file[TROUPE_TLS_PATH_SIZE];
 } trp_tls_config_identity_t;
 
 /* Further checks for a certificate that a CA has signed. */
 typedef struct trp_tls_judge {
-    char crl_file[TROUPE_TLS_PATH_SIZE]; /* "": there is no list. */
+    char crl_file[TROUPE_TLS_PATH_SIZE]; /* "": no CRL. */
     troupe_tls_verify_fn fn;             /* NULL: none. */
     void *context;
 } trp_tls_judge_t;
@@ -31,7 +31,7 @@ typedef struct trp_tls_config {
     char ca_file[TROUPE_TLS_PATH_SIZE];
     troupe_tls_verify_t verify;
     troupe_tls_version_t version_min;
-    uint32_t protocols_size; /* As ALPN has it on the wire: each behind its length. */
+    uint32_t protocols_size; /* In ALPN wire format. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
     trp_tls_judge_t judge; /* Checks clients. */
 } trp_tls_config_t;
@@ -40,13 +40,12 @@ typedef struct trp_tls_config {
 troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_config_t *ret_config,
                                  const char **ret_text);
 
-/* "a,bc" as ALPN has it on the wire, 1 a 2 b c, behind what is there. NULL, or what is wrong. */
+/* Appends a list in ALPN wire format: "a,bc" becomes 1 a 2 b c. Returns an error text, or NULL. */
 const char *trp_tls_config_protocols(const char *list,
                                      uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
                                      uint32_t *ret_size);
 
-/* Takes over these options, the first of which may be NULL. Where no certificate is verified there is nothing to
- * judge. NULL, or what is wrong. */
+/* Copies the optional CRL path and callback, which both require `is_verifying`. Returns an error text, or NULL. */
 const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
                                  bool is_verifying, trp_tls_judge_t *ret_judge);
 
@@ -55,11 +54,11 @@ bool trp_tls_name_matches(const char *pattern, const char *name);
 
 /* ---- the files ------------------------------------------------------------------------------- */
 
-/* Files of certificates and keys, and what is wrong with them. Thread rule: any. */
+/* Thread rule: any. */
 
 #define TRP_TLS_TEXT_SIZE 1024 /* Fits an error text with a path and OpenSSL's message. */
 
-/* Says what is wrong with what is in a file, in OpenSSL's words: EINVAL. */
+/* Formats OpenSSL's error for a file, and returns EINVAL. */
 troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path);
 /* Whether a file can be read. */
 troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path);
@@ -67,7 +66,7 @@ troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *pa
  * path. */
 uint64_t trp_tls_stamp_add(uint64_t stamp, const char *path);
 
-/* ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong); `ret_text` says what and where. */
+/* ENOENT, EPERM: a file is unreadable; EINVAL: its content is invalid. `ret_text` has details. */
 troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t *identity,
                                    char ret_text[TRP_TLS_TEXT_SIZE]);
 troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file,

@@ -49,7 +49,7 @@ static int context_on_protocols(SSL *ssl, const unsigned char **ret_chosen, unsi
     return verdict == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-/* ---- making one ------------------------------------------------------------------------------ */
+/* ---- creating ------------------------------------------------------------------------------ */
 
 /* `config` lives as long as `ssl`. */
 static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *ssl, char *ret_text)
@@ -129,8 +129,8 @@ static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t 
                             identities[index].certificate_file);
 }
 
-/* All identities, and those that came before, take the same tickets. Where certificates of clients are
- * verified those of before are not good any more: whom the authorities no longer know must not come in. */
+/* All identities share the ticket keys, which a new context inherits. If clients are verified, new keys are used, so
+ * that a client that is no longer trusted cannot resume. */
 static troupe_err_t context_share_tickets(trp_tls_context_t *context,
                                           const trp_tls_context_t *before)
 {
@@ -178,7 +178,8 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
     atomic_store(&context->refs, 1);
     context->config = *config;
     context->fallback = context_find_fallback(config);
-    context->stamp = trp_tls_context_stamp(config); /* First: what changes meanwhile is seen. */
+    /* Before loading, so that no change is missed. */
+    context->stamp = trp_tls_context_stamp(config);
     troupe_err_t err = TROUPE_OK;
     ERR_clear_error();
     for (uint32_t i = 0; i < config->identities_len && err == TROUPE_OK; i++) {

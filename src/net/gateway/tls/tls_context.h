@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Certificates, keys and rules that a listener's TLS connections share; immutable once made. Its
- * connections keep the one that they began with when another takes its place.
+/* The immutable certificates, keys and settings of a listener's TLS connections. A connection keeps its context when
+ * the listener gets a new one.
  *
- * Thread rule: any; connections are made of it on every dispatcher. */
+ * Thread rule: any. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_CONTEXT_H
 #define TROUPE_GATEWAY_TLS_TLS_CONTEXT_H
@@ -21,17 +21,16 @@ typedef struct trp_tls_context {
     trp_tls_config_t config;
     SSL_CTX *identities[TROUPE_TLS_IDENTITIES_MAX];
     uint32_t fallback;          /* The identity for unmatched names. */
-    trp_tls_tickets_t *tickets; /* Reference; of all identities. */
+    trp_tls_tickets_t *tickets; /* Shared by all identities. Reference. */
     uint64_t stamp;             /* Taken before the files were read. */
 } trp_tls_context_t;
 
-/* For TLS 1.2: forward secrecy and authenticated encryption only. Those of 1.3 are all good. */
+/* For TLS 1.2: forward secrecy and authenticated encryption only. All TLS 1.3 suites qualify. */
 #define TRP_TLS_CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20"
 
-/* Reads the files. ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong), ENOMEM;
- * `ret_text` says what and where. `before`, or NULL, is the one whose place it takes: clients' tickets
- * stay good if they may. Without one, a list of revoked certificates that has expired is no error: a listener that
- * lets nobody in can be given a new list, and one that isn't there can't. */
+/* Loads the files. ENOENT, EPERM: a file is unreadable; EINVAL: its content is invalid; ENOMEM. `ret_text` has
+ * details. `before` is the context being replaced, whose ticket keys are inherited if that is safe. If it is NULL,
+ * an expired CRL is accepted, because only a running listener can pick up a new one. */
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
                                     char ret_text[TRP_TLS_TEXT_SIZE],
                                     trp_tls_context_t **ret_context);

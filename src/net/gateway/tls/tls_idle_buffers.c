@@ -13,8 +13,8 @@ static void idle_buffers_set(trp_tls_idle_buffers_t *idle_buffers)
                   trp_dispatcher_now(idle_buffers->d) + trp_clock_from_ms(TRP_GATEWAY_COOL_MS));
 }
 
-/* OpenSSL refuses while something is in them, but did not notice all that may be before 3.0.14
- * (CVE-2024-4741): a record of which only the head has come, or a part was read. */
+/* Before 3.0.14, SSL_free_buffers could free a buffer that held a record header or a partly read record
+ * (CVE-2024-4741), so check for those first. */
 static bool idle_buffers_try(trp_tls_warmth_t *warmth)
 {
     bool was_used = warmth->was_used;

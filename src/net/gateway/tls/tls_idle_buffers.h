@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gives back the buffers of TLS connections that are quiet. Taking and returning them at each read, as
- * OpenSSL offers, would be an allocation each time; keeping them is 34 KiB a connection.
+/* Frees the buffers of idle TLS connections, 34 KiB each. SSL_MODE_RELEASE_BUFFERS would allocate at every read.
  *
- * Thread rule: the dispatcher of its shard. */
+ * Thread rule: the shard's dispatcher. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_IDLE_BUFFERS_H
 #define TROUPE_GATEWAY_TLS_TLS_IDLE_BUFFERS_H
@@ -16,18 +15,17 @@
 #include "actor/api/dispatcher.h"
 #include "base/list.h"
 
-/* Zeroed memory is one that has no connection. */
 typedef struct trp_tls_idle_buffers {
     trp_dispatcher_t *d;
     trp_list_t warm;   /* Connections that have buffers. */
-    trp_alarm_t alarm; /* Set while there are any. */
+    trp_alarm_t alarm; /* Armed while the list is not empty. */
 } trp_tls_idle_buffers_t;
 
-/* Part of a connection. */
+/* Embedded in a connection. */
 typedef struct trp_tls_warmth {
     trp_node_link_t link;
     SSL *ssl;
-    bool was_used; /* Since the last look. */
+    bool was_used; /* Since the last sweep. */
 } trp_tls_warmth_t;
 
 /* Whether OpenSSL holds bytes that were not read, or the beginning of a record. */
@@ -36,9 +34,9 @@ bool trp_tls_is_amid(const SSL *ssl);
 void trp_tls_idle_buffers_init(trp_tls_idle_buffers_t *idle_buffers, trp_dispatcher_t *d);
 void trp_tls_idle_buffers_fini(trp_tls_idle_buffers_t *idle_buffers);
 
-/* The connection is used, and has buffers or is about to. */
+/* Call before each use of the connection. */
 void trp_tls_warm(trp_tls_idle_buffers_t *idle_buffers, trp_tls_warmth_t *warmth);
-/* It ends. */
+/* Call when the connection ends. */
 void trp_tls_chill(trp_tls_idle_buffers_t *idle_buffers, trp_tls_warmth_t *warmth);
 
 #endif

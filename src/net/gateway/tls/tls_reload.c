@@ -11,9 +11,9 @@
 /* ---- reading --------------------------------------------------------------------------------- */
 
 typedef struct reload_job {
-    trp_tls_watch_t *watch;           /* There as long as the actor is. */
-    trp_gateway_listener_t *listener; /* Reference, */
-    trp_tls_context_t *before;        /* and this. */
+    trp_tls_watch_t *watch;           /* Valid while the actor lives. */
+    trp_gateway_listener_t *listener; /* Reference. */
+    trp_tls_context_t *before;        /* Reference. */
 } reload_job_t;
 
 static void job_free(reload_job_t *job)
@@ -44,7 +44,7 @@ static troupe_err_t job_done(troupe_actor_t *self, void *state, troupe_err_t res
     return TROUPE_OK;
 }
 
-/* Without memory, or room in the pool's queue, the next look tries again. */
+/* If the job cannot be started, the next check retries. */
 static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
 {
     reload_job_t *job = trp_alloc(sizeof(*job));
@@ -62,7 +62,7 @@ static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
     watch->tried_ns = trp_dispatcher_now(watch->self->dispatcher);
 }
 
-/* The files are not those of the context. */
+/* Files that failed to load are retried when they change, or after a delay. */
 static bool reload_may_try(const trp_tls_watch_t *watch)
 {
     return !watch->is_reading && (watch->seen != watch->tried ||
@@ -70,7 +70,7 @@ static bool reload_may_try(const trp_tls_watch_t *watch)
                                       trp_clock_from_ms(TRP_GATEWAY_FILES_AGAIN_MS));
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- checking --------------------------------------------------------------------------------- */
 
 static void reload_judge(trp_tls_watch_t *watch, const trp_tls_context_t *context)
 {

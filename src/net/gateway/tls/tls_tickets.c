@@ -55,7 +55,7 @@ bool trp_tls_tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns)
     return has_key;
 }
 
-/* `name` NULL: the present one. Returns its index; -1: there is none. */
+/* Finds a key by name, or the newest if `name` is NULL. Returns its index, or -1. */
 static int tickets_find(trp_tls_tickets_t *tickets, const unsigned char *name,
                         trp_ticket_key_t *ret_key)
 {
@@ -130,7 +130,7 @@ static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv,
         /* Clients of TLS 1.3 use a ticket once (RFC 8446, C.4), so each resumption needs a new one. */
         return SSL_version(ssl) >= TLS1_3_VERSION ? 2 : answer;
     }
-    /* 0: there is no ticket, and the connection goes on. */
+    /* 0 continues the handshake without a ticket. */
     return ticket_seal(tickets, name, iv, cipher, mac) ? 1 : 0;
 }
 

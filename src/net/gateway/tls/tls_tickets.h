@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The keys that clients' tickets are sealed with. Whoever has one can read what was said in the sessions
+/* Session ticket keys. A leaked key can decrypt the sessions
  * of its tickets (TLS 1.2), so none is kept for long (RFC 5077, 5.5):
  *
  *     sealing: 2 h       opening: 2 h more      gone
  *     [ keys[0] ------> ][ keys[1] ---------> ]
  *
- * They turn when a handshake needs one. Thread rule: any; there is a mutex, taken once a handshake. */
+ * Keys are rotated lazily, during handshakes. Thread rule: any; a mutex guards the keys. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_TICKETS_H
 #define TROUPE_GATEWAY_TLS_TLS_TICKETS_H
@@ -23,7 +23,7 @@
 #define TRP_TICKET_KEY_SIZE 32u
 
 typedef struct trp_ticket_key {
-    unsigned char name[TRP_TICKET_NAME_SIZE]; /* In clear in its tickets. */
+    unsigned char name[TRP_TICKET_NAME_SIZE]; /* Sent unencrypted in tickets. */
     unsigned char cipher[TRP_TICKET_KEY_SIZE];
     unsigned char mac[TRP_TICKET_KEY_SIZE];
     uint64_t made_ns; /* 0: there is none. */
@@ -32,7 +32,7 @@ typedef struct trp_ticket_key {
 typedef struct trp_tls_tickets {
     _Atomic uint32_t refs;
     pthread_mutex_t mutex;
-    trp_ticket_key_t keys[2]; /* The present one, and the one before. */
+    trp_ticket_key_t keys[2]; /* Current and previous. */
 } trp_tls_tickets_t;
 
 /* NULL: no memory. */
@@ -41,10 +41,10 @@ trp_tls_tickets_t *trp_tls_tickets_ref(trp_tls_tickets_t *tickets);
 /* Nulls the pointer; NULL is allowed. */
 void trp_tls_tickets_unref(trp_tls_tickets_t **tickets);
 
-/* Connections made of it seal and open tickets with these keys, which have to outlive it. */
+/* Makes `ssl` use these keys, which must outlive it. */
 void trp_tls_tickets_attach(trp_tls_tickets_t *tickets, SSL_CTX *ssl);
 
-/* Replaces keys that are too old at that time. False: the system has no randomness; there may be no key. */
+/* Replaces expired keys. Returns false if random bytes for a new key are unavailable. */
 bool trp_tls_tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns);
 
 #endif

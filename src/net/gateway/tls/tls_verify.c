@@ -15,7 +15,7 @@
 
 #define PEER_TEXTS_SIZE 16384u
 
-/* ---- what it says ---------------------------------------------------------------------------- */
+/* ---- certificate fields ---------------------------------------------------------------------------- */
 
 void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
 {
@@ -40,7 +40,7 @@ void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_
     }
 }
 
-/* All that a program is told. */
+/* The argument of the program's callback, with its storage. */
 typedef struct peer_facts {
     troupe_tls_peer_t peer;
     char subject[TROUPE_TLS_SUBJECT_SIZE];
@@ -50,7 +50,7 @@ typedef struct peer_facts {
     char texts[PEER_TEXTS_SIZE]; /* Storage for the names. */
 } peer_facts_t;
 
-/* A name with a zero in it would pass for another one. */
+/* An embedded zero byte could make a name pass for another. */
 static bool name_is_text(const unsigned char *name, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
@@ -111,7 +111,7 @@ static void facts_read(peer_facts_t *facts, const X509 *certificate)
     GENERAL_NAMES_free(names);
 }
 
-/* ---- the program's word ---------------------------------------------------------------------- */
+/* ---- the program's callback ---------------------------------------------------------------------- */
 
 static bool judge_ask(const trp_tls_judge_t *judge, const X509 *certificate)
 {
@@ -125,8 +125,7 @@ static bool judge_ask(const trp_tls_judge_t *judge, const X509 *certificate)
     return is_welcome;
 }
 
-/* In place of OpenSSL's own verifying, which comes first. Its hook for each certificate of a chain would come before
- * the constraints of names are looked at. */
+/* Wraps the whole verification, because OpenSSL's per-certificate hook runs before name constraints are checked. */
 static int judge_on_verify(X509_STORE_CTX *store, void *argument)
 {
     int result = X509_verify_cert(store);
@@ -191,7 +190,7 @@ troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl
     troupe_err_t err = lists_check_time(objects, judge->crl_file, ret_text);
     sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
 #else
-    (void)X509_STORE_lock(store); /* Handshakes look for lists, which may sort them first. */
+    (void)X509_STORE_lock(store); /* A handshake's CRL lookup may sort the store. */
     troupe_err_t err = lists_check_time(X509_STORE_get0_objects(store), judge->crl_file, ret_text);
     (void)X509_STORE_unlock(store);
 #endif
@@ -210,7 +209,7 @@ static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, c
         X509_CRL_free(list);
         has_some = true;
     }
-    /* This is how OpenSSL says that the file is over. */
+    /* OpenSSL reports the end of the file as this error. */
     bool is_whole = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
     if (err == TROUPE_OK && !(has_some && is_whole)) {
         err = trp_tls_complain(ret_text, "no list of revoked certificates can be read", path);
@@ -236,7 +235,7 @@ static troupe_err_t judge_load(const char *path, SSL_CTX *ssl, char *ret_text)
     return err;
 }
 
-/* ---- both ------------------------------------------------------------------------------------ */
+/* ---- setup ------------------------------------------------------------------------------------ */
 
 troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE])

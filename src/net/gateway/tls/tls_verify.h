@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The other side's certificate: what it says, and whether it is welcome once an authority is found to know it.
- * Thread rule: any. */
+/* Reads a peer's certificate, and applies CRLs and the program's callback after chain verification. Thread rule:
+ * any. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_VERIFY_H
 #define TROUPE_GATEWAY_TLS_TLS_VERIFY_H
@@ -11,8 +11,8 @@
 
 #include "net/gateway/tls/tls_config.h"
 
-/* Makes connections of `ssl`, which has its authorities, look at the judge's list and ask its function. The judge
- * lives as long as they do. Errors and text as of tls_config.h. */
+/* Adds the CRL and callback to `ssl`, whose CAs must be loaded. `verifier` must outlive all connections. Errors as
+ * in tls_config.h. */
 troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE]);
 /* EINVAL: a CRL is not valid now, so OpenSSL rejects every certificate that it must check against it. Any thread. */

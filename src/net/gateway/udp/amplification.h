@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What may be sent to an address before it is known that the client is there (RFC 9000, 8.1). Whoever forges addresses
- * would have a socket send more to its victim than it sends itself. So what comes from an address earns credit, and
- * what is sent there takes of it; a peer that was confirmed has any amount.
+/* Limits output to unconfirmed addresses, against amplification attacks with forged sources (RFC 9000, 8.1). Input
+ * from an address earns credit, and output spends it. A confirmed peer has unlimited credit.
  *
- * Headers count, since small datagrams are mostly headers: so each that comes may have three answers of its size.
+ * Headers count too, since they dominate small datagrams. By default, each datagram thus earns three replies of its
+ * size.
  *
  * Thread rule: the socket's dispatcher. */
 
@@ -15,8 +15,7 @@
 #include "net/gateway/udp/udp.h"
 
 #define TRP_AMPLIFICATION_ANY UINT64_MAX
-#define TRP_AMPLIFICATION_MAX                                                                      \
-    (UINT64_C(1) << 62) /* Nobody sends so much; further it does not grow. */
+#define TRP_AMPLIFICATION_MAX (UINT64_C(1) << 62) /* Credit saturates here. */
 
 /* The bytes on the wire for `len` datagrams of `size` bytes in total. */
 static inline uint64_t trp_amplification_cost(const trp_gateway_address_t *address, size_t size,
@@ -39,11 +38,10 @@ static inline bool trp_amplification_covers(const trp_datagram_peer_t *peer, siz
                                             uint32_t len)
 {
     const uint64_t credit = peer->session.peer.credit;
-    return TRP_LIKELY(trp_amplification_cost(&peer->session.client, size, len) <=
-                      credit); /* ANY is the most. */
+    return TRP_LIKELY(trp_amplification_cost(&peer->session.client, size, len) <= credit);
 }
 
-/* The same. If not, they are counted. */
+/* Like trp_amplification_covers, but counts refused datagrams. */
 static inline bool trp_amplification_allows(trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
     trp_peer_facts_t *own = &peer->session.peer;

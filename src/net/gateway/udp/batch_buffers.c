@@ -9,7 +9,8 @@
 
 static void buffers_init(trp_datagram_buffers_t *buffers)
 {
-    memset(buffers, 0, sizeof(*buffers)); /* The buffers' pages come when they are first used. */
+    /* Leaves the data pages untouched until they are used. */
+    memset(buffers, 0, sizeof(*buffers));
     for (uint32_t i = 0; i < TRP_DATAGRAM_IN_LEN; i++) {
         buffers->in_buffers[i].iov_base = buffers->buffers + (size_t)i * TRP_DATAGRAM_BUFFER_STRIDE;
         buffers->in_buffers[i].iov_len = TRP_DATAGRAM_BUFFER_SIZE;
@@ -41,7 +42,7 @@ void trp_datagram_buffers_destroy(trp_datagram_buffers_t **buffers)
     *buffers = NULL;
 }
 
-/* The kernel has written how much it used of each. */
+/* recvmmsg overwrites the lengths. */
 void trp_datagram_buffers_reset(trp_datagram_buffers_t *buffers, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i++) {

@@ -13,15 +13,14 @@
 
 #include "net/gateway/sockaddr.h"
 
-/* Entries of one recvmmsg. As the kernel puts 64 datagrams together at most, one client can't fill an
- * empty mailbox beyond its mark in one go. */
+/* Entries per recvmmsg. GRO merges at most 64 datagrams per entry, so one call cannot exceed TRP_GATEWAY_MAIL_LEN. */
 #define TRP_DATAGRAM_IN_LEN 16u
 #define TRP_DATAGRAM_OUT_LEN 64u /* Entries of one sendmmsg. */
 #define TRP_DATAGRAM_BUFFER_SIZE 65536u
 /* Buffers are not a power of two apart: their first bytes would all fall into one set of the cache. */
 #define TRP_DATAGRAM_BUFFER_STRIDE (TRP_DATAGRAM_BUFFER_SIZE + 192u)
 
-/* An address of this machine, as the control message of IP_PKTINFO or IPV6_PKTINFO has it. */
+/* A local address, as in an IP_PKTINFO or IPV6_PKTINFO control message. */
 typedef union trp_datagram_local {
     struct in_pktinfo in;
     struct in6_pktinfo in6;
@@ -31,7 +30,7 @@ typedef union trp_datagram_local {
     (CMSG_SPACE(sizeof(trp_datagram_local_t)) + 2 * CMSG_SPACE(sizeof(uint32_t)))
 
 typedef union trp_datagram_control {
-    size_t aligned; /* As the headers are. */
+    size_t aligned; /* Aligns it for struct cmsghdr. */
     uint8_t bytes[TRP_DATAGRAM_CONTROL_SIZE];
 } trp_datagram_control_t;
 

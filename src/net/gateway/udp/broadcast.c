@@ -10,8 +10,8 @@
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/write.h"
 
-/* Short ones are copied: a reference costs as much, and would keep the whole round for them. Returns how many
- * were taken. */
+/* Copies short spans, for which a reference costs as much and would pin the whole batch. Returns the frames
+ * accepted. */
 static uint32_t peer_copy(trp_datagram_peer_t *peer, const uint8_t *data, size_t cut, uint32_t len)
 {
     uint32_t taken = 0;
@@ -43,7 +43,7 @@ static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body,
     return piece->frames;
 }
 
-/* Datagrams that the kernel can cut out of one piece. */
+/* How many of the span's frames fit one run. */
 static uint32_t span_run_len(const trp_batch_span_t *span)
 {
     size_t len = span->cut == 0 ? TRP_DATAGRAM_RUN_LEN : TRP_DATAGRAM_SIZE_MAX / span->cut;
@@ -67,7 +67,7 @@ static uint32_t peer_put_span(trp_datagram_peer_t *peer, trp_body_t *body, trp_b
     return taken;
 }
 
-/* Each with its key, as the socket takes nothing. */
+/* Conflates each frame by its key, because the socket is full. */
 static uint32_t peer_put_aside(trp_datagram_peer_t *peer, const trp_batch_t *round)
 {
     const uint8_t *bytes = round->body->data;
@@ -94,7 +94,7 @@ static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *round)
     if (round->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {
         return peer_put_aside(peer, round);
     }
-    if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Those come before. */
+    if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Conflated frames go first. */
         return 0;
     }
     while (trp_batch_next(round, &span)) {

@@ -10,11 +10,11 @@
 #include "net/gateway/udp/udp_socket.h"
 
 typedef struct client_args {
-    trp_connector_t *connector; /* Its parent's, who outlives it. */
+    trp_connector_t *connector; /* Borrowed from the parent, which outlives the client. */
     trp_sockaddr_t place;
 } client_args_t;
 
-/* The session can't be broken off as a stream: what it has sent is in the socket's queue, and goes its way. */
+/* Avoids trp_gateway_session_break, which is for streams: this session's output stays in the socket's queue. */
 static void client_on_refused(trp_datagram_socket_t *udp_socket)
 {
     trp_dispatcher_t *d = udp_socket->shard->d;
@@ -29,7 +29,7 @@ static void client_on_refused(trp_datagram_socket_t *udp_socket)
     }
 }
 
-/* The address as the kernel writes it, which is how datagrams come with it. */
+/* Uses getpeername, so that the address matches that of incoming datagrams byte for byte. */
 static troupe_err_t client_open_session(trp_datagram_socket_t *udp_socket,
                                         trp_session_origin_t *source)
 {

@@ -1,20 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Datagrams that were sent with a key while the socket took nothing. */
+/* Conflates keyed datagrams while the socket is full. */
 
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/write.h"
 
-/* Bytes that wait aside for the peer. */
 static size_t aside_size(const trp_datagram_peer_t *peer)
 {
     return peer->session.conflation != NULL ? peer->session.conflation->size : 0;
 }
 
-/* Something has gone; the peer had `before` bytes aside. */
+/* Updates the socket after frames were removed. `before` is the peer's previous conflated size. */
 static void aside_shrink(trp_datagram_peer_t *peer, size_t before)
 {
     peer->udp_socket->aside_size -= before - aside_size(peer);
@@ -30,7 +29,7 @@ troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size)
     trp_gateway_session_t *session = &peer->session;
     const size_t before = aside_size(peer);
     troupe_err_t err = TROUPE_OK;
-    if (session->conflation == NULL) { /* The socket may have gone. */
+    if (session->conflation == NULL) { /* `udp_socket` may be NULL. */
         return TROUPE_OK;
     }
     while (session->conflation != NULL && before - aside_size(peer) < size) {
@@ -51,8 +50,7 @@ bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket)
     while (err == TROUPE_OK && udp_socket->queue.runs_len < TRP_DATAGRAM_OUT_LEN &&
            !trp_list_is_empty(&udp_socket->aside)) {
         trp_node_link_t *link = trp_list_pop_front(&udp_socket->aside);
-        trp_list_push_back(&udp_socket->aside,
-                           link); /* The others have their turn before its next. */
+        trp_list_push_back(&udp_socket->aside, link); /* Round robin. */
         err =
             trp_datagram_join(TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.aside_link),
                               TRP_GATEWAY_LATEST_SIZE);
@@ -95,7 +93,8 @@ void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size)
 
 /* ---- putting --------------------------------------------------------------------------------- */
 
-/* For `size` bytes, in the place of `before`. What is aside is the newest, but not for ever. */
+/* Makes space to replace `before` bytes by `size`. With DROP_OLDEST, conflated frames join the queue so that they
+ * can be dropped too. */
 static troupe_err_t peer_make_space(trp_datagram_peer_t *peer, size_t size, size_t before)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
@@ -140,8 +139,7 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
         trp_list_push_back(&peer->udp_socket->aside, &session->peer.aside_link);
     }
     if (err == TROUPE_OK) {
-        trp_amplification_spend(peer, size,
-                                1); /* Also of what is replaced: it isn't worth a refund. */
+        trp_amplification_spend(peer, size, 1); /* A replaced frame is not refunded. */
         session->frames_replaced += before > 0 ? 1 : 0;
     }
     return err;

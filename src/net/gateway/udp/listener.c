@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The sockets of listeners: their actors, and who may come in. */
+/* The acceptor of a UDP listener, and the admission of clients. */
 
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/listener/acceptor.h"
@@ -10,7 +10,7 @@
 /* The actor's state. */
 typedef struct udp_listener {
     trp_datagram_socket_t udp_socket;
-    uint32_t unconfirmed_max; /* The socket's part; 0: no bound. */
+    uint32_t unconfirmed_max; /* This socket's share; 0: no limit. */
 } udp_listener_t;
 
 static trp_gateway_listener_t *listener_of(const trp_datagram_socket_t *udp_socket)
@@ -18,9 +18,9 @@ static trp_gateway_listener_t *listener_of(const trp_datagram_socket_t *udp_sock
     return TRP_CONTAINER_OF(udp_socket->plan.source, trp_gateway_listener_t, source);
 }
 
-/* ---- who comes in ---------------------------------------------------------------------------- */
+/* ---- admission ---------------------------------------------------------------------------- */
 
-/* Its part of what all sockets together may have, one at least; 0: there is no bound. */
+/* One socket's share of a limit, at least 1. 0 means no limit. */
 static uint32_t udp_socket_share(uint32_t max, uint32_t sockets_len)
 {
     return max == 0 || sockets_len == 0 ? max : max / sockets_len > 0 ? max / sockets_len : 1;
@@ -32,7 +32,7 @@ static void peer_replace(trp_datagram_peer_t *peer)
     trp_gateway_session_end(&peer->session, TROUPE_SESSION_REPLACED);
 }
 
-/* A flood of forged addresses replaces itself. */
+/* Evicts the oldest unconfirmed peer, so that forged addresses displace no confirmed one. */
 static void udp_socket_bound_unconfirmed(trp_datagram_socket_t *udp_socket)
 {
     const udp_listener_t *own = TRP_CONTAINER_OF(udp_socket, udp_listener_t, udp_socket);
@@ -131,7 +131,7 @@ static troupe_err_t udp_socket_init(troupe_actor_t *self, void *state, const voi
         trp_acceptor_announce(listener, options->index, troupe_self(self).id,
                               &own->udp_socket.entrance);
     }
-    trp_gateway_listener_unref(&listener); /* An open socket has its own. */
+    trp_gateway_listener_unref(&listener); /* An open socket holds its own reference. */
     return err;
 }
 
@@ -144,8 +144,7 @@ static troupe_err_t udp_socket_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* When the dispatcher ends without asking anybody, not even the listener need be there any more, so the socket has
- * a reference to it, and its own socket. */
+/* A forced dispatcher shutdown may end the listener first, so the socket owns its descriptor and a reference. */
 static void udp_socket_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)self;

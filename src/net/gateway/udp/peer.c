@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Peers: from their first datagram to their last, and their heartbeats. */
+/* The life cycle and heartbeats of UDP peers. */
 
 #include <string.h>
 
@@ -34,11 +34,11 @@ static bool peer_is(const void *peer, const void *key)
 
 /* ---- forged addresses ------------------------------------------------------------------------ */
 
-/* Before its actor is there, which may have something to say at once. */
+/* Runs before the actor is spawned, because it may send in `init`. */
 static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer)
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
-    if (plan->admits == NULL) { /* A connector's: it was not asked to send to that address. */
+    if (plan->admits == NULL) { /* A connector chose the address itself, so it is not forged. */
         peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
         return;
     }
@@ -88,7 +88,7 @@ static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const pe
     return peer;
 }
 
-/* From here on it is found. There is room in the table. */
+/* Space in the table must be reserved. */
 static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer, uint64_t hash)
 {
     peer->is_open = true;
@@ -244,18 +244,18 @@ const trp_transport_t trp_transport_datagram = {
 
 /* ---- heartbeats ------------------------------------------------------------------------------ */
 
-/* Heartbeats of datagrams. They are sent when one of both directions has been quiet: so the other side hears
- * of this one, and whatever lies between (NAT, firewalls) goes on letting both through.
+/* A heartbeat is sent when either direction is quiet. It shows that this side is alive, and keeps NAT and firewall
+ * state open.
  *
- * No time is noted on the path of a datagram. An alarm looks twice in `after_ms` whether anything has come and
- * gone since the last look. As a datagram may get lost, what has no answer is asked again. */
+ * Datagrams record no timestamps. Instead, an alarm compares counters twice per `after_ms`. An unanswered heartbeat
+ * is repeated, since it may have been lost. */
 
 static uint64_t heartbeat_step(const trp_datagram_peer_t *peer)
 {
     return peer->session.source->rules.timeouts.beat_ns / 2 + 1;
 }
 
-/* All that came from it, whatever became of it; wraps. */
+/* All frames received, including dropped ones; wraps. */
 static uint32_t peer_heard(const trp_datagram_peer_t *peer)
 {
     const trp_peer_facts_t *own = &peer->session.peer;
@@ -269,7 +269,7 @@ static bool peer_has_gone(const trp_datagram_peer_t *peer, uint64_t now)
     return asked != 0 && trp_clock_add(asked, limits->answer_ns) <= now;
 }
 
-/* False: it can't be sent anything now. */
+/* Returns false if the heartbeat cannot be queued. */
 static bool peer_ask(trp_datagram_peer_t *peer)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
@@ -298,14 +298,14 @@ static void heartbeat_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_alarm_set(d, alarm, d->now + heartbeat_step(peer));
 }
 
-/* Its heartbeat begins, if it has one, and ends when it is closed. (peer.c) */
+/* Starts the heartbeat alarm, if configured. trp_datagram_peer_close cancels it. */
 static void peer_heartbeat(trp_datagram_peer_t *peer)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
     if (peer->session.source->rules.timeouts.beat_ns == TRP_CLOCK_NEVER) {
         return;
     }
-    peer->was_asked = true; /* It has just begun. */
+    peer->was_asked = true; /* No heartbeat at the first check. */
     peer->session.deadline.fn = heartbeat_on_look;
     trp_alarm_set(d, &peer->session.deadline, d->now + heartbeat_step(peer));
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Peers, or other objects, by a hash that the table keeps. It grows when it is three quarters full
+/* A hash table of peers or other objects, which stores their hashes. It grows when it is three quarters full
  * and shrinks when it is an eighth full, so a flood of addresses leaves no large table behind.
  *
  * The hash is the caller's, and must be keyed: outsiders choose the addresses.
@@ -12,7 +12,7 @@
 
 #include "base/hash_table.h"
 
-#define TRP_PEER_TABLE_SHRINK_MIN 64u /* A table with no more slots than this stays as it is. */
+#define TRP_PEER_TABLE_SHRINK_MIN 64u /* A table of up to this many slots does not shrink. */
 
 typedef struct trp_peer_slot {
     void *peer; /* NULL: free. */
@@ -45,20 +45,20 @@ static inline bool trp_peer_slot_matches(const void *used, const void *wanted)
 static const trp_hash_kind_t trp_peer_slot_kind = {sizeof(trp_peer_slot_t), sizeof(void *),
                                                    trp_peer_slot_hash, true};
 
-/* Makes room for one more. ENOMEM: the table is as it was. */
+/* Reserves space for one more entry. ENOMEM leaves the table unchanged. */
 static inline troupe_err_t trp_peer_table_reserve(trp_peer_table_t *table)
 {
     return trp_hash_table_reserve(table, &trp_peer_slot_kind, table->len + 1, NULL);
 }
 
-/* Enters a peer that isn't there; there is room. */
+/* The peer must be absent, and space must be reserved. */
 static inline void trp_peer_table_add(trp_peer_table_t *table, uint64_t hash, void *peer)
 {
     trp_peer_slot_t *slot = trp_hash_table_add(table, &trp_peer_slot_kind, hash);
     *slot = (trp_peer_slot_t){peer, hash};
 }
 
-/* Takes out a peer that is there. A table that can't be made smaller stays as large as it was. */
+/* The peer must be present. A failure to shrink is ignored. */
 static inline void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash, const void *peer)
 {
     const trp_peer_query_t query = {hash, NULL, peer};
@@ -70,7 +70,7 @@ static inline void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash,
     }
 }
 
-/* The peer with that hash of which `is_it` is true; NULL. */
+/* Returns the matching peer, or NULL. */
 static TRP_ALWAYS_INLINE void *trp_peer_table_find(const trp_peer_table_t *table, uint64_t hash,
                                                    bool (*is_it)(const void *peer, const void *key),
                                                    const void *key)

@@ -9,7 +9,7 @@
  *
  * A run is one entry of sendmmsg(2), which the kernel cuts into datagrams where it can. Its bytes are a part of
  * the queue's piece, to which sessions copy what they send, or of a shared body. As each peer knows its own
- * runs, its oldest datagrams can be dropped without a look at those of the others.
+ * runs, its oldest datagrams can be dropped without scanning the queue.
  *
  * Thread rule: the socket's dispatcher. */
 
@@ -22,21 +22,20 @@
 
 #include "actor/api/memory.h"
 
-#define TRP_DATAGRAM_SIZE_MAX 65507u /* Bytes that an IPv4 datagram of UDP carries. */
-#define TRP_DATAGRAM_RUN_LEN 64u     /* Datagrams that the kernel cuts out of one piece at most. */
+#define TRP_DATAGRAM_SIZE_MAX 65507u /* The largest UDP payload over IPv4. */
+#define TRP_DATAGRAM_RUN_LEN 64u     /* The kernel's limit of segments per send. */
 
 typedef struct trp_datagram_socket trp_datagram_socket_t;
 typedef struct trp_datagram_peer trp_datagram_peer_t;
 
-/* A block of the pool; it goes with the last of its runs. */
+/* A pool block, freed with its last run. */
 typedef struct trp_datagram_piece {
     uint32_t end;
     uint32_t runs_len;
     uint8_t data[];
 } trp_datagram_piece_t;
 
-/* Datagrams of one size, but for a shorter last one, that lie in a row: the kernel cuts at equal
- * distances. */
+/* Contiguous datagrams of equal size, as UDP_SEGMENT requires. The last may be shorter. */
 typedef struct trp_datagram_run {
     struct trp_datagram_run *next;
     struct trp_datagram_run *before;
@@ -44,13 +43,13 @@ typedef struct trp_datagram_run {
     trp_datagram_peer_t *peer;
     union {
         trp_datagram_piece_t *piece;
-        trp_body_t *body; /* Reference: `is_shared`. */
+        trp_body_t *body; /* Reference, if `is_shared`. */
     };
     const uint8_t *data;
     uint32_t size;
     uint32_t cut; /* Bytes of a datagram. */
     uint16_t len;
-    uint16_t space; /* Further datagrams of `cut` bytes that it takes; a shorter one is the last. */
+    uint16_t space; /* How many more datagrams fit. A shorter one ends the run. */
     bool is_shared;
 } trp_datagram_run_t;
 
@@ -59,16 +58,17 @@ typedef struct trp_datagram_queue {
     trp_datagram_run_t *run_last;
     uint32_t runs_len;
     size_t size;                 /* Bytes of all runs. */
-    trp_datagram_piece_t *piece; /* Sessions copy to its end. NULL: to a new one. */
+    trp_datagram_piece_t *piece; /* The piece being filled, or NULL. */
 } trp_datagram_queue_t;
 
 /* ---- runs (write.c) -------------------------------------------------------------------- */
 
-/* A run of `len` datagrams of `cut` bytes each that lie at `data` in the body. False: as above. */
+/* Queues `len` equal-sized datagrams at `data`, by reference to `body`. Returns false without memory, or above the
+ * node's output limit. */
 bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
                             size_t cut, uint32_t len);
 
-/* The queue's first `len` datagrams of its first run have left, or are lost. The peer may be gone then. */
+/* Removes `len` sent or lost datagrams from the first run. May free its peer. */
 void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent);
 
 #endif

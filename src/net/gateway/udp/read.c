@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Receiving: from the socket by the batch to the actors of the peers. */
+/* Receives batches of datagrams, and delivers them to the peers' actors. */
 
 #include <errno.h>
 #include <netinet/udp.h>
@@ -12,12 +12,12 @@
 #include "net/gateway/session_origin.h"
 #include "net/gateway/udp/amplification.h"
 
-/* One entry of a batch: datagrams of one peer, which the kernel may have put together (UDP_GRO). */
+/* One entry of a batch: datagrams of one peer, which the kernel may have coalesced (UDP_GRO). */
 typedef struct entry {
     const uint8_t *data;
     size_t size;
     size_t cut;        /* Bytes of each datagram but the last. */
-    uint32_t left;     /* Datagrams that were not looked at. */
+    uint32_t left;     /* Unprocessed datagrams. */
     trp_view_t frames; /* The rest of the current datagram. */
     const trp_gateway_address_t *address;
     socklen_t address_size;
@@ -87,8 +87,7 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
 
 /* ---- to the actor ---------------------------------------------------------------------------- */
 
-/* Those that are all of one size and a frame each, which leaves little to be done between them. False: the actor is
- * not free any more. */
+/* The fast path for equal-sized, unframed datagrams. Returns whether the actor can take more inline. */
 static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry, trp_spot_t *spot)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
@@ -113,7 +112,7 @@ static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry
     return is_free;
 }
 
-/* As long as the actor is free it takes them out of the buffer. False: there are no more. */
+/* Delivers frames inline while the actor can take them. Returns whether frames remain. */
 static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entry)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
@@ -130,8 +129,7 @@ static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entr
     return entry->left > 0 || entry->frames.size > 0;
 }
 
-/* The actor is busy: they wait in its mailbox up to a mark. Beyond it they are dropped, as nothing can
- * tell the client to wait. */
+/* Queues frames for a busy actor. Above the watermark they are dropped, because UDP has no back-pressure. */
 static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
@@ -154,7 +152,7 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
     }
 }
 
-/* Others that wait for the dispatcher have their turn first: the rest is in the mailbox then. */
+/* Delivers inline until other actors are runnable, and queues the rest. */
 static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
 {
     const trp_dispatcher_t *d = peer->session.shard->d;
@@ -170,7 +168,7 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
     }
 }
 
-/* The list is in order but for the slack: a busy peer moves in it once in a while only. */
+/* Moves the peer to the end of the idle list, at most once per `slack_ns`. */
 static void peer_touch(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer)
 {
     uint64_t now = udp_socket->shard->d->now;
@@ -196,11 +194,11 @@ static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *ent
     peer->session.peer.hasty += entry->left - taken;
     peer->udp_socket->tally.drops.hasty += entry->left - taken;
     entry->left = taken;
-    entry->size = entry->cut * taken; /* Only the last of them can be shorter, and is not taken. */
+    /* Only the last datagram can be shorter, and it was dropped. */
+    entry->size = entry->cut * taken;
 }
 
-/* When the actor ends in between, what is left is for the next session of that address, and so is the credit that the
- * first one has not used. */
+/* If the actor ends midway, the address's next session gets the remaining datagrams and only the unused credit. */
 static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
 {
     udp_socket->credit = udp_socket->plan.amplification_max *
@@ -230,14 +228,14 @@ static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
 
 /* ---- batches --------------------------------------------------------------------------------- */
 
-/* The socket's own count of what found its buffer full. */
+/* `total` is the kernel's cumulative count of receive buffer overflows. */
 static void udp_socket_count_overrun(trp_datagram_socket_t *udp_socket, uint32_t total)
 {
     udp_socket->tally.drops.overrun += (uint32_t)(total - udp_socket->overrun);
     udp_socket->overrun = total;
 }
 
-/* Answers come from the address that the client talks to, unless it talks to many at once. */
+/* Replies use the address that the client sent to, unless that is a multicast address. */
 static void entry_set_local(entry_t *entry, int level, const void *data)
 {
     if (level == IPPROTO_IP) {
@@ -273,7 +271,7 @@ static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr 
     }
 }
 
-/* Returns how many datagrams it was. */
+/* Returns the number of datagrams in the entry. */
 static uint32_t udp_socket_take(trp_datagram_socket_t *udp_socket, struct mmsghdr *message)
 {
     struct msghdr *header = &message->msg_hdr;
@@ -305,7 +303,7 @@ static void udp_socket_answer(trp_datagram_socket_t *udp_socket)
     trp_datagram_flush(udp_socket);
 }
 
-/* Errors of a socket that is connected to nobody belong to some datagram that was sent before. */
+/* Returns whether to read again. An error belongs to an earlier sent datagram, so reading continues. */
 static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket,
                                      trp_datagram_buffers_t *buffers)
 {
@@ -329,8 +327,8 @@ static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket,
     return len == TRP_DATAGRAM_IN_LEN;
 }
 
-/* A socket that has more to give is told of again. While actors wait for their turn, datagrams wait in
- * the kernel's buffer rather than in mailboxes that may be full soon. */
+/* epoll reports remaining data again. While actors are runnable, datagrams wait in the kernel rather than overflow
+ * mailboxes. */
 void trp_datagram_read(trp_datagram_socket_t *udp_socket)
 {
     trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);

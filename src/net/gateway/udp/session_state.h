@@ -11,17 +11,17 @@
 #include "base/list.h"
 
 typedef struct trp_peer_facts {
-    uint64_t hash;                          /* The hash of its address. */
-    uint64_t seen;                          /* When it became the youngest of the socket's list. */
+    uint64_t hash; /* The hash of its address. */
+    uint64_t seen; /* When it last moved to the end of the socket's `open` list. */
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
     uint64_t credit;                        /* Bytes that it may be sent: see amplification.h. */
     trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
     struct trp_datagram_run *run_first;     /* Queued output: see queue.h. */
     struct trp_datagram_run *run_last;
-    trp_node_link_t aside_link; /* Something waits in `conflation`. */
-    uint32_t heard;             /* These are of peer.c: what had come and gone at the last look. */
+    trp_node_link_t aside_link; /* Linked while it has conflated frames. */
+    uint32_t heard;             /* Frames received and sent, as of the last heartbeat check. */
     uint32_t said;
-    uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */
+    uint64_t asked_ns; /* The first unanswered heartbeat, or 0. */
 } trp_peer_facts_t;
 
 #endif

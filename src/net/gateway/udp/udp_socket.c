@@ -20,7 +20,7 @@
 #include "net/gateway/limits.h"
 #include "net/gateway/udp/write.h"
 
-/* ---- what is waited for ---------------------------------------------------------------------- */
+/* ---- polling ---------------------------------------------------------------------- */
 
 static uint32_t udp_socket_wants(const trp_datagram_socket_t *udp_socket)
 {
@@ -47,7 +47,7 @@ void trp_datagram_socket_watch(trp_datagram_socket_t *udp_socket)
     }
     if (err == TROUPE_OK) {
         udp_socket->events = wants;
-    } else if (!udp_socket->is_resting) { /* The kernel has no memory for it. */
+    } else if (!udp_socket->is_resting) { /* epoll is out of memory. */
         trp_datagram_socket_rest(udp_socket);
     }
 }
@@ -115,9 +115,9 @@ void trp_datagram_socket_note(trp_datagram_socket_t *udp_socket, int error)
     }
 }
 
-/* ---- silence --------------------------------------------------------------------------------- */
+/* ---- the idle timeout --------------------------------------------------------------------------------- */
 
-/* When the peer's silence has lasted too long, if it is the oldest; TRP_CLOCK_NEVER. */
+/* The peer's idle deadline, or TRP_CLOCK_NEVER. */
 static uint64_t udp_socket_idle_due(const trp_datagram_socket_t *udp_socket,
                                     const trp_datagram_peer_t *peer)
 {
@@ -136,7 +136,7 @@ void trp_datagram_socket_arm(trp_datagram_socket_t *udp_socket)
     }
 }
 
-/* The oldest ones, some at a time: a flood of addresses must not hold the others up when it ends. */
+/* Ends a bounded number of peers, so that the expiry of a flood does not block the dispatcher. */
 static void udp_socket_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, idle);
@@ -258,7 +258,7 @@ void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
         trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
     }
     udp_socket->is_full = false;
-    trp_datagram_lag(udp_socket); /* It has nothing, and goes. */
+    trp_datagram_lag(udp_socket); /* Removes it from the slow clients. */
     trp_datagram_socket_report(udp_socket);
     trp_hash_table_fini(&udp_socket->peers);
     trp_list_remove(&udp_socket->entrance.link);
@@ -279,8 +279,8 @@ static void socket_set(int fd, int level, int name, int value)
     (void)setsockopt(fd, level, name, &value, sizeof(value));
 }
 
-/* Bound to no address of its own, a socket answers from whichever the routes prefer, which need not be
- * the one that the client talks to: then each datagram comes and goes with its address here. */
+/* A wildcard socket replies from the address that routing prefers, which may not be the one that the client used.
+ * PKTINFO reports that one. */
 static void socket_set_wildcard(const trp_sockaddr_t *place, int fd)
 {
     const struct sockaddr_in *in = (const struct sockaddr_in *)&place->address;
@@ -293,7 +293,7 @@ static void socket_set_wildcard(const trp_sockaddr_t *place, int fd)
     }
 }
 
-/* None of these is needed: what the kernel has not, it does without. */
+/* All of these are optional, so errors are ignored. */
 static void socket_set_buffers(int fd, uint32_t size)
 {
     trp_sockaddr_set_buffers(fd, size != 0 ? size : TRP_GATEWAY_DATAGRAMS_SIZE);
@@ -328,7 +328,8 @@ troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *place, uint32_t buffer_siz
         (void)close(fd);
         return err;
     }
-    if (shares && is_first) { /* Not before: the port may be another's, who shares it as well. */
+    /* Only after bind, so that it cannot join another listener's port. */
+    if (shares && is_first) {
         socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 1);
     }
     place->size = size;

@@ -19,7 +19,7 @@
 static void datagram_overtake(trp_datagram_peer_t *peer);
 static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size);
 
-/* ---- room ------------------------------------------------------------------------------------ */
+/* ---- output limits ------------------------------------------------------------------------------------ */
 
 static bool peer_has_space(const trp_datagram_peer_t *peer, size_t size)
 {
@@ -30,7 +30,8 @@ static bool peer_has_space(const trp_datagram_peer_t *peer, size_t size)
 TRP_NOINLINE troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
-    trp_datagram_flush(peer->udp_socket); /* Within a turn the socket has not been asked yet. */
+    /* This turn's output has not been offered to the kernel yet. */
+    trp_datagram_flush(peer->udp_socket);
     if (!peer_has_space(peer, size) && rules->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST) {
         return TROUPE_EFULL;
     }
@@ -74,7 +75,7 @@ static inline bool run_takes(const trp_datagram_run_t *run, const trp_datagram_p
     return TRP_LIKELY(run != NULL && run->peer == peer && run->space > 0 && run->cut == size);
 }
 
-/* By a datagram. Returns where that is to be written. */
+/* Adds a datagram to the run, and returns where to write it. */
 static inline uint8_t *run_grow(trp_datagram_run_t *run, trp_datagram_peer_t *peer, size_t size)
 {
     uint8_t *to = run->piece->data + run->piece->end;
@@ -102,7 +103,7 @@ static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *par
     return true;
 }
 
-/* There was no memory. If too much waits for all clients somebody pays for it, who need not be this one. */
+/* Retries a failed append after evicting slow clients, which may be other sessions. */
 static TRP_NOINLINE troupe_err_t peer_append_late(trp_datagram_peer_t *peer,
                                                   const trp_parts_t *parts, size_t size)
 {
@@ -146,7 +147,7 @@ static TRP_NOINLINE troupe_err_t peer_put_framed(trp_datagram_peer_t *peer, trp_
     return err == TROUPE_OK ? peer_put_parts(peer, &parts) : err;
 }
 
-/* Mostly a datagram is a frame: nothing goes before or behind the body, and the compiler knows. */
+/* Unframed datagrams are the common case. Inlining lets the compiler drop their empty head and tail. */
 static inline troupe_err_t peer_put(trp_datagram_peer_t *peer, trp_view_t body)
 {
     const trp_framer_t *framer = &peer->session.source->framer;
@@ -188,7 +189,7 @@ static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session,
     return TROUPE_OK;
 }
 
-/* Most answers are short, as long as the one before, and join its run while the socket reads. That takes no call. */
+/* The fast path makes no call. It takes a short reply of the same size as the previous one, sent during a read. */
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
@@ -224,8 +225,6 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
 
 /* ---- runs of datagrams ----------------------------------------------------------------------- */
 
-/* Runs: how they come into the queue of a datagram socket, and go. */
-
 #define RUN_CLASS 0u    /* Pool class: 64 bytes. */
 #define PIECE_CLASS 10u /* 64 KiB: the largest datagram fits. An idle socket has none. */
 #define PIECE_SIZE                                                                                 \
@@ -237,7 +236,7 @@ _Static_assert(PIECE_SIZE >= TRP_DATAGRAM_SIZE_MAX, "a datagram fits a piece");
 
 /* ---- pieces ---------------------------------------------------------------------------------- */
 
-/* While too much waits for all clients, a queue gets no longer. */
+/* Above the node's output limit, only an empty queue may grow. */
 static bool queue_may_grow(const trp_datagram_socket_t *udp_socket)
 {
     return udp_socket->queue.run_first == NULL || !trp_gateway_shard_is_crowded(udp_socket->shard);
@@ -275,7 +274,7 @@ static void piece_release(trp_datagram_socket_t *udp_socket, trp_datagram_piece_
 
 static uint16_t run_space(const trp_datagram_piece_t *piece, size_t size)
 {
-    if (size == 0) { /* There is nothing to cut. */
+    if (size == 0) { /* Empty datagrams cannot be segmented. */
         return 1;
     }
     size_t bytes = PIECE_SIZE - piece->end;
@@ -284,7 +283,7 @@ static uint16_t run_space(const trp_datagram_piece_t *piece, size_t size)
     return (uint16_t)(len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN);
 }
 
-/* An empty run at the end of the queue, and of what the peer has in it. */
+/* Appends an empty run to the queue and to the peer's list. */
 static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
 {
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
@@ -312,7 +311,7 @@ static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
     return run;
 }
 
-/* The one before it may be the last now, but the piece goes on elsewhere. */
+/* The previous run may become the last, but must not grow, because the bytes after it were used. */
 static void queue_remove(trp_datagram_queue_t *queue, trp_datagram_run_t *run)
 {
     if (run->before == NULL) {
@@ -329,7 +328,7 @@ static void queue_remove(trp_datagram_queue_t *queue, trp_datagram_run_t *run)
     queue->runs_len--;
 }
 
-/* It is empty, and the first of its peer's. */
+/* Frees an empty run, which must be its peer's first. */
 static void run_end(trp_datagram_run_t *run)
 {
     trp_datagram_peer_t *peer = run->peer;
@@ -358,8 +357,8 @@ static void run_end(trp_datagram_run_t *run)
 
 /* ---- adding ---------------------------------------------------------------------------------- */
 
-/* A run of the peer at the end of the queue, with room for a datagram of that size behind what it has; in its
- * piece there is, too. NULL: no memory, or too much waits for all clients. */
+/* Returns a run of the peer at the end of the queue, with space for the datagram. NULL without memory, or above the
+ * node's output limit. */
 static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size)
 {
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
@@ -407,9 +406,9 @@ bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const u
     return true;
 }
 
-/* ---- taking off ------------------------------------------------------------------------------ */
+/* ---- removing ------------------------------------------------------------------------------ */
 
-/* Datagrams off its front; returns their bytes. */
+/* Removes `len` datagrams from the front, and returns their size. */
 static uint32_t run_take(trp_datagram_run_t *run, uint32_t len)
 {
     TRP_ASSERT(len <= run->len);
@@ -440,8 +439,7 @@ void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool 
     }
 }
 
-/* Drops the oldest datagram that waits for the peer, which may be gone then if its actor is: newer ones take its
- * room. */
+/* Drops the peer's oldest datagram. May free the peer if its actor has ended. */
 static void datagram_overtake(trp_datagram_peer_t *peer)
 {
     trp_datagram_run_t *run = peer->session.peer.run_first;
@@ -451,10 +449,6 @@ static void datagram_overtake(trp_datagram_peer_t *peer)
         run_end(run);
     }
 }
-
-/* ---- sending the queue ----------------------------------------------------------------------- */
-
-/* Sending: from the queue of a datagram socket to its socket, by the batch. */
 
 /* ---- entries of a batch ---------------------------------------------------------------------- */
 
@@ -469,7 +463,7 @@ static void control_add(struct msghdr *header, int level, int type, trp_view_t v
     header->msg_controllen += CMSG_SPACE(value.size);
 }
 
-/* The control messages: where it comes from, and where the kernel is to cut. */
+/* Adds the control messages for the source address and the segment size. */
 static void entry_control(trp_datagram_buffers_t *buffers, uint32_t at,
                           const trp_datagram_run_t *run, uint32_t len)
 {
@@ -488,7 +482,7 @@ static void entry_control(trp_datagram_buffers_t *buffers, uint32_t at,
     }
 }
 
-/* `len` datagrams of a run, behind `skipped` ones that other entries have. */
+/* Fills an entry with `len` datagrams of a run, starting at index `skipped`. */
 static void entry_fill(trp_datagram_buffers_t *buffers, uint32_t at, const trp_datagram_run_t *run,
                        uint32_t skipped, uint32_t len)
 {
@@ -508,7 +502,7 @@ static bool run_is_cut_by_kernel(const trp_datagram_socket_t *udp_socket,
     return udp_socket->can_cut && run->cut <= run->peer->cut_max;
 }
 
-/* The queue's first runs as entries; returns their number. */
+/* Fills sendmmsg entries from the front of the queue, and returns their number. */
 static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
                                   trp_datagram_buffers_t *buffers)
 {
@@ -527,14 +521,14 @@ static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
     return at;
 }
 
-/* ---- what the kernel says -------------------------------------------------------------------- */
+/* ---- send errors -------------------------------------------------------------------- */
 
 static bool error_is_of_cutting(int error)
 {
     return error == EINVAL || error == EMSGSIZE || error == EIO || error == EOPNOTSUPP;
 }
 
-/* The kernel won't cut: for this peer datagrams so large, as they don't fit its path; or for nobody. */
+/* Disables segmentation for this peer and size if it exceeds the path MTU, or else for the whole socket. */
 static void udp_socket_stop_cutting(trp_datagram_socket_t *udp_socket, int error)
 {
     const trp_datagram_run_t *run = udp_socket->queue.run_first;
@@ -551,7 +545,7 @@ static void udp_socket_wait(trp_datagram_socket_t *udp_socket)
     trp_datagram_socket_watch(udp_socket);
 }
 
-/* The first entry is lost. */
+/* Drops the first entry. */
 static void udp_socket_give_up(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
 {
     udp_socket->refusals = 0;
@@ -559,8 +553,8 @@ static void udp_socket_give_up(trp_datagram_socket_t *udp_socket, uint32_t len, 
     trp_datagram_consume(udp_socket, len, false);
 }
 
-/* The kernel has no memory for it, and may well say that the socket has room. Others are not to wait for one
- * that never finds any. */
+/* The kernel is out of memory but may report the socket as writable, so retry on a timer. The entry is dropped
+ * eventually, so that it cannot block the queue. */
 static bool udp_socket_on_shortage(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
 {
     if (udp_socket->refusals >= TRP_GATEWAY_REFUSALS_MAX) {
@@ -643,8 +637,7 @@ void trp_datagram_flush(trp_datagram_socket_t *udp_socket)
     }
 }
 
-/* Every activation asks for a flush at its end. While others wait for their turn, they may have
- * something to say to the socket's peers as well, and one system call takes it all. */
+/* Delays the flush while other actors are runnable, so that their output shares the system call. */
 void trp_datagram_flush_late(trp_gateway_outbox_t *outbox)
 {
     trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(outbox, trp_datagram_socket_t, outbox);

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From the sessions of a datagram socket to its queue. What is sent with a key while the socket takes nothing
- * waits aside (output/conflation.h), and joins the queue when that is empty, or before anything else that is sent.
+/* Queues the output of UDP sessions. While the socket is full, keyed frames are conflated (output/conflation.h).
+ * They join the queue when it is empty, or before the session's next unkeyed frame.
  *
  * Thread rule: the socket's dispatcher. */
 
@@ -11,7 +11,7 @@
 
 #include "net/gateway/udp/udp.h"
 
-/* ---- a transport's (write.c, conflation.c, broadcast.c) -------------------------------------- */
+/* ---- transport operations (write.c, conflation.c, broadcast.c) -------------------------------------- */
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
@@ -20,7 +20,7 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session);
 
 /* ---- the queue (write.c) -------------------------------------------------------------- */
 
-/* EFULL: there is no room for `size` bytes more, and `slow_client` lets none be made. */
+/* Flushes, and drops old datagrams if `slow_client` allows. EFULL: `size` more bytes still do not fit. */
 troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, size_t size);
 
 /* The same with an inline fast path. Runs count too, because datagrams may be empty. */
@@ -31,15 +31,15 @@ static inline troupe_err_t trp_datagram_check_space(trp_datagram_peer_t *peer, s
     return TRP_UNLIKELY(is_full) ? trp_datagram_make_space(peer, size) : TROUPE_OK;
 }
 
-/* Puts the socket among the slow clients while it is full, by what waits, or takes it out. */
+/* Updates the socket's rank among the slow clients. It has one only while it is full. */
 void trp_datagram_lag(trp_datagram_socket_t *udp_socket);
-/* Before something is refused, as there was no memory for it: if too much waits for all clients the kernel gets what
- * it takes, and somebody pays. False: that is not the reason. */
+/* Call before refusing output for lack of memory. If the node's output limit is exceeded, flushes, evicts slow
+ * clients and returns true. */
 bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket);
-/* Drops the oldest, whoever they are for, until no more than `size` bytes wait. */
+/* Drops the oldest datagrams of any peer until at most `size` bytes are queued. */
 void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size);
 
-/* A datagram. Errors as troupe_session_send. */
+/* Queues one datagram. Errors as troupe_session_send. */
 troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts);
 /* Schedules a flush at the end of the turn, or of the input batch. */
 static inline void trp_datagram_leave(trp_datagram_peer_t *peer)
@@ -49,18 +49,18 @@ static inline void trp_datagram_leave(trp_datagram_peer_t *peer)
     }
 }
 
-/* ---- aside (conflation.c) ------------------------------------------------------------------ */
+/* ---- conflation (conflation.c) ------------------------------------------------------------------ */
 
-/* Puts a frame that is wrapped already aside, or in the place of the one with its key. */
+/* Conflates an already framed message, replacing any with the same key. */
 troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
                                     const trp_parts_t *parts);
-/* Frames join the queue, the oldest first, until `size` bytes have. EOVERLOAD: no memory; the others stay. */
+/* Moves about `size` bytes of the oldest conflated frames to the queue. After EOVERLOAD the rest stay conflated. */
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size);
-/* The same for all peers of the socket, as much as leaves together. False: there is nothing, or no memory. */
+/* Moves one sendmmsg's worth of conflated frames from all peers. Returns false if the queue stays empty. */
 bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket);
 /* Drops the peer's conflated frames. */
 void trp_datagram_forget(trp_datagram_peer_t *peer);
-/* The oldest of each peer in turn are dropped, until no more than `size` bytes wait aside. */
+/* Drops each peer's oldest conflated frame in turn, until at most `size` bytes remain. */
 void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size);
 
 #endif

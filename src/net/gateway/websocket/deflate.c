@@ -5,7 +5,7 @@
 
 #include "base/memory.h"
 
-/* Up to this size a message may be compressed as well as can be. */
+/* The ratio limit does not apply up to this inflated size. */
 #define DEFLATE_HARMLESS_SIZE ((size_t)64 * 1024)
 
 uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max)
@@ -46,10 +46,10 @@ troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, tr
 #define ZLIB_CONST
 #include <zlib.h>
 
-#define DEFLATE_RAW_WINDOW (-MAX_WBITS) /* Negative: without zlib's own head and sum. */
-#define DEFLATE_MEMORY_LEVEL 7          /* Its table is cleared for each message: 32 KiB. */
-#define DEFLATE_STEP_SIZE 4096u         /* Room that is made at least, while a message inflates. */
-#define DEFLATE_BETWEEN_BLOCKS 128      /* A bit of z_stream.data_type. */
+#define DEFLATE_RAW_WINDOW (-MAX_WBITS) /* Negative: no zlib header or checksum. */
+#define DEFLATE_MEMORY_LEVEL 7     /* A 32 KiB hash table, which is cleared for each message. */
+#define DEFLATE_STEP_SIZE 4096u    /* The least output space per inflate call. */
+#define DEFLATE_BETWEEN_BLOCKS 128 /* A bit of z_stream.data_type. */
 
 /* The end of the empty block behind each message, which is not sent (7.2.1). */
 static const uint8_t deflate_tail[] = {0x00, 0x00, 0xff, 0xff};
@@ -114,15 +114,14 @@ bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out
     return message.size <= trp_deflate_size_max(out->size, TRP_DEFLATE_RATIO_MAX);
 }
 
-/* Fills the room that `out` has. EAGAIN: there is more. */
+/* Inflates into the free space of `out`. EAGAIN: input remains. */
 static troupe_err_t unpack_step(z_stream *stream, trp_input_t *out)
 {
     stream->next_out = out->data + out->size;
     stream->avail_out = (uInt)(out->capacity - out->size);
     int result = inflate(stream, Z_SYNC_FLUSH);
     out->size = out->capacity - stream->avail_out;
-    if (result ==
-        Z_STREAM_END) { /* Others may follow a block that says it is the last (7.2.3.4). */
+    if (result == Z_STREAM_END) { /* More blocks may follow a final block (7.2.3.4). */
         (void)inflateReset(stream);
         return stream->avail_in > sizeof(deflate_tail) ? TROUPE_EAGAIN : TROUPE_OK;
     }

@@ -12,9 +12,9 @@
 #include "base/buf.h"
 #include "net/gateway/session/input.h"
 
-#define TRP_DEFLATE_RATIO_MAX 200u /* Unless the options have another. */
+#define TRP_DEFLATE_RATIO_MAX 200u /* The default. */
 
-/* Zeroed memory is one that has not been used. */
+/* Starts zeroed. The streams are created on first use. */
 typedef struct trp_deflate {
     struct z_stream_s *packer;
     struct z_stream_s *unpacker;
@@ -25,13 +25,12 @@ void trp_deflate_fini(trp_deflate_t *streams);
 /* The largest allowed inflated size, to stop compression bombs. */
 uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max);
 
-/* Puts the compressed message in the place of what `out` holds. False: it would be no shorter, a
- * peer with the usual ratio would take it for a bomb, or there is no memory. */
+/* Overwrites `out` with the compressed message. Returns false if it is no shorter, exceeds the default ratio limit,
+ * or memory runs out. */
 bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out);
 
-/* Puts the message in the place of its compressed form. ETOOBIG: it has more than `size_max` bytes,
- * which is found before many more are made; EBODY; EOVERLOAD. After an error `message` is good only
- * to be cleared. */
+/* Replaces `message` with its inflated form. ETOOBIG: inflating stopped soon after `size_max` bytes; EBODY;
+ * EOVERLOAD. After an error, `message` may only be cleared. */
 troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
                                 size_t size_max);
 

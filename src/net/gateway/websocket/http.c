@@ -40,7 +40,7 @@ troupe_text_t trp_http_take(troupe_text_t *list, char separator)
     return text_trim(item);
 }
 
-/* Whatever the program's locale is. */
+/* Independent of the locale. */
 static int lower(char c)
 {
     return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;
@@ -57,8 +57,8 @@ bool trp_http_same(troupe_text_t one, troupe_text_t other)
 
 /* ---- parsing --------------------------------------------------------------------------------- */
 
-/* Each line ends with CR LF, and begins with a word. Some versions of llhttp bear with others, such
- * as folded ones (RFC 9112, 5.2), in which a proxy may have seen different headers. */
+/* Requires each line to end with CR LF and begin with a name. Some llhttp versions accept more, such as folded lines
+ * (RFC 9112, 5.2), which a proxy may have parsed differently. */
 static bool lines_are_plain(const char *text, size_t size)
 {
     for (size_t i = 1; i < size; i++) {
@@ -70,7 +70,7 @@ static bool lines_are_plain(const char *text, size_t size)
     return size > 0 && text[0] > ' ';
 }
 
-/* llhttp is shown all of the head at once, so that each part comes in one piece. */
+/* llhttp gets the whole head at once, so no field is split across callbacks. */
 typedef struct http_parse {
     trp_http_head_t *head;
     troupe_text_t target;
@@ -122,7 +122,7 @@ static int parse_on_head(llhttp_t *parser)
     return HTTP_STOP_BEHIND_HEAD;
 }
 
-/* `part` lies in `text`. As forms have it, a plus is a space. */
+/* Decodes `part`, which points into `text`. A plus is a space, as in HTML forms. */
 static bool query_decode(char *text, troupe_text_t *part)
 {
     char *at = text + (part->data - text);
@@ -169,7 +169,7 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
         return TROUPE_EPROTOCOL;
     }
     if (!is_response && parse.target.data[parse.target.size + 1] != 'H') {
-        return TROUPE_EPROTOCOL; /* llhttp takes RTSP for HTTP. */
+        return TROUPE_EPROTOCOL; /* llhttp also accepts RTSP. */
     }
     ret_head->path = trp_http_take(&parse.target, '?');
     ret_head->query_result = query_parse(text, parse.target, &ret_head->parameters);

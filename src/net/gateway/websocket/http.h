@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The head of a request or a response of HTTP/1.1, as llhttp reads it, and the lists that its
- * fields hold.
+/* Parses HTTP/1.1 request and response heads with llhttp, and the lists in their fields.
  *
  * Thread rule: pure. */
 
@@ -28,32 +27,31 @@ typedef enum trp_http_method {
     TRP_HTTP_OPTIONS
 } trp_http_method_t;
 
-/* All texts lie in the bytes that were parsed. */
+/* All texts point into the parsed buffer. */
 struct troupe_http_request {
     trp_http_method_t method;
     uint32_t status; /* Responses only. */
-    bool is_current; /* HTTP/1.1, and no other. */
+    bool is_current; /* The version is exactly HTTP/1.1. */
     bool has_body;
     troupe_text_t path;
     trp_http_fields_t headers;
     trp_http_fields_t parameters;
-    /* EPROTOCOL or ETOOBIG: `parameters` is incomplete. Browsers send any query, and a file needs none. */
+    /* EPROTOCOL or ETOOBIG if `parameters` is incomplete. Not fatal, because requests for files ignore the query. */
     troupe_err_t query_result;
 };
 
 typedef struct troupe_http_request trp_http_head_t;
 
-/* `text` is a head up to and with its empty line; its query is decoded in place. EPROTOCOL;
- * ETOOBIG: too many headers. */
+/* `text` must end with the head's empty line. The query is decoded in place. EPROTOCOL; ETOOBIG: too many headers. */
 troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_head_t *ret_head);
 
 /* As troupe_http_query. */
 troupe_text_t trp_http_parameter(const trp_http_head_t *head, troupe_text_t name);
 
-/* Takes what stands before the next `separator` off the list, without white space around it. */
+/* Removes the next item from the list, and returns it trimmed. */
 troupe_text_t trp_http_take(troupe_text_t *list, char separator);
 
-/* Whether the two are the same but for the case of ASCII letters. */
+/* Compares without regard to ASCII case. */
 bool trp_http_same(troupe_text_t one, troupe_text_t other);
 
 static inline bool trp_http_is(troupe_text_t text, const char *word)
@@ -61,7 +59,7 @@ static inline bool trp_http_is(troupe_text_t text, const char *word)
     return trp_http_same(text, troupe_text_from(word));
 }
 
-/* A walk over the items of all headers of one name; it begins with the first three members set. */
+/* Iterates over the items of all headers of one name. Set the first three members, and zero the rest. */
 typedef struct trp_http_items {
     const trp_http_head_t *head;
     const char *name;

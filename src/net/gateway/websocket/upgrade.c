@@ -75,13 +75,13 @@ troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
         .release = websocket_release,
     };
     session->transport = &ws->transport;
-    session->wants_out = session->source->host != NULL; /* A client speaks first. */
+    session->wants_out = session->source->host != NULL; /* A client sends first. */
     return TROUPE_OK;
 }
 
 /* ---- heads ----------------------------------------------------------------------------------- */
 
-/* Bytes that are no frame. */
+/* Queues raw HTTP bytes, which do not count as a frame. */
 static bool upgrade_say(trp_gateway_session_t *session, trp_view_t head, trp_view_t body)
 {
     const trp_parts_t parts = {.head = head, .body = body};
@@ -108,8 +108,8 @@ static troupe_err_t upgrade_read(trp_gateway_session_t *session)
                : TROUPE_EOVERLOAD;
 }
 
-/* Reads until `rest` begins with a whole head. As above, and EPROTOCOL: that can't be HTTP, and may
- * be TLS. */
+/* Reads until `rest` holds a complete head. Errors as above, and EPROTOCOL if the input is not HTTP, for example
+ * TLS. */
 static troupe_err_t upgrade_read_head(trp_gateway_session_t *session, size_t *ret_size)
 {
     const trp_input_t *rest = &trp_websocket_of(session)->rest;
@@ -151,7 +151,7 @@ static void upgrade_refuse(trp_gateway_session_t *session, uint32_t status, cons
     server_respond(session, status, &body);
 }
 
-/* The answer of a guard that accepts; it leaves with the next flush. EOVERLOAD. */
+/* Queues the 101 response for the next flush. EOVERLOAD. */
 static troupe_err_t upgrade_accept(trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
@@ -241,7 +241,7 @@ static trp_upgrade_step_t server_run(trp_gateway_session_t *session)
         return server_decide(session);
     case TROUPE_EAGAIN:
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_WAIT};
-    case TROUPE_ESTOPPED: /* Browsers connect in advance, and balancers to see who lives. */
+    case TROUPE_ESTOPPED: /* Browser preconnects and health checks close without sending. */
         if (session->bytes_in > 0) {
             return failure("the client has gone");
         }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From a connection to a WebSocket: the step of a handshake (listener/handshake.h) in which HTTP is spoken.
+/* The HTTP upgrade to WebSocket, a step of the handshake (listener/handshake.h).
  *
  * Thread rule: the session's dispatcher. */
 
@@ -11,9 +11,9 @@
 #include "net/gateway/session/session.h"
 
 typedef enum trp_upgrade_result {
-    TRP_UPGRADE_DONE, /* The session may start. */
-    TRP_UPGRADE_WAIT, /* For the socket. */
-    TRP_UPGRADE_SERVED, /* An answer is in the output, or nothing was asked. There is no fault to log. */
+    TRP_UPGRADE_DONE,   /* The session may start. */
+    TRP_UPGRADE_WAIT,   /* For the socket. */
+    TRP_UPGRADE_SERVED, /* A response is queued, or no request came. Close without logging. */
     TRP_UPGRADE_FAILED,
 } trp_upgrade_result_t;
 

@@ -12,7 +12,7 @@
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
 
-/* A read, and the beginning of a control frame before it. */
+/* Fits one read after an incomplete control frame. */
 #define RAW_SIZE (TRP_GATEWAY_READ_SIZE + TRP_WS_CONTROL_SIZE_MAX)
 
 static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body);
@@ -22,7 +22,7 @@ static trp_pool_t *pool_of(const trp_gateway_session_t *session)
     return &session->shard->d->pool;
 }
 
-/* Whether there is something to do of which the kernel will not tell. */
+/* Whether work is pending that epoll will not report. */
 static bool ws_holds_more(const trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
@@ -69,7 +69,7 @@ static TRP_COLD void ws_fail(trp_gateway_session_t *session, troupe_err_t err)
     }
 }
 
-/* It is answered with the same code, when the actor has handled what came before. */
+/* The close code is echoed after the actor has handled the earlier messages. */
 static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t body)
 {
     const uint8_t *said = NULL;
@@ -86,7 +86,7 @@ static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t 
 
 /* ---- to the reader --------------------------------------------------------------------------- */
 
-/* Returns how much of it had room. It may lie there already. */
+/* Copies as much as fits, unless it is already in place. Returns the size. */
 static size_t buffer_fill(trp_ws_bytes_t *buffer, trp_view_t bytes)
 {
     bytes.size = bytes.size < buffer->size ? bytes.size : buffer->size;
@@ -121,7 +121,7 @@ static void ws_give_ready(trp_gateway_session_t *session, trp_ws_bytes_t *buffer
     }
 }
 
-/* There is room for its head. */
+/* `buffer` must have space for the length prefix. */
 static troupe_err_t ws_give(trp_gateway_session_t *session, const trp_ws_message_t *message,
                             trp_ws_bytes_t *buffer)
 {
@@ -134,7 +134,7 @@ static troupe_err_t ws_give(trp_gateway_session_t *session, const trp_ws_message
                                                    : ws_keep(session, message->body, given);
 }
 
-/* EEND: nothing behind it counts. */
+/* Returns EEND for a close frame, after which input is ignored. */
 static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message_t *message,
                             trp_ws_bytes_t *buffer)
 {
@@ -146,14 +146,13 @@ static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message
         ws_pong(session, message->body);
         return TROUPE_OK;
     case TRP_WS_PONG:
-        return TROUPE_OK; /* That something has come is all that a heartbeat asks. */
+        return TROUPE_OK; /* Any input answers a heartbeat. */
     default:
         return ws_give(session, message, buffer);
     }
 }
 
-/* Stops when the reader has no more room, so that a read inflates one large message at most. OK: so
- * it has. */
+/* Decodes until the reader's buffer is full, and then returns OK. So a read inflates at most one large message. */
 static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws_bytes_t *raw,
                                           trp_ws_bytes_t *buffer)
 {
@@ -179,10 +178,10 @@ static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws
     return err;
 }
 
-/* ---- from below ------------------------------------------------------------------------------ */
+/* ---- from the underlying transport ------------------------------------------------------------------------------
+ * */
 
-/* Adds to `raw`, which has RAW_SIZE bytes of room. A stream that ends without a close frame is
- * broken. */
+/* Reads into `raw`, whose capacity is RAW_SIZE. EOF without a close frame counts as a lost connection. */
 static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
@@ -236,7 +235,7 @@ ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity)
     }
     const size_t size = capacity - buffer.size;
     if (size > 0) {
-        /* The reader adds them, and what counts is what came by the wire. */
+        /* Cancel the reader's addition, because `bytes_in` counts undecoded bytes. */
         session->bytes_in -= size;
         return (ssize_t)size;
     }
@@ -244,7 +243,7 @@ ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity)
         trp_gateway_session_end(session, (troupe_session_end_t)ws->end);
         return 0;
     }
-    /* Only after some progress: TLS holds the half of a record, too. */
+    /* Require progress, or a partial TLS record would cause a busy loop. */
     if ((was_behind || session->bytes_in != bytes_in) && ws_holds_more(session)) {
         trp_gateway_shard_resume_soon(session);
     }
@@ -254,13 +253,12 @@ ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* By this key a pong takes the place of one that still waits (RFC 6455, 5.5.3); no program will
- * choose it. */
+/* The conflation key that lets a pong replace an unsent one (RFC 6455, 5.5.3). Programs are unlikely to use it. */
 #define PONG_KEY UINT64_C(0xb7e151628aed2a6b)
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
-/* A client's masks must not be foreseeable (10.3). */
+/* A client's masks must be unpredictable (10.3). */
 static troupe_err_t mask_draw(trp_ws_buffers_t *buffers, uint32_t *ret_mask)
 {
     if (buffers->masks_len == 0) {
@@ -365,7 +363,7 @@ troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t o
     return trp_writer_leave(session, err);
 }
 
-/* Returns its size; 0: it can't be made. */
+/* Returns the frame's size, or 0 on failure. */
 static size_t control_write(trp_gateway_session_t *session, trp_ws_opcode_t opcode, trp_view_t body,
                             uint8_t out[TRP_WS_CONTROL_SIZE_MAX])
 {
@@ -381,7 +379,7 @@ static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body
     uint8_t frame[TRP_WS_CONTROL_SIZE_MAX];
     const size_t size = control_write(session, TRP_WS_PONG, body, frame);
     (void)!trp_writer_put_framed(session, PONG_KEY,
-                                 trp_view_make(frame, size)); /* It counts what it refuses. */
+                                 trp_view_make(frame, size)); /* The writer counts refusals. */
 }
 
 /* ---- closing --------------------------------------------------------------------------------- */
@@ -397,7 +395,7 @@ void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reaso
     }
     ws->parting = trp_calloc(1, sizeof(*ws->parting));
     if (ws->parting == NULL) {
-        return; /* The connection ends without words. */
+        return; /* The connection ends without a close frame. */
     }
     if (ws->state == TRP_WS_GUARDED) {
         memcpy(ws->parting->words, unanswered, sizeof(unanswered));
@@ -427,7 +425,7 @@ uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *
     return trp_load_be16(ws->parting->words + head_size);
 }
 
-/* When neither the actor nor the peer has said how it ends. */
+/* The default code, if neither the actor nor the peer gave one. */
 static troupe_close_code_t close_code_of(const trp_gateway_session_t *session)
 {
     switch (session->end) {
@@ -461,6 +459,6 @@ bool trp_ws_shut(trp_gateway_session_t *session)
         parting->sent = (uint8_t)(parting->sent + sent);
         session->bytes_out += (uint64_t)sent;
     }
-    /* An actor that lives goes on reading until the peer's close frame. */
+    /* While the actor lives, keep reading until the peer's close frame. */
     return session->cell != NULL || ws->below->shut(session);
 }

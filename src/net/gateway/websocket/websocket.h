@@ -5,8 +5,8 @@
  *
  *     socket -> [TLS] -> frames -> websocket.c -> [size, kind][message]... -> session/reader.c
  *
- * The reader gets whole messages behind a plain head, which it can cut, put back and rate-limit as any
- * others: masks, fragments, control frames and compression end here. What is sent is wrapped before
+ * The reader gets whole messages with a length prefix, which it can parse, rescan and rate-limit like other
+ * frames. Masks, fragments, control frames and compression end here. Outgoing data is framed before
  * it enters the output, and passes unchanged.
  *
  * Thread rule: the session's dispatcher. */
@@ -31,7 +31,7 @@ typedef struct trp_ws_upgrade {
     trp_alarm_t deadline;             /* For TRP_WS_GUARDED. */
     uint8_t nonce[TRP_WS_NONCE_SIZE]; /* Clients only. */
     trp_http_head_t head;
-    char text[]; /* A server's: that of the head. */
+    char text[]; /* Servers only: the bytes that `head` points into. */
 } trp_ws_upgrade_t;
 
 /* State of the closing handshake. */
@@ -45,23 +45,24 @@ typedef struct trp_ws_parting {
 } trp_ws_parting_t;
 
 typedef struct trp_websocket {
-    trp_transport_t transport; /* The session points here, which spares it a member. */
+    trp_transport_t transport; /* The session points here, so it needs no WebSocket pointer. */
     const trp_transport_t *below;
     trp_ws_decoder_t decoder;
     trp_input_t rest;  /* Read, and not decoded. */
     trp_input_t ready; /* A message that did not fit the reader's buffer, */
-    uint32_t given;    /* and how much of that it has by now. */
-    uint32_t fetched;  /* By the last read. Messages that ended before it are with the actor. */
-    uint8_t state;     /* trp_ws_state_t */
-    uint8_t end;       /* A troupe_session_end_t that comes behind what is ready. */
-    bool is_behind;    /* There may be messages in `rest`. */
-    bool may_read;     /* The last read was full. */
+    uint32_t given;    /* and the bytes of it already passed on. */
+    /* Bytes of the last read. Earlier complete messages have reached the actor. */
+    uint32_t fetched;
+    uint8_t state;  /* trp_ws_state_t */
+    uint8_t end;    /* A troupe_session_end_t, reported after the decoded messages. */
+    bool is_behind; /* There may be messages in `rest`. */
+    bool may_read;  /* The last read was full. */
     trp_ws_terms_t terms;
     trp_ws_upgrade_t *upgrade;
     trp_ws_parting_t *parting;
 } trp_websocket_t;
 
-/* NULL: the session is none. */
+/* NULL if the session is not a WebSocket. */
 static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *session)
 {
     return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport
@@ -85,20 +86,19 @@ troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                          trp_parts_t *parts);
 bool trp_ws_shut(trp_gateway_session_t *session);
 
-/* Sends a server's message of `size` bytes that lies in `views` from the second on, and is known
- * to be good; the first is room for its head.
- * Errors as troupe_session_send. */
+/* Sends a server's already validated message of `size` bytes, from views[1] onwards. views[0] is scratch space for
+ * the header. Errors as troupe_session_send. */
 troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                trp_view_t *views, size_t len, size_t size);
 
-/* As trp_ws_wrap, of what is known to be good, and without a mask. */
+/* Like trp_ws_wrap, without validation or masking. */
 void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
                   trp_parts_t *parts);
 
 /* Sets the close frame, unless it is set already. It is sent after all other output. */
 void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
 
-/* The code and reason that trp_ws_part has set for a listener's session. 0: it has none, or is no WebSocket. */
+/* The code and reason that trp_ws_set_close has set for a listener's session, or 0. */
 uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *ret_reason);
 
 #endif

@@ -11,7 +11,7 @@
 
 #include "net/gateway/websocket/deflate.h"
 
-#define TRP_WS_MASKS_LEN 64u /* Drawn from the system at a time. */
+#define TRP_WS_MASKS_LEN 64u /* Random masks fetched per system call. */
 
 typedef struct trp_ws_buffers {
     trp_deflate_t deflate;

@@ -23,7 +23,7 @@ static size_t character_size(uint8_t first)
     return first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
 }
 
-/* Bytes at the end that are only the beginning of a character. */
+/* The size of an incomplete UTF-8 sequence at the end. */
 static size_t text_open_size(const uint8_t *text, size_t size)
 {
     for (size_t back = 1; back < UTF8_SIZE_MAX && back <= size; back++) {
@@ -34,7 +34,7 @@ static size_t text_open_size(const uint8_t *text, size_t size)
     return 0;
 }
 
-/* The first two bytes decide whether there is a character that begins so. */
+/* Whether an incomplete sequence can become valid. Its first two bytes decide that. */
 static bool character_may_end(const uint8_t *beginning, size_t size)
 {
     uint8_t whole[UTF8_SIZE_MAX] = {0x80, 0x80, 0x80, 0x80};
@@ -43,7 +43,7 @@ static bool character_may_end(const uint8_t *beginning, size_t size)
                      : trp_text_is_utf8(whole, character_size(whole[0]));
 }
 
-/* Looks at what is new of a text, so that a bad one ends at its first bad byte. */
+/* Validates text incrementally, so that invalid UTF-8 fails at once. */
 static bool decoder_check_text(trp_ws_decoder_t *decoder, bool is_whole)
 {
     const size_t size = decoder->message.size - decoder->checked;
@@ -83,7 +83,7 @@ static troupe_err_t head_check(const trp_ws_decoder_t *decoder, const trp_ws_rul
     return fits ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-/* Whether the frame is a message as it lies there. */
+/* Whether the frame is a complete, uncompressed message. */
 static bool head_stands_alone(const trp_ws_head_t *head)
 {
     return (head->bits & (TRP_WS_FINAL | TRP_WS_DEFLATED)) == TRP_WS_FINAL &&
@@ -181,7 +181,7 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
     return decoder_check_text(decoder, true) ? TROUPE_OK : TROUPE_EBODY;
 }
 
-/* Takes what is there of the frame's payload. EAGAIN: the message goes on. */
+/* Appends the available payload. EAGAIN: the message is incomplete. */
 static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
                                                 const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
                                                 trp_ws_message_t *message)

@@ -43,10 +43,10 @@ typedef struct trp_ws_head {
     uint32_t mask; /* Little-endian. */
     uint8_t bits;  /* The first byte. */
     bool is_masked;
-    bool is_shortest; /* The size is written as it must be. */
+    bool is_shortest; /* The size has the required minimal encoding. */
 } trp_ws_head_t;
 
-/* Returns the bytes that the head takes; 0: not all of them are there. */
+/* Returns the header's size, or 0 if it is incomplete. */
 static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_head_t *ret_head)
 {
     if (size < 2) {
@@ -76,7 +76,7 @@ static inline size_t trp_ws_head_size(size_t size)
     return size <= TRP_WS_SHORT_SIZE_MAX ? 2 : size <= UINT16_MAX ? 4 : 10;
 }
 
-/* Writes the head of a final frame without a mask; returns its bytes. */
+/* Writes the head of a final frame without a mask; returns its size. */
 static inline size_t trp_ws_head_put(uint8_t *out, unsigned bits, size_t size)
 {
     out[0] = (uint8_t)(TRP_WS_FINAL | bits);
@@ -94,8 +94,7 @@ static inline size_t trp_ws_head_put(uint8_t *out, unsigned bits, size_t size)
     return 10;
 }
 
-/* Masks or unmasks in place, by words, of which compilers make vectors. Returns the mask for the
- * bytes that follow. */
+/* Masks or unmasks in place, word by word so that compilers vectorize it. Returns the mask for the following bytes. */
 static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
 {
     const uint64_t wide = (uint64_t)mask << 32 | mask;
@@ -111,7 +110,7 @@ static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
     return mask;
 }
 
-/* Whether a close frame may carry it (7.4, and IANA's registry). */
+/* Whether a close frame may carry the code (7.4, and IANA's registry). */
 static inline bool trp_ws_is_close_code(uint32_t code)
 {
     return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) ||
@@ -120,31 +119,30 @@ static inline bool trp_ws_is_close_code(uint32_t code)
 
 /* ---- the decoder ----------------------------------------------------------------------------- */
 
-/* Makes messages of the frames that a peer sends: unmasked, put together, inflated, and checked as
- * RFC 6455 and 7692 demand. A message that comes as one whole frame is looked at once. Any other
- * grows with what has come, never with what its head claims.
+/* Unmasks, reassembles, inflates and validates incoming frames (RFC 6455 and 7692). A message in one complete frame
+ * takes a single pass. Otherwise its buffer grows with the bytes received, never with the claimed size.
  *
- * Thread rule: the dispatcher that the pool belongs to. */
+ * Thread rule: the pool's dispatcher. */
 
-/* What the peer may send, and where memory comes from. */
+/* The decoder's limits and resources. */
 typedef struct trp_ws_rules {
     size_t size_max;
     uint32_t fragments_max;
     uint32_t ratio_max;
     bool is_masked;         /* The peer is a client. */
-    trp_deflate_t *deflate; /* NULL: it was not agreed. */
+    trp_deflate_t *deflate; /* NULL if not negotiated. */
     trp_pool_t *pool;
 } trp_ws_rules_t;
 
-/* Zeroed memory is the beginning of a stream. */
+/* Starts zeroed. */
 typedef struct trp_ws_decoder {
-    trp_input_t message; /* So far. */
+    trp_input_t message; /* The message being reassembled. */
     uint32_t left;       /* Payload bytes still missing from the frame. */
     uint32_t mask;       /* For the next byte. */
-    uint32_t checked;    /* Bytes of a text that are whole characters. */
+    uint32_t checked;    /* Bytes already validated as UTF-8. */
     uint32_t fragments;  /* 0: no message has begun. */
     uint8_t bits;        /* From the message's first frame. */
-    bool is_final;       /* This frame. */
+    bool is_final;       /* The current frame has FIN set. */
 } trp_ws_decoder_t;
 
 typedef struct trp_ws_bytes {
@@ -155,15 +153,14 @@ typedef struct trp_ws_bytes {
 typedef struct trp_ws_message {
     trp_ws_opcode_t opcode; /* Control frames are messages, too. */
     trp_view_t body;
-    /* Set by the caller, if it has use for it: where a body that comes whole is put if it fits. */
+    /* Optional, set by the caller: the destination for an unfragmented body, if it fits. */
     trp_ws_bytes_t place;
 } trp_ws_message_t;
 
-/* Takes the next message off the front of `bytes`, which it changes. The body lies in these or its
- * place, or is the decoder's `message`, which the caller may take over; it is there until the next
- * call. EAGAIN: there is none; what is left of the bytes, less than TRP_WS_CONTROL_SIZE_MAX, has to
- * come again. The stream ends with EPROTOCOL, ETOOBIG, EBODY (no UTF-8, no deflate) and
- * EOVERLOAD. */
+/* Decodes the next message, consuming and modifying `bytes`. The body is valid until the next call. It lies in
+ * `bytes`, in `place`, or in the decoder's `message`, which the caller may take over. EAGAIN: pass the remaining
+ * bytes (fewer than TRP_WS_CONTROL_SIZE_MAX) again with more input. EPROTOCOL, ETOOBIG, EBODY (invalid UTF-8 or
+ * deflate data) and EOVERLOAD are fatal. */
 troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
                            trp_ws_bytes_t *bytes, trp_ws_message_t *message);
 

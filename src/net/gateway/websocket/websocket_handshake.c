@@ -42,7 +42,7 @@ static bool head_upgrades(const trp_http_head_t *head)
            trp_http_lists(head, "Connection", "upgrade");
 }
 
-/* The item of a list of the options that is the same; empty: none is. */
+/* Returns the matching item of a comma-separated list, or an empty text. */
 static troupe_text_t list_find(const char *list, troupe_text_t wanted,
                                bool (*is_same)(troupe_text_t one, troupe_text_t other))
 {
@@ -55,7 +55,7 @@ static troupe_text_t list_find(const char *list, troupe_text_t wanted,
     return troupe_text_from(NULL);
 }
 
-/* The parameters of permessage-deflate (RFC 7692, 7.1); 0: one is not there. */
+/* The parameters of permessage-deflate (RFC 7692, 7.1); 0 means absent. */
 typedef struct offer {
     uint8_t server_forgets;
     uint8_t client_forgets;
@@ -63,7 +63,7 @@ typedef struct offer {
     uint8_t client_bits;
 } offer_t;
 
-/* 0: it is no size of a window. */
+/* Returns 0 for an invalid window size. */
 static uint8_t offer_bits(troupe_text_t value)
 {
     static const char *const names[] = {"8", "9", "10", "11", "12", "13", "14", "15"};
@@ -102,7 +102,7 @@ static bool offer_take(offer_t *offer, troupe_text_t parameter)
            offer_set(&offer->client_bits, value.size == 0 ? WINDOW_BITS_MAX : offer_bits(value));
 }
 
-/* False: it is another extension, or has a parameter that is unknown, wrong or there twice. */
+/* Returns false for another extension, or an unknown, invalid or repeated parameter. */
 static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
 {
     *ret_offer = (offer_t){0, 0, 0, 0};
@@ -337,7 +337,7 @@ size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t
     return size + trp_text_copy(out + size, space - size, "\r\n\r\n");
 }
 
-/* Its name, and the headers that must go with it. */
+/* The reason phrase, followed by the headers that the status requires. */
 static const char *status_words(uint32_t status)
 {
     static const struct {
@@ -458,7 +458,7 @@ static bool fits_header(const char *text)
     return strlen(text) <= TRP_WS_WORDS_SIZE_MAX && strpbrk(text, "\r\n") == NULL;
 }
 
-/* One without its end, or an empty one, would leave the server with another head than was meant. */
+/* An unterminated or empty line would corrupt the request head. */
 static bool are_lines(const char *text)
 {
     while (*text != '\0') {

@@ -14,15 +14,15 @@
 #include "net/gateway/websocket/http.h"
 
 #define TRP_WS_NONCE_SIZE 16u
-#define TRP_WS_ANSWER_SIZE 768u /* Room for the head of any response. */
+#define TRP_WS_ANSWER_SIZE 768u /* Fits any response head. */
 #define TRP_HTTP_SWITCHING 101u
 #define TRP_HTTP_OK 200u
 
 typedef struct trp_ws_terms {
-    troupe_text_t subprotocol; /* Lies in the options. */
+    troupe_text_t subprotocol; /* Points into the options. */
     bool inflates;             /* The peer may compress. */
-    bool deflates;             /* So may this side, as the peer bears a window of any size. */
-    uint8_t window_bits;       /* That a client has asked the server to keep to; 0: none. */
+    bool deflates;             /* This side may compress: the peer accepts the full window. */
+    uint8_t window_bits;       /* The client's server_max_window_bits, or 0. */
 } trp_ws_terms_t;
 
 typedef struct trp_ws_verdict {
