@@ -320,7 +320,7 @@ static void listen_set_session(const trp_hub_connection_args_t *args,
 
 static const char *listen_complain(const troupe_session_options_t *session)
 {
-    const char *text = trp_ws_options_complain(session);
+    const char *text = trp_ws_options_validate(session);
     const troupe_websocket_options_t *websocket = TRP_SIZED_READ_OPTIONAL(session->websocket);
     for (size_t i = 0; text == NULL && i < websocket->route_len; i++) {
         if (websocket->routes[i].behavior != NULL) {

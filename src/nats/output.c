@@ -48,7 +48,7 @@ static uint64_t output_taken(const trp_gateway_session_t *session)
 static void output_release(trp_gateway_session_t *session)
 {
     trp_nats_client_t *client = (void *)session->cell->state;
-    session->company = NULL;
+    session->output_hooks = NULL;
     trp_parking_release(session->shard->d, &client->parking);
 }
 
@@ -67,14 +67,14 @@ static void output_ignore(trp_gateway_session_t *session)
 /* The mailbox of a parked actor fills, so flow control slows its publishers. */
 static void output_pace(trp_nats_client_t *client)
 {
-    static const trp_company_t behind = {output_ignore, output_on_sent, output_ignore};
+    static const trp_output_hooks_t behind = {output_ignore, output_on_sent, output_ignore};
     trp_gateway_session_t *session = client->session;
     if (TRP_LIKELY(session->output.size <= TRP_NATS_BEHIND_SIZE) || client->is_closed ||
         client->is_stopping || !trp_is_here(client->self)) {
         return;
     }
-    if (session->company == NULL) {
-        session->company = &behind;
+    if (session->output_hooks == NULL) {
+        session->output_hooks = &behind;
         client->taken_size = output_taken(session);
         client->taken_ns = trp_dispatcher_now(session->shard->d);
         trp_nats_watch(client);
@@ -104,20 +104,20 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_reader_overtake(session, TRP_NATS_TEXT(""));
     }
     const bool has_input = client->input.size > 0 || client->is_waiting;
-    if (session->company != NULL) {
+    if (session->output_hooks != NULL) {
         output_on_sent(session); /* A broken connection has lost its output without a write. */
     }
     if ((client->self->flags & TRP_CELL_BLOCKED) != 0 ||
         (client->is_waiting && trp_cell_has_asks(client->self))) {
         client->parsed_ns = d->now; /* The delay is not the client's. */
     }
-    if (session->company != NULL && output_is_stuck(client, d->now)) {
+    if (session->output_hooks != NULL && output_is_stuck(client, d->now)) {
         trp_nats_fail(client, TRP_NATS_ERROR_SLOW);
     } else if (!client->is_admitted && d->now - session->since_ns >= OUTPUT_CONNECT_NS) {
         trp_nats_fail(client, TRP_NATS_ERROR_AUTH_TIMEOUT);
     } else if (has_input && d->now - client->parsed_ns >= OUTPUT_OPERATION_NS) {
         trp_nats_fail(client, TRP_NATS_ERROR_STALE);
-    } else if (session->company != NULL || !client->is_admitted || has_input) {
+    } else if (session->output_hooks != NULL || !client->is_admitted || has_input) {
         trp_alarm_set(d, alarm, d->now + OUTPUT_WATCH_NS);
     }
 }
@@ -136,10 +136,10 @@ void trp_nats_watch(trp_nats_client_t *client)
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text)
 {
     trp_gateway_session_t *session = client->session;
-    if (client->is_closed || session->is_mute) {
+    if (client->is_closed || session->is_send_closed) {
         return;
     }
-    if (trp_writer_leave(session, trp_writer_put(session, text)) != TROUPE_OK) {
+    if (trp_writer_schedule(session, trp_writer_put(session, text)) != TROUPE_OK) {
         /* The client would wait for this line. */
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
     }
@@ -243,8 +243,8 @@ static TRP_NOINLINE bool output_in_parts(trp_nats_client_t *client, trp_view_t s
         {line, parts[0].size}, message->headers, message->body, TRP_NATS_TEXT("\r\n")};
     const troupe_err_t err =
         client->transport == TRP_NATS_TCP
-            ? trp_writer_leave(client->session,
-                               trp_writer_put_views(client->session, views, TRP_ARRAY_LEN(views)))
+            ? trp_writer_schedule(client->session, trp_writer_put_views(client->session, views,
+                                                                        TRP_ARRAY_LEN(views)))
             : troupe_session_send_parts(client->self, parts, TRP_ARRAY_LEN(parts));
     const bool is_sent = err == TROUPE_OK;
     trp_nats_count(client, TRP_NATS_SENT, is_sent);

@@ -93,7 +93,8 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
         return false;
     }
     /* The PONG of a client that is behind waits for its reading, which may wait for these publishes. */
-    if (client->markers_due > 0 && (kind != TRP_NATS_OP_PUB || client->session->company == NULL)) {
+    if (client->markers_due > 0 &&
+        (kind != TRP_NATS_OP_PUB || client->session->output_hooks == NULL)) {
         return false;
     }
     if (kind == TRP_NATS_OP_PUB) {
@@ -372,7 +373,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     client->acks_due = 0;
     client->markers_due = 0;
     session_take(client, TRP_NATS_TEXT(""));
-    client->session->company = NULL;
+    client->session->output_hooks = NULL;
     trp_parking_release(self->dispatcher, &client->parking);
     trp_alarm_cancel(self->dispatcher, &client->alarm);
     trp_input_clear(&client->input, &self->dispatcher->pool);

@@ -361,7 +361,7 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
     trp_nats_client_t *client = (void *)cell->state;
     const trp_gateway_session_t *session = client->session;
     if (subscription->delivered + 1 >= subscription->deliveries_max || session->is_ended ||
-        session->is_mute || session->output.size > TRP_NATS_BEHIND_SIZE ||
+        session->is_send_closed || session->output.size > TRP_NATS_BEHIND_SIZE ||
         !subscribe_is_bytes((troupe_type_t){what->type})) {
         return false;
     }
@@ -386,7 +386,7 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
     subscribe_end_ask(client, subject, message->sender.id);
     if (subscription != NULL &&
         (subscription->delivered >= subscription->deliveries_max || client->is_closed ||
-         session->is_mute || (session->is_ended && subscription->group.size > 0))) {
+         session->is_send_closed || (session->is_ended && subscription->group.size > 0))) {
         subscribe_give_back(client, subscription);
         return;
     }

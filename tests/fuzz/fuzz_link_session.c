@@ -278,7 +278,7 @@ static void fuzz_round(void)
     trp_thread_lock_end(&fuzzed->thread_lock);
     (void)trp_channel_set_flush(&fuzzed->channel_set);
     trp_thread_lock_begin(&fuzzed->thread_lock);
-    trp_outbound_bury(fuzzed);
+    trp_outbound_free_closed(fuzzed);
     uint8_t refusal[TRP_LINK_HELLO_SIZE_MAX];
     while (zmq_recv(feed, refusal, sizeof(refusal), ZMQ_DONTWAIT) >= 0) {
     }
@@ -303,7 +303,7 @@ static void fuzz_take(uint8_t what, trp_view_t said)
 static void fuzz_end(void)
 {
     const uint64_t end = trp_clock_now() + FUZZ_PATIENCE_NS;
-    trp_session_bury(fuzzed, peer, TROUPE_DROP_NODE_UNREACHABLE);
+    trp_session_mark_dead(fuzzed, peer, TROUPE_DROP_NODE_UNREACHABLE);
     while (fuzzed->received_out > 0 || atomic_load(&peer->outstanding) != 0) {
         must(trp_clock_now() < end);
         fuzz_round();

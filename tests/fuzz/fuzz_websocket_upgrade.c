@@ -45,13 +45,13 @@ static void check_lines(trp_view_t bytes, const trp_http_head_t *head)
 
 static void check_request(const trp_http_head_t *request)
 {
-    const trp_ws_verdict_t verdict = trp_ws_judge_request(&options, request);
+    const trp_ws_verdict_t verdict = trp_ws_check_request(&options, request);
     const bool is_welcome = verdict.status == TRP_HTTP_SWITCHING;
     char text[TRP_WS_ANSWER_SIZE];
     trp_http_head_t response;
     TRP_ASSERT(is_welcome == (verdict.route != NULL));
     TRP_ASSERT((verdict.status >= 400) == (verdict.text != NULL));
-    const size_t size = is_welcome ? trp_ws_write_welcome(request, &verdict.terms, text)
+    const size_t size = is_welcome ? trp_ws_write_accept(request, &verdict.terms, text)
                                    : trp_ws_write_response(verdict.status, &page, text);
     troupe_err_t err = trp_http_parse(text, size, true, &response);
     TRP_ASSERT(err == TROUPE_OK && response.status == verdict.status);
@@ -62,7 +62,7 @@ static void check_request(const trp_http_head_t *request)
 static void check_response(const trp_http_head_t *response)
 {
     trp_ws_terms_t terms;
-    const char *fault = trp_ws_judge_response(&options, nonce, response, &terms);
+    const char *fault = trp_ws_check_response(&options, nonce, response, &terms);
     TRP_ASSERT(fault != NULL || response->status == TRP_HTTP_SWITCHING);
 }
 

@@ -40,7 +40,7 @@ static bool redis_run_any(redis_t *redis, const trp_resolve_t *target, bool take
 {
     for (uint32_t i = 0; i < target->len; i++) {
         uint64_t steady_ns = trp_clock_now() + REDIS_STEADY_NS;
-        if (trp_redis_session_run(&redis->client, &target->places[i], takes_replica)) {
+        if (trp_redis_session_run(&redis->client, &target->endpoints[i], takes_replica)) {
             if (trp_clock_now() >= steady_ns) {
                 trp_backoff_reset(&redis->backoff);
             }

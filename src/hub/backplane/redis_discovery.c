@@ -103,9 +103,9 @@ static bool discovery_resolve(const trp_redis_server_t *server, const _Atomic bo
                               trp_resolve_t *ret_target, char ret_why[TRP_REDIS_WHY_SIZE])
 {
     *ret_target = server->target;
-    troupe_err_t err = ret_target->is_known ? TROUPE_OK
-                                            : trp_detached_job_run(trp_resolve_lookup, ret_target,
-                                                                   sizeof(*ret_target), is_over);
+    troupe_err_t err = ret_target->is_literal ? TROUPE_OK
+                                              : trp_detached_job_run(trp_resolve_lookup, ret_target,
+                                                                     sizeof(*ret_target), is_over);
     if (err != TROUPE_OK) {
         (void)trp_text_copy(ret_why, TRP_REDIS_WHY_SIZE,
                             err == TROUPE_ENOENT ? ret_target->text : troupe_err_text(err));
@@ -155,7 +155,7 @@ static bool query_run(query_t *query, const trp_redis_server_t *server)
     trp_resolve_t target;
     const bool is_known = discovery_resolve(server, query->is_over, &target, query->text);
     for (uint32_t i = 0; is_known && i < target.len && !query->is_answered; i++) {
-        query_run_at(query, server, &target.places[i]);
+        query_run_at(query, server, &target.endpoints[i]);
     }
     return query->is_answered;
 }

@@ -76,7 +76,7 @@ static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_
     }
     memcpy(body->data, frames.data, frames.size);
     (void)trp_body_enter_output(body); /* Here, so that it is not counted anew for each socket. */
-    trp_output_memory_look(&trp_gateway_shard_of(delivery->shard->d)->memory);
+    trp_output_memory_check(&trp_gateway_shard_of(delivery->shard->d)->memory);
 }
 
 /* ---- delivering ------------------------------------------------------------------------------ */
@@ -94,7 +94,7 @@ static bool socket_take(const delivery_t *delivery, trp_hub_connection_t *connec
     if (delivery->is_last && socket->shard->current != socket) {
         trp_writer_flush(socket);
     } else {
-        (void)!trp_writer_leave(socket, TROUPE_OK);
+        (void)!trp_writer_schedule(socket, TROUPE_OK);
     }
     if (socket->output.size > 0) {
         deadline_set(connection);

@@ -113,7 +113,8 @@ static troupe_err_t shard_actor_receive(troupe_actor_t *self, void *state,
 static void connection_dismiss(trp_hub_connection_t *connection, void *shard_actor)
 {
     if (connection->socket != NULL) {
-        trp_ws_part(connection->socket, TROUPE_CLOSE_GOING_AWAY, TRP_HUB_VIEW("the hub has ended"));
+        trp_ws_set_close(connection->socket, TROUPE_CLOSE_GOING_AWAY,
+                         TRP_HUB_VIEW("the hub has ended"));
     }
     troupe_poison(shard_actor, troupe_self(connection->self));
 }

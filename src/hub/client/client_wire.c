@@ -25,7 +25,7 @@ static troupe_err_t wire_put(const troupe_hub_client_t *client, trp_ws_opcode_t 
     if (session->is_ended) { /* No answer would be read. */
         return TROUPE_ESTOPPED;
     }
-    return trp_writer_leave(session, trp_writer_put_as(session, opcode, trp_buf_view(message)));
+    return trp_writer_schedule(session, trp_writer_put_as(session, opcode, trp_buf_view(message)));
 }
 
 static troupe_err_t wire_put_packed(const troupe_hub_client_t *client, const trp_buf_t *json)

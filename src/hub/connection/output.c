@@ -35,12 +35,12 @@ trp_view_t trp_hub_frame_take(trp_view_t *frames)
 void trp_hub_output_cut(trp_hub_connection_t *connection)
 {
     trp_gateway_session_t *socket = connection->socket;
-    if (socket != NULL && !socket->is_mute) {
+    if (socket != NULL && !socket->is_send_closed) {
         if (trp_gateway_session_lags(socket)) {
-            trp_gateway_session_send_away(socket);
+            trp_gateway_session_evict(socket);
         } else { /* The client is not to blame, and can be sent a close frame. */
             trp_gateway_session_end(socket, TROUPE_SESSION_OVERLOAD);
-            socket->is_mute = true;
+            socket->is_send_closed = true;
         }
         trp_gateway_shard_flush_soon(socket);
     } else if (socket == NULL && !connection->is_closing) {
@@ -55,7 +55,7 @@ void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t 
                           const char *reason)
 {
     if (connection->socket != NULL) {
-        trp_ws_part(connection->socket, code, trp_view_from_string(reason));
+        trp_ws_set_close(connection->socket, code, trp_view_from_string(reason));
     }
     connection->is_closing = true;
     troupe_stop(connection->self);

@@ -174,7 +174,7 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
 
 static TRP_NOINLINE troupe_err_t send_any(trp_gateway_session_t *session, trp_view_t body)
 {
-    return trp_writer_leave(session, trp_writer_put(session, body));
+    return trp_writer_schedule(session, trp_writer_put(session, body));
 }
 
 TRP_FLATTEN troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t size)
@@ -220,13 +220,13 @@ troupe_err_t troupe_session_shut(troupe_actor_t *self)
     if (session == NULL || session->transport->shut == NULL) {
         return TROUPE_EINVAL;
     }
-    if (session->is_mute) {
+    if (session->is_send_closed) {
         return TROUPE_ESTOPPED;
     }
-    if (session->company != NULL) {
-        session->company->settle(session); /* Earlier audience frames go first. */
+    if (session->output_hooks != NULL) {
+        session->output_hooks->settle(session); /* Earlier audience frames go first. */
     }
-    session->is_mute = true;
+    session->is_send_closed = true;
     if (session->shard->current != session) {
         trp_gateway_shard_flush_soon(session);
     }

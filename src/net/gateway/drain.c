@@ -43,7 +43,7 @@ static uint64_t session_handled(const trp_gateway_session_t *session)
  * never be reached, so an empty socket also counts as done. */
 static bool session_has_more(const trp_gateway_session_t *session)
 {
-    return session_is_stream(session) && session_handled(session) < session->leave &&
+    return session_is_stream(session) && session_handled(session) < session->drain_limit &&
            (session->is_paused || trp_list_is_linked(&session->resume_link) ||
             trp_bytes_readable(session->poll.fd) > 0);
 }
@@ -54,13 +54,13 @@ static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
     return trp_cell_has_asks(cell) || session->is_owing ||
-           (cell->head != NULL && session->shard->d->now < session->leave);
+           (cell->head != NULL && session->shard->d->now < session->drain_limit);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
 {
     session->is_read_out = true;
-    session->leave = session->shard->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
+    session->drain_limit = session->shard->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
     if (session_is_stream(session)) {
         session->is_paused = true; /* Permanently: neither the mailbox nor a timer resumes it. */
         session->resume_ns = TRP_CLOCK_NEVER;
@@ -72,7 +72,7 @@ static void session_stop_reading(trp_gateway_session_t *session)
     }
 }
 
-bool trp_drain_look(trp_gateway_session_t *session)
+bool trp_drain_check_session(trp_gateway_session_t *session)
 {
     if ((session->is_ended && !session->is_half_closed) || session->cell == NULL) {
         return false; /* Already ending. */
@@ -100,7 +100,7 @@ void trp_drain_session(trp_gateway_session_t *session)
         return;
     }
     session->is_leaving = true;
-    session->leave = session->bytes_in + trp_bytes_readable(session->poll.fd);
+    session->drain_limit = session->bytes_in + trp_bytes_readable(session->poll.fd);
     trp_list_remove(&session->link);
     trp_list_push_back(&shard->leaving, &session->link);
     shard_step_after(shard, 0);
@@ -140,7 +140,7 @@ static void session_step(trp_gateway_session_t *session, void *context)
     if (!trp_session_origin_is_draining(session->source)) {
         return;
     }
-    if (session->is_handshaking && !trp_session_origin_greets(session->source)) {
+    if (session->is_handshaking && !trp_session_origin_has_handshake(session->source)) {
         session->deadline.fn(session->shard->d,
                              &session->deadline); /* Stop waiting for its first bytes. */
     } else if (session->is_handshaking) {
@@ -155,13 +155,13 @@ static void session_step(trp_gateway_session_t *session, void *context)
 
 /* ---- steps ----------------------------------------------------------------------------------- */
 
-static bool shard_look(trp_gateway_shard_t *shard)
+static bool shard_check_draining(trp_gateway_shard_t *shard)
 {
-    bool must_look = false;
+    bool must_check = false;
     TRP_LIST_FOREACH (at, &shard->leaving) {
-        must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
+        must_check |= trp_drain_check_session(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
     }
-    return must_look;
+    return must_check;
 }
 
 static void shard_take_steps(trp_gateway_shard_t *shard)
@@ -185,8 +185,8 @@ static void shard_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (shard->steps > 0) {
         shard_take_steps(shard);
     }
-    if (shard_look(shard)) {
-        shard_step_after(shard, TRP_GATEWAY_LOOK_MS);
+    if (shard_check_draining(shard)) {
+        shard_step_after(shard, TRP_GATEWAY_DRAIN_CHECK_MS);
     } else {
         trp_alarm_cancel(shard->d, &shard->step); /* trp_drain_session may have armed it. */
     }

@@ -25,6 +25,6 @@ troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadli
 void trp_drain_session(trp_gateway_session_t *session);
 /* Ends a draining session if it is idle. Returns true if it needs another check. The session's dispatcher, outside
  * callbacks. */
-bool trp_drain_look(trp_gateway_session_t *session);
+bool trp_drain_check_session(trp_gateway_session_t *session);
 
 #endif

@@ -28,7 +28,7 @@ void trp_drain_gate_step(trp_drain_gate_t *drain_gate, int32_t more)
     pthread_mutex_unlock(&drain_gate->mutex);
 }
 
-void trp_drain_gate_tell(trp_drain_gate_t *drain_gate)
+void trp_drain_gate_notify(trp_drain_gate_t *drain_gate)
 {
     trp_drain_gate_step(drain_gate, 0);
 }

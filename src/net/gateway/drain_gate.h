@@ -31,7 +31,7 @@ void trp_drain_gate_fini(trp_drain_gate_t *drain_gate);
 /* Adjusts the number of pending steps, and wakes waiters. */
 void trp_drain_gate_step(trp_drain_gate_t *drain_gate, int32_t more);
 /* Wakes the waiting threads. */
-void trp_drain_gate_tell(trp_drain_gate_t *drain_gate);
+void trp_drain_gate_notify(trp_drain_gate_t *drain_gate);
 /* Waits until `is_over`, which runs under the mutex, returns true. ETIMEOUT. */
 troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,
                                  bool (*is_over)(const trp_drain_gate_t *drain_gate,

@@ -54,7 +54,7 @@
 /* A ticket key encrypts for this long, and decrypts for as long again. This is OpenSSL's session lifetime. */
 #define TRP_GATEWAY_TICKETS_MS 7200000u
 /* An idle TLS connection's buffers are freed after one to two of these periods. */
-#define TRP_GATEWAY_COOL_MS 1000u
+#define TRP_GATEWAY_TLS_IDLE_MS 1000u
 /* How long accepting pauses when descriptors run out. */
 #define TRP_GATEWAY_PAUSE_MS 100u
 
@@ -83,7 +83,7 @@
 
 /* Draining: the interval for rechecking a busy session, the wait for mail that keeps arriving, and the wait for
  * sessions that were cut off. */
-#define TRP_GATEWAY_LOOK_MS 5u
+#define TRP_GATEWAY_DRAIN_CHECK_MS 5u
 #define TRP_GATEWAY_LEAVE_MS 1000u
 #define TRP_GATEWAY_CUT_MS 1000u
 /* How long a draining UDP socket keeps reading. */

@@ -15,7 +15,7 @@ static troupe_err_t send_body(trp_gateway_session_t *session, trp_body_t *body)
     if (session->transport->put != NULL) {
         return session->transport->put(session, trp_view_make(trp_body_bytes(body), body->size));
     }
-    return trp_writer_leave(session, trp_writer_put_shared(session, body));
+    return trp_writer_schedule(session, trp_writer_put_shared(session, body));
 }
 
 troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *body)
@@ -86,7 +86,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
     if (session->transport->put != NULL || framer->delimiter_size > 0 || framer->opcode != 0) {
         return send_gathered(session, views, len, size);
     }
-    return trp_writer_leave(session, trp_writer_put_views(session, views, len));
+    return trp_writer_schedule(session, trp_writer_put_views(session, views, len));
 }
 
 /* ---- conflation ------------------------------------------------------------------------------ */
@@ -104,6 +104,6 @@ troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, cons
     if (session->transport->put_latest != NULL) {
         return session->transport->put_latest(session, key, trp_view_make(body, size));
     }
-    return trp_writer_leave(session,
-                            trp_writer_put_latest(session, key, trp_view_make(body, size)));
+    return trp_writer_schedule(session,
+                               trp_writer_put_latest(session, key, trp_view_make(body, size)));
 }

@@ -22,7 +22,7 @@ static uint64_t option_ns(uint32_t option_ms)
 }
 
 /* Returns an error text if an option does not apply to datagrams, or NULL. */
-static const char *datagram_complain(const troupe_session_options_t *options)
+static const char *datagram_validate(const troupe_session_options_t *options)
 {
     const struct {
         bool is_set;
@@ -46,16 +46,16 @@ static const char *datagram_complain(const troupe_session_options_t *options)
     return NULL;
 }
 
-static const char *transport_complain(const troupe_session_options_t *options)
+static const char *transport_validate(const troupe_session_options_t *options)
 {
     if ((unsigned)options->transport > TROUPE_TRANSPORT_DATAGRAM) {
         return "transport is none";
     }
-    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_complain(options) : NULL;
+    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_validate(options) : NULL;
 }
 
 /* Checks the options that do not depend on the framing. Returns an error text, or NULL. */
-static const char *options_complain(const troupe_session_options_t *options)
+static const char *options_validate(const troupe_session_options_t *options)
 {
     if (!TRP_SIZED_IS_CURRENT(options)) {
         return "size is not that of the session's options";
@@ -71,16 +71,16 @@ static const char *options_complain(const troupe_session_options_t *options)
     if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_DROP_OLDEST) {
         return "slow_client is none";
     }
-    const char *text = transport_complain(options);
+    const char *text = transport_validate(options);
     if (text == NULL && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
         options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
         text = "keepalive_ms is not less than stall_ms";
     }
-    return text != NULL ? text : trp_ws_options_complain(options);
+    return text != NULL ? text : trp_ws_options_validate(options);
 }
 
 /* A heartbeat must be a valid frame. Returns an error text, or NULL. */
-static const char *heartbeat_complain(const troupe_session_options_t *options,
+static const char *heartbeat_validate(const troupe_session_options_t *options,
                                       const trp_framer_t *framer)
 {
     const troupe_heartbeat_t *heartbeat = &options->heartbeat;
@@ -155,7 +155,7 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
                                     trp_session_rules_t *ret_rules, const char **ret_text)
 {
     trp_framer_t framer;
-    *ret_text = options_complain(options);
+    *ret_text = options_validate(options);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
@@ -163,7 +163,7 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
     if (err != TROUPE_OK) {
         return err;
     }
-    *ret_text = heartbeat_complain(options, &framer);
+    *ret_text = heartbeat_validate(options, &framer);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
@@ -228,20 +228,20 @@ void trp_session_origin_leave(trp_session_origin_t *source)
     uint64_t own = atomic_fetch_sub_explicit(&source->connections, 1, memory_order_seq_cst);
     uint64_t all = atomic_fetch_sub_explicit(&drain_gate->connections, 1, memory_order_seq_cst);
     if ((own == 1 || all == 1) && trp_session_origin_is_draining(source)) {
-        trp_drain_gate_tell(drain_gate);
+        trp_drain_gate_notify(drain_gate);
     }
 }
 
 void trp_session_origin_close(trp_session_origin_t *source)
 {
     atomic_store_explicit(&source->is_closed, true, memory_order_relaxed);
-    trp_drain_gate_tell(source->drain_gate);
+    trp_drain_gate_notify(source->drain_gate);
 }
 
 /* ---- totals of ended sessions -------------------------------------------------------------------- */
 
-void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
-                                 troupe_session_end_t end)
+void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_traffic_t *traffic,
+                                   troupe_session_end_t end)
 {
     trp_session_origin_past_t *past = &source->past;
     trp_counter_add_shared(&past->frames_in, traffic->frames_in);
@@ -259,7 +259,8 @@ void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traf
     }
 }
 
-void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic)
+void trp_session_origin_get_totals(const trp_session_origin_t *source,
+                                   troupe_traffic_t *ret_traffic)
 {
     const trp_session_origin_past_t *past = &source->past;
     *ret_traffic = (troupe_traffic_t){

@@ -146,16 +146,17 @@ void trp_session_origin_enter(trp_session_origin_t *source);
 void trp_session_origin_leave(trp_session_origin_t *source);
 
 /* Adds an ending session's traffic to the totals. */
-void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
-                                 troupe_session_end_t end);
+void trp_session_origin_add_totals(trp_session_origin_t *source, const troupe_traffic_t *traffic,
+                                   troupe_session_end_t end);
 /* Reads the totals of ended sessions. */
-void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic);
+void trp_session_origin_get_totals(const trp_session_origin_t *source,
+                                   troupe_traffic_t *ret_traffic);
 
 /* Records that the origin's actor has ended, and wakes draining threads. */
 void trp_session_origin_close(trp_session_origin_t *source);
 
 /* Whether a handshake runs before a session has an actor: see listener/handshake.h. */
-static inline bool trp_session_origin_greets(const trp_session_origin_t *source)
+static inline bool trp_session_origin_has_handshake(const trp_session_origin_t *source)
 {
     return source->rules.has_tls || source->framer.opcode != 0;
 }

@@ -83,7 +83,7 @@ static inline trp_gateway_shard_t *trp_gateway_shard_of(const trp_dispatcher_t *
 }
 
 /* Whether the node's output limit is exceeded. */
-static inline bool trp_gateway_shard_is_crowded(const trp_gateway_shard_t *shard)
+static inline bool trp_gateway_shard_is_over_limit(const trp_gateway_shard_t *shard)
 {
     return trp_output_memory_is_over(&shard->memory);
 }

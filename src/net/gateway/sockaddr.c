@@ -25,16 +25,16 @@
 
 /* ---- text ------------------------------------------------------------------------------------ */
 
-static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_place)
+static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_endpoint)
 {
-    struct sockaddr_un *address = (struct sockaddr_un *)&ret_place->address;
+    struct sockaddr_un *address = (struct sockaddr_un *)&ret_endpoint->address;
     size_t size = strlen(path);
     if (size == 0 || size >= sizeof(address->sun_path)) {
         return TROUPE_EINVAL;
     }
     address->sun_family = AF_UNIX;
     memcpy(address->sun_path, path, size + 1);
-    ret_place->size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + size + 1);
+    ret_endpoint->size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + size + 1);
     return TROUPE_OK;
 }
 
@@ -51,16 +51,16 @@ static uint32_t sockaddr_find_interface(const char *zone)
 }
 
 /* A link-local address requires a zone. */
-static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *ret_place)
+static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *ret_endpoint)
 {
-    struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_place->address;
+    struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_endpoint->address;
     char *zone = strchr(host, '%');
     if (zone != NULL) {
         *zone++ = '\0';
     }
     address->sin6_family = AF_INET6;
     address->sin6_port = htons(port);
-    ret_place->size = sizeof(*address);
+    ret_endpoint->size = sizeof(*address);
     if (inet_pton(AF_INET6, host, &address->sin6_addr) != 1 ||
         (zone == NULL ? IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr) : *zone == '\0')) {
         return TROUPE_EINVAL;
@@ -72,36 +72,36 @@ static troupe_err_t sockaddr_set_6(char *host, uint16_t port, trp_sockaddr_t *re
     return TROUPE_OK;
 }
 
-static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr_t *ret_place)
+static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr_t *ret_endpoint)
 {
-    struct sockaddr_in *address = (struct sockaddr_in *)&ret_place->address;
+    struct sockaddr_in *address = (struct sockaddr_in *)&ret_endpoint->address;
     address->sin_family = AF_INET;
     address->sin_port = htons(port);
-    ret_place->size = sizeof(*address);
+    ret_endpoint->size = sizeof(*address);
     host = strcmp(host, "localhost") == 0 ? "127.0.0.1" : host;
     return inet_pton(AF_INET, host, &address->sin_addr) == 1 ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place)
+troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_endpoint)
 {
     char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 1];
     uint16_t port = 0;
-    memset(ret_place, 0, sizeof(*ret_place));
+    memset(ret_endpoint, 0, sizeof(*ret_endpoint));
     if (strncmp(text, "unix:", 5) == 0) {
-        return sockaddr_parse_unix(text + 5, ret_place);
+        return sockaddr_parse_unix(text + 5, ret_endpoint);
     }
     if (!trp_address_split(text, host, sizeof(host), &port)) {
         return TROUPE_EINVAL;
     }
     if (trp_address_has_brackets(text)) {
-        return sockaddr_set_6(host, port, ret_place);
+        return sockaddr_set_6(host, port, ret_endpoint);
     }
     if (strcmp(host, "*") == 0) {
-        ret_place->is_dual = true;
+        ret_endpoint->is_dual = true;
         (void)trp_text_copy(host, sizeof(host), "::");
-        return sockaddr_set_6(host, port, ret_place);
+        return sockaddr_set_6(host, port, ret_endpoint);
     }
-    return sockaddr_set_4(host, port, ret_place);
+    return sockaddr_set_4(host, port, ret_endpoint);
 }
 
 bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
@@ -192,9 +192,9 @@ troupe_err_t trp_sockaddr_error(void)
 }
 
 /* Removes the socket file that a dead process has left, which shows by a refused connect. */
-static void sockaddr_clear_unix(const trp_sockaddr_t *place)
+static void sockaddr_clear_unix(const trp_sockaddr_t *endpoint)
 {
-    const struct sockaddr_un *un = (const struct sockaddr_un *)&place->address;
+    const struct sockaddr_un *un = (const struct sockaddr_un *)&endpoint->address;
     struct stat status;
     if (lstat(un->sun_path, &status) != 0 || !S_ISSOCK(status.st_mode)) {
         return;
@@ -203,7 +203,7 @@ static void sockaddr_clear_unix(const trp_sockaddr_t *place)
     if (fd < 0) {
         return;
     }
-    bool is_dead = connect(fd, (const struct sockaddr *)&place->address, place->size) != 0 &&
+    bool is_dead = connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 &&
                    errno == ECONNREFUSED;
     (void)close(fd);
     if (is_dead) {
@@ -245,12 +245,12 @@ void trp_sockaddr_set_buffers(int fd, uint32_t size)
     }
 }
 
-static void sockaddr_set_options(const trp_sockaddr_t *place, const trp_gateway_listening_t *how,
+static void sockaddr_set_options(const trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
                                  int fd)
 {
     int on = 1;
-    int only = place->is_dual ? 0 : 1;
-    if (trp_sockaddr_is_unix(place)) {
+    int only = endpoint->is_dual ? 0 : 1;
+    if (trp_sockaddr_is_unix(endpoint)) {
         return;
     }
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
@@ -261,50 +261,50 @@ static void sockaddr_set_options(const trp_sockaddr_t *place, const trp_gateway_
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     sockaddr_set_timeouts(how->stall_ms, how->keepalive_ms, fd);
     trp_sockaddr_set_buffers(fd, how->buffer_size); /* Before TCP agrees on a window. */
-    if (place->address.ss_family == AF_INET6) {
+    if (endpoint->address.ss_family == AF_INET6) {
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only));
     }
 }
 
-troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *place, const trp_gateway_listening_t *how,
+troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
                                  int *ret_fd)
 {
     int type = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
-    int fd = socket(place->address.ss_family, type, 0);
+    int fd = socket(endpoint->address.ss_family, type, 0);
     if (fd < 0) {
         return trp_sockaddr_error();
     }
-    if (trp_sockaddr_is_unix(place)) {
-        sockaddr_clear_unix(place);
+    if (trp_sockaddr_is_unix(endpoint)) {
+        sockaddr_clear_unix(endpoint);
     }
-    sockaddr_set_options(place, how, fd);
-    socklen_t size = sizeof(place->address);
-    if (bind(fd, (const struct sockaddr *)&place->address, place->size) != 0 ||
+    sockaddr_set_options(endpoint, how, fd);
+    socklen_t size = sizeof(endpoint->address);
+    if (bind(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 ||
         listen(fd, (int)how->backlog) != 0 ||
-        getsockname(fd, (struct sockaddr *)&place->address, &size) != 0) {
+        getsockname(fd, (struct sockaddr *)&endpoint->address, &size) != 0) {
         troupe_err_t err = trp_sockaddr_error();
         (void)close(fd);
         return err;
     }
-    place->size = size;
+    endpoint->size = size;
     *ret_fd = fd;
     return TROUPE_OK;
 }
 
-int trp_sockaddr_connect(const trp_sockaddr_t *place, uint32_t stall_ms, uint32_t keepalive_ms,
+int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms,
                          uint32_t buffer_size)
 {
     int on = 1;
-    int fd = socket(place->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = socket(endpoint->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return -1;
     }
-    if (!trp_sockaddr_is_unix(place)) {
+    if (!trp_sockaddr_is_unix(endpoint)) {
         (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
         sockaddr_set_timeouts(stall_ms, keepalive_ms, fd);
     }
     trp_sockaddr_set_buffers(fd, buffer_size);
-    if (connect(fd, (const struct sockaddr *)&place->address, place->size) == 0 ||
+    if (connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) == 0 ||
         errno == EINPROGRESS) {
         return fd;
     }

@@ -22,7 +22,7 @@ typedef struct trp_sockaddr {
 
 /* "127.0.0.1:7000", "[::1]:7000", "[fe80::1%eth0]:7000", "*:7000", "localhost:7000", "unix:/path". EINVAL; ENOENT:
  * there is no such interface (now). Names are not looked up: that would block. */
-troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place);
+troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_endpoint);
 
 /* A client's address. For a Unix socket only the family is kept. */
 typedef union trp_gateway_address {
@@ -60,11 +60,11 @@ typedef struct trp_gateway_listening {
 
 /* Opens a listening socket, and replaces port 0 in the address with the bound port. Removes a stale Unix socket
  * file. EADDRINUSE, EPERM, EINVAL (not a local address), ESYSTEM. */
-troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *place, const trp_gateway_listening_t *how,
+troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *endpoint, const trp_gateway_listening_t *how,
                                  int *ret_fd);
 
 /* Starts to connect. The socket becomes writable when that completes. -1: see errno. */
-int trp_sockaddr_connect(const trp_sockaddr_t *place, uint32_t stall_ms, uint32_t keepalive_ms,
+int trp_sockaddr_connect(const trp_sockaddr_t *endpoint, uint32_t stall_ms, uint32_t keepalive_ms,
                          uint32_t buffer_size);
 
 /* Sets the kernel's receive and send buffer sizes, unless `size` is 0. */
@@ -73,9 +73,9 @@ void trp_sockaddr_set_buffers(int fd, uint32_t size);
 /* Translates errno after a socket could not be opened. */
 troupe_err_t trp_sockaddr_error(void);
 
-static inline bool trp_sockaddr_is_unix(const trp_sockaddr_t *place)
+static inline bool trp_sockaddr_is_unix(const trp_sockaddr_t *endpoint)
 {
-    return place->address.ss_family == AF_UNIX;
+    return endpoint->address.ss_family == AF_UNIX;
 }
 
 #endif

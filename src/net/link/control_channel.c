@@ -93,7 +93,7 @@ static size_t control_cost(const control_task_t *task)
 
 static void control_free(control_task_t *task)
 {
-    trp_credit_let_go(task->peer, control_cost(task));
+    trp_credit_release_held(task->peer, control_cost(task));
     trp_peer_unref(&task->peer);
     trp_free(task);
 }

@@ -114,13 +114,13 @@ static troupe_err_t link_init_state(trp_link_t *link)
     link->now = trp_clock_now();
     trp_wheel_init(&link->wheel, link->now);
     trp_list_init(&link->conns);
-    trp_list_init(&link->graveyard);
+    trp_list_init(&link->closed_conns);
     trp_list_init(&link->unread);
     trp_outbound_init(link, seed ^ 3u);
     trp_list_init(&link->dials);
-    trp_list_init(&link->ins_order);
+    trp_list_init(&link->inbounds_order);
     trp_list_init(&link->transmit);
-    trp_table_init(&link->ins, seed ^ 1u, TRP_LINK_INBOUND_MAX);
+    trp_table_init(&link->inbounds, seed ^ 1u, TRP_LINK_INBOUND_MAX);
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
     trp_work_queue_init(&link->work_queue, &link->own_waker);
     trp_listener_init(&link->listener_fd);
@@ -149,7 +149,7 @@ static void link_free(trp_link_t *link)
     trp_unpack_zone_destroy(&link->zone);
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
-    trp_table_fini(&link->ins);
+    trp_table_fini(&link->inbounds);
     trp_link_names_fini(&link->names);
     trp_buf_fini(&link->scratch);
     trp_thread_lock_fini(&link->thread_lock);

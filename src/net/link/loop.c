@@ -61,7 +61,7 @@ static void loop_forget(trp_link_t *link, trp_peer_t *peer)
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
         trp_link_forget(link, peer->uid); /* The peer was dropped meanwhile; ban its uid too. */
     }
-    trp_session_bury(link, peer, TROUPE_DROP_NODE_UNREACHABLE);
+    trp_session_mark_dead(link, peer, TROUPE_DROP_NODE_UNREACHABLE);
     trp_peer_unref(&peer);
 }
 
@@ -221,7 +221,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 static int loop_timeout_ms(trp_link_t *link)
 {
     int max_ms = link->task_retry.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
-    max_ms = link->shared_read.is_blind ? 1 : max_ms;
+    max_ms = link->shared_read.must_poll ? 1 : max_ms;
     int wait_ms = trp_clock_poll_ms(trp_wheel_next(&link->wheel));
     return wait_ms < 0 || wait_ms > max_ms ? max_ms : wait_ms;
 }
@@ -256,15 +256,15 @@ static void loop_sleep(trp_link_t *link)
 
 /* Flushes the channels to the dispatchers. The lock is released meanwhile, so that a woken dispatcher can reply
  * directly. */
-static void loop_tell(trp_link_t *link)
+static void loop_flush_channels(trp_link_t *link)
 {
     (void)trp_task_retry_run(&link->task_retry);
     if (link->channel_set.dirty_len > 0) {
-        link->shared_read.is_telling = true;
+        link->shared_read.is_flushing = true;
         trp_thread_lock_end(&link->thread_lock);
         (void)trp_channel_set_flush(&link->channel_set);
         trp_thread_lock_begin(&link->thread_lock);
-        link->shared_read.is_telling = false;
+        link->shared_read.is_flushing = false;
     }
 }
 
@@ -282,9 +282,9 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
-        loop_tell(link);
+        loop_flush_channels(link);
     }
-    trp_outbound_bury(link);
+    trp_outbound_free_closed(link);
     return has_done;
 }
 
@@ -340,7 +340,7 @@ static void loop_take_first(trp_peer_t *peer, void *context)
     }
 }
 
-static void loop_bury_peers(trp_link_t *link)
+static void loop_remove_peers(trp_link_t *link)
 {
     for (;;) {
         loop_first_t first = {NULL};
@@ -348,7 +348,7 @@ static void loop_bury_peers(trp_link_t *link)
         if (first.peer == NULL) {
             return;
         }
-        trp_session_bury(link, first.peer, TROUPE_DROP_NODE_UNREACHABLE);
+        trp_session_mark_dead(link, first.peer, TROUPE_DROP_NODE_UNREACHABLE);
         trp_peer_unref(&first.peer);
     }
 }
@@ -360,7 +360,7 @@ static void loop_count_up(trp_peer_t *peer, void *context)
 }
 
 /* Sends BYE and waits briefly for the peers to end their sessions. Some of them redial at once. */
-static void loop_say_bye(trp_link_t *link)
+static void loop_send_bye(trp_link_t *link)
 {
     link->is_ending = true;
     trp_dials_close(link);
@@ -378,7 +378,7 @@ static void loop_say_bye(trp_link_t *link)
 }
 
 /* Retries delivery to the dispatchers. Returns true if tasks remain. */
-static bool loop_owes(trp_link_t *link)
+static bool loop_has_undelivered(trp_link_t *link)
 {
     bool has_given = trp_task_retry_run(&link->task_retry);
     return trp_channel_set_flush(&link->channel_set) || !has_given;
@@ -392,11 +392,11 @@ static void loop_finish(trp_link_t *link)
             loop_poll(link, 1);
         }
     }
-    loop_say_bye(link);
-    loop_bury_peers(link);
+    loop_send_bye(link);
+    loop_remove_peers(link);
     trp_outbound_close_peer(link, NULL);
-    trp_outbound_bury(link);
-    while (link->has_channel_set && loop_owes(link) && trp_clock_now() < end) {
+    trp_outbound_free_closed(link);
+    while (link->has_channel_set && loop_has_undelivered(link) && trp_clock_now() < end) {
         loop_poll(link, 1);
     }
 }
@@ -404,8 +404,8 @@ static void loop_finish(trp_link_t *link)
 void trp_link_end(trp_link_t *link)
 {
     (void)trp_loop_take(link);
-    loop_bury_peers(link);
-    trp_outbound_bury(link);
+    loop_remove_peers(link);
+    trp_outbound_free_closed(link);
     trp_task_retry_fini(&link->task_retry);
     if (link->has_channel_set) {
         trp_channel_set_abandon(&link->channel_set);

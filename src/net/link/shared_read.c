@@ -44,7 +44,7 @@ static void read_arrange(trp_link_t *link, uint32_t index)
     if (index != READ_NOBODY) {
         trp_dispatcher_share_poll(link->runtime, index, &read->poll, true);
     }
-    read->is_blind = epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, read->poll.fd, &event) != 0;
+    read->must_poll = epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, read->poll.fd, &event) != 0;
     read->index = index;
     read->misses = 0;
     read->streak = 0;
@@ -55,7 +55,7 @@ void trp_shared_read_choose(trp_link_t *link)
     trp_shared_read_t *read = &link->shared_read;
     if (read->is_open && read->candidate != read->index && read->streak >= READ_STREAK) {
         read_arrange(link, read->candidate);
-    } else if (read->is_open && read->is_blind) {
+    } else if (read->is_open && read->must_poll) {
         read_arrange(link, read->index);
     }
 }
@@ -72,9 +72,9 @@ static bool read_round(trp_link_t *link)
     trp_shared_read_choose(link);
     (void)trp_transmit_run(link);
     (void)trp_outbound_read_sent(link);
-    if (trp_channel_set_flush(&link->channel_set) || has_more || read->is_blind ||
+    if (trp_channel_set_flush(&link->channel_set) || has_more || read->must_poll ||
         link->task_retry.len > 0 || !trp_list_is_empty(&link->transmit) ||
-        !trp_list_is_empty(&link->unread) || !trp_list_is_empty(&link->graveyard) ||
+        !trp_list_is_empty(&link->unread) || !trp_list_is_empty(&link->closed_conns) ||
         trp_clock_add(trp_wheel_next(&link->wheel), READ_SLACK_NS) < read->sleeps_until) {
         read->sleeps_until = 0;
         return true;
@@ -90,7 +90,7 @@ static void read_now(void *context, trp_dispatcher_t *borrowed)
     if (trp_thread_lock_try(&link->thread_lock)) {
         if (!link->shared_read.is_open) {
             must_wake = false;
-        } else if (!link->shared_read.is_telling) {
+        } else if (!link->shared_read.is_flushing) {
             must_wake = read_round(link);
         }
         trp_thread_lock_end(&link->thread_lock);

@@ -140,7 +140,7 @@ struct trp_link {
     trp_event_task_t spare_events[TRP_LINK_SPARE_EVENTS];
     trp_random_t random;
     trp_list_t conns;
-    trp_list_t graveyard; /* Closed, to be freed at the end of the round. */
+    trp_list_t closed_conns; /* Closed, to be freed at the end of the round. */
     trp_list_t unread; /* Connections whose control lane must be read before the thread sleeps. */
     trp_link_names_t names;
     trp_timer_t names_timer;
@@ -152,8 +152,8 @@ struct trp_link {
     trp_timer_t pace_timer;
     uint64_t frames_size;  /* The sum of the peers' `queued_size`, */
     uint64_t charged_size; /* and the part of it that is charged to the ceiling. */
-    trp_table_t ins;
-    trp_list_t ins_order;
+    trp_table_t inbounds;
+    trp_list_t inbounds_order;
     trp_list_t transmit; /* Peers with something to send. */
     trp_received_t *received_free;
     uint32_t received_out; /* Frames that dispatchers hold. */
@@ -164,7 +164,7 @@ struct trp_link {
     trp_log_limit_t log_limit; /* For debug lines. */
     trp_log_budget_t log_budgets[TRP_LINK_LOG_SUBJECTS];
     trp_log_budget_t log_budget; /* Shared by all subjects. */
-    bool has_met;                /* A session has begun at some time. */
+    bool had_session;            /* A session has begun at some time. */
     uint64_t refusals_since_ns;  /* Start of the second that `refusals` counts. */
     uint32_t refusals;
     uint32_t unverified_max;

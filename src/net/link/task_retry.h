@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Retries tasks for dispatchers when allocation fails. Events, large bodies and the release of parked
- * senders must not be lost, so they are queued here in order.
+/* Retries tasks for dispatchers when allocation fails. Events, large bodies and the release of parked senders must
+ * not be lost, so they are queued here in order.
  *
  *     link thread --task--> dispatchers
  *               \--no memory--> [task][task][task] --every 10 ms--> dispatchers

@@ -6,8 +6,8 @@
  *     producers --push (one compare-and-swap)--> [c] -> [b] -> [a]    newest first
  *     link thread --take (one exchange)--------> a, b, c              reversed
  *
- * Items are embedded in their payloads, so nothing is allocated. Each producer's items stay in
- * order. Contention is low, because an item usually carries a whole batch.
+ * Items are embedded in their payloads, so nothing is allocated. Each producer's items stay in order. Contention is
+ * low, because an item usually carries a whole batch.
  *
  * Thread rule: push on any thread; take and peek on the link thread, or with its lock (thread_lock.h). */
 

@@ -60,8 +60,8 @@ static void http_put(trp_gateway_session_t *session, trp_view_t data)
     for (size_t at = 0; at < data.size && err == TROUPE_OK; at += HTTP_HEAD_SIZE_MAX) {
         const size_t size =
             data.size - at < HTTP_HEAD_SIZE_MAX ? data.size - at : HTTP_HEAD_SIZE_MAX;
-        err =
-            trp_writer_leave(session, trp_writer_put(session, trp_view_make(data.data + at, size)));
+        err = trp_writer_schedule(session,
+                                  trp_writer_put(session, trp_view_make(data.data + at, size)));
     }
 }
 

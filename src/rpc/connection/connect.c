@@ -183,7 +183,7 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
                                  char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     trp_resolve_t *target = &connection->target;
-    troupe_err_t err = target->is_known
+    troupe_err_t err = target->is_literal
                            ? TROUPE_OK
                            : trp_detached_job_ask(&connection->lookup, trp_resolve_lookup, target,
                                                   sizeof(*target), deadline_ns);
@@ -193,7 +193,7 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
         return TROUPE_EUNREACHABLE;
     }
     for (uint32_t i = 0; i < target->len; i++) {
-        const trp_sockaddr_t *place = &target->places[connection->place % target->len];
+        const trp_sockaddr_t *place = &target->endpoints[connection->place % target->len];
         err = trp_client_socket_open(&connection->sock, place, connection->tls, deadline_ns,
                                      ret_text);
         if (err == TROUPE_OK) {

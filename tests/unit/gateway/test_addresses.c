@@ -284,7 +284,7 @@ static void target_fill(trp_resolve_t *target, const char *hosts)
     for (const char *at = hosts; *at != '\0'; at++) {
         char address[32];
         (void)snprintf(address, sizeof(address), "192.0.2.%c:7000", *at);
-        REQUIRE_OK(trp_sockaddr_parse(address, &target->places[target->len++]));
+        REQUIRE_OK(trp_sockaddr_parse(address, &target->endpoints[target->len++]));
     }
 }
 
@@ -300,9 +300,10 @@ static void addresses_are_turned_to_begin_with_one(void)
         target_fill(&answer, turns[i].answer);
         target_fill(&wish, turns[i].wish);
         target_fill(&turned, turns[i].turned);
-        trp_resolve_begin_with(&answer, &wish.places[0]);
+        trp_resolve_begin_with(&answer, &wish.endpoints[0]);
         CHECK_EQ_U64(answer.len, turned.len);
-        CHECK_EQ_BYTES(answer.places, sizeof(answer.places), turned.places, sizeof(turned.places));
+        CHECK_EQ_BYTES(answer.endpoints, sizeof(answer.endpoints), turned.endpoints,
+                       sizeof(turned.endpoints));
     }
 }
 

@@ -95,7 +95,7 @@ static troupe_err_t herald_receive(troupe_actor_t *self, void *state,
         atomic_store(&hall->write_ns, AGE_NS); /* As if its members took so long to write to. */
     }
     if (*said == WORDS - 1) {
-        uint64_t underway = atomic_load(&hall->underway_size); /* First: it becomes deliveries. */
+        uint64_t underway = atomic_load(&hall->in_flight_size); /* First: it becomes deliveries. */
         atomic_store(&heard, underway + deliveries());
         atomic_store(&is_said, true);
     }

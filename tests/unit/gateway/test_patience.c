@@ -12,7 +12,7 @@ static const trp_timeouts_limits_t limits = {
 static void silence_ends_after_the_idle_time(void)
 {
     trp_timeouts_t patience = {0};
-    trp_timeouts_forgive(&patience, 5000);
+    trp_timeouts_restart(&patience, 5000);
     CHECK_EQ_U64(trp_timeouts_due(&patience, &limits), 6000);
     CHECK_FALSE(trp_timeouts_heard(&patience, 5500, true, false));
     CHECK_EQ_U64(trp_timeouts_due(&patience, &limits), 6500);
@@ -21,7 +21,7 @@ static void silence_ends_after_the_idle_time(void)
 static void a_frame_s_time_begins_with_its_first_byte(void)
 {
     trp_timeouts_t patience = {0};
-    trp_timeouts_forgive(&patience, 5000);
+    trp_timeouts_restart(&patience, 5000);
     CHECK_TRUE(trp_timeouts_heard(&patience, 5100, false, true));
     CHECK_FALSE(trp_timeouts_heard(&patience, 5200, false, true));
     CHECK_FALSE(trp_timeouts_heard(&patience, 5300, false, true));
@@ -40,7 +40,7 @@ static void for_ever_is_never_due(void)
                                            .beat_ns = TRP_CLOCK_NEVER,
                                            .answer_ns = TRP_CLOCK_NEVER};
     trp_timeouts_t patience = {0};
-    trp_timeouts_forgive(&patience, 5000);
+    trp_timeouts_restart(&patience, 5000);
     CHECK_EQ_U64(trp_timeouts_due(&patience, &patient), TRP_CLOCK_NEVER);
     (void)trp_timeouts_heard(&patience, 5100, false, true);
     CHECK_EQ_U64(trp_timeouts_due(&patience, &patient), TRP_CLOCK_NEVER);
@@ -49,9 +49,9 @@ static void for_ever_is_never_due(void)
 static void whoever_could_not_be_heard_begins_anew(void)
 {
     trp_timeouts_t patience = {0};
-    trp_timeouts_forgive(&patience, 5000);
+    trp_timeouts_restart(&patience, 5000);
     (void)trp_timeouts_heard(&patience, 5100, false, true);
-    trp_timeouts_forgive(&patience, 9000);
+    trp_timeouts_restart(&patience, 9000);
     CHECK_EQ_U64(trp_timeouts_due(&patience, &limits), 10000);
 }
 
@@ -60,7 +60,7 @@ static void whoever_is_silent_is_asked_once_and_has_to_answer(void)
     const trp_timeouts_limits_t asking = {
         .idle_ns = TRP_CLOCK_NEVER, .frame_ns = TRP_CLOCK_NEVER, .beat_ns = 1000, .answer_ns = 200};
     trp_timeouts_t patience = {0};
-    trp_timeouts_forgive(&patience, 5000);
+    trp_timeouts_restart(&patience, 5000);
     CHECK_EQ_U64(trp_timeouts_due(&patience, &asking), 6000);
     CHECK_EQ_U64(trp_timeouts_beat_due(&patience, &asking), 6000);
     CHECK_EQ_U64(trp_timeouts_answer_due(&patience, &asking), TRP_CLOCK_NEVER);
@@ -91,18 +91,19 @@ static void who_is_told_something_may_be_silent_meanwhile(void)
     trp_timeouts_t patience = {0};
     uint32_t seen = 0;
     mutual.is_mutual = true;
-    trp_timeouts_forgive(&patience, 5000);
-    trp_timeouts_excuse(&patience, &mutual, 5999, false, 1, &seen); /* It is not over yet. */
+    trp_timeouts_restart(&patience, 5000);
+    trp_timeouts_extend_idle(&patience, &mutual, 5999, false, 1, &seen); /* It is not over yet. */
     CHECK_EQ_U64(trp_timeouts_idle_due(&patience, &mutual), 6000);
-    trp_timeouts_excuse(&patience, &mutual, 6000, false, 1, &seen);
+    trp_timeouts_extend_idle(&patience, &mutual, 6000, false, 1, &seen);
     CHECK_EQ_U64(trp_timeouts_idle_due(&patience, &mutual), 7000);
-    CHECK_EQ_I64(trp_timeouts_judge(&patience, &mutual, 6999), TROUPE_SESSION_OPEN);
-    trp_timeouts_excuse(&patience, &mutual, 7000, false, 1, &seen); /* Nothing more was sent. */
-    CHECK_EQ_I64(trp_timeouts_judge(&patience, &mutual, 7000), TROUPE_SESSION_IDLE);
+    CHECK_EQ_I64(trp_timeouts_check(&patience, &mutual, 6999), TROUPE_SESSION_OPEN);
+    trp_timeouts_extend_idle(&patience, &mutual, 7000, false, 1,
+                             &seen); /* Nothing more was sent. */
+    CHECK_EQ_I64(trp_timeouts_check(&patience, &mutual, 7000), TROUPE_SESSION_IDLE);
     CHECK_EQ_U64(trp_timeouts_idle_due(&patience, &mutual), 7000);
-    trp_timeouts_excuse(&patience, &mutual, 7000, true, 1, &seen);
+    trp_timeouts_extend_idle(&patience, &mutual, 7000, true, 1, &seen);
     CHECK_EQ_U64(trp_timeouts_idle_due(&patience, &mutual), 8000);
-    trp_timeouts_excuse(&patience, &limits, 8000, true, 2, &seen); /* Its own silence alone. */
+    trp_timeouts_extend_idle(&patience, &limits, 8000, true, 2, &seen); /* Its own silence alone. */
     CHECK_EQ_U64(trp_timeouts_idle_due(&patience, &limits), 8000);
 }
 

@@ -34,7 +34,7 @@ static void scene_close(scene_t *scene)
 {
     (void)trp_conflation_clear(&scene->latest, &scene->memory);
     (void)trp_output_clear(&scene->output, &scene->memory);
-    trp_output_memory_tell(&scene->memory);
+    trp_output_memory_report(&scene->memory);
     CHECK_EQ_U64(atomic_load(&scene->depot.output), 0);
     trp_pool_close(&scene->pool);
     trp_depot_fini(&scene->depot);

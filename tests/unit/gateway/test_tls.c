@@ -77,7 +77,7 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
         atomic_store(
             &record.is_warm,
-            !trp_list_is_empty(&trp_gateway_shard_of(self->dispatcher)->idle_buffers.warm));
+            !trp_list_is_empty(&trp_gateway_shard_of(self->dispatcher)->idle_buffers.entries));
         atomic_fetch_add(&record.looks, 1);
         return TROUPE_OK;
     }

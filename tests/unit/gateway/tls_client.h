@@ -156,7 +156,7 @@ static inline void tickets_turn(lobby_t *lobby, uint64_t after_ms)
     REQUIRE(listener != NULL);
     trp_tls_context_t *context = trp_gateway_listener_tls(listener);
     CHECK_TRUE(
-        trp_tls_tickets_turn(context->tickets, trp_clock_now() + trp_clock_from_ms(after_ms)));
+        trp_tls_tickets_rotate(context->tickets, trp_clock_now() + trp_clock_from_ms(after_ms)));
     trp_tls_context_unref(&context);
     trp_gateway_listener_unref(&listener);
 }

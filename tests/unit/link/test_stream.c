@@ -121,12 +121,12 @@ static void small_frames_become_one_until_it_was_sent(void)
 
 static void frames_are_judged_by_their_numbers(void)
 {
-    CHECK_EQ_U64(trp_retransmit_judge(10, 10, 5), TRP_TAKE_NEW);
-    CHECK_EQ_U64(trp_retransmit_judge(10, 5, 5), TRP_TAKE_DUPLICATE);
-    CHECK_EQ_U64(trp_retransmit_judge(10, 0, 3), TRP_TAKE_DUPLICATE);
-    CHECK_EQ_U64(trp_retransmit_judge(10, 5, 6), TRP_TAKE_GAP);
-    CHECK_EQ_U64(trp_retransmit_judge(10, 11, 1), TRP_TAKE_GAP);
-    CHECK_EQ_U64(trp_retransmit_judge(UINT64_MAX, UINT64_MAX - 1, UINT32_MAX), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_classify(10, 10, 5), TRP_TAKE_NEW);
+    CHECK_EQ_U64(trp_retransmit_classify(10, 5, 5), TRP_TAKE_DUPLICATE);
+    CHECK_EQ_U64(trp_retransmit_classify(10, 0, 3), TRP_TAKE_DUPLICATE);
+    CHECK_EQ_U64(trp_retransmit_classify(10, 5, 6), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_classify(10, 11, 1), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_classify(UINT64_MAX, UINT64_MAX - 1, UINT32_MAX), TRP_TAKE_GAP);
 }
 
 static void both_sides_choose_the_same_of_two_sessions(void)

@@ -82,8 +82,8 @@ static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_CLIENT_SOCKET_
                                 : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t tls_shake(const trp_client_socket_t *sock, uint64_t deadline_ns,
-                              char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_handshake(const trp_client_socket_t *sock, uint64_t deadline_ns,
+                                  char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     for (;;) {
         short events = 0;
@@ -104,7 +104,7 @@ static troupe_err_t tls_shake(const trp_client_socket_t *sock, uint64_t deadline
     }
 }
 
-static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls,
+static troupe_err_t tls_start(trp_client_socket_t *sock, trp_tls_client_t *tls,
                               uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     char files[TRP_TLS_TEXT_SIZE] = "";
@@ -117,7 +117,7 @@ static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls,
         return TROUPE_ENOMEM;
     }
     SSL_set_bio(sock->ssl, bio, bio);
-    troupe_err_t err = tls_shake(sock, deadline_ns, ret_text);
+    troupe_err_t err = tls_handshake(sock, deadline_ns, ret_text);
     if (err != TROUPE_OK && stale != TROUPE_OK) {
         size_t size = strlen(ret_text);
         trp_text_format(ret_text + size, TRP_CLIENT_SOCKET_TEXT_SIZE - size, "; changed files: %s",
@@ -182,13 +182,14 @@ static bool client_socket_set_blocking(int fd)
            setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice)) == 0;
 }
 
-static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *place,
+static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
                                           uint64_t deadline_ns,
                                           char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
-    sock->fd = trp_sockaddr_connect(place, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
+    sock->fd =
+        trp_sockaddr_connect(endpoint, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
     if (sock->fd < 0) {
         error = errno;
     } else if (!client_socket_wait(sock, POLLOUT, deadline_ns)) {
@@ -204,15 +205,15 @@ static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_s
     return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
                                     trp_tls_client_t *tls, uint64_t deadline_ns,
                                     char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
-    troupe_err_t err = client_socket_connect(sock, place, deadline_ns, ret_text);
+    troupe_err_t err = client_socket_connect(sock, endpoint, deadline_ns, ret_text);
     if (err == TROUPE_OK && tls != NULL) {
-        err = tls_greet(sock, tls, deadline_ns, ret_text);
+        err = tls_start(sock, tls, deadline_ns, ret_text);
     }
     if (err != TROUPE_OK) {
         trp_client_socket_close(sock);

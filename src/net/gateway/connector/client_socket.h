@@ -35,7 +35,7 @@ void trp_client_socket_fini(trp_client_socket_t *sock);
 
 /* Connects, and runs the handshake if `tls` is set. EUNREACHABLE; ETIMEOUT; EAUTH: the server failed verification;
  * EPROTOCOL: the handshake failed; ENOMEM. `ret_text` has details. */
-troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *endpoint,
                                     trp_tls_client_t *tls, uint64_t deadline_ns,
                                     char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
 /* Idempotent. */

@@ -25,7 +25,7 @@ const char *troupe_connector_state_name(troupe_connector_state_t state)
 /* ---- options --------------------------------------------------------------------------------- */
 
 /* Returns an error text if an option does not apply to datagrams, or NULL. */
-static const char *datagram_complain(const troupe_connect_options_t *options)
+static const char *datagram_validate(const troupe_connect_options_t *options)
 {
     if (strncmp(options->address, "unix:", 5) == 0) {
         return "address is a unix socket, and there are no datagrams over those";
@@ -38,7 +38,7 @@ static const char *datagram_complain(const troupe_connect_options_t *options)
 }
 
 /* Checks all but the session options. Returns an error text, or NULL. */
-static const char *options_complain(const troupe_connect_options_t *options)
+static const char *options_validate(const troupe_connect_options_t *options)
 {
     if (options->address == NULL || strlen(options->address) >= TROUPE_CONNECT_ADDRESS_SIZE) {
         return "address is missing, or too long";
@@ -47,7 +47,7 @@ static const char *options_complain(const troupe_connect_options_t *options)
         options->backoff_min_ms > options->backoff_max_ms) {
         return "backoff_min_ms is more than backoff_max_ms";
     }
-    return options->session.transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_complain(options)
+    return options->session.transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_validate(options)
                                                                    : NULL;
 }
 
@@ -74,7 +74,7 @@ troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
 {
     trp_connector_config_t *config = &ret_args->config;
     memset(ret_args, 0, sizeof(*ret_args));
-    *ret_text = options_complain(options);
+    *ret_text = options_validate(options);
     if (*ret_text == NULL && trp_resolve_parse(options->address, &config->target) != TROUPE_OK) {
         *ret_text = "address is none, such as chat.example.org:7000, [::1]:7000 or unix:/path";
     }
@@ -94,7 +94,7 @@ troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-static void connector_complain(const trp_connector_t *connector, const char *text)
+static void connector_log_tls_error(const trp_connector_t *connector, const char *text)
 {
     TRP_LOG(connector->config.gateway->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR,
             "tls.options", "connector=%s text=%s", connector->config.address, text);
@@ -109,7 +109,7 @@ static troupe_err_t connector_encrypt(trp_connector_t *connector,
     host[strcspn(host, "%")] = '\0'; /* Certificates have no IPv6 zone. */
     troupe_err_t err = trp_tls_client_create(config, host, text, &connector->tls);
     if (err != TROUPE_OK) {
-        connector_complain(connector, text);
+        connector_log_tls_error(connector, text);
     }
     return err;
 }
@@ -118,7 +118,7 @@ void trp_connector_renew_tls(trp_connector_t *connector)
 {
     char text[TRP_TLS_TEXT_SIZE] = "";
     if (trp_tls_client_renew(connector->tls, text) != TROUPE_OK) {
-        connector_complain(connector, text);
+        connector_log_tls_error(connector, text);
     }
 }
 

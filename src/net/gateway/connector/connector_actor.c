@@ -8,9 +8,8 @@
  *         +-- waiting <+-------------+-------------+
  *
  * An attempt tries a name's addresses one after the other until a session begins. The next one begins with the
- * address
- * of the last long-lived session, or else after the one that failed. So a server that accepts and then disconnects
- * every client cannot hide the other addresses. */
+ * address of the last long-lived session, or else after the one that failed. So a server that accepts and then
+ * disconnects every client cannot hide the other addresses. */
 
 #include "net/gateway/connector/connector_actor.h"
 
@@ -75,13 +74,13 @@ static void connector_give_up(connector_t *own)
 
 static void connector_wait(connector_t *own);
 
-static void connector_tell(const connector_t *own, bool is_last, const char *text)
+static void connector_report_failure(const connector_t *own, bool is_last, const char *text)
 {
     trp_gateway_shard_t *shard = connector_shard(own);
     const trp_failure_events_item_t item = {is_last ? TROUPE_NEWS_GAVE_UP
                                                     : TROUPE_NEWS_CONNECT_FAILED,
                                             own->self->id, own->shared->config.address, text};
-    trp_failure_events_tell(is_last ? NULL : &shard->attempts, shard->d, &item);
+    trp_failure_events_raise(is_last ? NULL : &shard->attempts, shard->d, &item);
     if (is_last) { /* Not rate-limited, since it happens once per connector. */
         TRP_LOG(shard->d->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.gives_up",
                 "address=%s attempts=%u text=%s", own->shared->config.address,
@@ -99,7 +98,7 @@ static void connector_retry(connector_t *own, const char *text)
 {
     uint32_t max = own->shared->config.attempts_max;
     bool is_last = max > 0 && own->failures >= max;
-    connector_tell(own, is_last, text);
+    connector_report_failure(own, is_last, text);
     if (is_last) {
         connector_give_up(own);
     } else {
@@ -114,11 +113,11 @@ static void connector_fail(connector_t *own, trp_connect_failure_t failure, cons
     connector_retry(own, text);
 }
 
-static void connector_pass_over(const connector_t *own, const char *text)
+static void connector_log_skip(const connector_t *own, const char *text)
 {
-    const trp_sockaddr_t *place = &own->target.places[own->next - 1];
+    const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next - 1];
     char peer[TROUPE_CLIENT_ADDRESS_SIZE];
-    trp_sockaddr_format((const void *)&place->address, place->size, peer, sizeof(peer));
+    trp_sockaddr_format((const void *)&endpoint->address, endpoint->size, peer, sizeof(peer));
     TRP_LOG(own->self->dispatcher->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
             "connector.address_failed", "address=%s peer=%s text=%s", own->shared->config.address,
             peer, text);
@@ -128,7 +127,7 @@ static void connector_pass_over(const connector_t *own, const char *text)
 static void connector_go_on(connector_t *own, trp_connect_failure_t failure, const char *text)
 {
     if (own->next < own->target.len) {
-        connector_pass_over(own, text);
+        connector_log_skip(own, text);
         connector_try(own);
     } else {
         connector_fail(own, failure, text);
@@ -141,7 +140,7 @@ static troupe_err_t connector_begin_session(connector_t *own, trp_gateway_sessio
 {
     own->session = session;
     own->since_ns = TRP_CLOCK_NEVER;
-    if (!trp_session_origin_greets(&own->shared->source)) {
+    if (!trp_session_origin_has_handshake(&own->shared->source)) {
         return trp_gateway_session_start(session, own->self, NULL);
     }
     trp_connector_set_state(own->shared, TROUPE_CONNECTOR_GREETING);
@@ -150,8 +149,8 @@ static troupe_err_t connector_begin_session(connector_t *own, trp_gateway_sessio
 
 static void connector_open(connector_t *own, int fd)
 {
-    const trp_sockaddr_t *place = &own->target.places[own->next - 1];
-    trp_gateway_client_t client = {.fd = fd, .size = place->size, .address = place->address};
+    const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next - 1];
+    trp_gateway_client_t client = {.fd = fd, .size = endpoint->size, .address = endpoint->address};
     trp_gateway_session_t *session = NULL;
     troupe_err_t err =
         trp_gateway_session_open(connector_shard(own), &own->shared->source, &client, &session);
@@ -180,8 +179,8 @@ static void connector_on_outbound(trp_connect_attempt_t *outbound, int fd, int e
 
 static void connector_try_stream(connector_t *own)
 {
-    const trp_sockaddr_t *place = &own->target.places[own->next++];
-    int error = trp_connect_attempt_begin(&own->outbound, place, own->next == own->target.len,
+    const trp_sockaddr_t *endpoint = &own->target.endpoints[own->next++];
+    int error = trp_connect_attempt_begin(&own->outbound, endpoint, own->next == own->target.len,
                                           &own->shared->config.rules);
     if (error != 0) {
         connector_go_on(own, trp_connect_failure_of(error), trp_text_of_errno(error));
@@ -193,7 +192,7 @@ static void connector_try_udp(connector_t *own)
 {
     own->since_ns = TRP_CLOCK_NEVER;
     troupe_err_t err =
-        trp_udp_client_begin(own->shared, own->self, &own->target.places[own->next++]);
+        trp_udp_client_begin(own->shared, own->self, &own->target.endpoints[own->next++]);
     if (err != TROUPE_OK) {
         connector_fail(own, TRP_CONNECT_OTHER, troupe_err_name(err));
     }
@@ -212,7 +211,7 @@ static void connector_try(connector_t *own)
 static uint64_t connector_frames(const connector_t *own)
 {
     troupe_traffic_t traffic;
-    trp_session_origin_recall(&own->shared->source, &traffic);
+    trp_session_origin_get_totals(&own->shared->source, &traffic);
     return traffic.frames_in;
 }
 
@@ -235,7 +234,7 @@ static troupe_err_t connector_on_resolved(troupe_actor_t *self, void *state, tro
     trp_resolve_t *target = context;
     if (self != NULL && !connector_is_stopping(own)) {
         if (result == TROUPE_OK) {
-            trp_resolve_begin_with(target, &own->target.places[own->first]);
+            trp_resolve_begin_with(target, &own->target.endpoints[own->first]);
             own->target = *target;
             connector_begin_trying(own);
         } else {
@@ -266,7 +265,7 @@ static void connector_resolve(connector_t *own)
 static void connector_begin(connector_t *own)
 {
     trp_connector_note_attempt(own->shared);
-    if (own->shared->config.target.is_known) {
+    if (own->shared->config.target.is_literal) {
         own->target = own->shared->config.target;
         connector_begin_trying(own);
     } else {
@@ -337,9 +336,11 @@ static bool connector_was_answered(const connector_t *own)
 static void connector_count_end(connector_t *own)
 {
     uint64_t now = trp_dispatcher_now(own->self->dispatcher);
-    bool stood = own->since_ns != TRP_CLOCK_NEVER && now - own->since_ns >= own->backoff.max_ns;
-    own->first = stood && connector_was_answered(own) ? own->next - 1 : own->next % own->target.len;
-    if (stood) {
+    bool has_lasted =
+        own->since_ns != TRP_CLOCK_NEVER && now - own->since_ns >= own->backoff.max_ns;
+    own->first =
+        has_lasted && connector_was_answered(own) ? own->next - 1 : own->next % own->target.len;
+    if (has_lasted) {
         trp_backoff_reset(&own->backoff);
         own->failures = 0;
         connector_wait(own);
@@ -541,11 +542,11 @@ void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t 
                                         .deadline.fn = connect_attempt_on_deadline};
 }
 
-int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *place,
+int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint,
                               bool is_last, const trp_session_rules_t *rules)
 {
     TRP_ASSERT(outbound->poll.fd < 0);
-    int fd = trp_sockaddr_connect(place, rules->stall_ms, rules->keepalive_ms,
+    int fd = trp_sockaddr_connect(endpoint, rules->stall_ms, rules->keepalive_ms,
                                   rules->socket_buffer_size);
     if (fd < 0) {
         return errno;

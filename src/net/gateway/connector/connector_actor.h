@@ -42,7 +42,7 @@ static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound,
 }
 
 /* The attempt must be idle. Returns 0 if `done` will be called, or else an errno. */
-int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *place,
+int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *endpoint,
                               bool is_last, const trp_session_rules_t *rules);
 
 /* `done` won't be called. Safe on an idle attempt. */

@@ -25,12 +25,12 @@ troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target)
     if (strcmp(ret_target->host, "*") == 0 || strcmp(ret_target->host, "localhost") == 0) {
         return strcmp(ret_target->host, "*") == 0 ? TROUPE_EINVAL : TROUPE_OK;
     }
-    troupe_err_t err = trp_sockaddr_parse(address, &ret_target->places[0]);
+    troupe_err_t err = trp_sockaddr_parse(address, &ret_target->endpoints[0]);
     if (resolve_has_zone(ret_target)) {
         return err == TROUPE_ENOENT ? TROUPE_OK : err;
     }
     if (err == TROUPE_OK) {
-        ret_target->is_known = true;
+        ret_target->is_literal = true;
         ret_target->len = 1;
         return TROUPE_OK;
     }
@@ -41,7 +41,7 @@ static troupe_err_t resolve_find_zone(trp_resolve_t *target)
 {
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
     trp_address_format(address, sizeof(address), target->host, target->port);
-    troupe_err_t err = trp_sockaddr_parse(address, &target->places[0]);
+    troupe_err_t err = trp_sockaddr_parse(address, &target->endpoints[0]);
     target->len = err == TROUPE_OK ? 1 : 0;
     target->text = err == TROUPE_OK ? NULL : "there is no such interface";
     return err;
@@ -56,27 +56,27 @@ troupe_err_t trp_resolve_lookup(void *context)
     trp_address_list_t found;
     trp_address_look_up(target->host, target->port, AF_UNSPEC, &found);
     target->len = 0;
-    for (uint32_t i = 0; i < found.len && target->len < TRP_RESOLVE_PLACES_MAX; i++) {
+    for (uint32_t i = 0; i < found.len && target->len < TRP_RESOLVE_ENDPOINTS_MAX; i++) {
         target->len +=
-            trp_sockaddr_parse(found.items[i], &target->places[target->len]) == TROUPE_OK;
+            trp_sockaddr_parse(found.items[i], &target->endpoints[target->len]) == TROUPE_OK;
     }
     target->text = target->len == 0 && found.len > 0 ? "there is no such interface" : found.problem;
     return target->len > 0 ? TROUPE_OK : TROUPE_ENOENT;
 }
 
-static bool place_is(const trp_sockaddr_t *a, const trp_sockaddr_t *b)
+static bool endpoint_equal(const trp_sockaddr_t *a, const trp_sockaddr_t *b)
 {
     return a->size == b->size && memcmp(&a->address, &b->address, a->size) == 0;
 }
 
-void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *place)
+void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *endpoint)
 {
     const trp_resolve_t before = *target;
     uint32_t first = 0;
-    while (first < before.len && !place_is(&before.places[first], place)) {
+    while (first < before.len && !endpoint_equal(&before.endpoints[first], endpoint)) {
         first++;
     }
     for (uint32_t i = 0; i < before.len; i++) {
-        target->places[i] = before.places[(first + i) % before.len];
+        target->endpoints[i] = before.endpoints[(first + i) % before.len];
     }
 }

@@ -11,15 +11,15 @@
 
 #include "net/gateway/sockaddr.h"
 
-#define TRP_RESOLVE_PLACES_MAX 8u /* Addresses of one name that are tried. */
+#define TRP_RESOLVE_ENDPOINTS_MAX 8u /* Addresses of one name that are tried. */
 
 typedef struct trp_resolve {
     char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */
     uint16_t port;
-    bool is_known;    /* A literal address, which needs no lookup. */
+    bool is_literal;  /* A literal address, which needs no lookup. */
     const char *text; /* Why the lookup failed; static. */
     uint32_t len;
-    trp_sockaddr_t places[TRP_RESOLVE_PLACES_MAX];
+    trp_sockaddr_t endpoints[TRP_RESOLVE_ENDPOINTS_MAX];
 } trp_resolve_t;
 
 /* EINVAL: the address is malformed. */
@@ -28,6 +28,6 @@ troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target);
 troupe_err_t trp_resolve_lookup(void *target);
 
 /* Rotates the given address to the front, if present. DNS may order its answers differently each time. */
-void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *place);
+void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *endpoint);
 
 #endif

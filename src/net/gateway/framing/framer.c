@@ -263,21 +263,21 @@ _Static_assert(TRP_VARINT_SIZE_MAX <= TRP_FRAMER_HEAD_MAX, "a varint is a head")
 
 /* ---- validation ------------------------------------------------------------------------------ */
 
-static const char *complain_length(const troupe_framing_t *framing)
+static const char *validate_length(const troupe_framing_t *framing)
 {
     uint32_t size = framing->length_size;
     bool is_good = size == 1 || size == 2 || size == 4 || size == 8;
     return is_good ? NULL : "framing.length_size is not 1, 2, 4 or 8";
 }
 
-static const char *complain_delimiter(const troupe_framing_t *framing)
+static const char *validate_delimiter(const troupe_framing_t *framing)
 {
     uint32_t size = framing->delimiter_size;
     bool is_good = size >= 1 && size <= TROUPE_DELIMITER_SIZE_MAX;
     return is_good ? NULL : "framing.delimiter_size is not 1 to 16";
 }
 
-static const char *complain_fixed(const troupe_framing_t *framing, size_t frame_size_max)
+static const char *validate_fixed(const troupe_framing_t *framing, size_t frame_size_max)
 {
     if (framing->fixed_size == 0) {
         return "framing.fixed_size is 0";
@@ -287,7 +287,7 @@ static const char *complain_fixed(const troupe_framing_t *framing, size_t frame_
 }
 
 /* Returns an error text, or NULL. */
-static const char *complain_kind(const troupe_framing_t *framing, size_t frame_size_max)
+static const char *validate_kind(const troupe_framing_t *framing, size_t frame_size_max)
 {
     switch (framing->kind) {
     case TROUPE_FRAMING_NONE:
@@ -297,18 +297,18 @@ static const char *complain_kind(const troupe_framing_t *framing, size_t frame_s
     case TROUPE_FRAMING_LINE:
         return NULL;
     case TROUPE_FRAMING_LENGTH:
-        return complain_length(framing);
+        return validate_length(framing);
     case TROUPE_FRAMING_DELIMITER:
-        return complain_delimiter(framing);
+        return validate_delimiter(framing);
     case TROUPE_FRAMING_FIXED:
-        return complain_fixed(framing, frame_size_max);
+        return validate_fixed(framing, frame_size_max);
     case TROUPE_FRAMING_CUSTOM:
         return framing->cut != NULL ? NULL : "framing.cut is missing";
     }
     return "framing.kind is not one of troupe_framing_kind_t";
 }
 
-static const char *complain(const troupe_framing_t *framing, size_t frame_size_max)
+static const char *validate(const troupe_framing_t *framing, size_t frame_size_max)
 {
     if (!TRP_SIZED_IS_CURRENT(framing)) {
         return "framing.size is not that of troupe_framing_t (see TROUPE_FRAMING_INIT)";
@@ -316,7 +316,7 @@ static const char *complain(const troupe_framing_t *framing, size_t frame_size_m
     if (frame_size_max > TROUPE_FRAME_SIZE_MAX) {
         return "framing.frame_size_max is more than 256 MiB";
     }
-    return complain_kind(framing, frame_size_max);
+    return validate_kind(framing, frame_size_max);
 }
 
 /* ---- the framer ------------------------------------------------------------------------------ */
@@ -330,9 +330,9 @@ static void init_length(const troupe_framing_t *framing, trp_framer_t *framer)
     framer->is_big_endian = framing->is_big_endian;
     framer->is_plain = size == 4 && !framing->is_big_endian && !framing->length_counts_all;
     /* A short prefix cannot encode the default limit. */
-    uint64_t sayable = (UINT64_MAX >> (64 - 8 * size)) - framer->counted_size;
-    if (framer->frame_size_max > sayable) {
-        framer->frame_size_max = (size_t)sayable;
+    uint64_t encodable = (UINT64_MAX >> (64 - 8 * size)) - framer->counted_size;
+    if (framer->frame_size_max > encodable) {
+        framer->frame_size_max = (size_t)encodable;
     }
 }
 
@@ -375,7 +375,7 @@ troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_
 {
     TRP_ASSERT(framing != NULL);
     size_t max = framing->frame_size_max != 0 ? framing->frame_size_max : TROUPE_FRAME_SIZE_DEFAULT;
-    const char *text = complain(framing, max);
+    const char *text = validate(framing, max);
     if (text != NULL) {
         *ret_text = text;
         return TROUPE_EINVAL;

@@ -1,16 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The framer: cuts a stream into frames, without a copy. Pure. A framer is immutable and shared by all
- * sessions of a listener. Each stream has its own trp_framer_state_t.
- * Every length from a peer is checked against the limit before use.
+/* The framer: cuts a stream into frames, without a copy. Pure. A framer is immutable and shared by all sessions of
+ * a listener. Each stream has its own trp_framer_state_t. Every length from a peer is checked against the limit
+ * before use.
  *
  *     head      body                tail
  *     00 00 05  h e l l o                     a length, a varint, or a custom header
  *               h e l l o           \r \n     a delimiter or the end of a line
  *
- * Lengths of 2 and 4 bytes are the hot path, and are parsed
- * inline. Other framings and partial or invalid frames go to trp_framer_next_other.
+ * Lengths of 2 and 4 bytes are the hot path, and are parsed inline. Other framings and partial or invalid frames go
+ * to trp_framer_next_other.
  *
  * Thread rule: any thread may use a framer; a state belongs to its owner. */
 

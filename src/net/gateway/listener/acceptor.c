@@ -38,77 +38,77 @@ typedef struct acceptor {
 
 /* An accepted connection on its way to an acceptor. In transit it counts as a connection, so that a drain waits for
  * it. */
-typedef struct acceptor_gift {
+typedef struct acceptor_handoff {
     trp_gateway_listener_t *listener; /* Reference. */
     uint32_t index;
     bool is_counted;
-    bool is_heard; /* Already placed by peeking. */
+    bool is_peeked; /* Already placed by peeking. */
     trp_gateway_client_t client;
-} acceptor_gift_t;
+} acceptor_handoff_t;
 
 /* ---- on the way to another acceptor ---------------------------------------------------------------- */
 
-static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size);
+static void handoff_arrive(trp_dispatcher_t *d, void *payload, size_t size);
 
-static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
-                                   const trp_gateway_client_t *client, uint32_t own,
-                                   uint32_t *next);
+static uint32_t accept_filter_choose(const trp_gateway_listener_t *listener,
+                                     const trp_gateway_client_t *client, uint32_t own,
+                                     uint32_t *next);
 
-static void gift_release(trp_gateway_listener_t *listener)
+static void handoff_release(trp_gateway_listener_t *listener)
 {
     trp_session_origin_leave(&listener->source);
     trp_gateway_listener_unref(&listener);
 }
 
-static void gift_refuse(trp_dispatcher_t *d, const acceptor_gift_t *gift, const char *text)
+static void handoff_refuse(trp_dispatcher_t *d, const acceptor_handoff_t *handoff, const char *text)
 {
-    trp_counter_add_shared(&gift->listener->source.refused, 1);
-    trp_disconnect_log_refusal(&trp_gateway_shard_of(d)->disconnects, &gift->listener->source,
-                               (const void *)&gift->client.address, text);
-    (void)close(gift->client.fd);
+    trp_counter_add_shared(&handoff->listener->source.refused, 1);
+    trp_disconnect_log_refusal(&trp_gateway_shard_of(d)->disconnects, &handoff->listener->source,
+                               (const void *)&handoff->client.address, text);
+    (void)close(handoff->client.fd);
 }
 
-static bool gift_is_limited(const acceptor_gift_t *gift)
+static bool handoff_is_limited(const acceptor_handoff_t *handoff)
 {
-    return !trp_gateway_listener_trusts(gift->listener, (const void *)&gift->client.address);
+    return !trp_gateway_listener_trusts(handoff->listener, (const void *)&handoff->client.address);
 }
 
 /* The node ends, or has no memory for the task. */
-static void gift_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+static void handoff_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
     (void)size;
-    acceptor_gift_t *gift = payload;
-    trp_counter_add_shared(&gift->listener->source.refused, 1);
-    (void)close(gift->client.fd);
-    gift_release(gift->listener);
+    acceptor_handoff_t *handoff = payload;
+    trp_counter_add_shared(&handoff->listener->source.refused, 1);
+    (void)close(handoff->client.fd);
+    handoff_release(handoff->listener);
 }
 
-static void gift_send(trp_dispatcher_t *d, acceptor_gift_t *gift, uint32_t dispatcher)
+static void handoff_send(trp_dispatcher_t *d, acceptor_handoff_t *handoff, uint32_t dispatcher)
 {
-    (void)trp_gateway_listener_ref(gift->listener);
-    trp_session_origin_enter(&gift->listener->source);
-    gift->is_counted = true;
-    trp_task_t task = {gift_arrive, gift_abandon, gift, sizeof(*gift)};
+    (void)trp_gateway_listener_ref(handoff->listener);
+    trp_session_origin_enter(&handoff->listener->source);
+    handoff->is_counted = true;
+    trp_task_t task = {handoff_arrive, handoff_abandon, handoff, sizeof(*handoff)};
     if (trp_dispatcher_post_task(d, dispatcher, &task) != TROUPE_OK) {
-        gift_abandon(d, gift, sizeof(*gift));
+        handoff_abandon(d, handoff, sizeof(*handoff));
     }
 }
 
 /* Takes the connection from a session that has not started, and frees the session. Holds a reference and a
  * connection count until handoff_release, so that a drain does not finish meanwhile. */
-static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
+static acceptor_handoff_t handoff_from_session(trp_gateway_session_t *session)
 {
-    acceptor_gift_t gift = {.listener =
-                                trp_gateway_listener_ref(trp_gateway_listener_of(session->source)),
-                            .is_counted = true,
-                            .client = {.fd = session->poll.fd, .size = session->client_size}};
-    memcpy(&gift.client.address, &session->client, session->client_size);
+    acceptor_handoff_t handoff = {
+        .listener = trp_gateway_listener_ref(trp_gateway_listener_of(session->source)),
+        .is_counted = true,
+        .client = {.fd = session->poll.fd, .size = session->client_size}};
+    memcpy(&handoff.client.address, &session->client, session->client_size);
     session->is_paused = true; /* Removes it from this dispatcher's epoll set. */
     trp_gateway_session_watch(session);
-    trp_session_origin_enter(&gift.listener->source);
+    trp_session_origin_enter(&handoff.listener->source);
     trp_gateway_session_forget(session);
-    return gift;
+    return handoff;
 }
 
 /* ---- peek ----------------------------------------------------------------------------------- */
@@ -117,15 +117,15 @@ static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
 static void peek_give(trp_gateway_session_t *session, uint32_t index, uint32_t dispatcher)
 {
     trp_dispatcher_t *d = session->shard->d;
-    acceptor_gift_t gift = gift_from_session(session);
-    gift.index = index;
-    gift.is_heard = true;
-    gift_send(d, &gift, dispatcher);
-    gift_release(gift.listener);
+    acceptor_handoff_t handoff = handoff_from_session(session);
+    handoff.index = index;
+    handoff.is_peeked = true;
+    handoff_send(d, &handoff, dispatcher);
+    handoff_release(handoff.listener);
 }
 
 /* False: that dispatcher has no acceptor, or not yet. */
-static bool peek_pass_on(trp_gateway_session_t *session, uint32_t dispatcher)
+static bool peek_forward(trp_gateway_session_t *session, uint32_t dispatcher)
 {
     const trp_gateway_listener_t *listener = trp_gateway_listener_of(session->source);
     for (uint32_t i = 0; i < listener->acceptors_len; i++) {
@@ -152,8 +152,8 @@ static void peek_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events
     if (size > 0) { /* Otherwise the session's first read handles the EOF or error. */
         place = peek->place(peek->context, trp_view_make(first, (size_t)size), d->index);
     }
-    if (place == d->index || !peek_pass_on(session, place)) {
-        trp_gateway_handshake_pass(session, NULL);
+    if (place == d->index || !peek_forward(session, place)) {
+        trp_gateway_handshake_complete(session, NULL);
     }
 }
 
@@ -161,7 +161,7 @@ static void peek_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events
 static void peek_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_gateway_handshake_pass(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline), NULL);
+    trp_gateway_handshake_complete(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline), NULL);
 }
 
 /* May free the session. */
@@ -199,11 +199,11 @@ static void acceptor_on_pause(trp_dispatcher_t *d, trp_alarm_t *alarm)
     acceptor_poll(d, TRP_CONTAINER_OF(alarm, acceptor_t, pause));
 }
 
-static bool acceptor_hears(const acceptor_gift_t *gift)
+static bool acceptor_should_peek(const acceptor_handoff_t *handoff)
 {
-    const trp_gateway_listener_t *listener = gift->listener;
+    const trp_gateway_listener_t *listener = handoff->listener;
     const trp_peek_t *peek = &listener->config.peek;
-    return peek->place != NULL && !gift->is_heard && listener->acceptors_len > 1 &&
+    return peek->place != NULL && !handoff->is_peeked && listener->acceptors_len > 1 &&
            atomic_load_explicit(&listener->source.connections, memory_order_relaxed) <=
                peek->connections_max &&
            !trp_session_origin_is_draining(&listener->source);
@@ -211,30 +211,30 @@ static bool acceptor_hears(const acceptor_gift_t *gift)
 
 /* The descriptor is the session's on success only. */
 static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                  const acceptor_gift_t *gift)
+                                  const acceptor_handoff_t *handoff)
 {
     acceptor_t *acceptor = (void *)cell->state;
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err = trp_gateway_session_open(trp_gateway_shard_of(d), &gift->listener->source,
-                                                &gift->client, &session);
+    troupe_err_t err = trp_gateway_session_open(trp_gateway_shard_of(d), &handoff->listener->source,
+                                                &handoff->client, &session);
     if (err != TROUPE_OK) {
-        trp_session_origin_note_refusal(&gift->listener->source, err);
-        if (gift_is_limited(gift)) {
-            trp_address_limit_leave(&gift->listener->address_limit,
-                                    (const void *)&gift->client.address);
+        trp_session_origin_note_refusal(&handoff->listener->source, err);
+        if (handoff_is_limited(handoff)) {
+            trp_address_limit_leave(&handoff->listener->address_limit,
+                                    (const void *)&handoff->client.address);
         }
         return err;
     }
-    session->is_counted = gift_is_limited(gift);
-    if (acceptor_hears(gift)) {
+    session->is_counted = handoff_is_limited(handoff);
+    if (acceptor_should_peek(handoff)) {
         peek_begin(session);
         return TROUPE_OK;
     }
-    err = trp_session_origin_greets(&gift->listener->source)
+    err = trp_session_origin_has_handshake(&handoff->listener->source)
               ? trp_gateway_handshake_begin(session, &acceptor->handshakes)
               : trp_gateway_session_start(session, cell, NULL);
     if (err != TROUPE_OK) {
-        trp_session_origin_note_refusal(&gift->listener->source, err);
+        trp_session_origin_note_refusal(&handoff->listener->source, err);
         trp_gateway_session_forget(session);
     }
     return err;
@@ -242,20 +242,21 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
 
 /* Returns the reason to refuse the client, or NULL after counting it for its address. A drain aborts pending
  * handshakes, so it also refuses clients in transit that need one. */
-static const char *acceptor_objection(const acceptor_gift_t *gift)
+static const char *acceptor_refusal(const acceptor_handoff_t *handoff)
 {
-    trp_gateway_listener_t *listener = gift->listener;
-    if (trp_session_origin_greets(&listener->source) &&
+    trp_gateway_listener_t *listener = handoff->listener;
+    if (trp_session_origin_has_handshake(&listener->source) &&
         trp_session_origin_is_draining(&listener->source)) {
         return "the listener drains";
     }
     if (!trp_session_origin_has_space(&listener->source, listener->config.connections_max,
-                                      gift->is_counted)) {
+                                      handoff->is_counted)) {
         trp_counter_add_shared(&listener->source.refused_full, 1);
         return "see connections_max";
     }
-    if (gift_is_limited(gift) &&
-        !trp_address_limit_enter(&listener->address_limit, (const void *)&gift->client.address)) {
+    if (handoff_is_limited(handoff) &&
+        !trp_address_limit_enter(&listener->address_limit,
+                                 (const void *)&handoff->client.address)) {
         trp_counter_add_shared(&listener->refused_address, 1);
         return "see connections_per_address_max";
     }
@@ -263,52 +264,53 @@ static const char *acceptor_objection(const acceptor_gift_t *gift)
 }
 
 /* Takes ownership of the descriptor. */
-static void acceptor_let_in(trp_dispatcher_t *d, const acceptor_gift_t *gift)
+static void acceptor_admit(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
 {
-    trp_gateway_listener_t *listener = gift->listener;
-    uint64_t id = atomic_load_explicit(&listener->acceptors[gift->index], memory_order_relaxed);
+    trp_gateway_listener_t *listener = handoff->listener;
+    uint64_t id = atomic_load_explicit(&listener->acceptors[handoff->index], memory_order_relaxed);
     troupe_actor_t *acceptor = trp_cell_find(d, id);
-    const char *objection = acceptor != NULL ? acceptor_objection(gift) : "the listener has ended";
-    troupe_err_t err = objection == NULL ? acceptor_open(d, acceptor, gift) : TROUPE_EREFUSED;
+    const char *refusal = acceptor != NULL ? acceptor_refusal(handoff) : "the listener has ended";
+    troupe_err_t err = refusal == NULL ? acceptor_open(d, acceptor, handoff) : TROUPE_EREFUSED;
     if (err != TROUPE_OK) {
-        gift_refuse(d, gift, objection != NULL ? objection : troupe_err_text(err));
+        handoff_refuse(d, handoff, refusal != NULL ? refusal : troupe_err_text(err));
         return;
     }
-    atomic_fetch_add_explicit(&listener->accepted, gift->is_heard ? 0 : 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&listener->accepted, handoff->is_peeked ? 0 : 1,
+                              memory_order_relaxed);
 }
 
-static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+static void handoff_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    acceptor_gift_t *gift = payload;
-    TRP_ASSERT(size == sizeof(*gift));
-    acceptor_let_in(d, gift);
-    gift_release(gift->listener);
+    acceptor_handoff_t *handoff = payload;
+    TRP_ASSERT(size == sizeof(*handoff));
+    acceptor_admit(d, handoff);
+    handoff_release(handoff->listener);
 }
 
 /* Passes the client to the chosen acceptor, or keeps it if that acceptor has not started. */
 static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
-                               acceptor_gift_t *gift)
+                               acceptor_handoff_t *handoff)
 {
     uint64_t id =
-        atomic_load_explicit(&acceptor->listener->acceptors[gift->index], memory_order_acquire);
+        atomic_load_explicit(&acceptor->listener->acceptors[handoff->index], memory_order_acquire);
     if (id == 0 || trp_id_dispatcher(id) == d->index) {
-        gift->index = id == 0 ? acceptor->index : gift->index;
-        acceptor_let_in(d, gift);
+        handoff->index = id == 0 ? acceptor->index : handoff->index;
+        acceptor_admit(d, handoff);
         return;
     }
-    gift_send(d, gift, trp_id_dispatcher(id));
+    handoff_send(d, handoff, trp_id_dispatcher(id));
 }
 
-static void acceptor_take(trp_dispatcher_t *d, acceptor_t *acceptor, acceptor_gift_t *gift)
+static void acceptor_take(trp_dispatcher_t *d, acceptor_t *acceptor, acceptor_handoff_t *handoff)
 {
-    gift->index =
-        accept_filter_show(acceptor->listener, &gift->client, acceptor->index, &acceptor->next);
-    if (gift->index == ACCEPT_FILTER_NOWHERE) {
-        gift_refuse(d, gift, "by the usher");
-    } else if (gift->index == acceptor->index) {
-        acceptor_let_in(d, gift);
+    handoff->index = accept_filter_choose(acceptor->listener, &handoff->client, acceptor->index,
+                                          &acceptor->next);
+    if (handoff->index == ACCEPT_FILTER_NOWHERE) {
+        handoff_refuse(d, handoff, "by the usher");
+    } else if (handoff->index == acceptor->index) {
+        acceptor_admit(d, handoff);
     } else {
-        acceptor_hand_over(d, acceptor, gift);
+        acceptor_hand_over(d, acceptor, handoff);
     }
 }
 
@@ -321,8 +323,8 @@ static troupe_err_t proxy_read(trp_gateway_session_t *session, trp_proxy_header_
 {
     uint8_t bytes[TRP_PROXY_HEADER_SIZE_MAX];
     trp_input_t *input = &session->input;
-    const size_t known = input->size;
-    const ssize_t got = recv(session->poll.fd, bytes, sizeof(bytes) - known, MSG_PEEK);
+    const size_t buffered = input->size;
+    const ssize_t got = recv(session->poll.fd, bytes, sizeof(bytes) - buffered, MSG_PEEK);
     if (got <= 0) {
         return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
     }
@@ -331,7 +333,7 @@ static troupe_err_t proxy_read(trp_gateway_session_t *session, trp_proxy_header_
         return TROUPE_EOVERLOAD;
     }
     troupe_err_t err = trp_proxy_header_parse(trp_view_make(input->data, input->size), ret_header);
-    const size_t size = (err == TROUPE_OK ? ret_header->size : input->size) - known;
+    const size_t size = (err == TROUPE_OK ? ret_header->size : input->size) - buffered;
     return recv(session->poll.fd, bytes, size, 0) == (ssize_t)size ? err : TROUPE_ESTOPPED;
 }
 
@@ -365,9 +367,9 @@ static bool proxy_try(trp_dispatcher_t *d, trp_gateway_session_t *session)
         session->client = header.client;
         session->client_size = trp_sockaddr_client_size(&header.client.any);
     }
-    acceptor_gift_t gift = gift_from_session(session);
-    acceptor_take(d, (void *)acceptor->state, &gift);
-    gift_release(gift.listener);
+    acceptor_handoff_t handoff = handoff_from_session(session);
+    acceptor_take(d, (void *)acceptor->state, &handoff);
+    handoff_release(handoff.listener);
     return true;
 }
 
@@ -385,20 +387,20 @@ static void proxy_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-static void proxy_begin(trp_dispatcher_t *d, const acceptor_gift_t *gift)
+static void proxy_begin(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
 {
-    trp_session_origin_t *source = &gift->listener->source;
+    trp_session_origin_t *source = &handoff->listener->source;
     trp_gateway_session_t *session = NULL;
-    if (!trp_session_origin_has_space(source, gift->listener->config.connections_max, false)) {
+    if (!trp_session_origin_has_space(source, handoff->listener->config.connections_max, false)) {
         trp_counter_add_shared(&source->refused_full, 1);
-        gift_refuse(d, gift, "see connections_max");
+        handoff_refuse(d, handoff, "see connections_max");
         return;
     }
     troupe_err_t err =
-        trp_gateway_session_open(trp_gateway_shard_of(d), source, &gift->client, &session);
+        trp_gateway_session_open(trp_gateway_shard_of(d), source, &handoff->client, &session);
     if (err != TROUPE_OK) {
         trp_session_origin_note_refusal(source, err);
-        gift_refuse(d, gift, troupe_err_text(err));
+        handoff_refuse(d, handoff, troupe_err_text(err));
         return;
     }
     session->is_handshaking = true;
@@ -422,17 +424,17 @@ static bool acceptor_can_go_on(int error)
 /* Accepts one connection. Returns 0 to continue, or an errno (EAGAIN if the backlog is empty). */
 static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
 {
-    acceptor_gift_t gift = {.listener = acceptor->listener,
-                            .client.size = sizeof(gift.client.address)};
-    gift.client.fd = accept4(acceptor->poll.fd, (struct sockaddr *)&gift.client.address,
-                             &gift.client.size, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    if (gift.client.fd < 0) {
+    acceptor_handoff_t handoff = {.listener = acceptor->listener,
+                                  .client.size = sizeof(handoff.client.address)};
+    handoff.client.fd = accept4(acceptor->poll.fd, (struct sockaddr *)&handoff.client.address,
+                                &handoff.client.size, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    if (handoff.client.fd < 0) {
         return acceptor_can_go_on(errno) ? 0 : errno;
     }
-    if (gift.listener->config.has_proxy_protocol && !gift_is_limited(&gift)) {
-        proxy_begin(d, &gift);
+    if (handoff.listener->config.has_proxy_protocol && !handoff_is_limited(&handoff)) {
+        proxy_begin(d, &handoff);
     } else {
-        acceptor_take(d, acceptor, &gift);
+        acceptor_take(d, acceptor, &handoff);
     }
     return 0;
 }
@@ -482,7 +484,8 @@ static void acceptor_close(trp_entrance_t *entrance)
     }
     const trp_gateway_listener_config_t *config = &acceptor->listener->config;
     for (uint32_t i = 0;
-         !trp_session_origin_greets(&acceptor->listener->source) && i <= config->backlog; i++) {
+         !trp_session_origin_has_handshake(&acceptor->listener->source) && i <= config->backlog;
+         i++) {
         if (acceptor_accept(d, acceptor) != 0) {
             break;
         }
@@ -550,8 +553,8 @@ const troupe_behavior_t trp_acceptor_behavior = {
 /* ---- the accept filter ----------------------------------------------------------------------- */
 
 /* With a single socket, distributes clients round robin. */
-static uint32_t accept_filter_show_any(const trp_gateway_listener_t *listener, uint32_t own,
-                                       uint32_t *next)
+static uint32_t accept_filter_choose_any(const trp_gateway_listener_t *listener, uint32_t own,
+                                         uint32_t *next)
 {
     if (listener->sockets_len == listener->acceptors_len) {
         return own;
@@ -563,8 +566,9 @@ static uint32_t accept_filter_show_any(const trp_gateway_listener_t *listener, u
 
 /* Returns the index of the client's acceptor, or ACCEPT_FILTER_NOWHERE. The usher runs here, on the accepting
  * dispatcher, before the client costs more than a descriptor. `next` is the round-robin position of acceptor `own`. */
-static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
-                                   const trp_gateway_client_t *client, uint32_t own, uint32_t *next)
+static uint32_t accept_filter_choose(const trp_gateway_listener_t *listener,
+                                     const trp_gateway_client_t *client, uint32_t own,
+                                     uint32_t *next)
 {
     const trp_gateway_listener_config_t *config = &listener->config;
     uint32_t place = TROUPE_PLACE_DEFAULT;
@@ -573,7 +577,7 @@ static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
                               config->usher_context);
     }
     if (place == TROUPE_PLACE_DEFAULT) {
-        return accept_filter_show_any(listener, own, next);
+        return accept_filter_choose_any(listener, own, next);
     }
     if (place == TROUPE_PLACE_SAME) {
         return own;

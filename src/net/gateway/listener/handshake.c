@@ -15,7 +15,7 @@
 
 static bool handshake_wants_tls(const trp_gateway_session_t *session)
 {
-    return session->tls != NULL && !session->tls->is_greeted;
+    return session->tls != NULL && !session->tls->is_established;
 }
 
 /* ---- failing --------------------------------------------------------------------------------- */
@@ -53,7 +53,8 @@ void trp_gateway_handshake_wait(trp_gateway_session_t *session)
 
 /* ---- completing --------------------------------------------------------------------------------- */
 
-void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior)
+void trp_gateway_handshake_complete(trp_gateway_session_t *session,
+                                    const troupe_behavior_t *behavior)
 {
     trp_dispatcher_t *d = session->shard->d;
     trp_session_origin_t *source = session->source;
@@ -80,7 +81,7 @@ static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
 {
     trp_upgrade_step_t step = {.result = TRP_UPGRADE_DONE};
     const trp_tls_result_t tls =
-        handshake_wants_tls(session) ? trp_tls_greet(session, &step.text) : TRP_TLS_DONE;
+        handshake_wants_tls(session) ? trp_tls_handshake(session, &step.text) : TRP_TLS_DONE;
     if (tls != TRP_TLS_DONE) {
         step.result = tls == TRP_TLS_WAIT                  ? TRP_UPGRADE_WAIT
                       : handshake_is_health_check(session) ? TRP_UPGRADE_SERVED
@@ -96,7 +97,7 @@ static bool handshake_try(trp_gateway_session_t *session)
     const trp_upgrade_step_t step = handshake_step(session);
     switch (step.result) {
     case TRP_UPGRADE_DONE:
-        trp_gateway_handshake_pass(session, step.behavior);
+        trp_gateway_handshake_complete(session, step.behavior);
         break;
     case TRP_UPGRADE_SERVED:
         trp_gateway_session_dismiss(session);

@@ -33,7 +33,8 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
 
 /* For a session without an actor: wait for the socket, or start the actor. Both may free the session. */
 void trp_gateway_handshake_wait(trp_gateway_session_t *session);
-void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior);
+void trp_gateway_handshake_complete(trp_gateway_session_t *session,
+                                    const troupe_behavior_t *behavior);
 
 /* Aborts the pending handshakes of `source`. */
 void trp_gateway_handshakes_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source);

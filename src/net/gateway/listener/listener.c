@@ -35,7 +35,7 @@ static const char *options_bind_address(const troupe_listener_options_t *options
     return options->address + (options_have_proxy_protocol(options) ? strlen(PROXY_PREFIX) : 0);
 }
 
-static const char *stream_complain(const troupe_listener_options_t *options)
+static const char *stream_validate(const troupe_listener_options_t *options)
 {
     if (options->amplification_max != 0 || options->unconfirmed_max != 0) {
         return "amplification_max and unconfirmed_max are of datagrams: a stream's client has "
@@ -47,13 +47,13 @@ static const char *stream_complain(const troupe_listener_options_t *options)
 }
 
 /* Returns an error text if an option does not apply to the transport, or NULL. */
-static const char *transport_complain(const troupe_listener_options_t *options,
-                                      const trp_sockaddr_t *place)
+static const char *transport_validate(const troupe_listener_options_t *options,
+                                      const trp_sockaddr_t *endpoint)
 {
     if (options->session.transport != TROUPE_TRANSPORT_DATAGRAM) {
-        return stream_complain(options);
+        return stream_validate(options);
     }
-    if (trp_sockaddr_is_unix(place)) {
+    if (trp_sockaddr_is_unix(endpoint)) {
         return "address is a unix socket, and there are no datagrams over those";
     }
     if (options->tls != NULL) {
@@ -71,13 +71,13 @@ static const char *transport_complain(const troupe_listener_options_t *options,
 }
 
 /* Checks all but the session options. Returns an error text, or NULL. */
-static const char *options_complain(const troupe_listener_options_t *options)
+static const char *options_validate(const troupe_listener_options_t *options)
 {
-    trp_sockaddr_t place;
+    trp_sockaddr_t endpoint;
     troupe_err_t err = TROUPE_EINVAL;
     if (options->address != NULL &&
         strlen(options_bind_address(options)) < TROUPE_CLIENT_ADDRESS_SIZE) {
-        err = trp_sockaddr_parse(options_bind_address(options), &place);
+        err = trp_sockaddr_parse(options_bind_address(options), &endpoint);
     }
     if (err == TROUPE_ENOENT) {
         return "address names an interface that is not there";
@@ -89,8 +89,9 @@ static const char *options_complain(const troupe_listener_options_t *options)
     if (options->handshakes_per_second_max != 0 && options->tls == NULL) {
         return "handshakes_per_second_max is of listeners with tls";
     }
-    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN ? "spread is none"
-                                                             : transport_complain(options, &place);
+    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN
+               ? "spread is none"
+               : transport_validate(options, &endpoint);
 }
 
 /* Anyone can connect to a listener, so idle clients time out by default. On streams, a heartbeat replaces that
@@ -143,7 +144,7 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
 {
     memset(ret_args, 0, sizeof(*ret_args));
     *ret_text = !TRP_SIZED_IS_CURRENT(options) ? "size is not that of the options"
-                                               : options_complain(options);
+                                               : options_validate(options);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
@@ -229,7 +230,7 @@ static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t 
     trp_sockaddr_format(&session->client.any, session->client_size, client, sizeof(client));
     const trp_failure_events_item_t item = {TROUPE_NEWS_HANDSHAKE_FAILED,
                                             trp_gateway_listener_of(source)->id, client, text};
-    trp_failure_events_tell(&shard->handshakes, shard->d, &item);
+    trp_failure_events_raise(&shard->handshakes, shard->d, &item);
 }
 
 /* A session that starts during a drain may have missed the drain step. */

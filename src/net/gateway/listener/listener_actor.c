@@ -29,19 +29,20 @@ static bool listener_is_datagram(const trp_gateway_listener_t *listener)
 /* Opens one SO_REUSEPORT socket per acceptor, or one for all. A Unix socket cannot be shared. */
 static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
 {
-    trp_sockaddr_t place;
-    troupe_err_t err = trp_sockaddr_parse(listener->config.address, &place);
-    bool is_one = trp_sockaddr_is_unix(&place) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
+    trp_sockaddr_t endpoint;
+    troupe_err_t err = trp_sockaddr_parse(listener->config.address, &endpoint);
+    bool is_one =
+        trp_sockaddr_is_unix(&endpoint) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
     uint32_t len = is_one ? 1 : listener->acceptors_len;
     const trp_session_rules_t *rules = &listener->config.rules;
     const trp_gateway_listening_t how = {listener->config.backlog, rules->stall_ms,
                                          rules->keepalive_ms, rules->socket_buffer_size, len > 1};
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         int fd = -1;
-        err =
-            listener_is_datagram(listener)
-                ? trp_datagram_socket_open(&place, rules->socket_buffer_size, len > 1, i == 0, &fd)
-                : trp_sockaddr_listen(&place, &how, &fd);
+        err = listener_is_datagram(listener)
+                  ? trp_datagram_socket_open(&endpoint, rules->socket_buffer_size, len > 1, i == 0,
+                                             &fd)
+                  : trp_sockaddr_listen(&endpoint, &how, &fd);
         atomic_store_explicit(&listener->sockets[i], fd, memory_order_relaxed);
         listener->sockets_len += err == TROUPE_OK ? 1 : 0;
     }
@@ -49,10 +50,10 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
         listener_close(listener);
         return err;
     }
-    if (trp_sockaddr_is_unix(&place)) {
+    if (trp_sockaddr_is_unix(&endpoint)) {
         (void)trp_text_copy(listener->path, sizeof(listener->path), listener->config.address + 5);
     }
-    trp_sockaddr_format((const void *)&place.address, place.size, listener->source.address,
+    trp_sockaddr_format((const void *)&endpoint.address, endpoint.size, listener->source.address,
                         sizeof(listener->source.address));
     return TROUPE_OK;
 }

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A rate limit shared by all dispatchers. A bucket per dispatcher would need
- * at least one token each, which is too many for low rates.
+/* A rate limit shared by all dispatchers. A bucket per dispatcher would need at least one token each, which is too
+ * many for low rates.
  *
  * `due_ns` is when the next event would occur at an even rate. Events may be early, in bursts of a second's worth:
  *

@@ -19,7 +19,7 @@ typedef struct trp_network {
     uint8_t bits;
 } trp_network_t;
 
-/* Zeroed memory trusts nobody. */
+/* Zeroed memory trusts no proxy. */
 typedef struct trp_trusted_proxies {
     trp_network_t networks[TRP_TRUSTED_PROXIES_MAX];
     uint32_t len;

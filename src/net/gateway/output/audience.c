@@ -143,7 +143,7 @@ static void membership_end(trp_membership_t **at)
     trp_audience_part_t *part = member->part;
     *at = member->next;
     if (member->session->memberships == NULL) {
-        member->session->company = NULL;
+        member->session->output_hooks = NULL;
     }
     trp_list_remove(&member->link);
     atomic_fetch_sub_explicit(&part->members_len, 1, memory_order_relaxed);
@@ -178,7 +178,7 @@ static void memberships_end(trp_gateway_session_t *session)
     }
 }
 
-static const trp_company_t audience_company = {
+static const trp_output_hooks_t membership_hooks = {
     .settle = memberships_settle,
     .sent = memberships_measure,
     .ended = memberships_end,
@@ -224,13 +224,13 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
         return TROUPE_EOVERLOAD;
     }
     trp_audience_part_t *part = trp_audience_part(audience, d);
-    if (session->transport->put_round != NULL) {
+    if (session->transport->put_batch != NULL) {
         atomic_store_explicit(&audience->has_datagrams, true, memory_order_relaxed);
     }
     audience_settle(part); /* The new member must not get earlier frames. */
     *member = (trp_membership_t){.next = session->memberships, .part = part, .session = session};
     session->memberships = member;
-    session->company = &audience_company;
+    session->output_hooks = &membership_hooks;
     trp_list_push_back(&part->members, &member->link);
     (void)trp_audience_ref(audience);
     atomic_fetch_add(&audience->members_len, 1);
@@ -397,7 +397,7 @@ static void patience_set(trp_audience_part_t *part)
 }
 
 /* Stops waiting for a member that has read nothing since the last check, until it catches up. */
-static void member_judge(trp_membership_t *member)
+static void member_check(trp_membership_t *member)
 {
     uint64_t bytes_out = member->session->bytes_out;
     if (member->is_behind && !member->is_given_up && bytes_out == member->bytes_out) {
@@ -412,7 +412,7 @@ static void patience_on_end(trp_dispatcher_t *d, trp_alarm_t *alarm)
     (void)d;
     trp_audience_part_t *part = TRP_CONTAINER_OF(alarm, trp_audience_part_t, patience);
     TRP_LIST_FOREACH (at, &part->members) {
-        member_judge(TRP_CONTAINER_OF(at, trp_membership_t, link));
+        member_check(TRP_CONTAINER_OF(at, trp_membership_t, link));
     }
     patience_set(part); /* member_catch_up cancels it. */
 }
@@ -471,7 +471,7 @@ static void audience_forget(trp_membership_t *member)
 static bool audience_is_behind(const troupe_audience_t *audience)
 {
     return atomic_load(&audience->waited_len) > 0 ||
-           atomic_load(&audience->underway_size) > TRP_GATEWAY_BEHIND_SIZE;
+           atomic_load(&audience->in_flight_size) > TRP_GATEWAY_BEHIND_SIZE;
 }
 
 /* Parks the sender after its activation if the audience is behind. */
@@ -492,7 +492,7 @@ static void audience_pace(trp_audience_part_t *part)
 /* `size` bytes in flight have reached dispatcher `d`. */
 static void audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size)
 {
-    size_t before = atomic_fetch_sub(&audience->underway_size, size);
+    size_t before = atomic_fetch_sub(&audience->in_flight_size, size);
     if (audience->is_paced && before - size <= TRP_GATEWAY_BEHIND_SIZE / 2 &&
         atomic_load(&audience->waited_len) == 0) {
         audience_release(audience, d);
@@ -507,19 +507,19 @@ static void audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, s
 /* A batch on its way to another dispatcher. */
 typedef struct batch_task {
     troupe_audience_t *audience; /* Reference. */
-    trp_batch_t round;           /* Holds a reference to the body. */
+    trp_batch_t batch;           /* Holds a reference to the body. */
 } batch_task_t;
 
 /* ---- to members ------------------------------------------------------------------------------ */
 
 /* Conflates each frame by its key. Returns the number accepted. */
-static uint32_t member_put_aside(trp_gateway_session_t *session, const trp_batch_t *round)
+static uint32_t member_put_conflated(trp_gateway_session_t *session, const trp_batch_t *batch)
 {
-    const uint8_t *bytes = trp_body_bytes(round->body);
+    const uint8_t *bytes = trp_body_bytes(batch->body);
     size_t begin = 0;
     uint32_t taken = 0;
-    for (uint32_t i = 0; i < round->frames; i++) {
-        const trp_batch_key_t *key = trp_batch_key(round, i);
+    for (uint32_t i = 0; i < batch->frames; i++) {
+        const trp_batch_key_t *key = trp_batch_key(batch, i);
         trp_view_t frame = trp_view_make(bytes + begin, key->end - begin);
         taken += trp_writer_put_framed(session, key->key, frame) == TROUPE_OK ? 1 : 0;
         begin = key->end;
@@ -527,61 +527,61 @@ static uint32_t member_put_aside(trp_gateway_session_t *session, const trp_batch
     return taken;
 }
 
-static uint32_t member_put(trp_gateway_session_t *session, const trp_batch_t *round)
+static uint32_t member_put(trp_gateway_session_t *session, const trp_batch_t *batch)
 {
-    if (session->transport->put_round != NULL) {
-        return session->transport->put_round(session, round);
+    if (session->transport->put_batch != NULL) {
+        return session->transport->put_batch(session, batch);
     }
-    if (round->notes == TRP_BATCH_KEYS && trp_gateway_session_lags(session)) {
-        return member_put_aside(session, round);
+    if (batch->notes == TRP_BATCH_KEYS && trp_gateway_session_lags(session)) {
+        return member_put_conflated(session, batch);
     }
-    troupe_err_t err = trp_writer_put_frames(session, round->body, round->frames);
-    return err == TROUPE_OK ? round->frames : 0;
+    troupe_err_t err = trp_writer_put_frames(session, batch->body, batch->frames);
+    return err == TROUPE_OK ? batch->frames : 0;
 }
 
 /* Flushes the member, or schedules that. A UDP member is flushed with its acceptor's socket, so it is only measured. */
-static void member_leave(trp_membership_t *member, bool is_last)
+static void member_flush(trp_membership_t *member, bool is_last)
 {
     trp_gateway_session_t *session = member->session;
-    if (session->transport->put_round != NULL) {
+    if (session->transport->put_batch != NULL) {
         audience_measure(member);
     } else if (is_last && session->shard->current != session) {
         trp_writer_flush(session);
     } else { /* The current session is flushed after its input. */
-        (void)trp_writer_leave(session, TROUPE_OK);
+        (void)trp_writer_schedule(session, TROUPE_OK);
     }
 }
 
-static void member_give(trp_membership_t *member, const trp_batch_t *round, bool is_last)
+static void member_give(trp_membership_t *member, const trp_batch_t *batch, bool is_last)
 {
     trp_audience_part_t *part = member->part;
-    uint32_t taken = member_put(member->session, round);
+    uint32_t taken = member_put(member->session, batch);
     trp_counter_add(&part->deliveries, taken);
-    if (taken < round->frames) {
-        trp_counter_add(&part->dropped, round->frames - taken);
+    if (taken < batch->frames) {
+        trp_counter_add(&part->dropped, batch->frames - taken);
     }
     if (taken > 0) {
-        member_leave(member, is_last);
+        member_flush(member, is_last);
     }
 }
 
-static void part_deliver(trp_audience_part_t *part, const trp_batch_t *round, bool is_last)
+static void part_deliver(trp_audience_part_t *part, const trp_batch_t *batch, bool is_last)
 {
     /* Count the body once, instead of for each member. */
-    if (trp_body_enter_output(round->body)) {
-        trp_output_memory_look(&part->shard->memory);
+    if (trp_body_enter_output(batch->body)) {
+        trp_output_memory_check(&part->shard->memory);
     }
     TRP_LIST_FOREACH_SAFE (at, &part->members) {
-        member_give(TRP_CONTAINER_OF(at, trp_membership_t, link), round, is_last);
+        member_give(TRP_CONTAINER_OF(at, trp_membership_t, link), batch, is_last);
     }
-    trp_body_leave_output(round->body);
+    trp_body_leave_output(batch->body);
 }
 
 /* ---- to other dispatchers -------------------------------------------------------------------- */
 
 static void batch_release(batch_task_t *task)
 {
-    trp_body_unref(task->round.body);
+    trp_body_unref(task->batch.body);
     audience_unref(task->audience);
 }
 
@@ -591,10 +591,10 @@ static void batch_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     TRP_ASSERT(size == sizeof(*task));
     if (trp_gateway_shard_of(d) != NULL) {
         uint64_t began = trp_clock_now();
-        part_deliver(trp_audience_part(task->audience, d), &task->round, true);
+        part_deliver(trp_audience_part(task->audience, d), &task->batch, true);
         atomic_store_explicit(&task->audience->write_ns, trp_clock_now() - began,
                               memory_order_relaxed);
-        audience_arrived(task->audience, d, task->round.body->size);
+        audience_arrived(task->audience, d, task->batch.body->size);
     }
     batch_release(task);
 }
@@ -607,9 +607,9 @@ static void batch_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     batch_release(payload);
 }
 
-static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
+static void batch_post(trp_audience_part_t *from, const trp_batch_t *batch)
 {
-    size_t size = round->body->size;
+    size_t size = batch->body->size;
     trp_dispatcher_t *d = from->shard->d;
     troupe_audience_t *audience = from->audience;
     for (uint32_t i = 0; i < audience->parts_len; i++) {
@@ -618,12 +618,12 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
         if (i == d->index || members == 0) {
             continue;
         }
-        batch_task_t task = {trp_audience_ref(audience), *round};
-        (void)trp_body_ref(round->body);
+        batch_task_t task = {trp_audience_ref(audience), *batch};
+        (void)trp_body_ref(batch->body);
         const trp_task_t post = {batch_arrive, batch_abandon, &task, sizeof(task)};
-        atomic_fetch_add(&audience->underway_size, size);
+        atomic_fetch_add(&audience->in_flight_size, size);
         if (trp_dispatcher_post_task(d, i, &post) != TROUPE_OK) {
-            trp_counter_add(&from->dropped, (uint64_t)round->frames * members);
+            trp_counter_add(&from->dropped, (uint64_t)batch->frames * members);
             audience_arrived(audience, d, size); /* It is no longer in flight. */
             batch_release(&task);
         }
@@ -633,20 +633,20 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
 /* ---- the open batch --------------------------------------------------------------------------------- */
 
 /* Delivers the batch to all parts, and drops its body reference. */
-static void batch_leave(trp_audience_part_t *part, const trp_batch_t *round, bool is_last)
+static void batch_send(trp_audience_part_t *part, const trp_batch_t *batch, bool is_last)
 {
-    round->body->size = round->size;
-    part_deliver(part, round, is_last);
-    batch_post(part, round);
-    trp_body_unref(round->body);
+    batch->body->size = batch->size;
+    part_deliver(part, batch, is_last);
+    batch_post(part, batch);
+    trp_body_unref(batch->body);
 }
 
 static void batch_seal(trp_audience_part_t *part, bool is_last)
 {
-    const trp_batch_t round = part->round;
-    if (round.body != NULL) {
-        part->round.body = NULL;
-        batch_leave(part, &round, is_last);
+    const trp_batch_t batch = part->batch;
+    if (batch.body != NULL) {
+        part->batch.body = NULL;
+        batch_send(part, &batch, is_last);
     }
 }
 
@@ -660,9 +660,9 @@ static void batch_on_turn(trp_gateway_outbox_t *outbox)
 static void batch_on_drop(trp_gateway_outbox_t *outbox)
 {
     trp_audience_part_t *part = TRP_CONTAINER_OF(outbox, trp_audience_part_t, outbox);
-    if (part->round.body != NULL) {
-        trp_body_unref(part->round.body);
-        part->round.body = NULL;
+    if (part->batch.body != NULL) {
+        trp_body_unref(part->batch.body);
+        part->batch.body = NULL;
     }
     audience_unref(part->audience);
 }
@@ -691,13 +691,13 @@ static trp_batch_t batch_new(const trp_audience_part_t *part, trp_batch_notes_t 
                          .notes = notes};
 }
 
-static void batch_add(trp_batch_t *round, const uint64_t *key, const trp_parts_t *parts,
+static void batch_add(trp_batch_t *batch, const uint64_t *key, const trp_parts_t *parts,
                       size_t size)
 {
-    uint8_t *to = trp_output_copy(round->body->data + round->size, parts->head);
+    uint8_t *to = trp_output_copy(batch->body->data + batch->size, parts->head);
     to = trp_output_copy(to, parts->body);
     (void)trp_output_copy(to, parts->tail);
-    trp_batch_note(round, key, size);
+    trp_batch_note(batch, key, size);
 }
 
 /* A frame that exceeds BATCH_SIZE gets its own batch, which follows the open one. */
@@ -705,29 +705,29 @@ static troupe_err_t batch_put_large(trp_audience_part_t *part, const uint64_t *k
                                     const trp_parts_t *parts, size_t size)
 {
     size_t aligned = (size + sizeof(uint64_t) - 1) & ~(sizeof(uint64_t) - 1);
-    trp_batch_t round = batch_new(part, part->round.notes, aligned + TRP_BATCH_NOTE_SIZE);
-    if (round.body == NULL) {
+    trp_batch_t batch = batch_new(part, part->batch.notes, aligned + TRP_BATCH_NOTE_SIZE);
+    if (batch.body == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    batch_add(&round, key, parts, size);
+    batch_add(&batch, key, parts, size);
     batch_seal(part, false);
-    batch_leave(part, &round, false);
+    batch_send(part, &batch, false);
     return TROUPE_OK;
 }
 
 static troupe_err_t batch_put(trp_audience_part_t *part, const uint64_t *key,
                               const trp_parts_t *parts, size_t size)
 {
-    if (part->round.body != NULL && size + TRP_BATCH_NOTE_SIZE > trp_batch_space(&part->round)) {
+    if (part->batch.body != NULL && size + TRP_BATCH_NOTE_SIZE > trp_batch_space(&part->batch)) {
         batch_seal(part, true);
     }
-    if (part->round.body == NULL) {
-        part->round = batch_new(part, part->round.notes, BATCH_SIZE);
+    if (part->batch.body == NULL) {
+        part->batch = batch_new(part, part->batch.notes, BATCH_SIZE);
     }
-    if (part->round.body == NULL) {
+    if (part->batch.body == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    batch_add(&part->round, key, parts, size);
+    batch_add(&part->batch, key, parts, size);
     batch_send_soon(part);
     return TROUPE_OK;
 }
@@ -738,9 +738,9 @@ static void batch_begin(trp_audience_part_t *part, const uint64_t *key)
     const trp_batch_notes_t notes = key != NULL                                  ? TRP_BATCH_KEYS
                                     : trp_audience_has_datagrams(part->audience) ? TRP_BATCH_CUTS
                                                                                  : TRP_BATCH_BARE;
-    if (part->round.notes != notes) {
+    if (part->batch.notes != notes) {
         batch_seal(part, false);
-        part->round.notes = notes;
+        part->batch.notes = notes;
     }
 }
 

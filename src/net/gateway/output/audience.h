@@ -31,7 +31,7 @@ typedef struct trp_audience_part {
     troupe_audience_t *audience;
     trp_gateway_shard_t *shard; /* Set on first use. */
     trp_list_t members;
-    trp_batch_t round;     /* Frames not yet passed to members. */
+    trp_batch_t batch;     /* Frames not yet passed to members. */
     trp_parking_t parking; /* Actors that have sent while members were behind. */
     uint32_t behind_len;   /* Members that are behind. */
     trp_alarm_t patience;  /* Armed while members are behind. */
@@ -53,9 +53,9 @@ struct troupe_audience {
         has_datagrams; /* A UDP session has ever joined, so batches keep frame boundaries. */
     uint64_t patience; /* Nanoseconds to wait for a member that reads nothing. */
     _Atomic uint32_t members_len;
-    _Atomic uint32_t waited_len;  /* Parts that senders wait for. */
-    _Atomic size_t underway_size; /* Bytes on their way to other dispatchers. */
-    _Atomic uint64_t write_ns;    /* Duration of the last write of a batch. */
+    _Atomic uint32_t waited_len;   /* Parts that senders wait for. */
+    _Atomic size_t in_flight_size; /* Bytes on their way to other dispatchers. */
+    _Atomic uint64_t write_ns;     /* Duration of the last write of a batch. */
     uint32_t parts_len;
     trp_audience_part_t parts[];
 };

@@ -6,8 +6,8 @@
  *     output:  [16 KiB] -> [16 KiB]               being written; immutable
  *     latest:  key 7 -> key 3 -> key 12           follows it when it is empty
  *
- * A newer frame inherits the position of the frame that it replaces, so a busy key does not
- * starve. All conflated frames join the output before any other frame, which keeps the order.
+ * A newer frame inherits the position of the frame that it replaces, so a busy key does not starve. All conflated
+ * frames join the output before any other frame, which keeps the order.
  *
  * Conflated frames exist only while output is queued. Each is already a piece, so joining cannot fail.
  *

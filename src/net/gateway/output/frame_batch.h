@@ -5,8 +5,8 @@
  *
  *     [frame 0][frame 1][frame 2]      free      [note 1][note 0]
  *
- * Streams take the bytes as they are. Notes at the end of the block record frame boundaries: runs of equal
- * size for datagrams, or each frame's key and end for conflation.
+ * Streams take the bytes as they are. Notes at the end of the block record frame boundaries: runs of equal size for
+ * datagrams, or each frame's key and end for conflation.
  *
  * Thread rule: one writer; immutable once sent. */
 
@@ -51,12 +51,12 @@ typedef struct trp_batch_span {
 #define TRP_BATCH_NOTE_SIZE (sizeof(trp_batch_key_t))
 
 /* The free bytes, for frames and their notes. */
-size_t trp_batch_space(const trp_batch_t *round);
+size_t trp_batch_space(const trp_batch_t *batch);
 /* Records a frame that the caller has just appended. The note must fit. `key` is used only with TRP_BATCH_KEYS. */
-void trp_batch_note(trp_batch_t *round, const uint64_t *key, size_t size);
+void trp_batch_note(trp_batch_t *batch, const uint64_t *key, size_t size);
 
-const trp_batch_key_t *trp_batch_key(const trp_batch_t *round, uint32_t index);
+const trp_batch_key_t *trp_batch_key(const trp_batch_t *batch, uint32_t index);
 /* Advances to the next span, starting from a zeroed one. Returns false at the end. */
-bool trp_batch_next(const trp_batch_t *round, trp_batch_span_t *span);
+bool trp_batch_next(const trp_batch_t *batch, trp_batch_span_t *span);
 
 #endif

@@ -9,15 +9,15 @@
 #include "net/gateway/udp/udp.h"
 
 static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
-                          bool is_sent_away)
+                          bool is_disconnected)
 {
     /* Report the freed memory, to avoid needless evictions. */
-    trp_output_memory_tell(&shard->memory);
+    trp_output_memory_report(&shard->memory);
     trp_counter_add_shared(&source->crowded, 1);
     TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
                     TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "output.crowded",
                     "listener=%s waiting=%zu is_sent_away=%d text=%s", source->address, size,
-                    is_sent_away, "too much waits for clients");
+                    is_disconnected, "too much waits for clients");
 }
 
 /* Drops half of the backlog if the policy allows. If nothing can be dropped, disconnects the client. Returns the
@@ -33,7 +33,7 @@ static size_t pressure_evict_session(trp_gateway_session_t *session)
         trp_gateway_session_lag(session);
     }
     if (frames == 0) {
-        trp_gateway_session_send_away(session);
+        trp_gateway_session_evict(session);
         trp_gateway_shard_flush_soon(session);
     }
     pressure_note(shard, session->source, size, frames == 0);
@@ -72,33 +72,33 @@ static void pressure_evict(trp_gateway_shard_t *shard)
 {
     const trp_slow_clients_t *slow_clients = &shard->slow_clients;
     size_t size = 0;
-    while (trp_gateway_shard_is_crowded(shard) &&
+    while (trp_gateway_shard_is_over_limit(shard) &&
            trp_slow_clients_find(slow_clients) == slow_clients->index &&
            pressure_evict_one(shard, &size)) {
     }
 }
 
-static void call_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+static void eviction_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_slow_clients_board_t *const *board = payload;
     TRP_ASSERT(size == sizeof(*board));
     if (trp_gateway_shard_of(d) != NULL) {
         pressure_evict(trp_gateway_shard_of(d));
     }
-    atomic_store_explicit(&(*board)->is_called, false, memory_order_relaxed);
+    atomic_store_explicit(&(*board)->is_eviction_pending, false, memory_order_relaxed);
 }
 
 /* Asks another dispatcher to evict. Each eviction can change the ranking, so only one request may be pending.
  * Returns whether it was posted. */
-static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
+static bool shard_request_eviction(trp_gateway_shard_t *shard, uint32_t index)
 {
     trp_slow_clients_board_t *board = shard->slow_clients.board;
-    const trp_task_t task = {call_arrive, NULL, &board, sizeof(board)};
-    if (atomic_exchange_explicit(&board->is_called, true, memory_order_relaxed)) {
+    const trp_task_t task = {eviction_arrive, NULL, &board, sizeof(board)};
+    if (atomic_exchange_explicit(&board->is_eviction_pending, true, memory_order_relaxed)) {
         return false;
     }
     if (trp_dispatcher_post_task(shard->d, index, &task) != TROUPE_OK) {
-        atomic_store_explicit(&board->is_called, false, memory_order_relaxed);
+        atomic_store_explicit(&board->is_eviction_pending, false, memory_order_relaxed);
         return false;
     }
     return true;
@@ -109,7 +109,7 @@ static bool pressure_find_victim(trp_gateway_shard_t *shard)
 {
     uint32_t index = trp_slow_clients_find(&shard->slow_clients);
     if (index != shard->slow_clients.index) {
-        return shard_call(shard, index);
+        return shard_request_eviction(shard, index);
     }
     pressure_evict(shard);
     return true;
@@ -117,7 +117,7 @@ static bool pressure_find_victim(trp_gateway_shard_t *shard)
 
 void trp_memory_pressure_check(trp_gateway_shard_t *shard)
 {
-    if (TRP_UNLIKELY(trp_gateway_shard_is_crowded(shard))) {
+    if (TRP_UNLIKELY(trp_gateway_shard_is_over_limit(shard))) {
         (void)pressure_find_victim(shard);
     }
 }
@@ -143,23 +143,23 @@ static void shard_push(trp_gateway_shard_t *shard)
     TRP_LIST_FOREACH (at, &shard->dirty) {
         session_push(TRP_CONTAINER_OF(at, trp_gateway_session_t, dirty_link));
     }
-    trp_output_memory_tell(&shard->memory);
+    trp_output_memory_report(&shard->memory);
 }
 
 /* Frees as much locally as this dispatcher has added since its last report. */
-static void shard_hold(trp_gateway_shard_t *shard)
+static void shard_shed_step(trp_gateway_shard_t *shard)
 {
     size_t size = 0;
-    while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_crowded(shard) &&
+    while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_over_limit(shard) &&
            pressure_evict_one(shard, &size)) {
     }
 }
 
 void trp_memory_pressure_relieve(trp_gateway_shard_t *shard)
 {
-    shard->memory.is_crowded = false;
+    shard->memory.is_over_limit = false;
     shard_push(shard);
-    if (trp_gateway_shard_is_crowded(shard) && !pressure_find_victim(shard)) {
-        shard_hold(shard);
+    if (trp_gateway_shard_is_over_limit(shard) && !pressure_find_victim(shard)) {
+        shard_shed_step(shard);
     }
 }

@@ -52,7 +52,7 @@ trp_piece_t *trp_output_refer(trp_output_memory_t *memory, trp_body_t *body)
     trp_piece_t *piece = trp_output_memory_take(memory, SHARED_BLOCK);
     if (piece != NULL) {
         if (trp_body_enter_output(body)) {
-            trp_output_memory_look(memory);
+            trp_output_memory_check(memory);
         }
         *piece = (trp_piece_t){.body = trp_body_ref(body),
                                .bytes = trp_body_bytes(body),

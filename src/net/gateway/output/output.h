@@ -5,13 +5,11 @@
  *
  *     first -> [begin ...... end] -> [begin ...... end   free] <- last
  *
- * A piece has its own buffer or references a shared body, so data for
- * many sockets is stored once.
+ * A piece has its own buffer or references a shared body, so data for many sockets is stored once.
  *
- * A frame belongs to the piece in which it ends, and counts as *written* when that whole
- * piece is written. So sending need not record frame boundaries.
- * Output whose frames may be dropped is kept in *units* of pieces. No frame spans two
- * units. Only whole units are dropped, and never the first, which may be partly written.
+ * A frame belongs to the piece in which it ends, and counts as *written* when that whole piece is written. So
+ * sending need not record frame boundaries. Output whose frames may be dropped is kept in *units* of pieces. No
+ * frame spans two units. Only whole units are dropped, and never the first, which may be partly written.
  *
  * Thread rule: the dispatcher that the pool belongs to. */
 
@@ -49,7 +47,7 @@ typedef struct trp_output_queue {
     size_t size;
     uint64_t frames_written;
     uint8_t unit_block; /* The class of a unit's first piece; 0: there are no units. */
-    uint32_t seen;      /* `frames_out` at the last idle check: see trp_timeouts_excuse. */
+    uint32_t seen;      /* `frames_out` at the last idle check: see trp_timeouts_extend_idle. */
 } trp_output_queue_t;
 
 /* Appended completely or not at all. */

@@ -3,8 +3,8 @@
 
 /* Allocates output blocks from the dispatcher's pool, and accounts for them.
  *
- * The node's depot holds the total. It is updated in steps, so that most sends touch no shared memory. A shared body
- * is counted once for all its clients (trp_body_enter_output).
+ * The node's depot holds the total. It is updated in steps, so that most sends touch no shared memory. A shared
+ * body is counted once for all its clients (trp_body_enter_output).
  *
  * Thread rule: the pool's dispatcher. */
 
@@ -21,9 +21,9 @@
 
 typedef struct trp_output_memory {
     trp_pool_t *pool;
-    ptrdiff_t untold; /* The net change in bytes since the last report to the depot. */
-    size_t size_max;  /* Bytes that all dispatchers may have together. */
-    bool is_crowded;  /* An allocation exceeded `size_max`; see memory_pressure.c. */
+    ptrdiff_t unreported; /* The net change in bytes since the last report to the depot. */
+    size_t size_max;      /* Bytes that all dispatchers may have together. */
+    bool is_over_limit;   /* An allocation exceeded `size_max`; see memory_pressure.c. */
 } trp_output_memory_t;
 
 /* The total of all dispatchers, as reported to the depot. */
@@ -38,16 +38,16 @@ static inline bool trp_output_memory_is_over(const trp_output_memory_t *memory)
 }
 
 /* Call after the depot's total has grown. */
-static inline void trp_output_memory_look(trp_output_memory_t *memory)
+static inline void trp_output_memory_check(trp_output_memory_t *memory)
 {
-    memory->is_crowded = trp_output_memory_is_over(memory);
+    memory->is_over_limit = trp_output_memory_is_over(memory);
 }
 
-static inline void trp_output_memory_tell(trp_output_memory_t *memory)
+static inline void trp_output_memory_report(trp_output_memory_t *memory)
 {
     /* Wraps to the right sum when it is negative. */
-    trp_depot_count_output(memory->pool->depot, (size_t)memory->untold);
-    memory->untold = 0;
+    trp_depot_count_output(memory->pool->depot, (size_t)memory->unreported);
+    memory->unreported = 0;
 }
 
 /* As trp_pool_take for user messages. */
@@ -55,10 +55,10 @@ static inline void *trp_output_memory_take(trp_output_memory_t *memory, uint32_t
 {
     void *taken = trp_pool_take(memory->pool, block, false);
     if (taken != NULL) {
-        memory->untold += (ptrdiff_t)trp_pool_block_size(block);
-        if (TRP_UNLIKELY(memory->untold >= TRP_OUTPUT_STEP_SIZE)) {
-            trp_output_memory_tell(memory);
-            trp_output_memory_look(memory);
+        memory->unreported += (ptrdiff_t)trp_pool_block_size(block);
+        if (TRP_UNLIKELY(memory->unreported >= TRP_OUTPUT_STEP_SIZE)) {
+            trp_output_memory_report(memory);
+            trp_output_memory_check(memory);
         }
     }
     return taken;
@@ -66,9 +66,9 @@ static inline void *trp_output_memory_take(trp_output_memory_t *memory, uint32_t
 
 static inline void trp_output_memory_put(trp_output_memory_t *memory, uint32_t block, void *taken)
 {
-    memory->untold -= (ptrdiff_t)trp_pool_block_size(block);
-    if (TRP_UNLIKELY(memory->untold <= -TRP_OUTPUT_STEP_SIZE)) {
-        trp_output_memory_tell(memory);
+    memory->unreported -= (ptrdiff_t)trp_pool_block_size(block);
+    if (TRP_UNLIKELY(memory->unreported <= -TRP_OUTPUT_STEP_SIZE)) {
+        trp_output_memory_report(memory);
     }
     trp_pool_put(memory->pool, block, taken);
 }

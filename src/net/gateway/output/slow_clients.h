@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Ranks slow clients, whose output the kernel did not fully accept, by backlog. Above the node's
- * output limit, the client with the largest backlog is evicted.
+/* Ranks slow clients, whose output the kernel did not fully accept, by backlog. Above the node's output limit, the
+ * client with the largest backlog is evicted.
  *
  *     ranks[session][1]  -> session -> session          less than 32 KiB
  *     ranks[session][2]  -> session                     less than 64 KiB
@@ -10,8 +10,8 @@
  *     ...
  *     ranks[session][n]  -> session                     the top: published on the node's board
  *
- * A session whose client keeps up is in no rank, so that fast clients cost nothing here and are not evicted. The UDP
- * sessions of an acceptor share its socket, and count as one client.
+ * A session whose client keeps up is in no rank, so that fast clients cost nothing here and are not evicted. The
+ * UDP sessions of an acceptor share its socket, and count as one client.
  *
  * Thread rule: slow clients belong to their dispatcher; the board is atomic. */
 
@@ -37,7 +37,7 @@ typedef enum trp_slow_client_kind {
 /* One per node. */
 typedef struct trp_slow_clients_board {
     _Atomic uint8_t tops[TRP_DISPATCHERS_MAX];
-    _Atomic bool is_called; /* An eviction task for another dispatcher is pending. */
+    _Atomic bool is_eviction_pending; /* An eviction task for another dispatcher is pending. */
 } trp_slow_clients_board_t;
 
 /* One per dispatcher. */

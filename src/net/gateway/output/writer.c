@@ -22,11 +22,11 @@ static void writer_join(trp_gateway_session_t *session, size_t size)
 
 /* Applies the slow-client policy when `size` more bytes do not fit. Writes first, because this turn's output has not
  * been offered to the kernel, and the client may have caught up. OK: the frame may be queued. */
-static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *session, size_t size)
+static TRP_NOINLINE troupe_err_t writer_check_slow(trp_gateway_session_t *session, size_t size)
 {
     const trp_session_rules_t *rules = &session->source->rules;
     trp_writer_push(session);
-    if (session->is_mute) {
+    if (session->is_send_closed) {
         return TROUPE_ESTOPPED;
     }
     const size_t waiting = trp_gateway_session_waiting(session);
@@ -43,7 +43,7 @@ static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *sessio
                             session->output.size + size - rules->send_size_max);
         return TROUPE_OK;
     case TROUPE_SLOW_CLIENT_CLOSE:
-        trp_gateway_session_send_away(session);
+        trp_gateway_session_evict(session);
         return TROUPE_EFULL;
     case TROUPE_SLOW_CLIENT_REFUSE:
         break;
@@ -53,14 +53,14 @@ static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *sessio
 
 static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t size)
 {
-    if (session->is_mute) {
+    if (session->is_send_closed) {
         return TROUPE_ESTOPPED;
     }
     if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max ||
                    session->output.size == 0)) {
         return TROUPE_OK;
     }
-    return writer_judge_slow(session, size);
+    return writer_check_slow(session, size);
 }
 
 /* ---- putting --------------------------------------------------------------------------------- */
@@ -68,8 +68,8 @@ static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t s
 /* Earlier audience frames and conflated frames go first. */
 static inline void writer_settle(trp_gateway_session_t *session)
 {
-    if (TRP_UNLIKELY(session->company != NULL)) {
-        session->company->settle(session);
+    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+        session->output_hooks->settle(session);
     }
     if (TRP_UNLIKELY(session->conflation != NULL)) {
         writer_join(session, SIZE_MAX);
@@ -202,20 +202,20 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
 /* ---- conflation ----------------------------------------------------------------------------------- */
 
 /* Only the growth over the replaced frame counts against the limit. */
-static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t key,
-                                     const trp_parts_t *parts)
+static troupe_err_t writer_put_conflated(trp_gateway_session_t *session, uint64_t key,
+                                         const trp_parts_t *parts)
 {
     size_t size = trp_parts_size(parts);
     size_t before = trp_conflation_size(session->conflation, key);
     size_t more = size > before ? size - before : 0;
-    troupe_err_t err = session->is_mute ? TROUPE_ESTOPPED : TROUPE_OK;
+    troupe_err_t err = session->is_send_closed ? TROUPE_ESTOPPED : TROUPE_OK;
     if (err == TROUPE_OK && size == 0) { /* An empty unframed message. */
         session->output.frames_written++;
         return TROUPE_OK;
     }
     if (err == TROUPE_OK &&
         trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
-        err = more > 0 ? writer_judge_slow(session, more) : TROUPE_OK;
+        err = more > 0 ? writer_check_slow(session, more) : TROUPE_OK;
     }
     if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* The client has caught up. */
         return trp_output_append(&session->output, &session->shard->memory, parts)
@@ -234,22 +234,22 @@ static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t ke
 troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame)
 {
     const trp_parts_t parts = {.body = frame, .frames = 1};
-    return writer_count(session, writer_put_aside(session, key, &parts), 1);
+    return writer_count(session, writer_put_conflated(session, key, &parts), 1);
 }
 
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     trp_parts_t parts = {.body = body, .frames = 1};
-    if (session->company != NULL) {
-        session->company->settle(session);
+    if (session->output_hooks != NULL) {
+        session->output_hooks->settle(session);
     }
     if (!trp_gateway_session_lags(session)) {
         return trp_writer_put(session, body);
     }
     troupe_err_t err = writer_wrap(session, writer_opcode(session), head, &parts);
     if (err == TROUPE_OK) {
-        err = writer_put_aside(session, key, &parts);
+        err = writer_put_conflated(session, key, &parts);
     }
     return writer_count(session, err, 1);
 }
@@ -303,8 +303,8 @@ static void writer_send_all(trp_gateway_session_t *session)
     if (TRP_UNLIKELY(session->output.size > 0)) {
         trp_memory_pressure_check(session->shard);
     }
-    if (TRP_UNLIKELY(session->company != NULL)) {
-        session->company->sent(session);
+    if (TRP_UNLIKELY(session->output_hooks != NULL)) {
+        session->output_hooks->sent(session);
     }
 }
 
@@ -315,7 +315,7 @@ void trp_writer_flush(trp_gateway_session_t *session)
         trp_gateway_session_finish(session);
         return;
     }
-    if (TRP_UNLIKELY(session->is_mute)) {
+    if (TRP_UNLIKELY(session->is_send_closed)) {
         trp_gateway_session_shut(session);
     }
     trp_gateway_session_watch(session);

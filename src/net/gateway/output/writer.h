@@ -22,8 +22,8 @@ static TRP_ALWAYS_INLINE bool trp_writer_has_space(const trp_gateway_session_t *
                                                    size_t size)
 {
     const trp_piece_t *piece = session->output.last;
-    return !TRP_UNLIKELY(session->company != NULL || session->conflation != NULL ||
-                         session->is_mute ||
+    return !TRP_UNLIKELY(session->output_hooks != NULL || session->conflation != NULL ||
+                         session->is_send_closed ||
                          session->output.size + size > session->source->rules.send_size_max ||
                          piece == NULL || piece->capacity - piece->end < size);
 }
@@ -88,13 +88,13 @@ void trp_memory_pressure_relieve(trp_gateway_shard_t *shard);
 /* Call after a put, to enforce the node's output limit within a turn. */
 static inline void trp_writer_keep_bound(trp_gateway_shard_t *shard)
 {
-    if (TRP_UNLIKELY(shard->memory.is_crowded)) {
+    if (TRP_UNLIKELY(shard->memory.is_over_limit)) {
         trp_memory_pressure_relieve(shard);
     }
 }
 
 /* Schedules a flush after the session's input, or at the end of the turn. Returns `err`, the result of the put. */
-static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, troupe_err_t err)
+static inline troupe_err_t trp_writer_schedule(trp_gateway_session_t *session, troupe_err_t err)
 {
     if (err == TROUPE_OK && session->shard->current != session) {
         trp_gateway_shard_flush_soon(session);

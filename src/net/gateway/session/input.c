@@ -8,12 +8,12 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool is_pressing)
+static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool may_use_reserve)
 {
     if (capacity <= TRP_POOL_BLOCK_MAX) {
-        return trp_pool_take(pool, trp_pool_class(capacity), is_pressing);
+        return trp_pool_take(pool, trp_pool_class(capacity), may_use_reserve);
     }
-    if (!trp_depot_charge(pool->depot, capacity, is_pressing)) {
+    if (!trp_depot_charge(pool->depot, capacity, may_use_reserve)) {
         return NULL;
     }
     uint8_t *block = trp_alloc(capacity);
@@ -46,13 +46,13 @@ static size_t capacity_for(size_t size)
     return capacity;
 }
 
-static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space, bool is_pressing)
+static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space, bool may_use_reserve)
 {
     if (input->capacity - input->size >= space) {
         return true;
     }
     size_t capacity = capacity_for(input->size + space);
-    uint8_t *block = block_take(pool, capacity, is_pressing);
+    uint8_t *block = block_take(pool, capacity, may_use_reserve);
     if (block == NULL) {
         return false;
     }
@@ -70,9 +70,9 @@ bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space)
     return input_reserve(input, pool, space, false);
 }
 
-bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing)
+bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool may_use_reserve)
 {
-    if (!input_reserve(input, pool, bytes.size, is_pressing)) {
+    if (!input_reserve(input, pool, bytes.size, may_use_reserve)) {
         return false;
     }
     if (bytes.size > 0) {

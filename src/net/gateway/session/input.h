@@ -24,7 +24,7 @@ typedef struct trp_input {
 /* Reserves at least `space` more bytes. False: the ceiling is reached; nothing has changed. */
 bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t space);
 /* Appends a copy. False as above. `may_use_reserve` allows the memory reserved for system messages. */
-bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing);
+bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool may_use_reserve);
 /* Takes bytes off the front; an empty input gives its block back. */
 void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size);
 void trp_input_clear(trp_input_t *input, trp_pool_t *pool);

@@ -106,7 +106,7 @@ static reader_verdict_t reader_starve(trp_gateway_session_t *session)
         return READER_OVER;
     }
     session->starved++;
-    trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+    trp_gateway_session_pause(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
     return READER_LATER;
 }
 
@@ -158,7 +158,7 @@ static bool reader_holds_back(trp_gateway_session_t *session)
         reader_await_actor(session);
         /* The stash fills the mailbox, so the actor may get no turn that would resume reading. */
     } else {
-        trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+        trp_gateway_session_pause(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
     }
     return true;
 }
@@ -167,9 +167,9 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
     (void)d;
-    const bool is_in_vain = session->ahead > 0 && (--session->ahead == 0 ||
-                                                   (session->cell->flags & TRP_CELL_BLOCKED) != 0);
-    if (is_in_vain || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
+    const bool must_resume = session->ahead > 0 && (--session->ahead == 0 ||
+                                                    (session->cell->flags & TRP_CELL_BLOCKED) != 0);
+    if (must_resume || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
         session->ahead = 0;
         trp_cell_set_awaited(session->cell, false);
         trp_gateway_session_resume(session);
@@ -262,7 +262,7 @@ static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t
     uint64_t wait_ns = 0;
     const trp_frame_rate_t frame_rate = {session->source, &session->frame_rate,
                                          &session->metered_size, session->framing};
-    trp_view_t part = trp_frame_rate_look(&frame_rate, *bytes, session->shard->d->now, &wait_ns);
+    trp_view_t part = trp_frame_rate_meter(&frame_rate, *bytes, session->shard->d->now, &wait_ns);
     const size_t size = part.size;
     reader_verdict_t verdict =
         size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
@@ -271,7 +271,7 @@ static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t
     bytes->data += taken;
     bytes->size -= taken;
     if (verdict == READER_MORE && wait_ns > 0) {
-        trp_gateway_session_rest(session, wait_ns);
+        trp_gateway_session_pause(session, wait_ns);
         return READER_LATER;
     }
     return verdict;
@@ -319,7 +319,7 @@ static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
     session->framing = (trp_framer_state_t){0, 0}; /* The scanned bytes are gone. */
 }
 
-void trp_reader_write_off(trp_gateway_session_t *session)
+void trp_reader_drop_input(trp_gateway_session_t *session)
 {
     trp_input_t *input = &session->input;
     reader_drop(session, trp_view_make(input->data, input->size));
@@ -427,16 +427,16 @@ static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *r
     return verdict;
 }
 
-static bool reader_is_amid(const trp_gateway_session_t *session)
+static bool reader_has_partial(const trp_gateway_session_t *session)
 {
-    return session->transport->is_amid != NULL && session->transport->is_amid(session);
+    return session->transport->has_partial != NULL && session->transport->has_partial(session);
 }
 
 /* Updates the timeouts. With `is_all`, any leftover is a partial frame or TLS record. It is recorded even without
  * new bytes, because it may have been waiting behind deferred frames. */
 static void reader_note(trp_gateway_session_t *session, bool has_bytes, bool has_frame, bool is_all)
 {
-    bool is_partial = is_all && (session->input.size > 0 || reader_is_amid(session));
+    bool is_partial = is_all && (session->input.size > 0 || reader_has_partial(session));
     if (has_bytes) {
         trp_gateway_session_heard(session, has_frame, is_partial);
     } else if (is_all) {
@@ -503,8 +503,8 @@ static void reader_discard(trp_gateway_session_t *session)
 
 /* ---- the limit on frames per second ---------------------------------------------------------- */
 
-trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
-                               uint64_t *ret_wait_ns)
+trp_view_t trp_frame_rate_meter(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
+                                uint64_t *ret_wait_ns)
 {
     const trp_session_origin_t *source = frame_rate->source;
     const trp_token_bucket_t *rate = &source->rules.frames;

@@ -22,7 +22,7 @@ void trp_reader_overtake(trp_gateway_session_t *session, trp_view_t frame);
 void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 
 /* Turns the buffered frames into dead letters after the actor has ended. */
-void trp_reader_write_off(trp_gateway_session_t *session);
+void trp_reader_drop_input(trp_gateway_session_t *session);
 
 /* ---- the limit on frames per second ---------------------------------------------------------- */
 
@@ -39,9 +39,9 @@ typedef struct trp_frame_rate {
  *     bytes:  [frame][frame][frame][frame][fra
  *             metered------>|                     these have their tokens, and may be handled
  *
- * Returns the bytes that may be handled now. `ret_wait_ns` is the time until the next
- * token, or 0 when nothing is held back. */
-trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
-                               uint64_t *ret_wait_ns);
+ * Returns the bytes that may be handled now. `ret_wait_ns` is the time until the next token, or 0 when nothing is
+ * held back. */
+trp_view_t trp_frame_rate_meter(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
+                                uint64_t *ret_wait_ns);
 
 #endif

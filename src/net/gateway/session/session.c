@@ -257,14 +257,14 @@ void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_
 void trp_gateway_session_break(trp_gateway_session_t *session)
 {
     session->is_broken = true;
-    session->is_mute = true;
+    session->is_send_closed = true;
     trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
     if (session->cell != NULL) {
         trp_gateway_session_end(session, TROUPE_SESSION_LOST);
     }
 }
 
-void trp_gateway_session_send_away(trp_gateway_session_t *session)
+void trp_gateway_session_evict(trp_gateway_session_t *session)
 {
     trp_gateway_session_discard(session, TROUPE_UNSENT_SLOW);
     trp_gateway_session_end(session, TROUPE_SESSION_SLOW);
@@ -273,7 +273,7 @@ void trp_gateway_session_send_away(trp_gateway_session_t *session)
 
 /* A completed shutdown must not be repeated, or OpenSSL would treat further input as an error. So a stale
  * `wants_out` is cleared first: it would look like an unsent close_notify. */
-static void session_say_end(trp_gateway_session_t *session)
+static void session_shutdown(trp_gateway_session_t *session)
 {
     session->wants_out = false;
     session->is_broken = !session->transport->shut(session);
@@ -282,11 +282,11 @@ static void session_say_end(trp_gateway_session_t *session)
 
 void trp_gateway_session_shut(trp_gateway_session_t *session)
 {
-    session->is_mute = true;
+    session->is_send_closed = true;
     if (session->output.size > 0 || session->is_broken || session->is_shut) {
         return;
     }
-    session_say_end(session);
+    session_shutdown(session);
     if (session->is_broken) {
         trp_gateway_session_break(session);
     }
@@ -298,7 +298,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session)
     /* Linger until the client closes. Closing with unread input would reset the connection, and the client could
      * lose the last output. */
     if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
-        session_say_end(session);
+        session_shutdown(session);
         session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
     }
     bool is_read = session->is_shut && session->is_ended;
@@ -331,7 +331,7 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
     trp_list_remove(&session->link);
     trp_session_origin_t *source = session->source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(session);
-    trp_session_origin_remember(source, &traffic, session->end);
+    trp_session_origin_add_totals(source, &traffic, session->end);
     source->ops->left(source, session);
     trp_pool_put(pool, SESSION_CLASS, session);
     trp_session_origin_leave(source);
@@ -346,7 +346,7 @@ static void session_cut_off(trp_gateway_session_t *session)
 {
     trp_writer_push(session);
     if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
-        session_say_end(session);
+        session_shutdown(session);
     }
     trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
     session->is_broken = true;
@@ -357,8 +357,8 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     trp_gateway_session_t *session = attachment;
     trp_attributes_end(&session->attributes, &d->pool);
     bool was_ended = session->is_ended;
-    if (session->company != NULL) {
-        session->company->ended(session);
+    if (session->output_hooks != NULL) {
+        session->output_hooks->ended(session);
     }
     session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
     if (session->source->ops->ended != NULL) {
@@ -371,7 +371,7 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
     session->cell = NULL;
     if (session->shard->current != session) {
-        trp_reader_write_off(session);
+        trp_reader_drop_input(session);
     }
     if (is_killed) {
         session_cut_off(session);
@@ -401,9 +401,9 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session)
 {
     trp_timeouts_limits_t limits = session->source->rules.timeouts;
-    limits.beat_ns = session->is_mute ? TRP_CLOCK_NEVER : limits.beat_ns;
-    const bool is_told = session->frames_out > 0 || session->company != NULL;
-    limits.idle_ns = trp_timeouts_silence(&limits, session->frames_in > 0, is_told);
+    limits.beat_ns = session->is_send_closed ? TRP_CLOCK_NEVER : limits.beat_ns;
+    const bool has_output = session->frames_out > 0 || session->output_hooks != NULL;
+    limits.idle_ns = trp_timeouts_silence(&limits, session->frames_in > 0, has_output);
     return limits;
 }
 
@@ -459,12 +459,12 @@ static void session_hear_reading(trp_gateway_session_t *session,
 static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
-    const bool is_kept = session->company != NULL || trp_cell_has_asks(session->cell);
-    trp_timeouts_excuse(&session->timeouts, &limits, now, is_kept, (uint32_t)session->frames_out,
-                        &session->output.seen);
+    const bool is_kept = session->output_hooks != NULL || trp_cell_has_asks(session->cell);
+    trp_timeouts_extend_idle(&session->timeouts, &limits, now, is_kept,
+                             (uint32_t)session->frames_out, &session->output.seen);
     session_hear_unread(session, &limits, now);
     session_hear_reading(session, &limits, now);
-    troupe_session_end_t end = trp_timeouts_judge(&session->timeouts, &limits, now);
+    troupe_session_end_t end = trp_timeouts_check(&session->timeouts, &limits, now);
     if (end != TROUPE_SESSION_OPEN) {
         trp_gateway_session_end(session, end);
         trp_gateway_session_watch(session);
@@ -496,7 +496,7 @@ void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held)
     }
 }
 
-void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns)
+void trp_gateway_session_pause(trp_gateway_session_t *session, uint64_t wait_ns)
 {
     session->is_paused = true;
     session->resume_ns = trp_clock_add(session->shard->d->now, wait_ns);
@@ -511,7 +511,7 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
         return; /* Its actor is about to end. */
     }
     if (session->is_paused) { /* A pause in reading is not the client's silence. */
-        trp_timeouts_forgive(&session->timeouts, d->now);
+        trp_timeouts_restart(&session->timeouts, d->now);
     }
     if (session->resume_ns <= d->now) {
         trp_gateway_session_resume(session);
@@ -524,7 +524,7 @@ static void session_start_timeouts(trp_gateway_session_t *session)
     session->deadline.fn = session_on_timeout;
     session->alarm_ns = TRP_CLOCK_NEVER;
     session->resume_ns = TRP_CLOCK_NEVER;
-    trp_timeouts_forgive(&session->timeouts, session->shard->d->now);
+    trp_timeouts_restart(&session->timeouts, session->shard->d->now);
     session_arm(session);
 }
 

@@ -41,12 +41,12 @@ typedef struct trp_session_origin trp_session_origin_t;
 typedef struct trp_tls trp_tls_t;
 typedef struct trp_membership trp_membership_t;
 
-/* Callbacks to the audiences that the session has joined. */
-typedef struct trp_company {
+/* Lets audiences and the NATS server order and pace the output of a session. */
+typedef struct trp_output_hooks {
     void (*settle)(trp_gateway_session_t *session); /* The actor is about to send. */
     void (*sent)(trp_gateway_session_t *session);   /* Output was written. */
     void (*ended)(trp_gateway_session_t *session);  /* The actor has ended. */
-} trp_company_t;
+} trp_output_hooks_t;
 
 struct trp_gateway_session {
     trp_poll_t poll;
@@ -65,7 +65,7 @@ struct trp_gateway_session {
     bool has_failed;              /* The actor has ended by a failure. */
     bool is_ended;                /* Nothing is read for the actor any more. */
     bool is_half_closed;          /* The client has half-closed, and the actor continues. */
-    bool is_mute;                 /* Further sends are refused. */
+    bool is_send_closed;          /* Further sends are refused. */
     bool is_counted : 1;          /* In a listener's address limit. */
     bool is_upgrade_counted : 1;  /* In its limit for WebSockets. */
     bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
@@ -82,8 +82,8 @@ struct trp_gateway_session {
     troupe_session_end_t end;
     trp_framer_state_t framing;
     trp_output_queue_t output;
-    trp_conflation_t *conflation; /* NULL if empty. */
-    const trp_company_t *company; /* NULL unless it is in an audience. */
+    trp_conflation_t *conflation;           /* NULL if empty. */
+    const trp_output_hooks_t *output_hooks; /* May be NULL. */
     trp_membership_t *memberships;
     trp_attribute_value_t *attributes;
     trp_node_link_t link; /* In a list of the shard or the UDP socket. */
@@ -100,11 +100,12 @@ struct trp_gateway_session {
             uint64_t resume_ns;
             trp_timeouts_t timeouts;
         };
-        trp_peer_facts_t peer; /* Datagrams only. */
+        trp_udp_session_state_t peer; /* Datagrams only. */
     };
     trp_alarm_t deadline; /* For the handshake, timeouts, flushing and lingering. */
     uint64_t since_ns;    /* When it was opened. */
-    uint64_t leave; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
+    uint64_t
+        drain_limit; /* Draining: first the `bytes_in` to read up to, then the deadline for mail. */
     trp_token_bucket_fill_t frame_rate; /* Used if frames are rate-limited. */
     uint64_t frames_in;
     uint64_t frames_out;
@@ -150,7 +151,7 @@ void trp_gateway_session_shut(trp_gateway_session_t *session);
 /* Discards the queued output. */
 void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason);
 /* Disconnects a slow client. The close continues at the next flush. */
-void trp_gateway_session_send_away(trp_gateway_session_t *session);
+void trp_gateway_session_evict(trp_gateway_session_t *session);
 /* Continues closing after the actor has ended. May free the session. */
 void trp_gateway_session_finish(trp_gateway_session_t *session);
 /* Closes the connection at once. Its actor has ended. */
@@ -160,7 +161,7 @@ void trp_gateway_session_free(trp_gateway_session_t *session);
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial);
 void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
 /* Pause reading for `wait_ns`, and resume it. */
-void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns);
+void trp_gateway_session_pause(trp_gateway_session_t *session, uint64_t wait_ns);
 void trp_gateway_session_resume(trp_gateway_session_t *session);
 
 /* Pauses or resumes reading for the actor. Frames in the mailbox or the current activation are still delivered. */

@@ -25,7 +25,7 @@ typedef struct trp_timeouts_limits {
     uint64_t answer_ns;
     uint64_t first_ns; /* Silence before the first frame; see trp_timeouts_silence. */
     bool lets_listen;  /* `first_ns` applies only to clients that are sent nothing. */
-    bool is_mutual;    /* The same for `idle_ns`: see trp_timeouts_excuse. */
+    bool is_mutual;    /* The same for `idle_ns`: see trp_timeouts_extend_idle. */
 } trp_timeouts_limits_t;
 
 typedef struct trp_timeouts {
@@ -66,19 +66,19 @@ static inline bool trp_timeouts_note(trp_timeouts_t *timeouts, uint64_t now, boo
 }
 
 /* Restarts the timeouts after a time in which the client was not read. */
-static inline void trp_timeouts_forgive(trp_timeouts_t *timeouts, uint64_t now)
+static inline void trp_timeouts_restart(trp_timeouts_t *timeouts, uint64_t now)
 {
     timeouts->heard_ns = now;
     timeouts->partial_ns = 0;
 }
 
-/* The allowed silence. `has_spoken`: the client has sent a frame. `is_told`: it was sent one, or is in an audience. */
-static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_spoken,
-                                            bool is_told)
+/* The allowed silence. `has_input`: the client has sent a frame. `has_output`: it was sent one, or is in an audience. */
+static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_input,
+                                            bool has_output)
 {
-    const bool is_listening = limits->lets_listen && is_told;
-    return !has_spoken && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns
-                                                                              : limits->idle_ns;
+    const bool is_listening = limits->lets_listen && has_output;
+    return !has_input && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns
+                                                                             : limits->idle_ns;
 }
 
 static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts,
@@ -114,9 +114,9 @@ static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts,
 
 /* Call when the alarm fires. With `is_mutual`, restarts the idle timeout if `is_kept`, or if the count of sent
  * `frames` differs from `*seen`. Output is checked only here, so a silence may last up to twice the timeout. */
-static inline void trp_timeouts_excuse(trp_timeouts_t *timeouts,
-                                       const trp_timeouts_limits_t *limits, uint64_t now,
-                                       bool is_kept, uint32_t frames, uint32_t *seen)
+static inline void trp_timeouts_extend_idle(trp_timeouts_t *timeouts,
+                                            const trp_timeouts_limits_t *limits, uint64_t now,
+                                            bool is_kept, uint32_t frames, uint32_t *seen)
 {
     if (limits->is_mutual && trp_timeouts_idle_due(timeouts, limits) <= now &&
         (is_kept || frames != *seen)) {
@@ -133,7 +133,7 @@ static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
 }
 
 /* Returns the reason for an expired timeout, or TROUPE_SESSION_OPEN. */
-static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *timeouts,
+static inline troupe_session_end_t trp_timeouts_check(const trp_timeouts_t *timeouts,
                                                       const trp_timeouts_limits_t *limits,
                                                       uint64_t now)
 {

@@ -28,7 +28,7 @@ typedef struct trp_transport {
     /* Whether the transport has buffered input, which epoll does not report. May be NULL. */
     bool (*is_pending)(const trp_gateway_session_t *session);
     /* Whether a partial record has arrived that yields no bytes yet. NULL: never. */
-    bool (*is_amid)(const trp_gateway_session_t *session);
+    bool (*has_partial)(const trp_gateway_session_t *session);
     /* WebSocket only, otherwise NULL: frames `parts->body` instead of the framer, writing the header to `head`. May
      * replace the body with a buffer that is valid until the next call. */
     troupe_err_t (*wrap)(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
@@ -44,7 +44,7 @@ typedef struct trp_transport {
     /* Datagrams: the same as troupe_session_send_latest. */
     troupe_err_t (*put_latest)(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
     /* Datagrams: queues an audience's batch. Returns the number of frames accepted. */
-    uint32_t (*put_round)(trp_gateway_session_t *session, const trp_batch_t *round);
+    uint32_t (*put_batch)(trp_gateway_session_t *session, const trp_batch_t *batch);
     /* Datagrams: counts the queued frames. */
     uint64_t (*frames)(const trp_gateway_session_t *session);
     /* Datagrams: called when the actor has ended. May free the session. */

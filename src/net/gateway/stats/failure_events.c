@@ -7,8 +7,8 @@
 #include "base/text.h"
 #include "net/gateway/limits.h"
 
-void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
-                             const trp_failure_events_item_t *item)
+void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d,
+                              const trp_failure_events_item_t *item)
 {
     static const trp_token_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
     char text[TROUPE_EVENT_TEXT_SIZE];
@@ -16,8 +16,8 @@ void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
-    if (news != NULL && !trp_token_bucket_take(&rate, &news->fill, 1, trp_dispatcher_now(d))) {
-        news->untold++;
+    if (limit != NULL && !trp_token_bucket_take(&rate, &limit->fill, 1, trp_dispatcher_now(d))) {
+        limit->unreported++;
         return;
     }
     size_t size = trp_text_format(text, sizeof(text), "%s: %s", item->other, item->text);
@@ -25,9 +25,9 @@ void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
     event.reason = item->kind;
     event.count = 1;
     event.target = trp_dispatcher_ref(d, item->who);
-    if (news != NULL) {
-        event.count += news->untold;
-        news->untold = 0;
+    if (limit != NULL) {
+        event.count += limit->unreported;
+        limit->unreported = 0;
     }
     trp_events_raise(d, &event);
 }

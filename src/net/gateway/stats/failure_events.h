@@ -15,7 +15,7 @@
 /* The rate limit for one kind. Starts zeroed. */
 typedef struct trp_failure_events {
     trp_token_bucket_fill_t fill;
-    uint64_t untold; /* Suppressed since the last event. */
+    uint64_t unreported; /* Suppressed since the last event. */
 } trp_failure_events_t;
 
 typedef struct trp_failure_events_item {
@@ -25,8 +25,8 @@ typedef struct trp_failure_events_item {
     const char *text;  /* and what is wrong. */
 } trp_failure_events_item_t;
 
-/* Raises the event, or counts it if over the limit. A NULL `news` means no limit. */
-void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
-                             const trp_failure_events_item_t *item);
+/* Raises the event, or counts it if over the limit. A NULL `limit` means no limit. */
+void trp_failure_events_raise(trp_failure_events_t *limit, trp_dispatcher_t *d,
+                              const trp_failure_events_item_t *item);
 
 #endif

@@ -28,7 +28,7 @@ _Static_assert(TRP_ARRAY_LEN(news_texts) == TROUPE_NEWS_FULL + TRP_LISTENER_MONI
 
 /* ---- reporting --------------------------------------------------------------------------------- */
 
-static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, uint64_t count)
+static void monitor_report(const trp_listener_monitor_t *monitor, uint32_t news, uint64_t count)
 {
     trp_dispatcher_t *d = monitor->d;
     const trp_session_origin_t *source = &monitor->listener->source;
@@ -80,20 +80,21 @@ static void monitor_follow(const trp_listener_monitor_t *monitor, trp_episode_t 
     episode->seen = now;
     episode->quiet = more > 0 ? 0 : episode->quiet + 1;
     if (more > 0 && episode->count == 0) {
-        monitor_tell(monitor, news, more);
+        monitor_report(monitor, news, more);
     }
     episode->count += more;
     if (episode->count > 0 && episode->quiet == TRP_GATEWAY_QUIET_LEN) {
-        monitor_tell(monitor, news | TROUPE_NEWS_OVER, episode->count);
+        monitor_report(monitor, news | TROUPE_NEWS_OVER, episode->count);
         episode->count = 0;
     }
 }
 
-static void monitor_look(trp_listener_monitor_t *monitor)
+static void monitor_check(trp_listener_monitor_t *monitor)
 {
-    if (!monitor->has_told_draining && trp_session_origin_is_draining(&monitor->listener->source)) {
-        monitor->has_told_draining = true;
-        monitor_tell(monitor, TROUPE_NEWS_DRAINING, 0);
+    if (!monitor->has_reported_draining &&
+        trp_session_origin_is_draining(&monitor->listener->source)) {
+        monitor->has_reported_draining = true;
+        monitor_report(monitor, TROUPE_NEWS_DRAINING, 0);
     }
     for (uint32_t i = 0; i < TRP_LISTENER_MONITOR_LEN; i++) {
         monitor_follow(monitor, &monitor->episodes[i], TROUPE_NEWS_FULL + i);
@@ -110,7 +111,7 @@ static void monitor_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_listener_monitor_t *monitor = TRP_CONTAINER_OF(alarm, trp_listener_monitor_t, alarm);
-    monitor_look(monitor);
+    monitor_check(monitor);
     monitor_set(monitor);
 }
 
@@ -120,7 +121,7 @@ void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_
     monitor->d = d;
     monitor->listener = listener;
     monitor->alarm.fn = monitor_on_alarm;
-    monitor_tell(monitor, TROUPE_NEWS_OPENED, 0);
+    monitor_report(monitor, TROUPE_NEWS_OPENED, 0);
     monitor_set(monitor);
 }
 
@@ -128,6 +129,6 @@ void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_
 void trp_listener_monitor_end(trp_listener_monitor_t *monitor)
 {
     trp_alarm_cancel(monitor->d, &monitor->alarm);
-    monitor_look(monitor);
-    monitor_tell(monitor, TROUPE_NEWS_CLOSED, 0);
+    monitor_check(monitor);
+    monitor_report(monitor, TROUPE_NEWS_CLOSED, 0);
 }

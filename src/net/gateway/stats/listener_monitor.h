@@ -26,7 +26,7 @@ typedef struct trp_listener_monitor {
     trp_dispatcher_t *d;
     trp_gateway_listener_t *listener; /* Borrowed. */
     trp_episode_t episodes[TRP_LISTENER_MONITOR_LEN];
-    bool has_told_draining;
+    bool has_reported_draining;
 } trp_listener_monitor_t;
 
 void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_t *d,

@@ -83,7 +83,7 @@ static trp_traffic_row_t *table_add(trp_traffic_table_t *table, trp_session_orig
     trp_traffic_row_t *row = &table->rows[table->len++];
     row->source = trp_session_origin_ref(source);
     row->is_connector = is_connector;
-    trp_session_origin_recall(source, &row->traffic);
+    trp_session_origin_get_totals(source, &row->traffic);
     return row;
 }
 

@@ -28,7 +28,7 @@ static void tls_release(trp_gateway_session_t *session)
 {
     trp_tls_t *tls = session->tls;
     session->tls = NULL;
-    trp_tls_chill(&session->shard->idle_buffers, &tls->warmth);
+    trp_tls_idle_buffers_remove(&session->shard->idle_buffers, &tls->idle_entry);
     SSL_free(tls->ssl);
     trp_tls_context_unref(&tls->context);
     trp_pool_put(&session->shard->d->pool, TLS_CLASS, tls);
@@ -37,7 +37,7 @@ static void tls_release(trp_gateway_session_t *session)
 /* ---- errors ----------------------------------------------------------------------- */
 
 /* Maps a failed OpenSSL call to an errno, or to 0 for close_notify. */
-static int tls_judge(trp_gateway_session_t *session)
+static int tls_errno(trp_gateway_session_t *session)
 {
     int saved = errno;
     switch (SSL_get_error(session->tls->ssl, 0)) {
@@ -58,7 +58,7 @@ static int tls_judge(trp_gateway_session_t *session)
 /* Returns the failure in the style of read(2) and write(2). */
 static ssize_t tls_explain(trp_gateway_session_t *session)
 {
-    int error = tls_judge(session);
+    int error = tls_errno(session);
     ERR_clear_error();
     errno = error; /* Last, because other calls overwrite errno. */
     return error == 0 ? 0 : -1;
@@ -93,14 +93,14 @@ static void tls_watch_keys(trp_gateway_session_t *session)
 
 /* ---- the handshake --------------------------------------------------------------------------- */
 
-trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text)
+trp_tls_result_t trp_tls_handshake(trp_gateway_session_t *session, const char **ret_text)
 {
     trp_tls_t *tls = session->tls;
-    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    trp_tls_idle_buffers_touch(&session->shard->idle_buffers, &session->tls->idle_entry);
     ERR_clear_error();
     int result = SSL_do_handshake(tls->ssl);
     if (result == 1) {
-        tls->is_greeted = true;
+        tls->is_established = true;
         tls_watch_keys(session);
         return TRP_TLS_DONE;
     }
@@ -134,7 +134,7 @@ static ssize_t tls_read(trp_gateway_session_t *session, void *to, size_t capacit
     trp_tls_t *tls = session->tls;
     size_t size = 0;
     size_t got = 0;
-    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    trp_tls_idle_buffers_touch(&session->shard->idle_buffers, &session->tls->idle_entry);
     ERR_clear_error();
     while (SSL_read_ex(tls->ssl, (unsigned char *)to + size, capacity - size, &got) == 1) {
         size += got;
@@ -155,9 +155,9 @@ static bool tls_is_pending(const trp_gateway_session_t *session)
     return session->tls->is_over || SSL_has_pending(session->tls->ssl) != 0;
 }
 
-static bool tls_is_amid(const trp_gateway_session_t *session)
+static bool tls_has_partial(const trp_gateway_session_t *session)
 {
-    return trp_tls_is_amid(session->tls->ssl);
+    return trp_tls_has_partial(session->tls->ssl);
 }
 
 /* Writes one record. After EAGAIN the record is already encrypted, and OpenSSL needs the same bytes again. They stay
@@ -166,7 +166,7 @@ static ssize_t tls_write(trp_gateway_session_t *session, struct iovec *pieces, s
 {
     (void)len;
     size_t sent = 0;
-    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    trp_tls_idle_buffers_touch(&session->shard->idle_buffers, &session->tls->idle_entry);
     ERR_clear_error();
     if (SSL_write_ex(session->tls->ssl, pieces[0].iov_base, pieces[0].iov_len, &sent) == 1) {
         return (ssize_t)sent;
@@ -182,7 +182,7 @@ static bool tls_shut(trp_gateway_session_t *session)
 {
     const trp_tls_t *tls = session->tls;
     ERR_clear_error();
-    if (tls->is_greeted && SSL_shutdown(tls->ssl) < 0) {
+    if (tls->is_established && SSL_shutdown(tls->ssl) < 0) {
         (void)tls_explain(session);
         if (session->wants_out) {
             return true; /* Retried when the socket is writable. */
@@ -197,7 +197,7 @@ static bool tls_shut(trp_gateway_session_t *session)
 static const trp_transport_t tls_transport = {
     .read = tls_read,
     .is_pending = tls_is_pending,
-    .is_amid = tls_is_amid,
+    .has_partial = tls_has_partial,
     .write = tls_write,
     .shut = tls_shut,
     .release = tls_release,
@@ -220,7 +220,7 @@ troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_co
         return TROUPE_EOVERLOAD;
     }
     SSL_set_bio(ssl, bio, bio);
-    *tls = (trp_tls_t){.ssl = ssl, .warmth = {.ssl = ssl}};
+    *tls = (trp_tls_t){.ssl = ssl, .idle_entry = {.ssl = ssl}};
     tls->context = context != NULL ? trp_tls_context_ref(context) : NULL;
     session->tls = tls;
     session->transport = &tls_transport;

@@ -20,9 +20,9 @@ typedef struct trp_gateway_handshake_queue trp_gateway_handshake_queue_t;
 typedef struct trp_tls {
     SSL *ssl;
     trp_tls_context_t *context; /* Reference: its callbacks are called during the handshake. */
-    trp_tls_warmth_t warmth;
-    bool is_greeted; /* The handshake is complete. */
-    bool is_over;    /* The next read returns EOF or an error. */
+    trp_tls_idle_entry_t idle_entry;
+    bool is_established; /* The handshake is complete. */
+    bool is_over;        /* The next read returns EOF or an error. */
     trp_token_bucket_fill_t key_updates;
     trp_gateway_handshake_queue_t *queue; /* The rate limit that has yet to admit it, or NULL. */
 } trp_tls_t;
@@ -38,7 +38,7 @@ typedef enum trp_tls_result {
 troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context);
 
 /* Continues the handshake. On failure, `ret_text` receives a static reason. */
-trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text);
+trp_tls_result_t trp_tls_handshake(trp_gateway_session_t *session, const char **ret_text);
 /* Whether the peer has sent any byte. */
 bool trp_tls_has_read(const trp_gateway_session_t *session);
 /* Whether the handshake has made its first step. */

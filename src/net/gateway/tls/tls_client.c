@@ -44,8 +44,8 @@ static const char *config_copy(const troupe_tls_client_options_t *options,
     config->is_unverified = options->is_unverified;
     config->version_min = options->version_min;
     const char *text =
-        trp_tls_config_judge(options->crl_file, options->verify_fn, options->verify_context,
-                             !options->is_unverified, &config->judge);
+        trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
+                                !options->is_unverified, &config->verifier);
     return text != NULL ? text
                         : trp_tls_config_protocols(options->protocols, config->protocols,
                                                    &config->protocols_size);
@@ -66,7 +66,7 @@ static int client_on_ticket(SSL *ssl, SSL_SESSION *ticket)
 {
     trp_tls_client_t *client = SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl));
     /* Resumption skips verification, so keep no ticket if a CRL could expire or the context was replaced. */
-    if (client->config.judge.crl_file[0] != '\0') {
+    if (client->config.verifier.crl_file[0] != '\0') {
         return 0;
     }
     (void)pthread_mutex_lock(&client->mutex);
@@ -124,8 +124,8 @@ static troupe_err_t client_load(const trp_tls_client_config_t *config, SSL_CTX *
                             "the system has no authorities: name a ca_file");
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_tls_peer_attach(&config->judge, context, ret_text);
-    return err == TROUPE_OK ? trp_tls_peer_check_lists(&config->judge, context, ret_text) : err;
+    troupe_err_t err = trp_tls_peer_attach(&config->verifier, context, ret_text);
+    return err == TROUPE_OK ? trp_tls_peer_check_lists(&config->verifier, context, ret_text) : err;
 }
 
 static troupe_err_t client_make_context(trp_tls_client_t *client, char *ret_text,
@@ -158,7 +158,7 @@ static uint64_t client_stamp(const trp_tls_client_config_t *config)
     uint64_t stamp = trp_tls_stamp_add(0, config->ca_file);
     stamp = trp_tls_stamp_add(stamp, config->certificate_file);
     stamp = trp_tls_stamp_add(stamp, config->key_file);
-    return trp_tls_stamp_add(stamp, config->judge.crl_file);
+    return trp_tls_stamp_add(stamp, config->verifier.crl_file);
 }
 
 troupe_err_t trp_tls_client_renew(trp_tls_client_t *client, char ret_text[TRP_TLS_TEXT_SIZE])

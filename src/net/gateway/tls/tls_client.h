@@ -28,7 +28,7 @@ typedef struct trp_tls_client_config {
     uint32_t protocols_size; /* In ALPN wire format. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
     troupe_tls_version_t version_min;
-    trp_tls_judge_t judge; /* Checks the server. */
+    trp_tls_verifier_t verifier; /* Checks the server. */
 } trp_tls_client_config_t;
 
 typedef struct trp_tls_client {

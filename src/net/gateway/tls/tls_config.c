@@ -96,18 +96,18 @@ const char *trp_tls_config_protocols(const char *list,
 
 /* ---- CRL and callback ------------------------------------------------------------------ */
 
-const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
-                                 bool is_verifying, trp_tls_judge_t *ret_judge)
+const char *trp_tls_config_verifier(const char *crl_file, troupe_tls_verify_fn fn, void *context,
+                                    bool is_verifying, trp_tls_verifier_t *ret_verifier)
 {
     if (!is_verifying && (crl_file != NULL || fn != NULL)) {
         return "tls.crl_file and tls.verify_fn are for certificates that are verified";
     }
     if (crl_file != NULL &&
-        !config_text(ret_judge->crl_file, sizeof(ret_judge->crl_file), crl_file)) {
+        !config_text(ret_verifier->crl_file, sizeof(ret_verifier->crl_file), crl_file)) {
         return "tls.crl_file is too long";
     }
-    ret_judge->fn = fn;
-    ret_judge->context = context;
+    ret_verifier->fn = fn;
+    ret_verifier->context = context;
     return NULL;
 }
 
@@ -126,8 +126,8 @@ static const char *config_copy_verify(const troupe_tls_options_t *options, trp_t
         return "tls.ca_file is too long";
     }
     config->verify = options->verify;
-    return trp_tls_config_judge(options->crl_file, options->verify_fn, options->verify_context,
-                                config->verify != TROUPE_TLS_VERIFY_NONE, &config->judge);
+    return trp_tls_config_verifier(options->crl_file, options->verify_fn, options->verify_context,
+                                   config->verify != TROUPE_TLS_VERIFY_NONE, &config->verifier);
 }
 
 static const char *config_copy(const troupe_tls_options_t *options, trp_tls_config_t *config)
@@ -159,7 +159,8 @@ troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_co
 
 /* ---- file errors --------------------------------------------------------------------------- */
 
-troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path)
+troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *what,
+                                const char *path)
 {
     unsigned long error = ERR_get_error();
     const char *reason = ERR_reason_error_string(error);
@@ -228,16 +229,17 @@ troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t
     }
     SSL_CTX_set_default_passwd_cb(ssl, files_no_password);
     if (SSL_CTX_use_certificate_chain_file(ssl, identity->certificate_file) != 1) {
-        return trp_tls_complain(ret_text, "no certificate can be read", identity->certificate_file);
+        return trp_tls_file_error(ret_text, "no certificate can be read",
+                                  identity->certificate_file);
     }
     if (SSL_CTX_use_PrivateKey_file(ssl, identity->key_file, SSL_FILETYPE_PEM) != 1) {
-        return trp_tls_complain(ret_text, "no key of the certificate, unencrypted, can be read",
-                                identity->key_file);
+        return trp_tls_file_error(ret_text, "no key of the certificate, unencrypted, can be read",
+                                  identity->key_file);
     }
     /* OpenSSL keeps a pair for each type of key, and so takes a key of another type without comparing it. */
     if (SSL_CTX_check_private_key(ssl) != 1) {
-        return trp_tls_complain(ret_text, "the key is not that of the certificate",
-                                identity->key_file);
+        return trp_tls_file_error(ret_text, "the key is not that of the certificate",
+                                  identity->key_file);
     }
     return TROUPE_OK;
 }
@@ -247,7 +249,7 @@ troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file,
 {
     troupe_err_t err = trp_tls_check_file(ret_text, ca_file);
     if (err == TROUPE_OK && SSL_CTX_load_verify_file(ssl, ca_file) != 1) {
-        err = trp_tls_complain(ret_text, "no authority can be read", ca_file);
+        err = trp_tls_file_error(ret_text, "no authority can be read", ca_file);
     }
     return err;
 }

@@ -19,11 +19,11 @@ typedef struct trp_tls_config_identity {
 } trp_tls_config_identity_t;
 
 /* Further checks for a certificate that a CA has signed. */
-typedef struct trp_tls_judge {
+typedef struct trp_tls_verifier {
     char crl_file[TROUPE_TLS_PATH_SIZE]; /* "": no CRL. */
     troupe_tls_verify_fn fn;             /* NULL: none. */
     void *context;
-} trp_tls_judge_t;
+} trp_tls_verifier_t;
 
 typedef struct trp_tls_config {
     trp_tls_config_identity_t identities[TROUPE_TLS_IDENTITIES_MAX];
@@ -33,7 +33,7 @@ typedef struct trp_tls_config {
     troupe_tls_version_t version_min;
     uint32_t protocols_size; /* In ALPN wire format. */
     uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
-    trp_tls_judge_t judge; /* Checks clients. */
+    trp_tls_verifier_t verifier; /* Checks clients. */
 } trp_tls_config_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
@@ -46,8 +46,8 @@ const char *trp_tls_config_protocols(const char *list,
                                      uint32_t *ret_size);
 
 /* Copies the optional CRL path and callback, which both require `is_verifying`. Returns an error text, or NULL. */
-const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
-                                 bool is_verifying, trp_tls_judge_t *ret_judge);
+const char *trp_tls_config_verifier(const char *crl_file, troupe_tls_verify_fn fn, void *context,
+                                    bool is_verifying, trp_tls_verifier_t *ret_verifier);
 
 /* Whether an identity's name covers the name that a client requested. */
 bool trp_tls_name_matches(const char *pattern, const char *name);
@@ -59,7 +59,8 @@ bool trp_tls_name_matches(const char *pattern, const char *name);
 #define TRP_TLS_TEXT_SIZE 1024 /* Fits an error text with a path and OpenSSL's message. */
 
 /* Formats OpenSSL's error for a file, and returns EINVAL. */
-troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path);
+troupe_err_t trp_tls_file_error(char ret_text[TRP_TLS_TEXT_SIZE], const char *what,
+                                const char *path);
 /* Whether a file can be read. */
 troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path);
 /* Mixes a file's state into `stamp`, which changes if the file is modified, created or removed. Ignores an empty

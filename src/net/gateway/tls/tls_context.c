@@ -63,12 +63,12 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
     }
     STACK_OF(X509_NAME) *names = SSL_load_client_CA_file(config->ca_file);
     if (names == NULL) {
-        return trp_tls_complain(ret_text, "no authority can be read", config->ca_file);
+        return trp_tls_file_error(ret_text, "no authority can be read", config->ca_file);
     }
     SSL_CTX_set_client_CA_list(ssl, names);
     bool must = config->verify == TROUPE_TLS_VERIFY_REQUIRED;
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | (must ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), NULL);
-    return trp_tls_peer_attach(&config->judge, ssl, ret_text);
+    return trp_tls_peer_attach(&config->verifier, ssl, ret_text);
 }
 
 static bool context_set_rules(trp_tls_context_t *context, SSL_CTX *ssl)
@@ -98,7 +98,7 @@ static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t i
     SSL_CTX *ssl = SSL_CTX_new(TLS_server_method());
     context->identities[index] = ssl;
     if (ssl == NULL || !context_set_rules(context, ssl)) {
-        (void)trp_tls_complain(ret_text, "OpenSSL refuses the rules", "TLS");
+        (void)trp_tls_file_error(ret_text, "OpenSSL refuses the rules", "TLS");
         return ssl == NULL ? TROUPE_ENOMEM : TROUPE_EINVAL;
     }
     troupe_err_t err = trp_tls_load_identity(ssl, &context->config.identities[index], ret_text);
@@ -125,8 +125,8 @@ static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t 
         ERR_clear_error();
         return TROUPE_OK;
     }
-    return trp_tls_complain(ret_text, "it can't be added to the other certificates of its name",
-                            identities[index].certificate_file);
+    return trp_tls_file_error(ret_text, "it can't be added to the other certificates of its name",
+                              identities[index].certificate_file);
 }
 
 /* All identities share the ticket keys, which a new context inherits. If clients are verified, new keys are used, so
@@ -163,7 +163,7 @@ uint64_t trp_tls_context_stamp(const trp_tls_config_t *config)
         stamp = trp_tls_stamp_add(stamp, config->identities[i].certificate_file);
         stamp = trp_tls_stamp_add(stamp, config->identities[i].key_file);
     }
-    return trp_tls_stamp_add(stamp, config->judge.crl_file);
+    return trp_tls_stamp_add(stamp, config->verifier.crl_file);
 }
 
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
@@ -187,7 +187,7 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
         err = err == TROUPE_OK ? context_merge_identity(context, i, ret_text) : err;
     }
     if (err == TROUPE_OK && before != NULL) {
-        err = trp_tls_peer_check_lists(&context->config.judge, context->identities[0], ret_text);
+        err = trp_tls_peer_check_lists(&context->config.verifier, context->identities[0], ret_text);
     }
     if (err == TROUPE_OK) {
         err = context_share_tickets(context, before);

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The immutable certificates, keys and settings of a listener's TLS connections. A connection keeps its context when
- * the listener gets a new one.
+/* The immutable certificates, keys and settings of a listener's TLS connections. A connection keeps its context
+ * when the listener gets a new one.
  *
  * Thread rule: any. */
 

@@ -17,26 +17,28 @@
 
 typedef struct trp_tls_idle_buffers {
     trp_dispatcher_t *d;
-    trp_list_t warm;   /* Connections that have buffers. */
-    trp_alarm_t alarm; /* Armed while the list is not empty. */
+    trp_list_t entries; /* Connections that have buffers. */
+    trp_alarm_t alarm;  /* Armed while the list is not empty. */
 } trp_tls_idle_buffers_t;
 
 /* Embedded in a connection. */
-typedef struct trp_tls_warmth {
+typedef struct trp_tls_idle_entry {
     trp_node_link_t link;
     SSL *ssl;
     bool was_used; /* Since the last sweep. */
-} trp_tls_warmth_t;
+} trp_tls_idle_entry_t;
 
 /* Whether OpenSSL holds bytes that were not read, or the beginning of a record. */
-bool trp_tls_is_amid(const SSL *ssl);
+bool trp_tls_has_partial(const SSL *ssl);
 
 void trp_tls_idle_buffers_init(trp_tls_idle_buffers_t *idle_buffers, trp_dispatcher_t *d);
 void trp_tls_idle_buffers_fini(trp_tls_idle_buffers_t *idle_buffers);
 
 /* Call before each use of the connection. */
-void trp_tls_warm(trp_tls_idle_buffers_t *idle_buffers, trp_tls_warmth_t *warmth);
+void trp_tls_idle_buffers_touch(trp_tls_idle_buffers_t *idle_buffers,
+                                trp_tls_idle_entry_t *idle_entry);
 /* Call when the connection ends. */
-void trp_tls_chill(trp_tls_idle_buffers_t *idle_buffers, trp_tls_warmth_t *warmth);
+void trp_tls_idle_buffers_remove(trp_tls_idle_buffers_t *idle_buffers,
+                                 trp_tls_idle_entry_t *idle_entry);
 
 #endif

@@ -72,11 +72,11 @@ static bool reload_may_try(const trp_tls_watch_t *watch)
 
 /* ---- checking --------------------------------------------------------------------------------- */
 
-static void reload_judge(trp_tls_watch_t *watch, const trp_tls_context_t *context)
+static void reload_check_crls(trp_tls_watch_t *watch, const trp_tls_context_t *context)
 {
     char text[TRP_TLS_TEXT_SIZE] = "all lists of revoked certificates are valid again";
-    const bool is_stale =
-        trp_tls_peer_check_lists(&context->config.judge, context->identities[0], text) != TROUPE_OK;
+    const bool is_stale = trp_tls_peer_check_lists(&context->config.verifier,
+                                                   context->identities[0], text) != TROUPE_OK;
     if (is_stale != watch->is_stale) {
         watch->is_stale = is_stale;
         TRP_LOG(watch->listener->config.runtime->log, TROUPE_LOG_GATEWAY,
@@ -86,7 +86,7 @@ static void reload_judge(trp_tls_watch_t *watch, const trp_tls_context_t *contex
     }
 }
 
-static void reload_look(trp_tls_watch_t *watch)
+static void reload_check(trp_tls_watch_t *watch)
 {
     trp_tls_context_t *context = trp_gateway_listener_tls(watch->listener);
     const uint64_t stamp = trp_tls_context_stamp(&context->config);
@@ -95,13 +95,13 @@ static void reload_look(trp_tls_watch_t *watch)
     if (is_settled && stamp != context->stamp && reload_may_try(watch)) {
         reload_read(watch, context);
     }
-    reload_judge(watch, context);
+    reload_check_crls(watch, context);
     trp_tls_context_unref(&context);
 }
 
 static void reload_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    reload_look(TRP_CONTAINER_OF(alarm, trp_tls_watch_t, alarm));
+    reload_check(TRP_CONTAINER_OF(alarm, trp_tls_watch_t, alarm));
     trp_alarm_set(d, alarm, trp_dispatcher_now(d) + trp_clock_from_ms(TRP_GATEWAY_FILES_MS));
 }
 

@@ -30,7 +30,7 @@ static bool tickets_make_key(trp_ticket_key_t *key, uint64_t now_ns)
 }
 
 /* Under the mutex. */
-static bool tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns)
+static bool tickets_rotate(trp_tls_tickets_t *tickets, uint64_t now_ns)
 {
     const uint64_t period_ns = trp_clock_from_ms(TRP_GATEWAY_TICKETS_MS);
     trp_ticket_key_t *keys = tickets->keys;
@@ -47,10 +47,10 @@ static bool tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns)
     return tickets_make_key(&keys[0], now_ns);
 }
 
-bool trp_tls_tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns)
+bool trp_tls_tickets_rotate(trp_tls_tickets_t *tickets, uint64_t now_ns)
 {
     (void)pthread_mutex_lock(&tickets->mutex);
-    bool has_key = tickets_turn(tickets, now_ns);
+    bool has_key = tickets_rotate(tickets, now_ns);
     (void)pthread_mutex_unlock(&tickets->mutex);
     return has_key;
 }
@@ -61,7 +61,7 @@ static int tickets_find(trp_tls_tickets_t *tickets, const unsigned char *name,
 {
     int found = -1;
     (void)pthread_mutex_lock(&tickets->mutex);
-    (void)tickets_turn(tickets, trp_clock_now());
+    (void)tickets_rotate(tickets, trp_clock_now());
     for (int i = 0; i < 2 && found < 0; i++) {
         const trp_ticket_key_t *key = &tickets->keys[i];
         if (key->made_ns != 0 &&

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Session ticket keys. A leaked key can decrypt the sessions
- * of its tickets (TLS 1.2), so none is kept for long (RFC 5077, 5.5):
+/* Session ticket keys. A leaked key can decrypt the sessions of its tickets (TLS 1.2), so none is kept for long
+ * (RFC 5077, 5.5):
  *
  *     sealing: 2 h       opening: 2 h more      gone
  *     [ keys[0] ------> ][ keys[1] ---------> ]
@@ -45,6 +45,6 @@ void trp_tls_tickets_unref(trp_tls_tickets_t **tickets);
 void trp_tls_tickets_attach(trp_tls_tickets_t *tickets, SSL_CTX *ssl);
 
 /* Replaces expired keys. Returns false if random bytes for a new key are unavailable. */
-bool trp_tls_tickets_turn(trp_tls_tickets_t *tickets, uint64_t now_ns);
+bool trp_tls_tickets_rotate(trp_tls_tickets_t *tickets, uint64_t now_ns);
 
 #endif

@@ -113,23 +113,23 @@ static void facts_read(peer_facts_t *facts, const X509 *certificate)
 
 /* ---- the program's callback ---------------------------------------------------------------------- */
 
-static bool judge_ask(const trp_tls_judge_t *judge, const X509 *certificate)
+static bool verifier_call(const trp_tls_verifier_t *verifier, const X509 *certificate)
 {
     peer_facts_t *facts = trp_calloc(1, sizeof(*facts));
     if (facts == NULL) {
         return false;
     }
     facts_read(facts, certificate);
-    bool is_welcome = judge->fn(&facts->peer, judge->context);
+    bool is_accepted = verifier->fn(&facts->peer, verifier->context);
     trp_free(facts);
-    return is_welcome;
+    return is_accepted;
 }
 
 /* Wraps the whole verification, because OpenSSL's per-certificate hook runs before name constraints are checked. */
-static int judge_on_verify(X509_STORE_CTX *store, void *argument)
+static int verifier_on_verify(X509_STORE_CTX *store, void *argument)
 {
     int result = X509_verify_cert(store);
-    if (result == 1 && !judge_ask(argument, X509_STORE_CTX_get0_cert(store))) {
+    if (result == 1 && !verifier_call(argument, X509_STORE_CTX_get0_cert(store))) {
         X509_STORE_CTX_set_error(store, X509_V_ERR_APPLICATION_VERIFICATION);
         return 0;
     }
@@ -175,23 +175,24 @@ static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, cons
     return err;
 }
 
-troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE])
 {
     X509_STORE *store = SSL_CTX_get_cert_store(ssl);
-    if (judge->crl_file[0] == '\0') {
+    if (verifier->crl_file[0] == '\0') {
         return TROUPE_OK;
     }
 #if OPENSSL_VERSION_MAJOR >= 4
     STACK_OF(X509_OBJECT) *objects = X509_STORE_get1_objects(store);
     if (objects == NULL) {
-        return trp_tls_complain(ret_text, "the lists can't be checked", judge->crl_file);
+        return trp_tls_file_error(ret_text, "the lists can't be checked", verifier->crl_file);
     }
-    troupe_err_t err = lists_check_time(objects, judge->crl_file, ret_text);
+    troupe_err_t err = lists_check_time(objects, verifier->crl_file, ret_text);
     sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
 #else
     (void)X509_STORE_lock(store); /* A handshake's CRL lookup may sort the store. */
-    troupe_err_t err = lists_check_time(X509_STORE_get0_objects(store), judge->crl_file, ret_text);
+    troupe_err_t err =
+        lists_check_time(X509_STORE_get0_objects(store), verifier->crl_file, ret_text);
     (void)X509_STORE_unlock(store);
 #endif
     return err;
@@ -204,7 +205,7 @@ static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, c
     X509_CRL *list = NULL;
     while (err == TROUPE_OK && (list = PEM_read_bio_X509_CRL(file, NULL, NULL, NULL)) != NULL) {
         if (X509_STORE_add_crl(store, list) != 1) {
-            err = trp_tls_complain(ret_text, "a list can't be used", path);
+            err = trp_tls_file_error(ret_text, "a list can't be used", path);
         }
         X509_CRL_free(list);
         has_some = true;
@@ -212,13 +213,13 @@ static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, c
     /* OpenSSL reports the end of the file as this error. */
     bool is_whole = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
     if (err == TROUPE_OK && !(has_some && is_whole)) {
-        err = trp_tls_complain(ret_text, "no list of revoked certificates can be read", path);
+        err = trp_tls_file_error(ret_text, "no list of revoked certificates can be read", path);
     }
     ERR_clear_error();
     return err;
 }
 
-static troupe_err_t judge_load(const char *path, SSL_CTX *ssl, char *ret_text)
+static troupe_err_t verifier_load(const char *path, SSL_CTX *ssl, char *ret_text)
 {
     troupe_err_t err = trp_tls_check_file(ret_text, path);
     if (err != TROUPE_OK) {
@@ -226,7 +227,7 @@ static troupe_err_t judge_load(const char *path, SSL_CTX *ssl, char *ret_text)
     }
     BIO *file = BIO_new_file(path, "r");
     if (file == NULL) {
-        return trp_tls_complain(ret_text, "it can't be opened", path);
+        return trp_tls_file_error(ret_text, "it can't be opened", path);
     }
     err = lists_read(file, path, SSL_CTX_get_cert_store(ssl), ret_text);
     BIO_free(file);
@@ -237,15 +238,16 @@ static troupe_err_t judge_load(const char *path, SSL_CTX *ssl, char *ret_text)
 
 /* ---- setup ------------------------------------------------------------------------------------ */
 
-troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE])
 {
-    if (judge->fn != NULL) {
-        SSL_CTX_set_cert_verify_callback(ssl, judge_on_verify, (void *)(uintptr_t)judge);
+    if (verifier->fn != NULL) {
+        SSL_CTX_set_cert_verify_callback(ssl, verifier_on_verify, (void *)(uintptr_t)verifier);
         /* Resumption would skip verification. */
         (void)SSL_CTX_set_options(ssl, SSL_OP_NO_TICKET);
         (void)SSL_CTX_set_num_tickets(ssl, 0);
         (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
     }
-    return judge->crl_file[0] != '\0' ? judge_load(judge->crl_file, ssl, ret_text) : TROUPE_OK;
+    return verifier->crl_file[0] != '\0' ? verifier_load(verifier->crl_file, ssl, ret_text)
+                                         : TROUPE_OK;
 }

@@ -13,10 +13,10 @@
 
 /* Adds the CRL and callback to `ssl`, whose CAs must be loaded. `verifier` must outlive all connections. Errors as
  * in tls_config.h. */
-troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE]);
 /* EINVAL: a CRL is not valid now, so OpenSSL rejects every certificate that it must check against it. Any thread. */
-troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);
 
 /* Either is "" when there is no memory. */

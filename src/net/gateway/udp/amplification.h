@@ -44,7 +44,7 @@ static inline bool trp_amplification_covers(const trp_datagram_peer_t *peer, siz
 /* Like trp_amplification_covers, but counts refused datagrams. */
 static inline bool trp_amplification_allows(trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
-    trp_peer_facts_t *own = &peer->session.peer;
+    trp_udp_session_state_t *own = &peer->session.peer;
     if (trp_amplification_covers(peer, size, len)) {
         return true;
     }

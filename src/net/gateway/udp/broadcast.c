@@ -68,15 +68,15 @@ static uint32_t peer_put_span(trp_datagram_peer_t *peer, trp_body_t *body, trp_b
 }
 
 /* Conflates each frame by its key, because the socket is full. */
-static uint32_t peer_put_aside(trp_datagram_peer_t *peer, const trp_batch_t *round)
+static uint32_t peer_put_conflated(trp_datagram_peer_t *peer, const trp_batch_t *batch)
 {
-    const uint8_t *bytes = round->body->data;
+    const uint8_t *bytes = batch->body->data;
     uint64_t begin = 0;
     uint32_t taken = 0;
-    for (uint32_t i = 0; i < round->frames; i++) {
-        const trp_batch_key_t *key = trp_batch_key(round, i);
+    for (uint32_t i = 0; i < batch->frames; i++) {
+        const trp_batch_key_t *key = trp_batch_key(batch, i);
         const trp_parts_t parts = {.body = trp_view_make(bytes + begin, key->end - begin)};
-        troupe_err_t err = parts.body.size > 0 ? trp_datagram_put_aside(peer, key->key, &parts)
+        troupe_err_t err = parts.body.size > 0 ? trp_datagram_put_conflated(peer, key->key, &parts)
                                                : trp_datagram_put_parts(peer, &parts);
         taken += err == TROUPE_OK ? 1 : 0;
         begin = key->end;
@@ -84,33 +84,33 @@ static uint32_t peer_put_aside(trp_datagram_peer_t *peer, const trp_batch_t *rou
     return taken;
 }
 
-static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *round)
+static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *batch)
 {
     trp_batch_span_t span = {.next = 0};
     uint32_t taken = 0;
     if (peer->udp_socket == NULL) {
         return 0;
     }
-    if (round->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {
-        return peer_put_aside(peer, round);
+    if (batch->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {
+        return peer_put_conflated(peer, batch);
     }
     if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Conflated frames go first. */
         return 0;
     }
-    while (trp_batch_next(round, &span)) {
-        taken += peer_put_span(peer, round->body, span);
+    while (trp_batch_next(batch, &span)) {
+        taken += peer_put_span(peer, batch->body, span);
     }
     return taken;
 }
 
-uint32_t trp_datagram_put_round(trp_gateway_session_t *session, const trp_batch_t *round)
+uint32_t trp_datagram_put_batch(trp_gateway_session_t *session, const trp_batch_t *batch)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
-    uint32_t taken = peer_put(peer, round);
+    uint32_t taken = peer_put(peer, batch);
     session->frames_out += taken;
-    session->frames_refused += round->frames - taken;
+    session->frames_refused += batch->frames - taken;
     if (taken > 0) {
-        trp_datagram_leave(peer);
+        trp_datagram_schedule(peer);
     }
     return taken;
 }

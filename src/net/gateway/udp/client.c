@@ -11,7 +11,7 @@
 
 typedef struct client_args {
     trp_connector_t *connector; /* Borrowed from the parent, which outlives the client. */
-    trp_sockaddr_t place;
+    trp_sockaddr_t endpoint;
 } client_args_t;
 
 /* Avoids trp_gateway_session_break, which is for streams: this session's output stays in the socket's queue. */
@@ -52,7 +52,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
     const client_args_t *options = args;
     trp_connector_t *connector = options->connector;
     const trp_datagram_plan_t plan = {
-        .fd = trp_datagram_socket_connect(&options->place,
+        .fd = trp_datagram_socket_connect(&options->endpoint,
                                           connector->config.rules.socket_buffer_size),
         .source = &connector->source,
         .accepted = &connector->accepted,
@@ -110,9 +110,9 @@ static const troupe_behavior_t client_behavior = {
 };
 
 troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent,
-                                  const trp_sockaddr_t *place)
+                                  const trp_sockaddr_t *endpoint)
 {
-    const client_args_t args = {connector, *place};
+    const client_args_t args = {connector, *endpoint};
     troupe_spawn_options_t options = TRP_SPAWN_WITH(args);
     troupe_ref_t client;
     options.place = TROUPE_PLACE_SAME;

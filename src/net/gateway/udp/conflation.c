@@ -8,17 +8,18 @@
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/write.h"
 
-static size_t aside_size(const trp_datagram_peer_t *peer)
+static size_t conflated_size(const trp_datagram_peer_t *peer)
 {
     return peer->session.conflation != NULL ? peer->session.conflation->size : 0;
 }
 
 /* Updates the socket after frames were removed. `before` is the peer's previous conflated size. */
-static void aside_shrink(trp_datagram_peer_t *peer, size_t before)
+static void conflated_shrink(trp_datagram_peer_t *peer, size_t before)
 {
-    peer->udp_socket->aside_size -= before - aside_size(peer);
-    if (peer->session.conflation == NULL && trp_list_is_linked(&peer->session.peer.aside_link)) {
-        trp_list_remove(&peer->session.peer.aside_link);
+    peer->udp_socket->conflated_size -= before - conflated_size(peer);
+    if (peer->session.conflation == NULL &&
+        trp_list_is_linked(&peer->session.peer.conflated_link)) {
+        trp_list_remove(&peer->session.peer.conflated_link);
     }
 }
 
@@ -27,12 +28,12 @@ static void aside_shrink(trp_datagram_peer_t *peer, size_t before)
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size)
 {
     trp_gateway_session_t *session = &peer->session;
-    const size_t before = aside_size(peer);
+    const size_t before = conflated_size(peer);
     troupe_err_t err = TROUPE_OK;
     if (session->conflation == NULL) { /* `udp_socket` may be NULL. */
         return TROUPE_OK;
     }
-    while (session->conflation != NULL && before - aside_size(peer) < size) {
+    while (session->conflation != NULL && before - conflated_size(peer) < size) {
         const trp_piece_t *next = session->conflation->first;
         if (!trp_datagram_run_share(peer, next->body, next->bytes, next->end, 1)) {
             err = TROUPE_EOVERLOAD;
@@ -40,7 +41,7 @@ troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size)
         }
         trp_output_release(&session->shard->memory, trp_conflation_take(&session->conflation));
     }
-    aside_shrink(peer, before);
+    conflated_shrink(peer, before);
     return err;
 }
 
@@ -48,16 +49,16 @@ bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket)
 {
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && udp_socket->queue.runs_len < TRP_DATAGRAM_OUT_LEN &&
-           !trp_list_is_empty(&udp_socket->aside)) {
-        trp_node_link_t *link = trp_list_pop_front(&udp_socket->aside);
-        trp_list_push_back(&udp_socket->aside, link); /* Round robin. */
-        err =
-            trp_datagram_join(TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.aside_link),
-                              TRP_GATEWAY_LATEST_SIZE);
+           !trp_list_is_empty(&udp_socket->conflated)) {
+        trp_node_link_t *link = trp_list_pop_front(&udp_socket->conflated);
+        trp_list_push_back(&udp_socket->conflated, link); /* Round robin. */
+        err = trp_datagram_join(
+            TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.conflated_link),
+            TRP_GATEWAY_LATEST_SIZE);
     }
     if (err != TROUPE_OK && udp_socket->queue.run_first == NULL) {
         udp_socket->is_full = true;
-        trp_datagram_socket_rest(udp_socket);
+        trp_datagram_socket_pause(udp_socket);
     }
     return udp_socket->queue.run_first != NULL;
 }
@@ -65,29 +66,29 @@ bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket)
 void trp_datagram_forget(trp_datagram_peer_t *peer)
 {
     trp_gateway_session_t *session = &peer->session;
-    const size_t before = aside_size(peer);
+    const size_t before = conflated_size(peer);
     uint64_t frames = trp_conflation_clear(&session->conflation, &session->shard->memory);
     if (frames > 0) {
         session->frames_discarded += frames;
         session->discarded_for = TROUPE_UNSENT_LOST;
         peer->udp_socket->tally.drops.unsent += frames;
-        aside_shrink(peer, before);
+        conflated_shrink(peer, before);
     }
 }
 
-void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size)
+void trp_datagram_shed_conflated(trp_datagram_socket_t *udp_socket, size_t size)
 {
-    while (udp_socket->aside_size > size) {
-        trp_node_link_t *link = trp_list_pop_front(&udp_socket->aside);
+    while (udp_socket->conflated_size > size) {
+        trp_node_link_t *link = trp_list_pop_front(&udp_socket->conflated);
         TRP_ASSERT(link != NULL);
-        trp_list_push_back(&udp_socket->aside, link);
+        trp_list_push_back(&udp_socket->conflated, link);
         trp_datagram_peer_t *peer =
-            TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.aside_link);
-        const size_t before = aside_size(peer);
+            TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.conflated_link);
+        const size_t before = conflated_size(peer);
         trp_output_release(&udp_socket->shard->memory,
                            trp_conflation_take(&peer->session.conflation));
         peer->session.frames_overtaken++;
-        aside_shrink(peer, before);
+        conflated_shrink(peer, before);
     }
 }
 
@@ -109,8 +110,8 @@ static troupe_err_t peer_make_space(trp_datagram_peer_t *peer, size_t size, size
     return err == TROUPE_OK ? trp_datagram_make_space(peer, size) : err;
 }
 
-troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
-                                    const trp_parts_t *parts)
+troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
+                                        const trp_parts_t *parts)
 {
     trp_gateway_session_t *session = &peer->session;
     trp_gateway_shard_t *shard = session->shard;
@@ -124,7 +125,7 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
         return TROUPE_EPERM;
     }
     if (before == 0 && trp_datagram_relieve(peer->udp_socket) &&
-        trp_gateway_shard_is_crowded(shard)) {
+        trp_gateway_shard_is_over_limit(shard)) {
         return TROUPE_EOVERLOAD;
     }
     troupe_err_t err = peer_make_space(peer, size, before);
@@ -132,11 +133,12 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
         return err;
     }
     before = trp_conflation_size(session->conflation, key); /* It may have joined the queue. */
-    const size_t waiting = aside_size(peer);
+    const size_t waiting = conflated_size(peer);
     err = trp_conflation_put(&session->conflation, &shard->memory, &shard->d->random, key, parts);
-    peer->udp_socket->aside_size += aside_size(peer) - waiting; /* Wraps to the right sum. */
-    if (err == TROUPE_OK && !trp_list_is_linked(&session->peer.aside_link)) {
-        trp_list_push_back(&peer->udp_socket->aside, &session->peer.aside_link);
+    peer->udp_socket->conflated_size +=
+        conflated_size(peer) - waiting; /* Wraps to the right sum. */
+    if (err == TROUPE_OK && !trp_list_is_linked(&session->peer.conflated_link)) {
+        trp_list_push_back(&peer->udp_socket->conflated, &session->peer.conflated_link);
     }
     if (err == TROUPE_OK) {
         trp_amplification_spend(peer, size, 1); /* A replaced frame is not refunded. */
@@ -153,7 +155,7 @@ static troupe_err_t peer_put_latest(trp_datagram_peer_t *peer, uint64_t key, trp
     troupe_err_t err =
         trp_framer_wrap(&peer->session.source->framer, body, head, &head_size, &parts.tail);
     parts.head = trp_view_make(head, head_size);
-    return err == TROUPE_OK ? trp_datagram_put_aside(peer, key, &parts) : err;
+    return err == TROUPE_OK ? trp_datagram_put_conflated(peer, key, &parts) : err;
 }
 
 /* Empty datagrams are never conflated. */
@@ -163,8 +165,8 @@ troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t ke
     if (peer->udp_socket == NULL || !peer->udp_socket->is_full || body.size == 0) {
         return trp_datagram_put(session, body);
     }
-    if (session->company != NULL) {
-        session->company->settle(session);
+    if (session->output_hooks != NULL) {
+        session->output_hooks->settle(session);
     }
     troupe_err_t err = peer_put_latest(peer, key, body);
     if (err == TROUPE_OK) {

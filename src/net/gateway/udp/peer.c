@@ -49,7 +49,7 @@ static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_pe
     trp_amplification_earn(peer, udp_socket->credit);
 }
 
-static void peer_forget_doubt(trp_datagram_peer_t *peer)
+static void peer_unlink_unconfirmed(trp_datagram_peer_t *peer)
 {
     if (trp_list_is_linked(&peer->session.peer.unconfirmed_link)) {
         trp_list_remove(&peer->session.peer.unconfirmed_link);
@@ -59,7 +59,7 @@ static void peer_forget_doubt(trp_datagram_peer_t *peer)
 
 void trp_datagram_peer_confirm(trp_datagram_peer_t *peer)
 {
-    peer_forget_doubt(peer);
+    peer_unlink_unconfirmed(peer);
     peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
 }
 
@@ -74,7 +74,7 @@ static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const pe
     }
     memset(peer, 0, sizeof(*peer));
     peer->udp_socket = udp_socket;
-    peer->cut_max = TRP_DATAGRAM_SIZE_MAX;
+    peer->segment_max = TRP_DATAGRAM_SIZE_MAX;
     peer->session.poll.fd = -1;
     peer->session.transport = &trp_transport_datagram;
     peer->session.shard = shard;
@@ -115,7 +115,7 @@ static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const p
         return NULL;
     }
     if (trp_gateway_session_spawn(&peer->session, cell, NULL) != TROUPE_OK) {
-        peer_forget_doubt(peer);
+        peer_unlink_unconfirmed(peer);
         trp_datagram_peer_release(peer);
         return NULL;
     }
@@ -123,8 +123,8 @@ static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const p
     return peer;
 }
 
-static trp_datagram_peer_t *peer_let_in(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
-                                        uint64_t hash)
+static trp_datagram_peer_t *peer_admit(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
+                                       uint64_t hash)
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
     const struct sockaddr *address = &key->address->any;
@@ -160,7 +160,7 @@ trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
     if (peer != NULL) {
         trp_amplification_earn(peer, udp_socket->credit);
     } else {
-        peer = peer_let_in(udp_socket, &key, hash);
+        peer = peer_admit(udp_socket, &key, hash);
     }
     udp_socket->last = peer != NULL ? peer : udp_socket->last;
     return peer;
@@ -175,7 +175,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
         return;
     }
     peer->is_open = false;
-    peer_forget_doubt(peer);
+    peer_unlink_unconfirmed(peer);
     trp_alarm_cancel(udp_socket->shard->d, &peer->session.deadline);
     if (peer->session.is_counted) {
         peer->session.is_counted = false;
@@ -196,7 +196,7 @@ static void peer_free(trp_datagram_peer_t *peer)
     trp_dispatcher_t *d = peer->session.shard->d;
     trp_session_origin_t *source = peer->session.source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
-    trp_session_origin_remember(source, &traffic, peer->session.end);
+    trp_session_origin_add_totals(source, &traffic, peer->session.end);
     trp_pool_put(&d->pool, PEER_CLASS, peer);
     trp_session_origin_leave(source);
     trp_session_origin_unref(source);
@@ -210,7 +210,7 @@ void trp_datagram_peer_release(trp_datagram_peer_t *peer)
     }
 }
 
-void trp_datagram_peer_leave(trp_datagram_peer_t *peer)
+void trp_datagram_peer_detach(trp_datagram_peer_t *peer)
 {
     trp_datagram_peer_close(peer);
     trp_datagram_forget(peer);
@@ -237,7 +237,7 @@ static void peer_ended(trp_gateway_session_t *session)
 const trp_transport_t trp_transport_datagram = {
     .put = trp_datagram_put,
     .put_latest = trp_datagram_put_latest,
-    .put_round = trp_datagram_put_round,
+    .put_batch = trp_datagram_put_batch,
     .frames = trp_datagram_frames,
     .ended = peer_ended,
 };
@@ -258,7 +258,7 @@ static uint64_t heartbeat_step(const trp_datagram_peer_t *peer)
 /* All frames received, including dropped ones; wraps. */
 static uint32_t peer_heard(const trp_datagram_peer_t *peer)
 {
-    const trp_peer_facts_t *own = &peer->session.peer;
+    const trp_udp_session_state_t *own = &peer->session.peer;
     return (uint32_t)(peer->session.frames_in + own->busy + own->bad + own->hasty);
 }
 
@@ -270,19 +270,19 @@ static bool peer_has_gone(const trp_datagram_peer_t *peer, uint64_t now)
 }
 
 /* Returns false if the heartbeat cannot be queued. */
-static bool peer_ask(trp_datagram_peer_t *peer)
+static bool peer_send_heartbeat(trp_datagram_peer_t *peer)
 {
     const trp_session_rules_t *rules = &peer->session.source->rules;
     return trp_datagram_put(&peer->session,
                             trp_view_make(rules->heartbeat, rules->heartbeat_size)) == TROUPE_OK;
 }
 
-static void heartbeat_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void heartbeat_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_datagram_peer_t *peer = TRP_CONTAINER_OF(alarm, trp_datagram_peer_t, session.deadline);
-    trp_peer_facts_t *own = &peer->session.peer;
-    bool is_heard = peer_heard(peer) != own->heard;
-    bool is_quiet = !is_heard || (uint32_t)peer->session.frames_out == own->said;
+    trp_udp_session_state_t *own = &peer->session.peer;
+    bool is_heard = peer_heard(peer) != own->last_in;
+    bool is_quiet = !is_heard || (uint32_t)peer->session.frames_out == own->last_out;
     own->asked_ns = is_heard ? 0 : own->asked_ns;
     if (peer_has_gone(peer, d->now)) {
         trp_datagram_peer_close(peer);
@@ -290,11 +290,11 @@ static void heartbeat_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
         return;
     }
     peer->was_asked = is_quiet && !peer->was_asked;
-    if (peer->was_asked && peer_ask(peer)) {
+    if (peer->was_asked && peer_send_heartbeat(peer)) {
         own->asked_ns = !is_heard && own->asked_ns == 0 ? d->now : own->asked_ns;
     }
-    own->heard = peer_heard(peer);
-    own->said = (uint32_t)peer->session.frames_out;
+    own->last_in = peer_heard(peer);
+    own->last_out = (uint32_t)peer->session.frames_out;
     trp_alarm_set(d, alarm, d->now + heartbeat_step(peer));
 }
 
@@ -306,6 +306,6 @@ static void peer_heartbeat(trp_datagram_peer_t *peer)
         return;
     }
     peer->was_asked = true; /* No heartbeat at the first check. */
-    peer->session.deadline.fn = heartbeat_on_look;
+    peer->session.deadline.fn = heartbeat_on_alarm;
     trp_alarm_set(d, &peer->session.deadline, d->now + heartbeat_step(peer));
 }

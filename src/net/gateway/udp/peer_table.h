@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A hash table of peers or other objects, which stores their hashes. It grows when it is three quarters full
- * and shrinks when it is an eighth full, so a flood of addresses leaves no large table behind.
+/* A hash table of peers or other objects, which stores their hashes. It grows when it is three quarters full and
+ * shrinks when it is an eighth full, so a flood of addresses leaves no large table behind.
  *
  * The hash is the caller's, and must be keyed: outsiders choose the addresses.
  * Thread rule: a table belongs to its thread. */

@@ -7,9 +7,9 @@
  *                        |                                              ^
  *                        +------------------ own_next ------------------+
  *
- * A run is one entry of sendmmsg(2), which the kernel cuts into datagrams where it can. Its bytes are a part of
- * the queue's piece, to which sessions copy what they send, or of a shared body. As each peer knows its own
- * runs, its oldest datagrams can be dropped without scanning the queue.
+ * A run is one entry of sendmmsg(2), which the kernel cuts into datagrams where it can. Its bytes are a part of the
+ * queue's piece, to which sessions copy what they send, or of a shared body. As each peer knows its own runs, its
+ * oldest datagrams can be dropped without scanning the queue.
  *
  * Thread rule: the socket's dispatcher. */
 

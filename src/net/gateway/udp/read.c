@@ -333,7 +333,7 @@ void trp_datagram_read(trp_datagram_socket_t *udp_socket)
 {
     trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
     if (buffers == NULL) {
-        trp_datagram_socket_rest(udp_socket);
+        trp_datagram_socket_pause(udp_socket);
         return;
     }
     bool may_have_more = true;

@@ -10,7 +10,7 @@
 
 #include "base/list.h"
 
-typedef struct trp_peer_facts {
+typedef struct trp_udp_session_state {
     uint64_t hash; /* The hash of its address. */
     uint64_t seen; /* When it last moved to the end of the socket's `open` list. */
     uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
@@ -18,10 +18,10 @@ typedef struct trp_peer_facts {
     trp_node_link_t unconfirmed_link;       /* In the socket's list until confirmed. */
     struct trp_datagram_run *run_first;     /* Queued output: see queue.h. */
     struct trp_datagram_run *run_last;
-    trp_node_link_t aside_link; /* Linked while it has conflated frames. */
-    uint32_t heard;             /* Frames received and sent, as of the last heartbeat check. */
-    uint32_t said;
+    trp_node_link_t conflated_link; /* Linked while it has conflated frames. */
+    uint32_t last_in;               /* Frames received and sent, as of the last heartbeat check. */
+    uint32_t last_out;
     uint64_t asked_ns; /* The first unanswered heartbeat, or 0. */
-} trp_peer_facts_t;
+} trp_udp_session_state_t;
 
 #endif

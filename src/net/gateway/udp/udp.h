@@ -6,9 +6,9 @@
  *     socket -> buffer set (a batch) -> peers: address -> peer -> its actor
  *     socket <- runs: [peer a: 64 datagrams of 32 B] -> [peer b: 1] -> [peer a: 3] ...
  *
- * All sessions share the socket's send queue. A run becomes one entry
- * of sendmmsg(2), cut by the kernel where it can. A peer is in the table while its session is open. It
- * stays until its actor has ended and its last run has left; its address may have a new session by then.
+ * All sessions share the socket's send queue. A run becomes one entry of sendmmsg(2), cut by the kernel where it
+ * can. A peer is in the table while its session is open. It stays until its actor has ended and its last run has
+ * left; its address may have a new session by then.
  *
  * Thread rule: the socket's dispatcher. */
 
@@ -61,7 +61,7 @@ struct trp_datagram_peer {
     trp_gateway_session_t session;     /* Must be first. Its output only counts bytes. */
     trp_datagram_socket_t *udp_socket; /* NULL after the socket has closed. */
     uint32_t runs_len;                 /* In the socket's queue. */
-    uint32_t cut_max;                  /* The largest datagram that may use segmentation. */
+    uint32_t segment_max;              /* The largest datagram that may use segmentation. */
     bool is_open;                      /* In the socket's table and list. */
     bool was_asked;                    /* A heartbeat was due at the last check. */
     uint16_t local_size;               /* 0: the kernel chooses the source address. */
@@ -75,14 +75,14 @@ struct trp_datagram_socket {
     trp_datagram_plan_t plan;
     uint64_t id;       /* The actor's id. */
     uint32_t events;   /* Polled events. */
-    bool can_cut;      /* The kernel cuts runs (UDP_SEGMENT). */
+    bool can_segment;  /* The kernel cuts runs (UDP_SEGMENT). */
     bool is_reading;   /* Output is flushed after the input batch. */
     bool is_full;      /* The socket takes no more. */
-    bool is_resting;   /* Paused for lack of memory, until the retry alarm. */
+    bool is_paused;    /* Paused for lack of memory, until the retry alarm. */
     uint32_t delays;   /* Turns for which output has been delayed. */
     uint32_t refusals; /* Consecutive ENOBUFS or ENOMEM results. */
     uint32_t overrun;  /* The kernel's last reported drop count. */
-    trp_alarm_t rest;
+    trp_alarm_t retry;
     trp_alarm_t idle;             /* For the oldest of `open`. */
     uint64_t idle_ns;             /* The idle timeout, or TRP_CLOCK_NEVER. */
     uint64_t closing_ns;          /* Known peers are read until then; 0: not closing. */
@@ -97,9 +97,9 @@ struct trp_datagram_socket {
     trp_list_t unconfirmed;       /* Oldest first. */
     uint32_t unconfirmed_len;
     trp_datagram_queue_t queue;
-    trp_list_t aside;  /* Peers with conflated frames. */
-    size_t aside_size; /* Bytes of those frames. */
-    /* Drops queued datagrams when all output together exceeds its limit: trp_datagram_thin. */
+    trp_list_t conflated;  /* Peers with conflated frames. */
+    size_t conflated_size; /* Bytes of those frames. */
+    /* Drops queued datagrams when all output together exceeds its limit: trp_datagram_shed. */
     void (*shed)(trp_datagram_socket_t *udp_socket, size_t size);
     trp_node_link_t slow_client_link;
     uint8_t slow_client_rank;    /* See output/slow_clients.h; 0: no backlog. */
@@ -121,7 +121,7 @@ void trp_datagram_socket_note(trp_datagram_socket_t *udp_socket, int error);
 /* Updates the polled events to match the socket's state. */
 void trp_datagram_socket_watch(trp_datagram_socket_t *udp_socket);
 /* Stops polling for TRP_GATEWAY_RETRY_MS. */
-void trp_datagram_socket_rest(trp_datagram_socket_t *udp_socket);
+void trp_datagram_socket_pause(trp_datagram_socket_t *udp_socket);
 /* Adds `tally` to the owner's counters. */
 void trp_datagram_socket_report(trp_datagram_socket_t *udp_socket);
 /* Arms the idle alarm if there are open peers. */
@@ -150,7 +150,7 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer);
 /* Frees the peer, unless it has an actor or queued output, or is `current`. */
 void trp_datagram_peer_release(trp_datagram_peer_t *peer);
 /* Detaches the peer from a socket that is closing. */
-void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
+void trp_datagram_peer_detach(trp_datagram_peer_t *peer);
 
 /* ---- reading and writing ----------------------------------------------------------------------- */
 
@@ -165,7 +165,7 @@ void trp_datagram_flush_late(trp_gateway_outbox_t *outbox);
 /* Bytes that wait for the socket. */
 static inline size_t trp_datagram_waiting(const trp_datagram_socket_t *udp_socket)
 {
-    return udp_socket->queue.size + udp_socket->aside_size;
+    return udp_socket->queue.size + udp_socket->conflated_size;
 }
 
 #endif

@@ -24,7 +24,7 @@
 
 static uint32_t udp_socket_wants(const trp_datagram_socket_t *udp_socket)
 {
-    if (udp_socket->is_resting) {
+    if (udp_socket->is_paused) {
         return 0;
     }
     return (uint32_t)EPOLLIN | (udp_socket->is_full ? (uint32_t)EPOLLOUT : 0);
@@ -47,24 +47,24 @@ void trp_datagram_socket_watch(trp_datagram_socket_t *udp_socket)
     }
     if (err == TROUPE_OK) {
         udp_socket->events = wants;
-    } else if (!udp_socket->is_resting) { /* epoll is out of memory. */
-        trp_datagram_socket_rest(udp_socket);
+    } else if (!udp_socket->is_paused) { /* epoll is out of memory. */
+        trp_datagram_socket_pause(udp_socket);
     }
 }
 
-void trp_datagram_socket_rest(trp_datagram_socket_t *udp_socket)
+void trp_datagram_socket_pause(trp_datagram_socket_t *udp_socket)
 {
     trp_dispatcher_t *d = udp_socket->shard->d;
-    udp_socket->is_resting = true;
-    trp_alarm_set(d, &udp_socket->rest, d->now + trp_clock_from_ms(TRP_GATEWAY_RETRY_MS));
+    udp_socket->is_paused = true;
+    trp_alarm_set(d, &udp_socket->retry, d->now + trp_clock_from_ms(TRP_GATEWAY_RETRY_MS));
     trp_datagram_socket_watch(udp_socket);
 }
 
-static void udp_socket_on_rest(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void udp_socket_on_retry(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, rest);
-    udp_socket->is_resting = false;
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, retry);
+    udp_socket->is_paused = false;
     udp_socket->is_full = false;
     trp_datagram_socket_watch(udp_socket);
     trp_datagram_flush(udp_socket);
@@ -79,7 +79,7 @@ static void udp_socket_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t 
         udp_socket->is_full = false;
         trp_datagram_flush(udp_socket);
     }
-    if ((events & ~(uint32_t)EPOLLOUT) != 0 && !udp_socket->is_resting) {
+    if ((events & ~(uint32_t)EPOLLOUT) != 0 && !udp_socket->is_paused) {
         trp_datagram_read(udp_socket);
     }
     trp_datagram_socket_watch(udp_socket);
@@ -168,18 +168,18 @@ static void udp_socket_on_closing(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, idle);
     if (d->now < udp_socket->closing_ns && udp_socket_has_unread(udp_socket)) {
-        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_DRAIN_CHECK_MS));
         return;
     }
     TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
         trp_datagram_peer_close(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
     }
-    bool must_look = false;
+    bool must_check = false;
     TRP_LIST_FOREACH (at, &udp_socket->leaving) {
-        must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
+        must_check |= trp_drain_check_session(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
     }
-    if (must_look) {
-        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+    if (must_check) {
+        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_DRAIN_CHECK_MS));
     }
 }
 
@@ -214,15 +214,15 @@ static void udp_socket_prepare(trp_datagram_socket_t *udp_socket, troupe_actor_t
     udp_socket->id = troupe_self(self).id;
     udp_socket->shard = trp_gateway_shard_of(self->dispatcher);
     udp_socket->plan = *plan;
-    udp_socket->can_cut = trp_datagram_socket_can_cut(plan->fd);
+    udp_socket->can_segment = trp_datagram_socket_can_segment(plan->fd);
     udp_socket->outbox.send = trp_datagram_flush_late;
-    udp_socket->rest.fn = udp_socket_on_rest;
+    udp_socket->retry.fn = udp_socket_on_retry;
     udp_socket->idle.fn = udp_socket_on_idle;
     udp_socket->idle_ns = plan->source->rules.timeouts.idle_ns;
     udp_socket->slack_ns = plan->is_exact ? 0 : udp_socket->idle_ns / TRP_GATEWAY_IDLE_SLACK;
     trp_list_init(&udp_socket->open);
     trp_list_init(&udp_socket->leaving);
-    trp_list_init(&udp_socket->aside);
+    trp_list_init(&udp_socket->conflated);
     trp_list_init(&udp_socket->unconfirmed);
 }
 
@@ -235,7 +235,7 @@ troupe_err_t trp_datagram_socket_create(trp_datagram_socket_t *udp_socket, troup
         return err;
     }
     udp_socket_prepare(udp_socket, self, plan);
-    udp_socket->shed = trp_datagram_thin;
+    udp_socket->shed = trp_datagram_shed;
     (void)trp_session_origin_ref(plan->source);
     udp_socket->entrance = (trp_entrance_t){
         .source = plan->source, .close = udp_socket_close_entrance, .visit = udp_socket_visit};
@@ -252,10 +252,10 @@ void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
         trp_datagram_consume(udp_socket, udp_socket->queue.run_first->len, false);
     }
     TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
-        trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+        trp_datagram_peer_detach(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
     }
     TRP_LIST_FOREACH_SAFE (at, &udp_socket->leaving) {
-        trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+        trp_datagram_peer_detach(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
     }
     udp_socket->is_full = false;
     trp_datagram_lag(udp_socket); /* Removes it from the slow clients. */
@@ -266,7 +266,7 @@ void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
         trp_dispatcher_poll_remove(d, &udp_socket->poll);
     }
     trp_list_unlink(&udp_socket->outbox.link);
-    trp_alarm_cancel(d, &udp_socket->rest);
+    trp_alarm_cancel(d, &udp_socket->retry);
     trp_alarm_cancel(d, &udp_socket->idle);
     (void)close(udp_socket->poll.fd);
     trp_session_origin_unref(udp_socket->plan.source);
@@ -281,14 +281,14 @@ static void socket_set(int fd, int level, int name, int value)
 
 /* A wildcard socket replies from the address that routing prefers, which may not be the one that the client used.
  * PKTINFO reports that one. */
-static void socket_set_wildcard(const trp_sockaddr_t *place, int fd)
+static void socket_set_wildcard(const trp_sockaddr_t *endpoint, int fd)
 {
-    const struct sockaddr_in *in = (const struct sockaddr_in *)&place->address;
-    const struct sockaddr_in6 *in6 = (const struct sockaddr_in6 *)&place->address;
-    if (place->address.ss_family == AF_INET && in->sin_addr.s_addr == htonl(INADDR_ANY)) {
+    const struct sockaddr_in *in = (const struct sockaddr_in *)&endpoint->address;
+    const struct sockaddr_in6 *in6 = (const struct sockaddr_in6 *)&endpoint->address;
+    if (endpoint->address.ss_family == AF_INET && in->sin_addr.s_addr == htonl(INADDR_ANY)) {
         socket_set(fd, IPPROTO_IP, IP_PKTINFO, 1);
     }
-    if (place->address.ss_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&in6->sin6_addr)) {
+    if (endpoint->address.ss_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&in6->sin6_addr)) {
         socket_set(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
     }
 }
@@ -301,29 +301,29 @@ static void socket_set_buffers(int fd, uint32_t size)
     socket_set(fd, SOL_UDP, UDP_GRO, 1);
 }
 
-static void socket_set_options(const trp_sockaddr_t *place, uint32_t buffer_size, int fd)
+static void socket_set_options(const trp_sockaddr_t *endpoint, uint32_t buffer_size, int fd)
 {
     socket_set_buffers(fd, buffer_size);
-    if (place->address.ss_family == AF_INET6) {
-        socket_set(fd, IPPROTO_IPV6, IPV6_V6ONLY, place->is_dual ? 0 : 1);
+    if (endpoint->address.ss_family == AF_INET6) {
+        socket_set(fd, IPPROTO_IPV6, IPV6_V6ONLY, endpoint->is_dual ? 0 : 1);
     }
-    socket_set_wildcard(place, fd);
+    socket_set_wildcard(endpoint, fd);
 }
 
-troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *place, uint32_t buffer_size, bool shares,
+troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *endpoint, uint32_t buffer_size, bool shares,
                                       bool is_first, int *ret_fd)
 {
-    socklen_t size = sizeof(place->address);
-    int fd = socket(place->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    socklen_t size = sizeof(endpoint->address);
+    int fd = socket(endpoint->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return trp_sockaddr_error();
     }
-    socket_set_options(place, buffer_size, fd);
+    socket_set_options(endpoint, buffer_size, fd);
     if (shares && !is_first) {
         socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 1);
     }
-    if (bind(fd, (const struct sockaddr *)&place->address, place->size) != 0 ||
-        getsockname(fd, (struct sockaddr *)&place->address, &size) != 0) {
+    if (bind(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0 ||
+        getsockname(fd, (struct sockaddr *)&endpoint->address, &size) != 0) {
         troupe_err_t err = trp_sockaddr_error();
         (void)close(fd);
         return err;
@@ -332,19 +332,19 @@ troupe_err_t trp_datagram_socket_open(trp_sockaddr_t *place, uint32_t buffer_siz
     if (shares && is_first) {
         socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 1);
     }
-    place->size = size;
+    endpoint->size = size;
     *ret_fd = fd;
     return TROUPE_OK;
 }
 
-int trp_datagram_socket_connect(const trp_sockaddr_t *place, uint32_t buffer_size)
+int trp_datagram_socket_connect(const trp_sockaddr_t *endpoint, uint32_t buffer_size)
 {
-    int fd = socket(place->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = socket(endpoint->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return -1;
     }
     socket_set_buffers(fd, buffer_size);
-    if (connect(fd, (const struct sockaddr *)&place->address, place->size) != 0) {
+    if (connect(fd, (const struct sockaddr *)&endpoint->address, endpoint->size) != 0) {
         int error = errno;
         (void)close(fd);
         errno = error;
@@ -353,7 +353,7 @@ int trp_datagram_socket_connect(const trp_sockaddr_t *place, uint32_t buffer_siz
     return fd;
 }
 
-bool trp_datagram_socket_can_cut(int fd)
+bool trp_datagram_socket_can_segment(int fd)
 {
     int none = 0;
     return setsockopt(fd, SOL_UDP, UDP_SEGMENT, &none, sizeof(none)) == 0;

@@ -16,7 +16,7 @@
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/udp.h"
 
-static void datagram_overtake(trp_datagram_peer_t *peer);
+static void datagram_drop_oldest(trp_datagram_peer_t *peer);
 static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size);
 
 /* ---- output limits ------------------------------------------------------------------------------------ */
@@ -36,14 +36,14 @@ TRP_NOINLINE troupe_err_t trp_datagram_make_space(trp_datagram_peer_t *peer, siz
         return TROUPE_EFULL;
     }
     while (!peer_has_space(peer, size)) {
-        datagram_overtake(peer);
+        datagram_drop_oldest(peer);
     }
     return TROUPE_OK;
 }
 
 bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket)
 {
-    if (!trp_gateway_shard_is_crowded(udp_socket->shard)) {
+    if (!trp_gateway_shard_is_over_limit(udp_socket->shard)) {
         return false;
     }
     trp_datagram_flush(udp_socket);
@@ -51,12 +51,12 @@ bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket)
     return true;
 }
 
-void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size)
+void trp_datagram_shed(trp_datagram_socket_t *udp_socket, size_t size)
 {
     while (trp_datagram_waiting(udp_socket) > size && udp_socket->queue.run_first != NULL) {
-        datagram_overtake(udp_socket->queue.run_first->peer);
+        datagram_drop_oldest(udp_socket->queue.run_first->peer);
     }
-    trp_datagram_thin_aside(udp_socket, size);
+    trp_datagram_shed_conflated(udp_socket, size);
     trp_datagram_lag(udp_socket);
 }
 
@@ -164,8 +164,8 @@ static inline troupe_err_t peer_put(trp_datagram_peer_t *peer, trp_view_t body)
 /* Earlier audience frames and conflated frames go first. */
 static TRP_NOINLINE troupe_err_t peer_settle(trp_datagram_peer_t *peer)
 {
-    if (peer->session.company != NULL) {
-        peer->session.company->settle(&peer->session);
+    if (peer->session.output_hooks != NULL) {
+        peer->session.output_hooks->settle(&peer->session);
     }
     return trp_datagram_join(peer, SIZE_MAX);
 }
@@ -174,7 +174,7 @@ static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session,
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
     troupe_err_t err = TROUPE_OK;
-    if (TRP_UNLIKELY(session->conflation != NULL || session->company != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != NULL || session->output_hooks != NULL)) {
         err = peer_settle(peer);
     }
     if (TRP_LIKELY(err == TROUPE_OK)) {
@@ -185,7 +185,7 @@ static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session,
         return err;
     }
     session->frames_out++;
-    trp_datagram_leave(peer);
+    trp_datagram_schedule(peer);
     return TROUPE_OK;
 }
 
@@ -194,7 +194,7 @@ troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
     if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || session->conflation != NULL ||
-                     session->company != NULL || peer->udp_socket == NULL ||
+                     session->output_hooks != NULL || peer->udp_socket == NULL ||
                      !peer->udp_socket->is_reading)) {
         return session_put_any(session, body);
     }
@@ -239,7 +239,8 @@ _Static_assert(PIECE_SIZE >= TRP_DATAGRAM_SIZE_MAX, "a datagram fits a piece");
 /* Above the node's output limit, only an empty queue may grow. */
 static bool queue_may_grow(const trp_datagram_socket_t *udp_socket)
 {
-    return udp_socket->queue.run_first == NULL || !trp_gateway_shard_is_crowded(udp_socket->shard);
+    return udp_socket->queue.run_first == NULL ||
+           !trp_gateway_shard_is_over_limit(udp_socket->shard);
 }
 
 static bool piece_reserve(trp_datagram_socket_t *udp_socket, size_t size)
@@ -300,7 +301,7 @@ static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
     }
     queue->run_last = run;
     queue->runs_len++;
-    trp_peer_facts_t *own = &peer->session.peer;
+    trp_udp_session_state_t *own = &peer->session.peer;
     if (own->run_last == NULL) {
         own->run_first = run;
     } else {
@@ -333,7 +334,7 @@ static void run_end(trp_datagram_run_t *run)
 {
     trp_datagram_peer_t *peer = run->peer;
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
-    trp_peer_facts_t *own = &peer->session.peer;
+    trp_udp_session_state_t *own = &peer->session.peer;
     TRP_ASSERT(own->run_first == run);
     queue_remove(&udp_socket->queue, run);
     own->run_first = run->own_next;
@@ -349,8 +350,8 @@ static void run_end(trp_datagram_run_t *run)
         piece_release(udp_socket, run->piece);
     }
     trp_pool_put(&udp_socket->shard->d->pool, RUN_CLASS, run);
-    if (TRP_UNLIKELY(peer->session.company != NULL)) {
-        peer->session.company->sent(&peer->session);
+    if (TRP_UNLIKELY(peer->session.output_hooks != NULL)) {
+        peer->session.output_hooks->sent(&peer->session);
     }
     trp_datagram_peer_release(peer);
 }
@@ -393,7 +394,7 @@ bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const u
         return false;
     }
     if (trp_body_enter_output(body)) {
-        trp_output_memory_look(&peer->udp_socket->shard->memory);
+        trp_output_memory_check(&peer->udp_socket->shard->memory);
     }
     run->body = trp_body_ref(body);
     run->is_shared = true;
@@ -440,7 +441,7 @@ void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool 
 }
 
 /* Drops the peer's oldest datagram. May free the peer if its actor has ended. */
-static void datagram_overtake(trp_datagram_peer_t *peer)
+static void datagram_drop_oldest(trp_datagram_peer_t *peer)
 {
     trp_datagram_run_t *run = peer->session.peer.run_first;
     (void)run_take(run, 1);
@@ -496,10 +497,9 @@ static void entry_fill(trp_datagram_buffers_t *buffers, uint32_t at, const trp_d
     entry_control(buffers, at, run, len);
 }
 
-static bool run_is_cut_by_kernel(const trp_datagram_socket_t *udp_socket,
-                                 const trp_datagram_run_t *run)
+static bool run_is_segmented(const trp_datagram_socket_t *udp_socket, const trp_datagram_run_t *run)
 {
-    return udp_socket->can_cut && run->cut <= run->peer->cut_max;
+    return udp_socket->can_segment && run->cut <= run->peer->segment_max;
 }
 
 /* Fills sendmmsg entries from the front of the queue, and returns their number. */
@@ -509,7 +509,7 @@ static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
     uint32_t at = 0;
     for (const trp_datagram_run_t *run = udp_socket->queue.run_first; run != NULL;
          run = run->next) {
-        uint32_t step = run_is_cut_by_kernel(udp_socket, run) ? run->len : 1;
+        uint32_t step = run_is_segmented(udp_socket, run) ? run->len : 1;
         for (uint32_t skipped = 0; skipped < run->len; skipped += step) {
             if (at == TRP_DATAGRAM_OUT_LEN) {
                 return at;
@@ -523,19 +523,19 @@ static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
 
 /* ---- send errors -------------------------------------------------------------------- */
 
-static bool error_is_of_cutting(int error)
+static bool is_segmentation_error(int error)
 {
     return error == EINVAL || error == EMSGSIZE || error == EIO || error == EOPNOTSUPP;
 }
 
 /* Disables segmentation for this peer and size if it exceeds the path MTU, or else for the whole socket. */
-static void udp_socket_stop_cutting(trp_datagram_socket_t *udp_socket, int error)
+static void udp_socket_stop_segmenting(trp_datagram_socket_t *udp_socket, int error)
 {
     const trp_datagram_run_t *run = udp_socket->queue.run_first;
     if (error == EINVAL || error == EMSGSIZE) {
-        run->peer->cut_max = run->cut - 1;
+        run->peer->segment_max = run->cut - 1;
     } else {
-        udp_socket->can_cut = false;
+        udp_socket->can_segment = false;
     }
 }
 
@@ -563,7 +563,7 @@ static bool udp_socket_on_shortage(trp_datagram_socket_t *udp_socket, uint32_t l
     }
     udp_socket->refusals++;
     udp_socket->is_full = true;
-    trp_datagram_socket_rest(udp_socket);
+    trp_datagram_socket_pause(udp_socket);
     return false;
 }
 
@@ -580,8 +580,8 @@ static bool udp_socket_on_error(trp_datagram_socket_t *udp_socket, uint32_t len,
     if (error == ENOBUFS || error == ENOMEM) {
         return udp_socket_on_shortage(udp_socket, len, error);
     }
-    if (len > 1 && error_is_of_cutting(error)) {
-        udp_socket_stop_cutting(udp_socket, error);
+    if (len > 1 && is_segmentation_error(error)) {
+        udp_socket_stop_segmenting(udp_socket, error);
         return true;
     }
     /* The error may belong to an earlier datagram. An unreachable peer costs a datagram, not the socket. */
@@ -610,7 +610,7 @@ static bool udp_socket_send_batch(trp_datagram_socket_t *udp_socket,
 static inline bool udp_socket_has_more(trp_datagram_socket_t *udp_socket)
 {
     return udp_socket->queue.run_first != NULL ||
-           (!trp_list_is_empty(&udp_socket->aside) && trp_datagram_join_next(udp_socket));
+           (!trp_list_is_empty(&udp_socket->conflated) && trp_datagram_join_next(udp_socket));
 }
 
 static void udp_socket_send(trp_datagram_socket_t *udp_socket)
@@ -618,7 +618,7 @@ static void udp_socket_send(trp_datagram_socket_t *udp_socket)
     trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
     if (buffers == NULL) {
         udp_socket->is_full = true;
-        trp_datagram_socket_rest(udp_socket);
+        trp_datagram_socket_pause(udp_socket);
         return;
     }
     while (udp_socket_has_more(udp_socket) && udp_socket_send_batch(udp_socket, buffers)) {

@@ -15,7 +15,7 @@
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
-uint32_t trp_datagram_put_round(trp_gateway_session_t *session, const trp_batch_t *round);
+uint32_t trp_datagram_put_batch(trp_gateway_session_t *session, const trp_batch_t *batch);
 uint64_t trp_datagram_frames(const trp_gateway_session_t *session);
 
 /* ---- the queue (write.c) -------------------------------------------------------------- */
@@ -37,12 +37,12 @@ void trp_datagram_lag(trp_datagram_socket_t *udp_socket);
  * clients and returns true. */
 bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket);
 /* Drops the oldest datagrams of any peer until at most `size` bytes are queued. */
-void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size);
+void trp_datagram_shed(trp_datagram_socket_t *udp_socket, size_t size);
 
 /* Queues one datagram. Errors as troupe_session_send. */
 troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts);
 /* Schedules a flush at the end of the turn, or of the input batch. */
-static inline void trp_datagram_leave(trp_datagram_peer_t *peer)
+static inline void trp_datagram_schedule(trp_datagram_peer_t *peer)
 {
     if (!peer->udp_socket->is_reading) {
         trp_gateway_shard_send_soon(peer->session.shard, &peer->udp_socket->outbox);
@@ -52,8 +52,8 @@ static inline void trp_datagram_leave(trp_datagram_peer_t *peer)
 /* ---- conflation (conflation.c) ------------------------------------------------------------------ */
 
 /* Conflates an already framed message, replacing any with the same key. */
-troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
-                                    const trp_parts_t *parts);
+troupe_err_t trp_datagram_put_conflated(trp_datagram_peer_t *peer, uint64_t key,
+                                        const trp_parts_t *parts);
 /* Moves about `size` bytes of the oldest conflated frames to the queue. After EOVERLOAD the rest stay conflated. */
 troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size);
 /* Moves one sendmmsg's worth of conflated frames from all peers. Returns false if the queue stays empty. */
@@ -61,6 +61,6 @@ bool trp_datagram_join_next(trp_datagram_socket_t *udp_socket);
 /* Drops the peer's conflated frames. */
 void trp_datagram_forget(trp_datagram_peer_t *peer);
 /* Drops each peer's oldest conflated frame in turn, until at most `size` bytes remain. */
-void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size);
+void trp_datagram_shed_conflated(trp_datagram_socket_t *udp_socket, size_t size);
 
 #endif

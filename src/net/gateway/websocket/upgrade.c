@@ -50,7 +50,7 @@ static void websocket_release(trp_gateway_session_t *session)
     trp_input_clear(&ws->decoder.message, pool);
     trp_input_clear(&ws->rest, pool);
     trp_input_clear(&ws->ready, pool);
-    trp_free(ws->parting);
+    trp_free(ws->closing);
     session->transport = ws->below;
     trp_pool_put(pool, WEBSOCKET_CLASS, ws);
     if (session->transport->release != NULL) {
@@ -68,7 +68,7 @@ troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
     ws->transport = (trp_transport_t){
         .read = trp_ws_read,
         .is_pending = trp_ws_is_pending,
-        .is_amid = trp_ws_is_amid,
+        .has_partial = trp_ws_has_partial,
         .wrap = trp_ws_wrap,
         .write = ws->below->write,
         .shut = trp_ws_shut,
@@ -82,7 +82,7 @@ troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
 /* ---- heads ----------------------------------------------------------------------------------- */
 
 /* Queues raw HTTP bytes, which do not count as a frame. */
-static bool upgrade_say(trp_gateway_session_t *session, trp_view_t head, trp_view_t body)
+static bool upgrade_write(trp_gateway_session_t *session, trp_view_t head, trp_view_t body)
 {
     const trp_parts_t parts = {.head = head, .body = body};
     return trp_output_append(&session->output, &session->shard->memory, &parts);
@@ -138,8 +138,8 @@ static void server_respond(trp_gateway_session_t *session, uint32_t status,
     const bool wants_body = upgrade == NULL || upgrade->head.method != TRP_HTTP_HEAD;
     char head[TRP_WS_ANSWER_SIZE];
     const size_t size = trp_ws_write_response(status, body, head);
-    if (!upgrade_say(session, trp_view_make(head, size),
-                     trp_view_make(body->data, wants_body ? body->size : 0))) {
+    if (!upgrade_write(session, trp_view_make(head, size),
+                       trp_view_make(body->data, wants_body ? body->size : 0))) {
         trp_session_origin_note_refusal(session->source, TROUPE_EOVERLOAD);
     }
     upgrade_end(session, TRP_WS_REFUSED);
@@ -156,8 +156,8 @@ static troupe_err_t upgrade_accept(trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     char head[TRP_WS_ANSWER_SIZE];
-    const size_t size = trp_ws_write_welcome(&ws->upgrade->head, &ws->terms, head);
-    if (size == 0 || !upgrade_say(session, trp_view_make(head, size), trp_view_make(NULL, 0))) {
+    const size_t size = trp_ws_write_accept(&ws->upgrade->head, &ws->terms, head);
+    if (size == 0 || !upgrade_write(session, trp_view_make(head, size), trp_view_make(NULL, 0))) {
         return TROUPE_EOVERLOAD;
     }
     upgrade_end(session, TRP_WS_OPEN);
@@ -198,7 +198,7 @@ static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
     trp_session_origin_t *source = session->source;
     source->ops->identify(source, session, &ws->upgrade->head);
     const trp_ws_verdict_t verdict =
-        trp_ws_judge_request(&source->rules.websocket, &ws->upgrade->head);
+        trp_ws_check_request(&source->rules.websocket, &ws->upgrade->head);
     if (verdict.file != NULL) {
         server_respond(session, verdict.status, verdict.file);
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
@@ -268,10 +268,10 @@ static bool client_ask(trp_gateway_session_t *session)
            trp_random_system(ws->upgrade->nonce, TRP_WS_NONCE_SIZE) == TROUPE_OK &&
            trp_ws_write_request(&source->rules.websocket, source->host, ws->upgrade->nonce,
                                 &request) == TROUPE_OK &&
-           upgrade_say(session, trp_buf_view(&request), trp_view_make(NULL, 0));
+           upgrade_write(session, trp_buf_view(&request), trp_view_make(NULL, 0));
 }
 
-static trp_upgrade_step_t client_judge(trp_gateway_session_t *session, size_t size)
+static trp_upgrade_step_t client_check(trp_gateway_session_t *session, size_t size)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
     const troupe_websocket_options_t *options = &session->source->rules.websocket;
@@ -279,7 +279,7 @@ static trp_upgrade_step_t client_judge(trp_gateway_session_t *session, size_t si
     if (response->status != TRP_HTTP_SWITCHING && options->on_refusal != NULL) {
         options->on_refusal(options->context, response->status);
     }
-    const char *text = trp_ws_judge_response(options, ws->upgrade->nonce, response, &ws->terms);
+    const char *text = trp_ws_check_response(options, ws->upgrade->nonce, response, &ws->terms);
     if (text != NULL) {
         return failure(text);
     }
@@ -300,7 +300,7 @@ static trp_upgrade_step_t client_run(trp_gateway_session_t *session)
     switch (err == TROUPE_OK ? trp_http_parse((char *)ws->rest.data, size, true, &ws->upgrade->head)
                              : err) {
     case TROUPE_OK:
-        return client_judge(session, size);
+        return client_check(session, size);
     case TROUPE_EAGAIN:
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_WAIT};
     case TROUPE_ESTOPPED:
@@ -357,7 +357,7 @@ troupe_err_t troupe_websocket_accept(troupe_actor_t *self)
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_writer_leave(session, upgrade_accept(session));
+    err = trp_writer_schedule(session, upgrade_accept(session));
     if (trp_websocket_of(session)->is_behind) {
         trp_gateway_shard_resume_soon(session);
     }
@@ -387,9 +387,10 @@ troupe_err_t troupe_websocket_get(troupe_actor_t *self, troupe_websocket_info_t 
     const trp_websocket_t *ws = trp_websocket_of(session);
     troupe_websocket_info_t info = {.subprotocol = ws->terms.subprotocol,
                                     .has_deflate = ws->terms.inflates};
-    if (ws->parting != NULL) {
-        info.close_code = ws->parting->heard_code;
-        info.close_reason = (troupe_text_t){ws->parting->heard_reason, ws->parting->heard_size};
+    if (ws->closing != NULL) {
+        info.close_code = ws->closing->peer_code;
+        info.close_reason =
+            (troupe_text_t){ws->closing->peer_reason, ws->closing->peer_reason_size};
     }
     return TRP_SIZED_WRITE(ret_info, &info);
 }
@@ -406,18 +407,19 @@ troupe_err_t troupe_websocket_send(troupe_actor_t *self, troupe_type_t type, con
         return TROUPE_ETYPE;
     }
     const trp_ws_opcode_t opcode = type.id == TROUPE_TYPE_TEXT.id ? TRP_WS_TEXT : TRP_WS_BINARY;
-    return trp_writer_leave(session, trp_writer_put_as(session, opcode, trp_view_make(body, size)));
+    return trp_writer_schedule(session,
+                               trp_writer_put_as(session, opcode, trp_view_make(body, size)));
 }
 
 troupe_err_t troupe_websocket_close(troupe_actor_t *self, uint32_t code, const char *reason)
 {
-    const trp_view_t words = trp_view_from_string(reason != NULL ? reason : "");
-    const bool is_good = trp_ws_is_close_code(code) && words.size <= TROUPE_CLOSE_REASON_SIZE_MAX &&
-                         trp_utf8_check(words.data, words.size);
+    const trp_view_t text = trp_view_from_string(reason != NULL ? reason : "");
+    const bool is_good = trp_ws_is_close_code(code) && text.size <= TROUPE_CLOSE_REASON_SIZE_MAX &&
+                         trp_utf8_check(text.data, text.size);
     trp_gateway_session_t *session = NULL;
     troupe_err_t err = is_good ? session_find(self, &session) : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
-        trp_ws_part(session, code, words);
+        trp_ws_set_close(session, code, text);
         troupe_stop(self);
     }
     return err;

@@ -35,11 +35,11 @@ bool trp_ws_is_pending(const trp_gateway_session_t *session)
     return trp_websocket_of(session)->may_read || ws_holds_more(session);
 }
 
-bool trp_ws_is_amid(const trp_gateway_session_t *session)
+bool trp_ws_has_partial(const trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     return ws->decoder.fragments > 0 || ws->rest.size > 0 ||
-           (ws->below->is_amid != NULL && ws->below->is_amid(session));
+           (ws->below->has_partial != NULL && ws->below->has_partial(session));
 }
 
 /* ---- ends ------------------------------------------------------------------------------------ */
@@ -48,7 +48,7 @@ static void ws_end(trp_gateway_session_t *session, troupe_session_end_t end, uin
                    const char *reason)
 {
     trp_websocket_of(session)->end = (uint8_t)end;
-    trp_ws_part(session, code, trp_view_from_string(reason));
+    trp_ws_set_close(session, code, trp_view_from_string(reason));
 }
 
 static TRP_COLD void ws_fail(trp_gateway_session_t *session, troupe_err_t err)
@@ -72,15 +72,15 @@ static TRP_COLD void ws_fail(trp_gateway_session_t *session, troupe_err_t err)
 /* The close code is echoed after the actor has handled the earlier messages. */
 static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t body)
 {
-    const uint8_t *said = NULL;
-    const bool has_code = trp_view_take(&body, sizeof(uint16_t), &said) == TROUPE_OK;
-    const uint16_t code = has_code ? trp_load_be16(said) : TROUPE_CLOSE_NO_CODE;
+    const uint8_t *code_bytes = NULL;
+    const bool has_code = trp_view_take(&body, sizeof(uint16_t), &code_bytes) == TROUPE_OK;
+    const uint16_t code = has_code ? trp_load_be16(code_bytes) : TROUPE_CLOSE_NO_CODE;
     ws_end(session, TROUPE_SESSION_BY_CLIENT, code, "");
-    trp_ws_parting_t *parting = trp_websocket_of(session)->parting;
-    if (parting != NULL) {
-        parting->heard_code = code;
-        parting->heard_size = (uint8_t)body.size;
-        memcpy(parting->heard_reason, body.data, body.size);
+    trp_ws_closing_t *closing = trp_websocket_of(session)->closing;
+    if (closing != NULL) {
+        closing->peer_code = code;
+        closing->peer_reason_size = (uint8_t)body.size;
+        memcpy(closing->peer_reason, body.data, body.size);
     }
 }
 
@@ -355,12 +355,12 @@ troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t o
 {
     uint8_t head[TRP_WS_HEAD_SIZE_MAX];
     if (TRP_UNLIKELY(session_deflates(session, size))) {
-        return trp_writer_leave(session, send_deflated(session, opcode, views + 1, len - 1));
+        return trp_writer_schedule(session, send_deflated(session, opcode, views + 1, len - 1));
     }
     views[0] = trp_view_make(head, trp_ws_head_put(head, opcode, size));
     troupe_err_t err = trp_writer_put_wrapped(session, views, len, views[0].size + size);
     views[0] = trp_view_make(NULL, 0);
-    return trp_writer_leave(session, err);
+    return trp_writer_schedule(session, err);
 }
 
 /* Returns the frame's size, or 0 on failure. */
@@ -384,22 +384,22 @@ static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body
 
 /* ---- closing --------------------------------------------------------------------------------- */
 
-void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason)
+void trp_ws_set_close(trp_gateway_session_t *session, uint32_t code, trp_view_t reason)
 {
     static const char unanswered[] =
         "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     _Static_assert(sizeof(unanswered) <= TRP_WS_CONTROL_SIZE_MAX, "it can be the last words");
     trp_websocket_t *ws = trp_websocket_of(session);
-    if (ws->parting != NULL) {
+    if (ws->closing != NULL) {
         return;
     }
-    ws->parting = trp_calloc(1, sizeof(*ws->parting));
-    if (ws->parting == NULL) {
+    ws->closing = trp_calloc(1, sizeof(*ws->closing));
+    if (ws->closing == NULL) {
         return; /* The connection ends without a close frame. */
     }
     if (ws->state == TRP_WS_GUARDED) {
-        memcpy(ws->parting->words, unanswered, sizeof(unanswered));
-        ws->parting->size = sizeof(unanswered) - 1;
+        memcpy(ws->closing->frame, unanswered, sizeof(unanswered));
+        ws->closing->size = sizeof(unanswered) - 1;
         ws->state = TRP_WS_REFUSED;
         return;
     }
@@ -407,8 +407,8 @@ void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reaso
     trp_store_be16(body, (uint16_t)code);
     const uint8_t *end = trp_output_copy(body + sizeof(uint16_t), reason);
     const size_t size = code == TROUPE_CLOSE_NO_CODE ? 0 : (size_t)(end - body);
-    ws->parting->size = (uint8_t)control_write(session, TRP_WS_CLOSE, trp_view_make(body, size),
-                                               ws->parting->words);
+    ws->closing->size = (uint8_t)control_write(session, TRP_WS_CLOSE, trp_view_make(body, size),
+                                               ws->closing->frame);
 }
 
 uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *ret_reason)
@@ -416,13 +416,13 @@ uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *
     const size_t head_size = trp_ws_head_size(0);
     const size_t reason_at = head_size + sizeof(uint16_t);
     const trp_websocket_t *ws = trp_websocket_of(session);
-    if (ws == NULL || ws->state != TRP_WS_OPEN || ws->parting == NULL ||
-        ws->parting->size < reason_at) {
+    if (ws == NULL || ws->state != TRP_WS_OPEN || ws->closing == NULL ||
+        ws->closing->size < reason_at) {
         return 0;
     }
-    *ret_reason = (troupe_text_t){(const char *)ws->parting->words + reason_at,
-                                  ws->parting->size - reason_at};
-    return trp_load_be16(ws->parting->words + head_size);
+    *ret_reason = (troupe_text_t){(const char *)ws->closing->frame + reason_at,
+                                  ws->closing->size - reason_at};
+    return trp_load_be16(ws->closing->frame + head_size);
 }
 
 /* The default code, if neither the actor nor the peer gave one. */
@@ -445,18 +445,18 @@ bool trp_ws_shut(trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     const bool has_reason = session->end > TROUPE_SESSION_BY_ACTOR;
-    trp_ws_part(session, close_code_of(session),
-                trp_view_from_string(has_reason ? troupe_session_end_name(session->end) : ""));
-    trp_ws_parting_t *parting = ws->parting;
-    while (parting != NULL && parting->sent < parting->size) {
-        struct iovec piece = {parting->words + parting->sent,
-                              (size_t)parting->size - parting->sent};
+    trp_ws_set_close(session, close_code_of(session),
+                     trp_view_from_string(has_reason ? troupe_session_end_name(session->end) : ""));
+    trp_ws_closing_t *closing = ws->closing;
+    while (closing != NULL && closing->sent < closing->size) {
+        struct iovec piece = {closing->frame + closing->sent,
+                              (size_t)closing->size - closing->sent};
         const ssize_t sent = ws->below->write(session, &piece, 1);
         if (sent < 0) {
             session->wants_out = errno == EAGAIN || errno == EINTR || errno == ENOBUFS;
             return session->wants_out;
         }
-        parting->sent = (uint8_t)(parting->sent + sent);
+        closing->sent = (uint8_t)(closing->sent + sent);
         session->bytes_out += (uint64_t)sent;
     }
     /* While the actor lives, keep reading until the peer's close frame. */

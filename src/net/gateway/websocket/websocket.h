@@ -5,9 +5,9 @@
  *
  *     socket -> [TLS] -> frames -> websocket.c -> [size, kind][message]... -> session/reader.c
  *
- * The reader gets whole messages with a length prefix, which it can parse, rescan and rate-limit like other
- * frames. Masks, fragments, control frames and compression end here. Outgoing data is framed before
- * it enters the output, and passes unchanged.
+ * The reader gets whole messages with a length prefix, which it can parse, rescan and rate-limit like other frames.
+ * Masks, fragments, control frames and compression end here. Outgoing data is framed before it enters the output,
+ * and passes unchanged.
  *
  * Thread rule: the session's dispatcher. */
 
@@ -35,14 +35,14 @@ typedef struct trp_ws_upgrade {
 } trp_ws_upgrade_t;
 
 /* State of the closing handshake. */
-typedef struct trp_ws_parting {
-    uint16_t heard_code; /* 0: the peer has sent none. */
-    uint8_t heard_size;
-    char heard_reason[TROUPE_CLOSE_REASON_SIZE_MAX];
+typedef struct trp_ws_closing {
+    uint16_t peer_code; /* 0: the peer has sent none. */
+    uint8_t peer_reason_size;
+    char peer_reason[TROUPE_CLOSE_REASON_SIZE_MAX];
     uint8_t size; /* Bytes in our close frame; 0: not chosen yet. */
     uint8_t sent;
-    uint8_t words[TRP_WS_CONTROL_SIZE_MAX];
-} trp_ws_parting_t;
+    uint8_t frame[TRP_WS_CONTROL_SIZE_MAX];
+} trp_ws_closing_t;
 
 typedef struct trp_websocket {
     trp_transport_t transport; /* The session points here, so it needs no WebSocket pointer. */
@@ -59,7 +59,7 @@ typedef struct trp_websocket {
     bool may_read;  /* The last read was full. */
     trp_ws_terms_t terms;
     trp_ws_upgrade_t *upgrade;
-    trp_ws_parting_t *parting;
+    trp_ws_closing_t *closing;
 } trp_websocket_t;
 
 /* NULL if the session is not a WebSocket. */
@@ -75,7 +75,7 @@ static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *ses
 
 ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity);
 bool trp_ws_is_pending(const trp_gateway_session_t *session);
-bool trp_ws_is_amid(const trp_gateway_session_t *session);
+bool trp_ws_has_partial(const trp_gateway_session_t *session);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -96,7 +96,7 @@ void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, 
                   trp_parts_t *parts);
 
 /* Sets the close frame, unless it is set already. It is sent after all other output. */
-void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
+void trp_ws_set_close(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
 
 /* The code and reason that trp_ws_set_close has set for a listener's session, or 0. */
 uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *ret_reason);

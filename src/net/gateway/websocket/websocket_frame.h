@@ -52,19 +52,19 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     if (size < 2) {
         return 0;
     }
-    const unsigned said = data[1] & ~TRP_WS_MASKED;
+    const unsigned size_field = data[1] & ~TRP_WS_MASKED;
     const bool is_masked = (data[1] & TRP_WS_MASKED) != 0;
-    const size_t bare = said == TRP_WS_SIZE_64 ? 10 : said == TRP_WS_SIZE_16 ? 4 : 2;
+    const size_t bare = size_field == TRP_WS_SIZE_64 ? 10 : size_field == TRP_WS_SIZE_16 ? 4 : 2;
     const size_t whole = bare + (is_masked ? sizeof(uint32_t) : 0);
     if (size < whole) {
         return 0;
     }
-    *ret_head =
-        (trp_ws_head_t){said, is_masked ? trp_load_le32(data + bare) : 0, data[0], is_masked, true};
-    if (said == TRP_WS_SIZE_16) {
+    *ret_head = (trp_ws_head_t){size_field, is_masked ? trp_load_le32(data + bare) : 0, data[0],
+                                is_masked, true};
+    if (size_field == TRP_WS_SIZE_16) {
         ret_head->size = trp_load_be16(data + 2);
         ret_head->is_shortest = ret_head->size > TRP_WS_SHORT_SIZE_MAX;
-    } else if (said == TRP_WS_SIZE_64) {
+    } else if (size_field == TRP_WS_SIZE_64) {
         ret_head->size = trp_load_be64(data + 2);
         ret_head->is_shortest = ret_head->size > UINT16_MAX && ret_head->size <= INT64_MAX;
     }

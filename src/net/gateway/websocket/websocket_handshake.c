@@ -263,7 +263,7 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
     return terms;
 }
 
-static trp_ws_verdict_t judge_upgrade(const troupe_websocket_options_t *options,
+static trp_ws_verdict_t check_upgrade(const troupe_websocket_options_t *options,
                                       const trp_http_head_t *request)
 {
     if (request->query_result != TROUPE_OK && head_upgrades(request)) {
@@ -293,7 +293,7 @@ static trp_ws_verdict_t judge_upgrade(const troupe_websocket_options_t *options,
         .status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
 }
 
-trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
+trp_ws_verdict_t trp_ws_check_request(const troupe_websocket_options_t *options,
                                       const trp_http_head_t *request)
 {
     static const troupe_http_file_t nothing = {NULL, "text/plain", "", 0};
@@ -309,11 +309,11 @@ trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
     const troupe_http_file_t *file =
         trp_http_lists(request, "Upgrade", "websocket") ? NULL : file_find(options, request->path);
     return file != NULL ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file}
-                        : judge_upgrade(options, request);
+                        : check_upgrade(options, request);
 }
 
-size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t *terms,
-                            char out[TRP_WS_ANSWER_SIZE])
+size_t trp_ws_write_accept(const trp_http_head_t *request, const trp_ws_terms_t *terms,
+                           char out[TRP_WS_ANSWER_SIZE])
 {
     const size_t space = TRP_WS_ANSWER_SIZE;
     char proof[PROOF_SIZE + 1];
@@ -338,12 +338,12 @@ size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t
 }
 
 /* The reason phrase, followed by the headers that the status requires. */
-static const char *status_words(uint32_t status)
+static const char *status_phrase(uint32_t status)
 {
     static const struct {
         uint32_t status;
-        const char *words;
-    } known[] = {
+        const char *phrase;
+    } phrases[] = {
         {200, "OK" ALLOW_LINE},
         {400, "Bad Request"},
         {401, "Unauthorized\r\nWWW-Authenticate: Bearer"},
@@ -354,9 +354,9 @@ static const char *status_words(uint32_t status)
         {429, "Too Many Requests"},
         {431, "Request Header Fields Too Large"},
     };
-    for (size_t i = 0; i < TRP_ARRAY_LEN(known); i++) {
-        if (known[i].status == status) {
-            return known[i].words;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(phrases); i++) {
+        if (phrases[i].status == status) {
+            return phrases[i].phrase;
         }
     }
     return "Refused";
@@ -369,7 +369,7 @@ size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
                            "HTTP/1.1 %u %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\n"
                            "Cache-Control: no-cache\r\nX-Content-Type-Options: nosniff\r\n"
                            "Connection: close\r\n\r\n",
-                           status, status_words(status), body->type, body->size);
+                           status, status_phrase(status), body->type, body->size);
 }
 
 /* ---- clients --------------------------------------------------------------------------------- */
@@ -425,7 +425,7 @@ static const char *terms_accept(const troupe_websocket_options_t *options,
     return NULL;
 }
 
-const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
+const char *trp_ws_check_response(const troupe_websocket_options_t *options,
                                   const uint8_t nonce[TRP_WS_NONCE_SIZE],
                                   const trp_http_head_t *response, trp_ws_terms_t *ret_terms)
 {
@@ -455,7 +455,7 @@ const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
 
 static bool fits_header(const char *text)
 {
-    return strlen(text) <= TRP_WS_WORDS_SIZE_MAX && strpbrk(text, "\r\n") == NULL;
+    return strlen(text) <= TRP_WS_HEADER_VALUE_SIZE_MAX && strpbrk(text, "\r\n") == NULL;
 }
 
 /* An unterminated or empty line would corrupt the request head. */
@@ -471,7 +471,7 @@ static bool are_lines(const char *text)
     return true;
 }
 
-static const char *route_complain(const troupe_websocket_route_t *route)
+static const char *route_validate(const troupe_websocket_route_t *route)
 {
     const troupe_behavior_t *behavior = route->behavior;
     if (route->path != NULL && route->path[0] != '/') {
@@ -482,7 +482,7 @@ static const char *route_complain(const troupe_websocket_route_t *route)
     return is_good ? NULL : "websocket.routes: a behavior is none, or has no receive";
 }
 
-static const char *file_complain(const troupe_http_file_t *file)
+static const char *file_validate(const troupe_http_file_t *file)
 {
     if (file->path == NULL || file->path[0] != '/' || file->type == NULL ||
         !fits_header(file->type)) {
@@ -493,7 +493,7 @@ static const char *file_complain(const troupe_http_file_t *file)
     return is_good ? NULL : "websocket.files: one is larger than 1 MiB, or has no data";
 }
 
-static const char *options_complain(const troupe_websocket_options_t *given)
+static const char *options_validate(const troupe_websocket_options_t *given)
 {
     if (given == NULL) {
         return "websocket.size is not that of the options (see TROUPE_WEBSOCKET_OPTIONS_INIT)";
@@ -514,15 +514,15 @@ static const char *options_complain(const troupe_websocket_options_t *given)
     }
     const char *text = NULL;
     for (size_t i = 0; text == NULL && i < given->route_len; i++) {
-        text = route_complain(&given->routes[i]);
+        text = route_validate(&given->routes[i]);
     }
     for (size_t i = 0; text == NULL && i < given->file_len; i++) {
-        text = file_complain(&given->files[i]);
+        text = file_validate(&given->files[i]);
     }
     return text;
 }
 
-const char *trp_ws_options_complain(const troupe_session_options_t *session)
+const char *trp_ws_options_validate(const troupe_session_options_t *session)
 {
     const troupe_framing_kind_t kind = session->framing.kind;
     if (kind != TROUPE_FRAMING_WEBSOCKET_TEXT && kind != TROUPE_FRAMING_WEBSOCKET_BINARY) {
@@ -532,7 +532,7 @@ const char *trp_ws_options_complain(const troupe_session_options_t *session)
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
         return "a WebSocket has neither datagrams nor half_closed_ms";
     }
-    return options_complain(TRP_SIZED_READ_OPTIONAL(session->websocket));
+    return options_validate(TRP_SIZED_READ_OPTIONAL(session->websocket));
 }
 
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *given)

@@ -19,7 +19,7 @@
 /* An ack is sent at once when 1/N of the window has been released. */
 #define CREDIT_SHARE 4u
 /* Checks per stall timeout for a peer that gives no credit. */
-#define CREDIT_LOOKS 4u
+#define CREDIT_STALL_CHECKS 4u
 /* A lower mark would leave too few frames in flight. */
 #define CREDIT_NEAR_MARK_MIN (8u * TRP_LINK_BATCH_SIZE)
 
@@ -40,8 +40,8 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
                           session->chunk_bytes, peer->late.kept > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
-    session->frame_bytes_told = session->frame_bytes;
-    session->chunk_bytes_told = session->chunk_bytes;
+    session->frame_bytes_acked = session->frame_bytes;
+    session->chunk_bytes_acked = session->chunk_bytes;
     session->frames_owed = 0;
     credit_send(peer, frame, sizeof(frame));
 }
@@ -80,7 +80,7 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
         return;
     }
     session->frame_bytes += size;
-    if (session->frame_bytes - session->frame_bytes_told >= link->window / CREDIT_SHARE) {
+    if (session->frame_bytes - session->frame_bytes_acked >= link->window / CREDIT_SHARE) {
         credit_ack(link, peer);
     } else {
         credit_owe(link, peer);
@@ -116,14 +116,14 @@ static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
         session->chunk_bytes += peer->late.kept;
         peer->late.kept = 0;
     }
-    if (session->chunk_bytes - session->chunk_bytes_told >= TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
+    if (session->chunk_bytes - session->chunk_bytes_acked >= TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
         credit_ack(link, peer);
     } else {
         credit_owe(link, peer);
     }
 }
 
-troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size)
+troupe_err_t trp_credit_on_chunk(trp_link_t *link, trp_peer_t *peer, uint32_t size)
 {
     peer->late.kept += size;
     credit_release_chunks(link, peer);
@@ -147,10 +147,10 @@ void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
 void trp_credit_on_space(trp_link_t *link, trp_peer_t *peer)
 {
     peer->late.is_asked = false;
-    trp_credit_look_for_space(link, peer);
+    trp_credit_check_space(link, peer);
 }
 
-void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer)
+void trp_credit_check_space(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up && peer->late.kept > 0) {
         credit_release_chunks(link, peer);
@@ -163,11 +163,12 @@ void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer)
 void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
 {
     const bool is_dead = trp_peer_state(peer) == TRP_LINK_DEAD;
-    const bool is_away = !peer->session.is_up && peer->dial.failing_ns != 0 &&
-                         link->now - peer->dial.failing_ns >= link->stall_ns;
+    const bool is_unreachable = !peer->session.is_up && peer->dial.failing_ns != 0 &&
+                                link->now - peer->dial.failing_ns >= link->stall_ns;
     const uint64_t size = is_dead ? 0 : atomic_load(&peer->outstanding);
-    const uint64_t bulk_size = is_away && !is_dead ? atomic_load(&peer->bulk_outstanding) : 0;
-    atomic_store_explicit(&peer->is_away, is_away, memory_order_relaxed);
+    const uint64_t bulk_size =
+        is_unreachable && !is_dead ? atomic_load(&peer->bulk_outstanding) : 0;
+    atomic_store_explicit(&peer->is_unreachable, is_unreachable, memory_order_relaxed);
     if ((size == peer->queued_size && bulk_size == peer->queued_bulk_size) ||
         link->budget.depot == NULL) {
         return;
@@ -355,7 +356,7 @@ static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 }
 
 /* Returns whether another check is needed. */
-static bool credit_look(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
         return false;
@@ -377,17 +378,17 @@ static void credit_on_stall_timer(trp_link_t *link, void *owner)
         trp_credit_unpark(link, peer);
         return;
     }
-    bool frames = credit_look(link, peer, TRP_PARK_FRAMES);
-    bool bulk = credit_look(link, peer, TRP_PARK_BULK);
+    bool frames = credit_check_stall(link, peer, TRP_PARK_FRAMES);
+    bool bulk = credit_check_stall(link, peer, TRP_PARK_BULK);
     if (frames || bulk) {
-        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_LOOKS);
+        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
     }
 }
 
 void trp_credit_wait(trp_link_t *link, trp_peer_t *peer)
 {
     if (!trp_timer_is_set(&peer->stall_timer)) {
-        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_LOOKS);
+        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_STALL_CHECKS);
     }
 }
 
@@ -515,7 +516,7 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     }
 }
 
-void trp_credit_bury(trp_link_t *link, trp_peer_t *peer)
+void trp_credit_on_dead(trp_link_t *link, trp_peer_t *peer)
 {
     trp_credit_count_queue(link, peer);
     trp_timer_cancel(link, &peer->stall_timer);

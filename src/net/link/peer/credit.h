@@ -15,7 +15,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer);
 /* Parked senders wait for a new session until the stall timeout. */
 void trp_credit_end(trp_link_t *link, trp_peer_t *peer);
 /* Releases the parked senders of a dead peer. */
-void trp_credit_bury(trp_link_t *link, trp_peer_t *peer);
+void trp_credit_on_dead(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- frames from the peer ---------------------------------------------------------------------- */
 
@@ -39,8 +39,9 @@ void trp_credit_wait(trp_link_t *link, trp_peer_t *peer);
 /* Charges a received frame to the peer's window. False: the peer has exceeded its credit. */
 static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *session, uint32_t size)
 {
-    session->frame_came += size;
-    return session->frame_came - session->frame_bytes <= link->window + TRP_LINK_MESSAGE_SIZE_MAX;
+    session->frame_received += size;
+    return session->frame_received - session->frame_bytes <=
+           link->window + TRP_LINK_MESSAGE_SIZE_MAX;
 }
 
 /* ---- queued control-lane data ----------------------------------------------- */
@@ -59,7 +60,7 @@ static inline void trp_credit_hold(trp_peer_t *peer, size_t size)
 }
 
 /* Any thread. */
-static inline void trp_credit_let_go(trp_peer_t *peer, size_t size)
+static inline void trp_credit_release_held(trp_peer_t *peer, size_t size)
 {
     atomic_fetch_sub_explicit(&peer->control_held, size, memory_order_relaxed);
 }
@@ -78,7 +79,7 @@ void trp_credit_took(trp_link_t *link, trp_peer_t *peer);
 
 /* Accounts for a received chunk. If dispatchers have a backlog of bodies, the credit is withheld to slow the peer
  * down. EPROTOCOL: the peer ignores its window. */
-troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size);
+troupe_err_t trp_credit_on_chunk(trp_link_t *link, trp_peer_t *peer, uint32_t size);
 /* Accounts for a complete body that is posted to dispatchers. */
 static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
 {
@@ -89,7 +90,7 @@ void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size);
 /* Handles the notice from trp_credit_bulk_taken that space is free. */
 void trp_credit_on_space(trp_link_t *link, trp_peer_t *peer);
 /* Checks whether the backlog of complete bodies has shrunk. */
-void trp_credit_look_for_space(trp_link_t *link, trp_peer_t *peer);
+void trp_credit_check_space(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 
@@ -100,10 +101,11 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer);
  * queues' share of the ceiling. Any thread. */
 static inline bool trp_credit_is_over_share(const trp_link_t *link, trp_peer_t *peer)
 {
-    const bool is_away = atomic_load_explicit(&peer->is_away, memory_order_relaxed) &&
-                         trp_peer_state(peer) != TRP_LINK_UP;
-    return (is_away || atomic_load(&peer->is_stalled[TRP_PARK_FRAMES])) &&
-           atomic_load(&peer->outstanding) + (is_away ? atomic_load(&peer->bulk_outstanding) : 0) +
+    const bool is_unreachable = atomic_load_explicit(&peer->is_unreachable, memory_order_relaxed) &&
+                                trp_peer_state(peer) != TRP_LINK_UP;
+    return (is_unreachable || atomic_load(&peer->is_stalled[TRP_PARK_FRAMES])) &&
+           atomic_load(&peer->outstanding) +
+                   (is_unreachable ? atomic_load(&peer->bulk_outstanding) : 0) +
                    atomic_load_explicit(&link->queued_size, memory_order_relaxed) >=
                link->queued_max;
 }

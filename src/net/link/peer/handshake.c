@@ -18,7 +18,7 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-static troupe_err_t unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer);
+static troupe_err_t unverified_on_hello(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer);
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -71,7 +71,7 @@ static troupe_err_t handshake_sections(trp_link_t *link, trp_hello_t *hello, trp
     return TROUPE_OK;
 }
 
-troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn)
+troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn)
 {
     trp_hello_t hello = {
         .version = link->options.version,
@@ -189,7 +189,7 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, con
 
 /* ---- validating a HELLO ------------------------------------------------------------------------- */
 
-static troupe_err_t handshake_judge_version(const trp_link_t *link, const trp_hello_t *hello,
+static troupe_err_t handshake_check_version(const trp_link_t *link, const trp_hello_t *hello,
                                             char *text, size_t size)
 {
     if (hello->version < link->options.version_min || hello->version_min > link->options.version) {
@@ -201,8 +201,8 @@ static troupe_err_t handshake_judge_version(const trp_link_t *link, const trp_he
     return TROUPE_OK;
 }
 
-static troupe_err_t handshake_judge_who(trp_link_t *link, const trp_hello_t *hello, char *text,
-                                        size_t size)
+static troupe_err_t handshake_check_identity(trp_link_t *link, const trp_hello_t *hello, char *text,
+                                             size_t size)
 {
     if (!trp_view_equal_string(hello->cluster, link->cluster)) {
         char theirs[TRP_LINK_CLUSTER_SIZE_MAX + 1];
@@ -226,7 +226,7 @@ static troupe_err_t handshake_judge_who(trp_link_t *link, const trp_hello_t *hel
     return TROUPE_OK;
 }
 
-static troupe_err_t handshake_judge_sections(trp_link_t *link, const trp_hello_t *hello, char *text,
+static troupe_err_t handshake_check_sections(trp_link_t *link, const trp_hello_t *hello, char *text,
                                              size_t size)
 {
     for (uint32_t i = 0; i < link->sections_len; i++) {
@@ -247,15 +247,15 @@ static troupe_err_t handshake_judge_sections(trp_link_t *link, const trp_hello_t
     return TROUPE_OK;
 }
 
-static troupe_err_t handshake_judge(trp_link_t *link, const trp_hello_t *hello, char *text,
+static troupe_err_t handshake_check(trp_link_t *link, const trp_hello_t *hello, char *text,
                                     size_t size)
 {
-    troupe_err_t err = handshake_judge_version(link, hello, text, size);
+    troupe_err_t err = handshake_check_version(link, hello, text, size);
     if (err == TROUPE_OK) {
-        err = handshake_judge_who(link, hello, text, size);
+        err = handshake_check_identity(link, hello, text, size);
     }
     if (err == TROUPE_OK) {
-        err = handshake_judge_sections(link, hello, text, size);
+        err = handshake_check_sections(link, hello, text, size);
     }
     return err;
 }
@@ -288,7 +288,7 @@ static void handshake_dial_back(trp_link_t *link, trp_inbound_t *in)
                                 .expect = in->peer->uid,
                                 .echo = in->nonce,
                                 .server_key = in->user_id[0] != '\0' ? in->user_id : NULL};
-    if (trp_outbound_count_answers(link, in->peer) >= TRP_LINK_ANSWERS_MAX) {
+    if (trp_outbound_count_dial_backs(link, in->peer) >= TRP_LINK_ANSWERS_MAX) {
         return;
     }
     troupe_err_t err = trp_outbound_open(link, &plan, &conn);
@@ -391,7 +391,7 @@ static void handshake_answered(trp_link_t *link, trp_inbound_t *in, const trp_he
 static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const trp_hello_t *hello)
 {
     trp_peer_t *peer = NULL;
-    if (unverified_greet(link, hello->uid, &peer) != TROUPE_OK) {
+    if (unverified_on_hello(link, hello->uid, &peer) != TROUPE_OK) {
         handshake_refuse(link, sender->routing_id, TROUPE_EFULL, "no room for another peer");
         return;
     }
@@ -446,7 +446,7 @@ void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_vi
         return;
     }
     char text[TRP_LINK_TEXT_SIZE_MAX] = "";
-    troupe_err_t err = handshake_judge(link, &hello, text, sizeof(text));
+    troupe_err_t err = handshake_check(link, &hello, text, sizeof(text));
     if (err == TROUPE_OK) {
         handshake_accept(link, sender, &hello);
         return;
@@ -531,7 +531,7 @@ static void handshake_lost_incarnation(trp_link_t *link, uint64_t uid)
     if (peer != NULL) {
         trp_events_peer(link, TRP_LINK_EVENT_REPLACED, peer, TROUPE_ESTOPPED,
                         "another incarnation runs at its address");
-        trp_session_bury(link, peer, TROUPE_DROP_STALE);
+        trp_session_mark_dead(link, peer, TROUPE_DROP_STALE);
     }
     trp_peer_unref(&peer);
 }
@@ -595,7 +595,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
     }
     trp_events_refused_by(link, conn->address, &refusal);
     if (dial != NULL) {
-        dial->told = NULL;
+        dial->last_failure = NULL;
         trp_dial_note_failure(link, dial, refusal.reason, refusal.text);
     }
     /* A stale DNS name may lead to a node that advertises another address. The expected peer may then still be
@@ -618,7 +618,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 /* Refuses the peer's pending handshakes, so that it retries soon. */
 static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
 {
-    TRP_LIST_FOREACH (at, &link->ins_order) {
+    TRP_LIST_FOREACH (at, &link->inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->peer == peer) {
             trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size),
@@ -634,19 +634,19 @@ static void unverified_forget(trp_link_t *link, uint64_t until_ns)
     while ((peer = trp_link_peer_table_unverified(&link->registry, until_ns,
                                                   link->unverified_max)) != NULL) {
         unverified_dismiss(link, peer);
-        (void)trp_session_let_go(link, peer);
+        (void)trp_session_drop_peer(link, peer);
         trp_peer_unref(&peer);
     }
 }
 
 static void unverified_on_timer(trp_link_t *link, void *owner)
 {
-    const uint64_t patience = link->unverified_peer_ns;
+    const uint64_t timeout_ns = link->unverified_peer_ns;
     (void)owner;
-    unverified_forget(link, link->now > patience ? link->now - patience : 0);
+    unverified_forget(link, link->now > timeout_ns ? link->now - timeout_ns : 0);
     trp_peer_t *next = trp_link_peer_table_unverified(&link->registry, UINT64_MAX, 0);
     if (next != NULL) {
-        trp_timer_set(link, &link->unverified_timer, next->greeted_ns + patience - link->now);
+        trp_timer_set(link, &link->unverified_timer, next->hello_ns + timeout_ns - link->now);
     }
     trp_peer_unref(&next);
 }
@@ -660,9 +660,10 @@ void trp_unverified_init(trp_link_t *link)
 
 /* Finds or adds the sender of a HELLO, evicting the oldest unverified peer if necessary. ESTOPPED; EFULL: too many
  * peers; ENOMEM. */
-static troupe_err_t unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer)
+static troupe_err_t unverified_on_hello(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer)
 {
-    troupe_err_t err = trp_link_peer_table_greet(&link->registry, link, uid, link->now, ret_peer);
+    troupe_err_t err =
+        trp_link_peer_table_on_hello(&link->registry, link, uid, link->now, ret_peer);
     if (err == TROUPE_OK) {
         unverified_forget(link, 0);
     }

@@ -8,14 +8,14 @@
  *     A: conn --WELCOME(echo b)-----------------> in :B       B has proof: a answers for b
  *
  * When both dial at once, there may be several connections each way. The node with the lower uid, the leader,
- * chooses the pairs; a connection is never in two pairs. On a HELLO without an
- * echo, the leader sends WELCOME on an unpaired outbound connection, or dials back. The follower
- * only records such a connection, as the leader has its HELLO, and sends WELCOME when the
- * leader has chosen. An inbound connection that loses its partner this way gets a new one.
+ * chooses the pairs; a connection is never in two pairs. On a HELLO without an echo, the leader sends WELCOME on an
+ * unpaired outbound connection, or dials back. The follower only records such a connection, as the leader has its
+ * HELLO, and sends WELCOME when the leader has chosen. An inbound connection that loses its partner this way gets a
+ * new one.
  *
- * A proved pair of connections is a session, identified by both nonces. If a peer has two pairs, the one
- * with the higher generation wins, then the one with the higher id. If the nodes still
- * disagree, pings reveal it: a ping on a connection without a session is answered with a refusal.
+ * A proved pair of connections is a session, identified by both nonces. If a peer has two pairs, the one with the
+ * higher generation wins, then the one with the higher id. If the nodes still disagree, pings reveal it: a ping on
+ * a connection without a session is answered with a refusal.
  *
  * Thread rule: the link thread. */
 
@@ -26,7 +26,7 @@
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn);
+troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn);
 /* Echoes the peer's nonce on a lane of a connection. */
 troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket,
                                    uint64_t echo);

@@ -55,11 +55,12 @@ typedef struct trp_dial {
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
     uint32_t keys_failed; /* Consecutive failures. */
     bool is_wanted;
-    bool is_urgent;   /* Requested again while it was queued. */
-    bool is_recheck;  /* See trp_link_recheck. */
-    bool is_hung_up;  /* A peer's own dial: it waits for the lost peer without dialling. */
-    bool is_logged;   /* Its failure needs no further line in the log. */
-    const char *told; /* The static text of the last FAILED event; NULL after any other result. */
+    bool is_urgent;  /* Requested again while it was queued. */
+    bool is_recheck; /* See trp_link_recheck. */
+    bool is_hung_up; /* A peer's own dial: it waits for the lost peer without dialling. */
+    bool is_logged;  /* Its failure needs no further line in the log. */
+    const char
+        *last_failure; /* The static text of the last FAILED event; NULL after any other result. */
     uint64_t failing_ns; /* Start of the current run of failures, or 0. */
 } trp_dial_t;
 
@@ -82,10 +83,10 @@ typedef struct trp_session {
     int control_fd;        /* The connection on which that frame came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
     /* Credit owed to the peer. */
-    uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
-    uint64_t frame_bytes_told, chunk_bytes_told; /* The values in the last ack. */
-    uint64_t frame_came;                         /* Bytes received on the ordinary lane. */
-    uint32_t frames_owed;                        /* Taken since the last ack. */
+    uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
+    uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
+    uint64_t frame_received;                       /* Bytes received on the ordinary lane. */
+    uint32_t frames_owed;                          /* Taken since the last ack. */
     uint32_t answered; /* Frames answered since the peer last answered a ping. */
 } trp_session_t;
 
@@ -97,7 +98,8 @@ struct trp_peer {
     _Atomic uint32_t state;       /* trp_link_state_t; the link thread writes. */
     _Atomic uint32_t drop_reason; /* The troupe_drop_t for messages once the peer is dead. */
     _Atomic uint32_t epoch;       /* Definitions from other epochs are invalid. */
-    _Atomic bool is_terse, was_described; /* It accepts no type descriptions; it was sent one. */
+    _Atomic bool lacks_descriptions,
+        was_described; /* It accepts no type descriptions; it was sent one. */
     _Atomic bool takes_runs;
     _Atomic bool counts_copies;      /* TRP_LINK_CAP_COPIES. */
     _Atomic bool can_drain;          /* TRP_LINK_CAP_DRAIN. */
@@ -139,7 +141,7 @@ struct trp_peer {
     char release[TRP_LINK_RELEASE_SIZE];
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     trp_node_link_t unverified_peer; /* In the peer table's `unverified` list. */
-    uint64_t greeted_ns;             /* Time of its last HELLO while unverified. */
+    uint64_t hello_ns;               /* Time of its last HELLO while unverified. */
     bool is_wanted;                  /* A higher module has asked for it by its uid. */
     /* ---- the link thread's own ---- */
     trp_dial_t dial;
@@ -148,7 +150,8 @@ struct trp_peer {
     bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
     uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
-    _Atomic bool is_away; /* Dials have failed for the stall timeout. Relaxed: it orders nothing. */
+    _Atomic bool
+        is_unreachable; /* Dials have failed for the stall timeout. Relaxed: it orders nothing. */
     bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
@@ -196,7 +199,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
-    atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
+    atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);

@@ -86,7 +86,7 @@ static void registry_unlink_unverified_peer(trp_link_peer_table_t *registry, trp
 static void registry_link_unverified_peer(trp_link_peer_table_t *registry, trp_peer_t *peer,
                                           uint64_t now)
 {
-    peer->greeted_ns = now;
+    peer->hello_ns = now;
     trp_list_push_back(&registry->unverified, &peer->unverified_peer);
     registry->unverified_len++;
 }
@@ -109,8 +109,8 @@ troupe_err_t trp_link_peer_table_want(trp_link_peer_table_t *registry, trp_link_
 
 /* ---- unverified peers ------------------------------------------------------------------------------- */
 
-troupe_err_t trp_link_peer_table_greet(trp_link_peer_table_t *registry, trp_link_t *link,
-                                       uint64_t uid, uint64_t now, trp_peer_t **ret_peer)
+troupe_err_t trp_link_peer_table_on_hello(trp_link_peer_table_t *registry, trp_link_t *link,
+                                          uint64_t uid, uint64_t now, trp_peer_t **ret_peer)
 {
     TRP_ASSERT(uid != 0);
     (void)pthread_mutex_lock(&registry->mutex);
@@ -142,7 +142,7 @@ trp_peer_t *trp_link_peer_table_unverified(trp_link_peer_table_t *registry, uint
     trp_node_link_t *first = trp_list_first(&registry->unverified);
     trp_peer_t *peer = first != NULL ? TRP_CONTAINER_OF(first, trp_peer_t, unverified_peer) : NULL;
     bool must_go =
-        peer != NULL && (peer->greeted_ns <= until_ns || registry->unverified_len > len_max);
+        peer != NULL && (peer->hello_ns <= until_ns || registry->unverified_len > len_max);
     peer = must_go ? trp_peer_ref(peer) : NULL;
     (void)pthread_mutex_unlock(&registry->mutex);
     return peer;
@@ -190,7 +190,7 @@ trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uin
     return peer;
 }
 
-void trp_link_peer_table_bury(trp_link_peer_table_t *registry, trp_peer_t *peer)
+void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer)
 {
     (void)pthread_mutex_lock(&registry->mutex);
     TRP_ASSERT(registry_find(registry, peer->uid) == peer);

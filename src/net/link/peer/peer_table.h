@@ -39,8 +39,8 @@ troupe_err_t trp_link_peer_table_want(trp_link_peer_table_t *registry, trp_link_
                                       uint64_t uid, trp_peer_t **ret_peer);
 
 /* Finds the sender of a HELLO, or adds it as an unverified peer. Errors as above. */
-troupe_err_t trp_link_peer_table_greet(trp_link_peer_table_t *registry, trp_link_t *link,
-                                       uint64_t uid, uint64_t now, trp_peer_t **ret_peer);
+troupe_err_t trp_link_peer_table_on_hello(trp_link_peer_table_t *registry, trp_link_t *link,
+                                          uint64_t uid, uint64_t now, trp_peer_t **ret_peer);
 /* Marks the peer as verified. */
 void trp_link_peer_table_admit(trp_link_peer_table_t *registry, trp_peer_t *peer);
 /* Returns a reference to the oldest unverified peer if it arrived by `until_ns`, or if there are more than
@@ -53,7 +53,7 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
 bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid);
 
 /* Removes and unreferences the peer, and bans its uid. */
-void trp_link_peer_table_bury(trp_link_peer_table_t *registry, trp_peer_t *peer);
+void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer);
 
 /* Returns a reference to the peer. If there is none, records the uid as dead and returns NULL. */
 trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uint64_t uid);

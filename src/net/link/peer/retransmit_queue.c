@@ -143,7 +143,7 @@ void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent
     stream->acked = stream->next_sequence;
 }
 
-trp_take_t trp_retransmit_judge(uint64_t next, uint64_t sequence, uint32_t count)
+trp_take_t trp_retransmit_classify(uint64_t next, uint64_t sequence, uint32_t count)
 {
     if (sequence == next) {
         return TRP_TAKE_NEW;

@@ -7,9 +7,9 @@
  *     --------|--[f]--[f]--[f]--|--[f]--[f]--[f]--
  *             ^ taken by the peer   ^ next to send on the present session
  *
- * When a session ends, its unacknowledged frames count as unsent again. In the next handshake the
- * peer reports how far it got, and the rest is resent with the same numbers. So a broken
- * connection neither loses nor duplicates messages.
+ * When a session ends, its unacknowledged frames count as unsent again. In the next handshake the peer reports how
+ * far it got, and the rest is resent with the same numbers. So a broken connection neither loses nor duplicates
+ * messages.
  *
  * Thread rule: the link thread. */
 
@@ -75,6 +75,6 @@ typedef enum trp_take {
 } trp_take_t;
 
 /* Compares a frame's sequence numbers with `next`, the number that the lane expects. */
-trp_take_t trp_retransmit_judge(uint64_t next, uint64_t sequence, uint32_t count);
+trp_take_t trp_retransmit_classify(uint64_t next, uint64_t sequence, uint32_t count);
 
 #endif

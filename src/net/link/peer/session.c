@@ -119,20 +119,20 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
     }
     /* An older node cannot parse the type descriptions that were queued before its HELLO arrived. */
     bool is_readable =
-        !atomic_load(&peer->is_terse) || !atomic_exchange(&peer->was_described, false);
+        !atomic_load(&peer->lacks_descriptions) || !atomic_exchange(&peer->was_described, false);
     if (!is_known || !is_readable ||
         trp_credit_take(link, peer, theirs->next_ordinary, theirs->next_control) != TROUPE_OK) {
         session_reset(link, peer, theirs);
     }
 }
 
-static void session_stand(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session)
+static void session_install(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session)
 {
     peer->session = *session;
     peer->generation = session->generation;
     trp_outbound_t *conn = session->conn;
     conn->is_session = true;
-    link->has_met = true;
+    link->had_session = true;
     trp_timer_cancel(link, &conn->deadline);
     if (conn->dial != NULL) {
         trp_dial_settle(link, conn->dial, peer);
@@ -147,7 +147,7 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
                           const trp_hello_pair_t *theirs)
 {
     peer->is_renewing = peer->is_renewing || trp_peer_state(peer) == TRP_LINK_UP;
-    session_stand(link, peer, session);
+    session_install(link, peer, session);
     session_resume(link, peer, theirs);
     trp_peer_set_state(peer, TRP_LINK_UP);
     trp_credit_begin(link, peer);
@@ -160,32 +160,32 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
 
 /* ---- another incarnation --------------------------------------------------------------------- */
 
-typedef struct session_rivals {
+typedef struct session_search {
     const trp_peer_t *peer;
-    trp_peer_t *rival; /* Reference. */
-} session_rivals_t;
+    trp_peer_t *previous; /* Reference. */
+} session_search_t;
 
-static void session_is_rival(trp_peer_t *peer, void *context)
+static void session_find_previous(trp_peer_t *peer, void *context)
 {
-    session_rivals_t *rivals = context;
+    session_search_t *search = context;
     /* An unverified peer may name any address. */
-    if (peer != rivals->peer && rivals->rival == NULL && peer->tables != 0 &&
+    if (peer != search->peer && search->previous == NULL && peer->tables != 0 &&
         !trp_list_is_linked(&peer->unverified_peer) &&
-        strcmp(rivals->peer->dial.address, peer->dial.address) == 0) {
-        rivals->rival = trp_peer_ref(peer);
+        strcmp(search->peer->dial.address, peer->dial.address) == 0) {
+        search->previous = trp_peer_ref(peer);
     }
 }
 
 /* Marks the previous peer at this address as dead, since `peer` has proved that it listens there. */
 static void session_replace(trp_link_t *link, const trp_peer_t *peer)
 {
-    session_rivals_t rivals = {peer, NULL};
-    trp_link_peer_table_visit(&link->registry, session_is_rival, &rivals);
-    if (rivals.rival != NULL) {
-        trp_events_peer(link, TRP_LINK_EVENT_REPLACED, rivals.rival, TROUPE_ESTOPPED,
+    session_search_t search = {peer, NULL};
+    trp_link_peer_table_visit(&link->registry, session_find_previous, &search);
+    if (search.previous != NULL) {
+        trp_events_peer(link, TRP_LINK_EVENT_REPLACED, search.previous, TROUPE_ESTOPPED,
                         "another incarnation runs at its address");
-        trp_session_bury(link, rivals.rival, TROUPE_DROP_STALE);
-        trp_peer_unref(&rivals.rival);
+        trp_session_mark_dead(link, search.previous, TROUPE_DROP_STALE);
+        trp_peer_unref(&search.previous);
     }
 }
 
@@ -248,7 +248,7 @@ static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
 }
 
 /* Releases the peer's connections, queues and tables. */
-static void session_part(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+static void session_tear_down(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
 {
     trp_session_prepare(link, peer);
     if (peer->session.is_up) {
@@ -265,28 +265,28 @@ static void session_part(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reaso
     trp_dial_stop(link, &peer->dial);
     trp_inbound_drop_peer(link, peer);
     trp_outbound_close_peer(link, peer);
-    trp_credit_bury(link, peer);
+    trp_credit_on_dead(link, peer);
 }
 
-void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+void trp_session_mark_dead(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
 {
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
         return;
     }
-    session_part(link, peer, reason);
+    session_tear_down(link, peer, reason);
     (void)trp_peer_ref(peer); /* The table may hold the last reference. */
-    trp_link_peer_table_bury(&link->registry, peer);
+    trp_link_peer_table_ban(&link->registry, peer);
     trp_dials_release(link, peer);
     session_tell_watchers(link, peer);
     trp_peer_unref(&peer);
 }
 
-bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer)
+bool trp_session_drop_peer(trp_link_t *link, trp_peer_t *peer)
 {
     (void)trp_peer_ref(peer);
     bool is_dropped = trp_link_peer_table_drop(&link->registry, peer);
     if (is_dropped) {
-        session_part(link, peer, TROUPE_DROP_UNKNOWN_NODE);
+        session_tear_down(link, peer, TROUPE_DROP_UNKNOWN_NODE);
         trp_dials_release(link, peer);
     }
     /* A peer that never had a session was never announced. */

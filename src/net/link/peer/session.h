@@ -27,9 +27,9 @@ bool trp_session_is_better(uint64_t generation, uint64_t id, uint64_t other_gene
 void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, const char *text);
 
 /* Marks the peer dead. Unsent messages are dropped with `reason`, and unacknowledged ones count as lost. */
-void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason);
+void trp_session_mark_dead(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason);
 
 /* Forgets a peer, which may return later as a new one. False: a higher module wants the peer, so it stays. */
-bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer);
+bool trp_session_drop_peer(trp_link_t *link, trp_peer_t *peer);
 
 #endif

@@ -117,7 +117,7 @@ void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
     if (received->credit > 0) {
         trp_credit_released(link, peer, received->session_id, received->credit);
     } else {
-        trp_credit_let_go(peer, received_cost(received));
+        trp_credit_release_held(peer, received_cost(received));
     }
     trp_ids_in_frame_returned(&peer->numbers, received->turn);
     (void)zmq_msg_close(&received->message);

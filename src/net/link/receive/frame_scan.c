@@ -380,7 +380,7 @@ bool trp_seen_has_all(const trp_seen_t *seen)
     return at >= seen->len;
 }
 
-static void publish_count_tell(trp_publish_count_t *tally, uint32_t word)
+static void publish_count_merge(trp_publish_count_t *tally, uint32_t word)
 {
     if (tally->bits != 0) {
         /* Relaxed: the last dispatcher reads it after the acquire in received_done. */
@@ -395,7 +395,7 @@ void trp_publish_count_add(trp_publish_count_t *tally, bool is_seen)
     if (at < TRP_SEEN_LEN_MAX) {
         tally->bits |= (uint64_t)is_seen << (at % 64u);
         if (at % 64u == 63u) {
-            publish_count_tell(tally, at / 64u);
+            publish_count_merge(tally, at / 64u);
         }
     }
 }
@@ -403,6 +403,6 @@ void trp_publish_count_add(trp_publish_count_t *tally, bool is_seen)
 void trp_publish_count_end(trp_publish_count_t *tally)
 {
     if (tally->len % 64u != 0 && tally->len < TRP_SEEN_LEN_MAX) {
-        publish_count_tell(tally, tally->len / 64u);
+        publish_count_merge(tally, tally->len / 64u);
     }
 }

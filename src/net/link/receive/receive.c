@@ -103,7 +103,7 @@ static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
     if (!scan->has_standins) {
         return TROUPE_OK;
     }
-    trp_bulk_set_look(&peer->bulk_in);
+    trp_bulk_set_begin_scan(&peer->bulk_in);
     trp_view_t envelopes =
         trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE);
     troupe_err_t err = TROUPE_OK;
@@ -211,7 +211,7 @@ static troupe_err_t receive_data(trp_link_t *link, trp_inbound_t *in, zmq_msg_t 
     if (err != TROUPE_OK) {
         return err;
     }
-    switch (trp_retransmit_judge(*next, header->sequence, header->count)) {
+    switch (trp_retransmit_classify(*next, header->sequence, header->count)) {
     case TRP_TAKE_NEW:
         return receive_new(link, peer, message, header, next);
     case TRP_TAKE_DUPLICATE:

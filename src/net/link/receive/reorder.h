@@ -1,17 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A hold keeps messages on the receiver's dispatcher while an earlier message between the same two
- * actors has its body still in flight in the bulk lane. Only that pair waits; other messages are
- * delivered. A second stand-in of the same pair is held like any other message.
+/* A hold keeps messages on the receiver's dispatcher while an earlier message between the same two actors has its
+ * body still in flight in the bulk lane. Only that pair waits; other messages are delivered. A second stand-in of
+ * the same pair is held like any other message.
  *
  *     hold: [stand-in 7, S -> T] -- held: S->T, S->T, stand-in 9 (S->T) + body 9
  *
  * A body whose stand-in is itself held is attached to that stand-in.
  *
- * An ask has an id of its own, which identifies its dispatcher but not its actor. So an ask may be from any
- * actor of that dispatcher, and a reply may be for any actor of this one. Such a message can match several
- * holds. It waits behind the latest that arrived before it, and is matched again when that one ends.
+ * An ask has an id of its own, which identifies its dispatcher but not its actor. So an ask may be from any actor
+ * of that dispatcher, and a reply may be for any actor of this one. Such a message can match several holds. It
+ * waits behind the latest that arrived before it, and is matched again when that one ends.
  *
  * Thread rule: the owner dispatcher. */
 

@@ -131,7 +131,7 @@ void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed)
     trp_table_init(&set->table, seed, TRP_LINK_BULK_OPEN_MAX);
     set->size = 0;
     set->whole = 0;
-    set->look = 1;
+    set->scan_id = 1;
 }
 
 /* Returns the body's reservation to the budget, and drops its reference. */
@@ -280,11 +280,11 @@ troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *stand
 {
     trp_bulk_in_t *bulk = NULL;
     troupe_err_t err = bulk_set_expect(set, standin, &bulk);
-    if (err == TROUPE_OK && bulk->look == set->look) {
+    if (err == TROUPE_OK && bulk->scan_id == set->scan_id) {
         return TROUPE_EPROTOCOL;
     }
     if (err == TROUPE_OK) {
-        bulk->look = set->look;
+        bulk->scan_id = set->scan_id;
     }
     return err;
 }

@@ -75,7 +75,7 @@ typedef struct trp_bulk_in {
     trp_body_t *body; /* Reference. NULL before the first chunk and once posted. */
     trp_bulk_state_t state;
     bool has_standin;                   /* Its envelope has been seen. */
-    uint64_t look;                      /* The last scan that found its stand-in; 0: none. */
+    uint64_t scan_id;                   /* The last scan that found its stand-in; 0: none. */
     uint16_t type;                      /* From the stand-in. */
     uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that wait for it. */
 } trp_bulk_in_t;
@@ -84,7 +84,7 @@ typedef struct trp_bulk_set {
     trp_table_t table; /* In order of first appearance. */
     size_t size;       /* Bytes reserved by open and whole bodies. */
     size_t whole;      /* The part in whole bodies that still lack a stand-in. */
-    uint64_t look;     /* Numbers the scans for stand-ins. */
+    uint64_t scan_id;  /* Numbers the scans for stand-ins. */
 } trp_bulk_set_t;
 
 /* A peer's complete bodies that are queued for dispatchers. */
@@ -113,9 +113,9 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 trp_bulk_in_t **ret_bulk);
 
 /* Starts a new scan for stand-ins, maybe of the same frame. */
-static inline void trp_bulk_set_look(trp_bulk_set_t *set)
+static inline void trp_bulk_set_begin_scan(trp_bulk_set_t *set)
 {
-    set->look++;
+    set->scan_id++;
 }
 
 /* Creates the entry for a stand-in, so that nothing can fail after its frame is accepted. EPROTOCOL: a duplicate

@@ -131,7 +131,7 @@ static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *
     }
     trp_body_t *body = trp_bulk_set_take(&peer->bulk_in, &link->budget, bulk);
     trp_deliver_post_bulk(link, peer, bulk->id, body, bulk->mask);
-    trp_credit_look_for_space(link, peer);
+    trp_credit_check_space(link, peer);
     trp_body_unref(body);
 }
 
@@ -176,7 +176,7 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
         return err;
     }
     trp_counter_add(&peer->bytes_in, bytes.size);
-    err = trp_credit_chunk_came(link, peer, (uint32_t)bytes.size);
+    err = trp_credit_on_chunk(link, peer, (uint32_t)bytes.size);
     if (bulk == NULL || err != TROUPE_OK) {
         return err;
     }

@@ -15,8 +15,8 @@
 #include "net/link/send/outbox.h"
 
 typedef enum external_state {
-    EXTERNAL_CALM,    /* No work is pending. */
-    EXTERNAL_GIVEN,   /* `item` is in the work queue. */
+    EXTERNAL_IDLE,    /* No work is pending. */
+    EXTERNAL_QUEUED,  /* `item` is in the work queue. */
     EXTERNAL_FLOODED, /* Polled. Only the link thread sets and clears this state. */
 } external_state_t;
 
@@ -80,14 +80,14 @@ troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
         peer = external_short(link, external, what->to.node);
     }
     trp_remote_verdict_t verdict = trp_outbox_put(&external->outbox, what);
-    const bool must_give = verdict.is_sent && !is_last && external->state == EXTERNAL_CALM;
+    const bool must_give = verdict.is_sent && !is_last && external->state == EXTERNAL_IDLE;
     if (verdict.is_sent) {
         trp_counter_add(&external->made, 1);
         external->given += is_last ? 0 : 1;
     }
     if (must_give) {
-        external->state = EXTERNAL_GIVEN;
-    } else if (is_last && external->state != EXTERNAL_GIVEN) {
+        external->state = EXTERNAL_QUEUED;
+    } else if (is_last && external->state != EXTERNAL_QUEUED) {
         trp_outbox_seal_all(&external->outbox, 1);
     }
     (void)pthread_mutex_unlock(&external->mutex);
@@ -127,7 +127,7 @@ static void external_visit(trp_external_outboxes_t *externals, size_t index)
     (void)pthread_mutex_lock(&external->mutex);
     const uint64_t given = external->given;
     const bool is_flooded = external_is_flooded(link, last, given - last->given);
-    external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_CALM;
+    external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_IDLE;
     trp_outbox_seal_all(&external->outbox, 0);
     (void)pthread_mutex_unlock(&external->mutex);
     link->externals.flooded_len += (uint32_t)is_flooded - (uint32_t)last->is_flooded;

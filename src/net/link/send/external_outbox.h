@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* External outboxes let plain threads send without a dispatcher. Each is shared under
- * a lock. A thread always uses the same one, so its messages stay in order.
+/* External outboxes let plain threads send without a dispatcher. Each is shared under a lock. A thread always uses
+ * the same one, so its messages stay in order.
  *
  *     thread --writes--> external outbox's open frame
  *        `--item, unless one is in flight--> link thread: takes all that was written meanwhile
  *
- * An idle link sends each message at once, and a busy link sends whole frames. A *flooded* outbox queues
- * no work items, which would keep the link thread busy with tiny frames. That thread polls it every 50 to
- * 100 us, until it is nearly empty.
+ * An idle link sends each message at once, and a busy link sends whole frames. A *flooded* outbox queues no work
+ * items, which would keep the link thread busy with tiny frames. That thread polls it every 50 to 100 us, until it
+ * is nearly empty.
  *
  * Thread rule: see each function. */
 

@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Outgoing frames: buffers that dispatchers write envelopes into and the link thread sends. A frame is
- * kept until the peer has acknowledged it, so that a new session can send it again; ZeroMQ holds it too
- * while it writes it. Dropping the last reference returns it to the pool.
+/* Outgoing frames: buffers that dispatchers write envelopes into and the link thread sends. A frame is kept until
+ * the peer has acknowledged it, so that a new session can send it again; ZeroMQ holds it too while it writes it.
+ * Dropping the last reference returns it to the pool.
  *
  *     dispatcher: take, write, seal --work queue--> link thread: number, send, keep --ack--> unref
  *
- * Thread rule: a frame belongs to its holder; once sealed its bytes are only read, except for the header,
- * which the link thread fills before it sends the frame for the first time. */
+ * Thread rule: a frame belongs to its holder; once sealed its bytes are only read, except for the header, which the
+ * link thread fills before it sends the frame for the first time. */
 
 #ifndef TROUPE_LINK_SEND_FRAME_H
 #define TROUPE_LINK_SEND_FRAME_H

@@ -374,7 +374,7 @@ troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d)
     return TROUPE_OK;
 }
 
-static void outbox_part(trp_outbox_t *outbox, trp_out_t *out)
+static void outbox_detach_peer(trp_outbox_t *outbox, trp_out_t *out)
 {
     trp_outbox_seal_priority(outbox, out);
     memset(out->priority_types, 0, sizeof(out->priority_types));
@@ -393,18 +393,18 @@ static void outbox_drop_out(trp_outbox_t *outbox, trp_out_t *out)
     for (uint32_t wait = 0; wait < TRP_PARK_LEN && outbox->d != NULL; wait++) {
         trp_parking_release(outbox->d, &out->parking[wait]);
     }
-    outbox_part(outbox, out);
+    outbox_detach_peer(outbox, out);
     trp_free(out);
 }
 
-bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out)
+bool trp_outbox_refresh_peer(trp_outbox_t *outbox, trp_out_t *out)
 {
     trp_peer_t *peer = trp_link_peer_table_find(&outbox->link->registry, out->uid);
     if (peer == NULL || peer == out->peer) {
         trp_peer_unref(&peer);
         return false;
     }
-    outbox_part(outbox, out);
+    outbox_detach_peer(outbox, out);
     out->peer = peer;
     out->epoch = atomic_load(&peer->epoch);
     atomic_store_explicit(&peer->outs[outbox->index], out, memory_order_release);

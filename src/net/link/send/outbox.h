@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A dispatcher's outbox: its state for each node that it sends to. Envelopes are written straight
- * into an open frame, which goes to the link thread when it is full and at the end of a round.
+/* A dispatcher's outbox: its state for each node that it sends to. Envelopes are written straight into an open
+ * frame, which goes to the link thread when it is full and at the end of a round.
  *
  *     dispatcher -> outbox -> out (one a peer): open frame, definitions sent, parked senders
  *
- * All envelopes of one dispatcher to one peer are in one stream, so what one actor sends to another
- * stays in order across tells, publishes and termination notices.
+ * All envelopes of one dispatcher to one peer are in one stream, so what one actor sends to another stays in order
+ * across tells, publishes and termination notices.
  *
  * Thread rule: the owner dispatcher, unless a function says otherwise. */
 
@@ -104,7 +104,7 @@ static inline trp_out_t *trp_outbox_find(trp_outbox_t *outbox, uint64_t uid,
 }
 
 /* Looks a forgotten peer up again. True: it has returned, and `out` now refers to it. */
-bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out);
+bool trp_outbox_refresh_peer(trp_outbox_t *outbox, trp_out_t *out);
 
 /* An open frame with space for the largest envelope and its definitions; NULL without memory. */
 trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out);

@@ -83,7 +83,7 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t
 }
 
 /* Whether an actor on the peer waits for this message, which is never repeated. */
-static bool send_is_news(const trp_outgoing_t *what)
+static bool send_is_final_notice(const trp_outgoing_t *what)
 {
     return what->is_system &&
            (what->type == TRP_SYSTEM_TERMINATED || what->type == TRP_SYSTEM_ASK_FAILED);
@@ -94,7 +94,7 @@ static bool send_is_news(const trp_outgoing_t *what)
 static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *what)
 {
     uint64_t max = what->is_system ? SEND_SYSTEM_SHARE * link->queue_max : link->queue_max;
-    return send_is_news(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
+    return send_is_final_notice(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
 }
 
 /* Admission when the peer is not up or has no space. False drops the message. */
@@ -103,7 +103,7 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
 {
     if (trp_peer_state(out->peer) == TRP_LINK_DEAD) {
         troupe_drop_t reason = (troupe_drop_t)atomic_load(&out->peer->drop_reason);
-        if (reason != TROUPE_DROP_UNKNOWN_NODE || !trp_outbox_meet_again(outbox, out)) {
+        if (reason != TROUPE_DROP_UNKNOWN_NODE || !trp_outbox_refresh_peer(outbox, out)) {
             *verdict = send_refused(reason);
             return false;
         }

@@ -69,10 +69,10 @@ void trp_connection_slots_fini(trp_connection_slots_t *connection_slots)
     trp_table_fini(&connection_slots->table);
 }
 
-troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
-                                       uint64_t now)
+troupe_err_t trp_connection_slots_add(trp_connection_slots_t *connection_slots, int fd,
+                                      uint64_t now)
 {
-    trp_connection_slots_leave(connection_slots, fd); /* In case a disconnect event was missed. */
+    trp_connection_slots_remove(connection_slots, fd); /* In case a disconnect event was missed. */
     trp_connection_slot_t *connection_slot = trp_calloc(1, sizeof(*connection_slot));
     if (connection_slot == NULL) {
         return TROUPE_ENOMEM;
@@ -90,7 +90,7 @@ troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots,
     return TROUPE_OK;
 }
 
-void trp_connection_slots_leave(trp_connection_slots_t *connection_slots, int fd)
+void trp_connection_slots_remove(trp_connection_slots_t *connection_slots, int fd)
 {
     trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
     if (connection_slot != NULL) {

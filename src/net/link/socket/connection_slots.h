@@ -29,9 +29,9 @@ void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_
 void trp_connection_slots_fini(trp_connection_slots_t *connection_slots);
 
 /* Adding fails with EFULL or ENOMEM. */
-troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
-                                       uint64_t now);
-void trp_connection_slots_leave(trp_connection_slots_t *connection_slots, int fd);
+troupe_err_t trp_connection_slots_add(trp_connection_slots_t *connection_slots, int fd,
+                                      uint64_t now);
+void trp_connection_slots_remove(trp_connection_slots_t *connection_slots, int fd);
 
 static inline bool trp_connection_slots_is_full(const trp_connection_slots_t *connection_slots)
 {

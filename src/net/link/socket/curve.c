@@ -66,7 +66,7 @@ troupe_err_t trp_curve_server(trp_link_t *link, void *router)
 }
 
 /* The key pinned to the address or last seen there, or NULL. */
-static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *address)
+static const trp_key_entry_t *curve_find_by_address(const trp_link_t *link, const char *address)
 {
     for (size_t i = 0; i < link->keys->len; i++) {
         if (strcmp(link->keys->allowed[i].address, address) == 0) {
@@ -76,7 +76,7 @@ static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *ad
     return NULL;
 }
 
-static uint32_t curve_count_free(const trp_link_t *link)
+static uint32_t curve_count_unpinned(const trp_link_t *link)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < link->keys->len; i++) {
@@ -85,9 +85,9 @@ static uint32_t curve_count_free(const trp_link_t *link)
     return count;
 }
 
-static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
+static const trp_key_entry_t *curve_pick_unpinned(const trp_link_t *link, uint32_t turn)
 {
-    uint32_t count = curve_count_free(link);
+    uint32_t count = curve_count_unpinned(link);
     if (count == 0) {
         return link->keys->len > 0 ? &link->keys->allowed[turn % link->keys->len] : NULL;
     }
@@ -105,32 +105,32 @@ static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
 static const trp_key_entry_t *curve_choose(const trp_link_t *link, const char *address,
                                            const trp_dial_t *dial)
 {
-    const trp_key_entry_t *known = curve_known(link, address);
-    if (known != NULL && (known->is_pinned || dial == NULL || dial->keys_failed == 0)) {
-        return known;
+    const trp_key_entry_t *found = curve_find_by_address(link, address);
+    if (found != NULL && (found->is_pinned || dial == NULL || dial->keys_failed == 0)) {
+        return found;
     }
     for (size_t i = 0; dial != NULL && dial->keys_failed == 0 && i < link->keys->len; i++) {
         if (strcmp(link->keys->allowed[i].key.text, dial->key.text) == 0) {
             return &link->keys->allowed[i];
         }
     }
-    return curve_free(link, dial != NULL ? dial->key_turn : 0);
+    return curve_pick_unpinned(link, dial != NULL ? dial->key_turn : 0);
 }
 
 void trp_curve_skip(const trp_link_t *link, trp_dial_t *dial, const char *key)
 {
-    const trp_key_entry_t *entry = curve_free(link, dial->key_turn);
+    const trp_key_entry_t *entry = curve_pick_unpinned(link, dial->key_turn);
     dial->key_turn += entry != NULL && strcmp(entry->key.text, key) == 0 ? 1 : 0;
 }
 
 /* Always allows one extra attempt: the last-seen key is tried twice, and its address may change during the search. */
 uint32_t trp_curve_turns(const trp_link_t *link, const char *address)
 {
-    const trp_key_entry_t *known = curve_known(link, address);
-    if (known != NULL && known->is_pinned) {
+    const trp_key_entry_t *found = curve_find_by_address(link, address);
+    if (found != NULL && found->is_pinned) {
         return 1;
     }
-    uint32_t count = curve_count_free(link);
+    uint32_t count = curve_count_unpinned(link);
     return count > 0 ? count + 1 : (uint32_t)link->keys->len;
 }
 

@@ -32,7 +32,7 @@ static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn
 /* Closes the connections that were made with a key which is no longer in force. */
 static void reload_close(trp_link_t *link, bool has_new_key)
 {
-    TRP_LIST_FOREACH (at, &link->ins_order) {
+    TRP_LIST_FOREACH (at, &link->inbounds_order) {
         const trp_inbound_t *in = TRP_CONTAINER_OF(at, trp_inbound_t, link);
         if (in->session != 0 && !trp_curve_is_allowed(link, in->user_id)) {
             trp_listener_refuse(&link->listener_fd, in->fd);

@@ -18,7 +18,7 @@
 #include "base/text.h"
 
 #define LISTENER_BACKLOG 256
-#define LISTENER_TURN_AWAY_MAX 1024 /* Connections refused per call. */
+#define LISTENER_REJECT_PENDING_MAX 1024 /* Connections refused per call. */
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
@@ -151,7 +151,7 @@ void trp_listener_close(trp_listener_fd_t *listener)
 
 /* ---- refusing -------------------------------------------------------------------------------- */
 
-bool trp_listener_restock(trp_listener_fd_t *listener)
+bool trp_listener_reopen_reserve(trp_listener_fd_t *listener)
 {
     if (listener->fd >= 0 && listener->reserve < 0) {
         listener->reserve = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -159,7 +159,7 @@ bool trp_listener_restock(trp_listener_fd_t *listener)
     return listener->fd < 0 || listener->reserve >= 0;
 }
 
-bool trp_listener_turn_away(trp_listener_fd_t *listener)
+bool trp_listener_reject_pending(trp_listener_fd_t *listener)
 {
     if (listener->fd < 0) {
         return true;
@@ -169,7 +169,7 @@ bool trp_listener_turn_away(trp_listener_fd_t *listener)
         listener->reserve = -1;
     }
     bool is_out = false;
-    for (int i = 0; i < LISTENER_TURN_AWAY_MAX; i++) {
+    for (int i = 0; i < LISTENER_REJECT_PENDING_MAX; i++) {
         int fd = accept4(listener->fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
         if (fd < 0) {
             is_out = errno == EMFILE || errno == ENFILE;

@@ -35,9 +35,9 @@ void trp_listener_close(trp_listener_fd_t *listener);
 
 /* When descriptors run out, accepts and closes pending connections so that ZeroMQ does not spin on them. False:
  * ZeroMQ has taken the reserve descriptor. */
-bool trp_listener_turn_away(trp_listener_fd_t *listener);
+bool trp_listener_reject_pending(trp_listener_fd_t *listener);
 /* Reopens the reserve descriptor. False: none is available yet. */
-bool trp_listener_restock(trp_listener_fd_t *listener);
+bool trp_listener_reopen_reserve(trp_listener_fd_t *listener);
 /* Shuts down an accepted connection. ZeroMQ then closes the descriptor. */
 void trp_listener_refuse(const trp_listener_fd_t *listener, int fd);
 

@@ -35,7 +35,7 @@ typedef struct names_entry {
     trp_table_entry_t entry; /* By address. */
     trp_node_link_t link;    /* In `idle`, or in `busy` while a lookup runs. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    trp_address_list_t known; /* The last targets that were found, and the last problem. */
+    trp_address_list_t cached; /* The last targets that were found, and the last problem. */
     trp_detached_job_t job;
     uint32_t turn;     /* The target to try first. */
     uint64_t begun_ns; /* Start of the last lookup. */
@@ -96,8 +96,8 @@ static void names_take(trp_link_names_t *names, names_entry_t *name,
                        const trp_address_list_t *result)
 {
     name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
-    name->known.problem = result->problem;
-    name->known.is_denied = result->is_denied;
+    name->cached.problem = result->problem;
+    name->cached.is_denied = result->is_denied;
     if (result->problem != NULL) {
         names_warn(names, name, result->problem);
         return;
@@ -105,9 +105,9 @@ static void names_take(trp_link_names_t *names, names_entry_t *name,
     /* DNS may reorder its answers, so find the preferred address again. */
     uint32_t turn = 0;
     for (uint32_t i = 0; i < result->len && i < NAMES_TARGETS_MAX; i++) {
-        turn = strcmp(result->items[i], name->known.items[name->turn]) == 0 ? i : turn;
+        turn = strcmp(result->items[i], name->cached.items[name->turn]) == 0 ? i : turn;
     }
-    name->known = *result;
+    name->cached = *result;
     name->turn = turn;
     name->failing_ns = 0;
     name->is_logged = false;
@@ -128,9 +128,9 @@ static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uin
     if (err == TROUPE_OK) {
         names_take(names, name, &lookup.found);
     } else if (is_busy && names->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
-        name->known.problem = TRP_LINK_NAMES_SILENT;
-        name->known.is_denied = false;
-        names_warn(names, name, name->known.problem);
+        name->cached.problem = TRP_LINK_NAMES_SILENT;
+        name->cached.is_denied = false;
+        names_warn(names, name, name->cached.problem);
     }
     return is_busy ? TROUPE_OK : err;
 }
@@ -207,19 +207,20 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
     names_entry_t *name = names_find(names, address);
     name = name != NULL ? name : names_add(names, address);
     troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
-    if (name == NULL || (err != TROUPE_OK && name->known.len == 0)) {
+    if (name == NULL || (err != TROUPE_OK && name->cached.len == 0)) {
         answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
                                               : "no thread or memory is left to look up the name";
         return err;
     }
     if (name->job.work != NULL &&
-        (name->known.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
+        (name->cached.len == 0 ||
+         names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
-    answer->len = name->known.len < NAMES_TARGETS_MAX ? name->known.len : NAMES_TARGETS_MAX;
-    answer->problem = name->known.problem;
-    (void)trp_text_copy(answer->target, sizeof(answer->target), name->known.items[name->turn]);
-    return name->known.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+    answer->len = name->cached.len < NAMES_TARGETS_MAX ? name->cached.len : NAMES_TARGETS_MAX;
+    answer->problem = name->cached.problem;
+    (void)trp_text_copy(answer->target, sizeof(answer->target), name->cached.items[name->turn]);
+    return name->cached.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
 }
 
 troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, uint64_t deadline_ns,
@@ -233,15 +234,16 @@ troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, u
         return TROUPE_ENOMEM;
     }
     (void)names_refresh(names, name, true, deadline_ns); /* The next call tries again. */
-    *list = name->known;
+    *list = name->cached;
     return name->fresh_ns != 0 ? TROUPE_OK : TROUPE_ENOTREADY;
 }
 
 void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)
 {
     names_entry_t *name = names_find(names, address);
-    if (name != NULL && name->known.len > 0 && strcmp(name->known.items[name->turn], target) == 0) {
-        name->turn = (name->turn + 1) % name->known.len % NAMES_TARGETS_MAX;
+    if (name != NULL && name->cached.len > 0 &&
+        strcmp(name->cached.items[name->turn], target) == 0) {
+        name->turn = (name->turn + 1) % name->cached.len % NAMES_TARGETS_MAX;
     }
 }
 

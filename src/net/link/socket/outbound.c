@@ -92,7 +92,7 @@ static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
 {
     troupe_err_t err = trp_socket_open(link, &conn->lanes[TRP_LANE_CONTROL]);
     if (err == TROUPE_OK) {
-        err = trp_handshake_greet(link, conn);
+        err = trp_handshake_send_hello(link, conn);
     }
     /* The connection may have failed before the HELLO was queued. The monitor reports the reason. */
     if (err != TROUPE_OK && err != TROUPE_EUNREACHABLE) {
@@ -266,7 +266,7 @@ void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn)
     conn->dial = NULL;
     trp_peer_unref(&conn->peer);
     trp_list_remove(&conn->link);
-    trp_list_push_back(&link->graveyard, &conn->link);
+    trp_list_push_back(&link->closed_conns, &conn->link);
 }
 
 void trp_outbound_abandon(trp_link_t *link, trp_outbound_t *conn)
@@ -294,10 +294,10 @@ void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer)
     }
 }
 
-void trp_outbound_bury(trp_link_t *link)
+void trp_outbound_free_closed(trp_link_t *link)
 {
     trp_node_link_t *at = NULL;
-    while ((at = trp_list_pop_front(&link->graveyard)) != NULL) {
+    while ((at = trp_list_pop_front(&link->closed_conns)) != NULL) {
         trp_free(TRP_CONTAINER_OF(at, trp_outbound_t, link));
     }
 }
@@ -379,7 +379,7 @@ trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
     return NULL;
 }
 
-uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer)
+uint32_t trp_outbound_count_dial_backs(trp_link_t *link, const trp_peer_t *peer)
 {
     uint32_t count = 0;
     TRP_LIST_FOREACH (at, &link->conns) {
@@ -464,8 +464,8 @@ static void dial_on_retry(trp_link_t *link, void *owner)
 {
     trp_dial_t *dial = owner;
     trp_peer_t *peer = dial_owner(dial);
-    bool is_vain = peer != NULL && dial->backoff.attempts > link->options.tries_max;
-    if (is_vain && (trp_session_let_go(link, peer) || dial->is_hung_up)) {
+    bool is_exhausted = peer != NULL && dial->backoff.attempts > link->options.tries_max;
+    if (is_exhausted && (trp_session_drop_peer(link, peer) || dial->is_hung_up)) {
         return;
     }
     trp_dial_start(link, dial);
@@ -491,7 +491,7 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
     if (!dial->is_logged && reason != TROUPE_ENOENT &&
         link->now - dial->failing_ns >= trp_clock_from_ms(TRP_LINK_UNREACHABLE_LOG_MS)) {
         /* A node that has found its cluster also dials seeds that have left permanently. */
-        bool is_needed = dial->expect != 0 || !link->has_met;
+        bool is_needed = dial->expect != 0 || !link->had_session;
         dial->is_logged = trp_events_log_unreachable(link, dial->address, reason, text, is_needed);
     }
 }
@@ -499,15 +499,15 @@ void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reas
 /* Raises an event only if the failure differs from the previous one. */
 static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
 {
-    if (dial->told != text) {
-        dial->told = text;
+    if (dial->last_failure != text) {
+        dial->last_failure = text;
         trp_events_failed(link, dial->address, reason, trp_view_from_string(text));
     }
     trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
 }
 
 /* Returns an available slot in `attempts`, or NULL. */
-static trp_outbound_t **dial_find_place(trp_link_t *link)
+static trp_outbound_t **dial_find_slot(trp_link_t *link)
 {
     static const uint32_t hold_ms[] = {[TRP_OUTBOUND_LOOKUP] = OUTBOUND_PACE_LOOKUP_MS,
                                        [TRP_OUTBOUND_CONNECT] = OUTBOUND_PACE_CONNECT_MS,
@@ -532,11 +532,11 @@ static void dial_on_pace(trp_link_t *link, void *owner)
         link->now > link->pace_timer.timer.deadline_ns + trp_clock_from_ms(OUTBOUND_LATE_MS)) {
         link->busy_until_ns = link->now + trp_clock_from_ms(OUTBOUND_BUSY_MS);
     }
-    while (trp_dial_queue_has_any(&link->dial_queue) && dial_find_place(link) != NULL) {
+    while (trp_dial_queue_has_any(&link->dial_queue) && dial_find_slot(link) != NULL) {
         trp_dial_t *next = trp_dial_queue_next(&link->dial_queue, &link->random);
         trp_list_unlink(&next->link);
         next->is_urgent = false;
-        if (trp_outbound_count_answers(link, dial_owner(next)) > 0) {
+        if (trp_outbound_count_dial_backs(link, dial_owner(next)) > 0) {
             trp_dial_later(link, next); /* A dial-back is already in progress. */
         } else {
             trp_dial_start(link, next);
@@ -566,7 +566,7 @@ static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
         return;
     }
     trp_timer_cancel(link, &dial->retry);
-    trp_outbound_t **place = dial->expect != 0 ? dial_find_place(link) : NULL;
+    trp_outbound_t **place = dial->expect != 0 ? dial_find_slot(link) : NULL;
     if (dial->expect != 0 && key == NULL && (place == NULL || trp_list_is_linked(&dial->link))) {
         dial_wait(link, dial);
         return;
@@ -639,7 +639,7 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
 {
     trp_timer_cancel(link, &dial->retry);
     trp_backoff_reset(&dial->backoff);
-    dial->told = NULL;
+    dial->last_failure = NULL;
     dial->failing_ns = 0;
     dial->is_logged = false;
     (void)trp_text_copy(dial->key.text, sizeof(dial->key.text), peer->user_id);

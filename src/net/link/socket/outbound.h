@@ -35,7 +35,7 @@ void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn);
 void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer);
 /* Closes a failed attempt. If a dial made it and the peer waits for it as a partner, the peer gets another. */
 void trp_outbound_abandon(trp_link_t *link, trp_outbound_t *conn);
-void trp_outbound_bury(trp_link_t *link);
+void trp_outbound_free_closed(trp_link_t *link);
 
 /* Handles a failure: ends the connection's session, tries the name's next address, or schedules a retry. `text` must
  * be static. */
@@ -51,7 +51,7 @@ trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
 bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address);
 
 /* Counts the pending dial-backs to the peer. */
-uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer);
+uint32_t trp_outbound_count_dial_backs(trp_link_t *link, const trp_peer_t *peer);
 
 /* Closes the other attempts that have the same peer and partner as `except`. */
 void trp_outbound_close_duplicates(trp_link_t *link, const trp_outbound_t *except,

@@ -13,8 +13,8 @@
 #define OUTBOUND_LAST_BUDGET 256u /* The receive budget before a broken session is ended. */
 
 /* Returns OK if the connection survives the event. */
-static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_event_t *event,
-                                   const char **ret_text)
+static troupe_err_t outbound_event_error(const trp_link_t *link, const trp_monitor_event_t *event,
+                                         const char **ret_text)
 {
     switch (event->event) {
     case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
@@ -75,7 +75,7 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
     trp_monitor_event_t event;
     while (!conn->is_closed && trp_monitor_next(socket->monitor, &event)) {
         const char *text = "";
-        troupe_err_t reason = outbound_judge(link, &event, &text);
+        troupe_err_t reason = outbound_event_error(link, &event, &text);
         if (event.event == ZMQ_EVENT_CONNECTED) {
             socket->fd = (int)event.value;
         }

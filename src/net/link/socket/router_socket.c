@@ -21,8 +21,8 @@
 #include "net/link/socket/system.h"
 
 #define ROUTER_ENDPOINT_SIZE (TRP_LINK_TARGET_SIZE + 8u)
-#define ROUTER_RESTOCK_MS 20u  /* Between attempts to reopen the reserve descriptor. */
-#define ROUTER_CHECKS_MAX 256u /* Unverified connections per check interval. */
+#define ROUTER_REOPEN_RESERVE_MS 20u /* Between attempts to reopen the reserve descriptor. */
+#define ROUTER_CHECKS_MAX 256u       /* Unverified connections per check interval. */
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
@@ -133,13 +133,13 @@ static void router_end_first(trp_link_t *link)
 
 static void router_on_timer(trp_link_t *link, void *owner)
 {
-    const uint64_t patience = link->unverified_peer_ns;
+    const uint64_t timeout_ns = link->unverified_peer_ns;
     (void)owner;
     trp_router_take_events(link); /* A descriptor may have been reused. */
-    uint64_t end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), patience);
+    uint64_t end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), timeout_ns);
     while (end <= link->now) {
         router_end_first(link);
-        end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), patience);
+        end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), timeout_ns);
     }
     if (end != TRP_CLOCK_NEVER) {
         trp_timer_set(link, &link->connection_slots_timer, end - link->now);
@@ -155,19 +155,19 @@ static void router_watch_connection_slots(trp_link_t *link)
 
 /* Rejecting connections needs the reserve descriptor. Other threads may take a free descriptor first, so this
  * retries on a timer. */
-static bool router_restock(trp_link_t *link)
+static bool router_reopen_reserve(trp_link_t *link)
 {
-    bool is_stocked = trp_listener_restock(&link->listener_fd);
-    if (!is_stocked && !trp_timer_is_set(&link->reserve_timer)) {
-        trp_timer_set(link, &link->reserve_timer, trp_clock_from_ms(ROUTER_RESTOCK_MS));
+    bool has_reserve = trp_listener_reopen_reserve(&link->listener_fd);
+    if (!has_reserve && !trp_timer_is_set(&link->reserve_timer)) {
+        trp_timer_set(link, &link->reserve_timer, trp_clock_from_ms(ROUTER_REOPEN_RESERVE_MS));
     }
-    return is_stocked;
+    return has_reserve;
 }
 
 static void router_on_reserve_timer(trp_link_t *link, void *owner)
 {
     (void)owner;
-    (void)router_restock(link);
+    (void)router_reopen_reserve(link);
 }
 
 /* With many unverified connections the checks are rarer, so that they take a bounded share of the thread.
@@ -193,7 +193,7 @@ static void router_on_intake_timer(trp_link_t *link, void *owner)
 
 static void router_accepted(trp_link_t *link, int fd)
 {
-    if (trp_connection_slots_come(&link->connection_slots, fd, link->now) != TROUPE_OK) {
+    if (trp_connection_slots_add(&link->connection_slots, fd, link->now) != TROUPE_OK) {
         trp_listener_refuse(&link->listener_fd, fd);
         return;
     }
@@ -208,7 +208,7 @@ static void router_accepted(trp_link_t *link, int fd)
             link->connection_slots.len_max,
             "the limit is link.connections_max, and at most half of the file descriptors");
     }
-    if (!router_restock(link)) {
+    if (!router_reopen_reserve(link)) {
         router_end_first(link); /* ZeroMQ has used the reserve for this connection. */
     }
 }
@@ -240,13 +240,13 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
         }
         TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", TRP_SYSTEM_NO_DESCRIPTORS);
         /* Evict connections without a session until the backlog is empty. */
-        if (!trp_listener_turn_away(&link->listener_fd)) {
+        if (!trp_listener_reject_pending(&link->listener_fd)) {
             router_end_first(link);
         }
-        (void)router_restock(link);
+        (void)router_reopen_reserve(link);
         break;
     case ZMQ_EVENT_DISCONNECTED:
-        trp_connection_slots_leave(&link->connection_slots, (int)event->value);
+        trp_connection_slots_remove(&link->connection_slots, (int)event->value);
         break;
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:

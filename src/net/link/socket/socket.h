@@ -3,8 +3,8 @@
 
 /* The link's ZeroMQ sockets: the listening ROUTER, the sending DEALERs, and their monitors.
  *
- * A socket's descriptor signals only once, and may do so spuriously, so a reader must drain the socket. Thread rule:
- * the link thread. */
+ * A socket's descriptor signals only once, and may do so spuriously, so a reader must drain the socket. Thread
+ * rule: the link thread. */
 
 #ifndef TROUPE_LINK_SOCKET_SOCKET_H
 #define TROUPE_LINK_SOCKET_SOCKET_H

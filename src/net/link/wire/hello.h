@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bodies of handshake frames: HELLO, WELCOME and REFUSE, as msgpack maps with short string keys.
- * Unknown keys are skipped, so that newer nodes can add fields.
+/* The bodies of handshake frames: HELLO, WELCOME and REFUSE, as msgpack maps with short string keys. Unknown keys
+ * are skipped, so that newer nodes can add fields.
  *
  * Thread rule: pure functions. */
 

@@ -74,8 +74,8 @@ void trp_ids_in_fini(trp_ids_in_t *numbers)
 
 /* ---- types ----------------------------------------------------------------------------------- */
 
-static void ids_in_tell(const trp_ids_in_t *numbers, const trp_type_t *own, uint64_t version,
-                        const char *reason)
+static void ids_in_log_refusal(const trp_ids_in_t *numbers, const trp_type_t *own, uint64_t version,
+                               const char *reason)
 {
     char text[TROUPE_TYPE_NAME_SIZE_MAX + TRP_VERSION_REASON_SIZE + 64];
     (void)trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
@@ -92,13 +92,13 @@ static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
     char reason[TRP_VERSION_REASON_SIZE];
     size_t size = own->version != definition->version ? definition->description.size : 0;
     if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
-        ids_in_tell(numbers, own, definition->version, "the peer has too much to compare");
+        ids_in_log_refusal(numbers, own, definition->version, "the peer has too much to compare");
         return TROUPE_EVERSION;
     }
     troupe_err_t err = trp_version_check(own, definition, reason);
     numbers->compared_size += err != TROUPE_ENOMEM ? size : 0;
     if (err == TROUPE_EVERSION) {
-        ids_in_tell(numbers, own, definition->version, reason);
+        ids_in_log_refusal(numbers, own, definition->version, reason);
     }
     return err;
 }

@@ -99,8 +99,8 @@ static inline uint32_t trp_ids_in_name(const trp_ids_in_t *numbers, uint32_t num
 
 /* ---- versions of types ----------------------------------------------------------------------- */
 
-/* Type definitions and their compatibility. A message type from a
- * contract is sent with its description, because two hashes cannot show whether versions are compatible.
+/* Type definitions and their compatibility. A message type from a contract is sent with its description, because
+ * two hashes cannot show whether versions are compatible.
  *
  *     version 8 | name | 0 | description     the last two only for contract messages
  *

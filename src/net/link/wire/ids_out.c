@@ -26,17 +26,17 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
 static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uint8_t *at,
                                      size_t *ret_size)
 {
-    if (type->layout == NULL || atomic_load(&out->peer->is_terse)) {
+    if (type->layout == NULL || atomic_load(&out->peer->lacks_descriptions)) {
         return TROUPE_OK;
     }
     atomic_store(&out->peer->was_described, true);
     return trp_version_describe(type->layout, at, ret_size);
 }
 
-size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, uint8_t *at,
+size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *defined, uint8_t *at,
                         uint16_t id)
 {
-    if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (known[id / 64u] >> (id % 64u) & 1u) != 0)) {
+    if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (defined[id / 64u] >> (id % 64u) & 1u) != 0)) {
         return 0;
     }
     const trp_type_t *type = trp_types_at(outbox->types, id);
@@ -51,7 +51,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
     if (ids_out_describe(out, type, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Retry later: the peer would keep an incomplete definition. */
     }
-    known[id / 64u] |= UINT64_C(1) << (id % 64u);
+    defined[id / 64u] |= UINT64_C(1) << (id % 64u);
     more += more > 0 ? 1 : 0;
     trp_envelope_t envelope = {
         .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size + more)};
@@ -63,7 +63,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, u
 }
 
 /* Returns the slot for the name's defined generation; NULL without memory or if `id` is out of bounds. */
-static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
+static uint32_t *ids_out_name_slot(trp_out_t *out, uint32_t id)
 {
     if (id >= TRP_LINK_ONCE_TOPIC) {
         return NULL;
@@ -77,17 +77,17 @@ static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
 
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
 {
-    return name->id == 0 || (ids_out_known_name(out, name->id) != NULL &&
+    return name->id == 0 || (ids_out_name_slot(out, name->id) != NULL &&
                              name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
 }
 
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name)
 {
-    uint32_t *known = name->id != 0 ? ids_out_known_name(out, name->id) : NULL;
-    if (TRP_LIKELY(known == NULL || *known == name->generation)) {
+    uint32_t *defined = name->id != 0 ? ids_out_name_slot(out, name->id) : NULL;
+    if (TRP_LIKELY(defined == NULL || *defined == name->generation)) {
         return 0;
     }
-    *known = name->generation;
+    *defined = name->generation;
     return trp_ids_out_define(at, name->id, name);
 }
 
