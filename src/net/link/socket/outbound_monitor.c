@@ -9,8 +9,8 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-#define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried between back-offs. */
-#define OUTBOUND_LAST_BUDGET 256u /* The receive budget before a broken session is ended. */
+#define OUTBOUND_KEYS_AT_ONCE 16u       /* Keys tried between back-offs. */
+#define OUTBOUND_LAST_BUDGET (1u << 20) /* Bytes read before a broken session is ended. */
 
 /* Returns OK if the connection survives the event. */
 static troupe_err_t outbound_event_error(const trp_link_t *link, const trp_monitor_event_t *event,
