@@ -316,6 +316,12 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     if (strcmp(line->event, "cluster.downed") == 0) {
         record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
     }
+    /* The link drops a downed member's bulk bodies before a subscriber hears of the event. */
+    if (strcmp(line->event, "cluster.event") == 0 &&
+        strcmp(line->fields[0].value, "member_down") == 0) {
+        life_t *member = record_find_life(strtoull(line->fields[2].value, NULL, 16));
+        member->is_given_up |= cluster_of(member) == cluster_of(life);
+    }
     life->has_told_of_wait |= strcmp(line->event, "cluster.waiting") == 0;
     if (strcmp(line->event, "cluster.stopped") != 0) {
         return;

@@ -396,6 +396,11 @@ void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
     trp_envelope_view_t envelope = trp_envelope_view(message);
     message->sender = entity->cell->id;
     trp_router_take_back(local, &envelope);
+    /* The shard has just had an owner. The state must not expire with an older search. */
+    router_search_t *search = local->kinds[trailer.origin_kind].routes->searches[trailer.shard];
+    if (search != NULL) {
+        search->until_ns = trp_dispatcher_now(d) + ROUTER_WAIT_NS;
+    }
 }
 
 /* ---- changes --------------------------------------------------------------------------------- */
