@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Alert rules for Prometheus. They expect the scrape job to be called "troupe". docs/operate/monitoring.md says what to do.
+# Alert rules for Prometheus. They expect the scrape job to be called "troupe".
+# docs/operate/troubleshooting.md says what to do.
 groups:
   - name: troupe
     rules:
@@ -15,6 +16,43 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} runs, but is not a member of its cluster."}
+      # The second term of these rules covers what happened before a node's first scrape.
+      - alert: TroupeMemberLost
+        expr: >-
+          increase(troupe_members_lost_total[10m]) > 0
+          or (troupe_members_lost_total > 0 and time() - troupe_start_time_seconds < 600)
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has lost a member that did not leave in order."}
+      - alert: TroupeActorStopped
+        expr: >-
+          increase(troupe_actors_stopped_by_failure_total[10m]) > 0
+          or (troupe_actors_stopped_by_failure_total > 0 and time() - troupe_start_time_seconds < 600)
+        labels: {severity: critical}
+        annotations: {summary: "An actor on {{ $labels.instance }} has failed, and was stopped for good."}
+      - alert: TroupeActorsFailing
+        expr: >-
+          increase(troupe_actor_failures_total[10m]) > 0
+          or (troupe_actor_failures_total > 0 and time() - troupe_start_time_seconds < 600)
+        labels: {severity: warning}
+        annotations: {summary: "Actors on {{ $labels.instance }} have failed."}
+      - alert: TroupeCallsSlow
+        expr: >-
+          histogram_quantile(0.9, rate(troupe_client_call_seconds_bucket[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Calls of {{ $labels.method }} from {{ $labels.instance }} take over a second."}
+      - alert: TroupeRequestsSlow
+        expr: >-
+          histogram_quantile(0.9, rate(troupe_request_seconds_bucket[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Requests from {{ $labels.instance }} take over a second."}
+      - alert: TroupeMailboxSlow
+        expr: >-
+          histogram_quantile(0.9, rate(troupe_mailbox_wait_seconds_bucket[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Mail of a {{ $labels.behavior }} on {{ $labels.instance }} waits over a second."}
       - alert: TroupeMemberUnreachable
         expr: troupe_members_unreachable > 0
         for: 2m

@@ -16,7 +16,7 @@ const HISTORY = 300; // Points of a chart.
 const ROWS = 10;
 const FINDINGS = 5;
 const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "unlinked", "down",
-    "unavailable"]);
+    "unavailable", "full", "stopped", "failed"]);
 
 const exact = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -46,7 +46,7 @@ const sum = (members, figure) => members.reduce((all, { report }) => all + (repo
  */
 function gather(members, list, order) {
     return members
-        .flatMap((member) => (member.report?.[list] ?? []).map(
+        .flatMap((member) => [list === "members" ? member : member.report?.[list] ?? []].flat().map(
             (/** @type {Row} */ row) => ({ ...row, node: label(member) })))
         .sort((a, b) => b[order] - a[order]);
 }
@@ -73,6 +73,8 @@ function showTable(id, rows, columns) {
 const column = (title, key) => [title, (row) => row[key]];
 /** @param {string} title @param {string} key @returns {Column} */
 const rate = (title, key) => [title, (member) => member.report?.[key].per_s];
+/** @param {string} title @param {string} key @returns {Column} */
+const kib = (title, key) => [title, (row) => row[key] && Math.round(row[key] / 1024)];
 
 /** @param {Member[]} members */
 function showMembers(members) {
@@ -84,7 +86,7 @@ function showMembers(members) {
         rate("Taken/s", "taken"), rate("In/s", "received"), rate("Out/s", "handed_over"), rate("Drops/s", "dropped"),
         ["Actors", ({ report }) => report?.actors],
         ["Waiting senders", ({ report }) => report?.waiting_senders],
-        ["Memory %", ({ report }) => report && Math.round(100 * report.memory_bytes / report.memory_limit)],
+        ["Message memory %", ({ report }) => report && Math.round(100 * report.memory_bytes / report.memory_limit)],
         column("Version", "version"), column("Address", "address"),
     ]);
 }
@@ -113,10 +115,6 @@ function showBalance(members) {
     ], [column("Messages", "term"), column("Total", "total"), column("A second", "per_s")]);
 }
 
-/** @param {Member[]} members @returns {Row[]} */
-const stores = (members) => members.flatMap(
-    (member) => (member.report?.store ? [{ ...member.report.store, node: label(member) }] : []));
-
 /** The two panels are hidden while they have no rows. @param {Member[]} members */
 function showEntities(members) {
     const kinds = gather(members, "kinds", "entities").slice(0, 10 * ROWS)
@@ -126,13 +124,14 @@ function showEntities(members) {
         column("Wanted", "shards_wanted"), column("Entities", "entities"), column("Loading", "loading"),
         column("Started", "started"), column("Failed", "failed"), column("Moved shards", "moved"),
     ]);
-    showTable("stores", stores(members), [
+    const stores = gather(members, "store", "errors");
+    showTable("stores", stores, [
         column("Node", "node"), column("State", "state"), column("Commits", "commits"),
         column("Mean commit µs", "commit_mean_us"), column("Rows", "rows"), column("Reads", "reads"),
         column("Errors", "errors"), column("Queued bytes", "queue_bytes"), column("Problem", "problem"),
     ]);
     byId("kinds-panel").hidden = kinds.length === 0;
-    byId("stores-panel").hidden = stores(members).length === 0;
+    byId("stores-panel").hidden = stores.length === 0;
 }
 
 /** Each consumer has its topic's dead letters beside it. @param {Member[]} members */
@@ -152,8 +151,7 @@ function showConsumers(members) {
 
 /** @param {Member[]} members */
 function showNats(members) {
-    const rows = members.flatMap(
-        (member) => (member.report?.nats ? [{ ...member.report.nats, node: label(member) }] : []));
+    const rows = gather(members, "nats", "clients");
     showTable("nats", rows, [
         column("Node", "node"), column("Clients", "clients"), column("Subscriptions", "subscriptions"),
         column("Received", "received"), column("Sent", "sent"), column("Withheld", "withheld"),
@@ -184,7 +182,7 @@ function showTree(members) {
     };
     showTable("tree", [...rows].sort((a, b) => (order(a) < order(b) ? -1 : 1)), [
         ["Actor", indented], column("Behavior", "behavior"), column("Children", "children"), column("Mail", "mail"),
-        column("State", "state"),
+        column("State", "state"), column("Topics", "topics"),
     ]);
 }
 
@@ -193,7 +191,19 @@ function showTables(members) {
     const [node, actor, behavior] = [column("Node", "node"), column("Actor", "path"), column("Behavior", "behavior")];
     showMembers(members);
     showTable("mailboxes", gather(members, "mailboxes", "mail").slice(0, ROWS),
-        [actor, node, column("State", "state"), column("Mail", "mail"), column("Topics", "topics"), behavior]);
+        [actor, node, column("State", "state"), column("Mail", "mail"), column("Wait ms", "wait_ms"),
+            column("Topics", "topics"), behavior]);
+    const incidents = gather(members, "incidents", "age_s").reverse().slice(0, 10 * ROWS);
+    showTable("incidents", incidents, [column("Member or actor", "subject"), column("State", "state"),
+        column("Seconds ago", "age_s"), column("Times", "count"), column("Seen by", "node"), column("Error", "error")]);
+    byId("incidents-panel").hidden = incidents.length === 0;
+    showTable("times", gather(members, "times", "mean_us").slice(0, ROWS),
+        [node, column("What", "what"), column("Mean µs", "mean_us")]);
+    showTable("memory", members.map((member) => ({ ...member.report, node: label(member) })), [
+        node, kib("Process", "process_bytes"), kib("Messages", "memory_bytes"), kib("Links", "link_bytes"),
+        kib("Actors", "actor_bytes"), kib("Other", "other_bytes")]);
+    showTable("behaviors", gather(members, "behaviors", "bytes").slice(0, ROWS / 2),
+        [behavior, node, column("Actors", "actors"), kib("KiB", "bytes"), kib("Of that, mail", "mail_bytes")]);
     showTopics(members);
     showTable("running", gather(members, "running", "busy_percent").slice(0, ROWS),
         [actor, node, column("Busy %", "busy_percent"), behavior]);
@@ -213,33 +223,30 @@ function showTables(members) {
 // ---- findings
 
 /**
- * What is wrong, causes before effects. An actor that waits for another is no cause.
- * @param {Member[]} members
+ * findings.json, which `troupe top` reads too. It lists causes before effects. A rule takes the rows of its `list` that
+ * have its `state`, no state of `unless`, and at least `min` in `field`. Rows with the same value in `unique` count
+ * once. In `text`, {key} or {key|fallback} stands for a value of the row.
+ * @type {Row[]}
  */
+let rules = [];
+
+/** @param {Member[]} members @returns {string[]} */
 function diagnose(members) {
-    const receivers = gather(members, "mailboxes", "mail").filter((row) => BAD_STATES.has(row.state));
-    return [
-        ...members.filter((member) => member.state === "unreachable").map((member) => `${label(member)} is unreachable.`),
-        ...members.filter((member) => member.state === "unlinked")
-            .map((member) => `${label(member)} has no link to this node.`),
-        ...gather(members, "blocking", "held_ms").map((row) => `${row.path} on ${row.node} has blocked its ` +
-            `dispatcher for ${Math.round(row.held_ms / 1000)} s.`),
-        ...stores(members).filter((row) => row.state === "unavailable")
-            .map((row) => `The store of ${row.node} is unavailable: ${row.problem || "no commit is confirmed"}.`),
-        ...receivers.map((row) => `${row.path} on ${row.node} does not keep up${row.topics && ` with ${row.topics}`}: ` +
-            `${exact.format(row.mail)} messages wait${row.state === "dropping" ? ", and more are dropped" : ""}.`),
-        ...gather(members, "links", "queue_bytes").filter((row) => row.state === "stalled")
-            .map((row) => `The link from ${row.node} to ${row.to} is stalled.`),
-        ...gather(members, "drops", "per_s").filter((row) => row.per_s > 0)
-            .map((row) => `${row.node} drops ${exact.format(row.per_s)} messages a second: ${row.reason}.`),
-    ].slice(0, FINDINGS);
+    const findings = rules.flatMap(({ list, state, unless, field, min, unique, text }) => gather(members, list, field)
+        .filter((row) => (state ?? row.state) === row.state && !unless?.includes(row.state))
+        .filter((row) => !field || row[field] >= min)
+        .filter((row, i, rows) => !unique || rows.findIndex((other) => other[unique] === row[unique]) === i)
+        .map((row) => String(text).replace(/\{(\w+)\|?([^}]*)\}/g,
+            (_, key, fallback) => (typeof row[key] === "number" ? exact.format(row[key]) : row[key] || fallback))));
+    const rest = findings.splice(FINDINGS).length;
+    return rest > 0 ? [...findings, `And ${rest} more.`] : findings;
 }
 
 /** @param {string[]} findings */
 function showFindings(findings) {
     byId("findings").replaceChildren(...(findings.length > 0
         ? findings.map((text) => element("li", "bad", text))
-        : [element("li", "good", "No slow subscriber, no drops, and no unreachable member.")]));
+        : [element("li", "good", "All members are up. No slow subscriber, no drops, and no recent failure.")]));
 }
 
 // ---- charts
@@ -295,14 +302,20 @@ function show({ cluster, members }) {
     }
 }
 
-async function refresh() {
+/** @param {string} file */
+async function load(file) {
     // The page's own URL may hold a password, which fetch refuses.
-    const url = new URL("cluster.json", location.origin + location.pathname);
+    const url = new URL(file, location.origin + location.pathname);
     const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (!response.ok) {
         throw new Error((await response.text()).trim());
     }
-    show(await response.json());
+    return response.json();
+}
+
+async function refresh() {
+    rules = rules.length > 0 ? rules : await load("findings.json");
+    show(await load("cluster.json"));
 }
 
 async function poll() {

@@ -155,6 +155,52 @@ void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event)
     }
 }
 
+void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const char *subject,
+                             troupe_err_t error)
+{
+    trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
+    trp_incident_t incident = {.error = error, .count = 1, .at_ns = trp_clock_now()};
+    trp_incident_t *latest = hub->incidents.latest[kind];
+    size_t at = 0;
+    (void)trp_text_printable(incident.subject, sizeof(incident.subject), subject);
+    pthread_mutex_lock(&hub->mutex);
+    while (at < TRP_INCIDENTS_LEN - 1 && strcmp(latest[at].subject, incident.subject) != 0) {
+        at++;
+    }
+    incident.count += strcmp(latest[at].subject, incident.subject) == 0 ? latest[at].count : 0;
+    memmove(latest + 1, latest, at * sizeof(*latest));
+    latest[0] = incident;
+    hub->incidents.totals[kind]++;
+    pthread_mutex_unlock(&hub->mutex);
+}
+
+void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_incidents)
+{
+    trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
+    pthread_mutex_lock(&hub->mutex);
+    *ret_incidents = hub->incidents;
+    pthread_mutex_unlock(&hub->mutex);
+}
+
+/* Any client can make its session fail, so that is no incident. One record a second has a level above info. */
+void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error)
+{
+    static const char *const names[] = {NULL, "actor.stopped", "actor.failed", "actor.restarted"};
+    static const troupe_log_level_t levels[] = {0, TROUPE_LOG_ERROR, TROUPE_LOG_WARN,
+                                                TROUPE_LOG_INFO};
+    trp_runtime_t *runtime = cell->dispatcher->runtime;
+    troupe_event_t event = {0};
+    bool is_raised = false;
+    trp_event_set_path(&event, cell);
+    if ((cell->flags & TRP_CELL_ATTACHED) == 0) {
+        trp_events_add_incident(runtime, kind, event.text, error);
+        is_raised = trp_log_limit_pass(&trp_runtime_core(runtime)->events->incident_limits[kind],
+                                       cell->dispatcher->now, TRP_LOG_LIMIT_NS, &(uint64_t){0});
+    }
+    TRP_LOG(runtime->log, TROUPE_LOG_ACTOR, is_raised ? levels[kind] : TROUPE_LOG_INFO, names[kind],
+            "path=%s error=%s", event.text, troupe_err_name(error));
+}
+
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 {
     troupe_event_t event;
@@ -162,8 +208,7 @@ void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     event.target = trp_dispatcher_ref(d, cell->id);
     event.error = (uint16_t)error;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "actor.failed", "path=%s error=%s",
-            event.text, troupe_err_name(error));
+    trp_events_incident(cell, TRP_INCIDENT_ACTOR_FAILED, error);
     if (trp_events_wanted(d, TROUPE_EVENT_FAILURE)) {
         trp_events_raise(d, &event);
     }

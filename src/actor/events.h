@@ -12,6 +12,7 @@
 
 #include <troupe/events.h>
 
+#include "actor/api/stats.h"
 #include "actor/scheduler/dispatcher.h"
 
 #define TRP_EVENT_SUBSCRIBERS_MAX 256u
@@ -26,6 +27,8 @@ struct trp_event_hub {
     pthread_mutex_t mutex;
     uint32_t len;
     trp_event_subscriber_t subscribers[TRP_EVENT_SUBSCRIBERS_MAX];
+    trp_incidents_t incidents;
+    trp_log_limit_t incident_limits[TRP_INCIDENT_KINDS];
     trp_log_limit_t dead_letter_limit;
     trp_log_limit_t refusal_limit;
     trp_log_limit_t stall_limit;
@@ -36,6 +39,8 @@ struct trp_event_hub {
 troupe_err_t trp_events_create(trp_event_hub_t **ret_hub);
 void trp_events_destroy(trp_event_hub_t **hub);
 
+/* Logs and records what has happened to the actor. */
+void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error);
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* A receiver has stopped holding its senders. `text` may come from another node. */

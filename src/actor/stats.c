@@ -140,7 +140,8 @@ trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d)
         trp_channel_t *channel = __atomic_load_n(&core->channels[from][d->index], __ATOMIC_ACQUIRE);
         waiting += channel != NULL ? trp_channel_poll(channel) : 0;
     }
-    return (trp_dispatcher_stats_t){waiting, trp_core(d)->parked, trp_core(d)->spawned};
+    return (trp_dispatcher_stats_t){waiting, trp_core(d)->parked, trp_core(d)->spawned,
+                                    &trp_core(d)->asks.request_times};
 }
 
 static void work_lower(uint64_t *earliest_ns, uint64_t ns)

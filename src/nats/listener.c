@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "nats/state.h"
+#include "net/gateway/gateway.h"
 #include "net/gateway/listener/peek_placement.h"
 
 #define LISTENER_FRAME_SIZE_MAX (8u << 20) /* A WebSocket message may hold many operations. */
@@ -42,6 +43,13 @@ static troupe_err_t listener_read_users(trp_nats_t *nats)
     return TROUPE_OK;
 }
 
+static const char *listener_user_of(const troupe_actor_t *session)
+{
+    const trp_nats_client_t *client = (const void *)session->state;
+    const bool is_client = session->behavior == &trp_nats_session_behavior;
+    return is_client && client->users != NULL && client->user != NULL ? client->user->name : "";
+}
+
 troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret_nats)
 {
     trp_runtime_t *runtime = trp_node_runtime(options->node);
@@ -52,6 +60,7 @@ troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret
     *ret_nats = nats;
     nats->options = *options;
     nats->runtime = runtime;
+    trp_gateway_of(runtime)->user_of = listener_user_of;
     atomic_init(&nats->info_version, options->link != NULL ? 1 : 0);
     (void)pthread_mutex_init(&nats->mutex, NULL);
     for (uint32_t i = 0; i < runtime->len; i++) {

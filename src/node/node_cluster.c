@@ -8,6 +8,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
+#include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -169,6 +170,11 @@ static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_me
     cluster_tell_peers(own, event);
     if (event->member.is_self) {
         cluster_tell_self(own, d, event);
+    } else if (event->kind == TROUPE_MEMBER_EVENT_DOWN) {
+        const troupe_member_t *member = &event->member;
+        trp_events_add_incident(d->runtime, TRP_INCIDENT_MEMBER_LOST,
+                                member->name[0] != '\0' ? member->name : member->address,
+                                TROUPE_EUNREACHABLE);
     }
 }
 

@@ -142,6 +142,7 @@ def the_units_commands_start_and_reload_a_node_with_a_credential():
         while manager.recv(4096) != b"READY=1":
             pass
         assert node.info()["state"] == "up"
+        netns.command(need("nsenter"), f"--target={node.pid}", "--mount", "--root", "/usr/bin/troupe", "ping")
         netns.command(*shlex.split(unit["ExecReload"].replace("${MAINPID}", str(node.pid))))
         wait(10, "the reload", lambda: "node.keys_reloaded" in node.log())
         node.stop(int(unit["TimeoutStopSec"].rstrip("s")))

@@ -47,10 +47,30 @@ tests:
       - {series: 'troupe_durable_consumer_lag{instance="good",topic="orders",consumer="mail"}', values: 9x15 5000x4}
       - {series: 'troupe_durable_dead_letters{instance="bad",topic="orders"}', values: 3x20}
       - {series: 'troupe_durable_dead_letters{instance="good",topic="orders"}', values: 3x15 0x4}
+      - {series: 'troupe_members_lost_total{instance="bad"}', values: 0x15 1x4}
+      - {series: 'troupe_members_lost_total{instance="good"}', values: 0x5 1x14}
+      - {series: 'troupe_actors_stopped_by_failure_total{instance="bad"}', values: 0x15 1x4}
+      - {series: 'troupe_actors_stopped_by_failure_total{instance="good"}', values: 0x5 1x14}
+      - {series: 'troupe_actor_failures_total{instance="bad"}', values: 0x15 1x4}
+      - {series: 'troupe_actor_failures_total{instance="good"}', values: 0x5 1x14}
+      - {series: 'troupe_client_call_seconds_bucket{instance="bad",le="4"}', values: 0+9x20}
+      - {series: 'troupe_client_call_seconds_bucket{instance="bad",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_client_call_seconds_bucket{instance="good",le="0.5"}', values: 0+9x20}
+      - {series: 'troupe_client_call_seconds_bucket{instance="good",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_request_seconds_bucket{instance="bad",le="4"}', values: 0+9x20}
+      - {series: 'troupe_request_seconds_bucket{instance="bad",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_request_seconds_bucket{instance="good",le="0.5"}', values: 0+9x20}
+      - {series: 'troupe_request_seconds_bucket{instance="good",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_mailbox_wait_seconds_bucket{instance="bad",le="4"}', values: 0+9x20}
+      - {series: 'troupe_mailbox_wait_seconds_bucket{instance="bad",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_mailbox_wait_seconds_bucket{instance="good",le="0.5"}', values: 0+9x20}
+      - {series: 'troupe_mailbox_wait_seconds_bucket{instance="good",le="+Inf"}', values: 0+9x20}
+      - {series: 'troupe_members_unlinked{instance="bad"}', values: 1x20}
+      - {series: 'troupe_store_full{instance="bad"}', values: 1x20}
     promql_expr_test:
       - expr: count by (instance) (count by (instance, alertname) (ALERTS{alertstate="firing"}))
         eval_time: 20m
-        exp_samples: [{labels: '{instance="bad"}', value: 17}]
+        exp_samples: [{labels: '{instance="bad"}', value: 25}]
     alert_rule_test:
       - alertname: TroupeMessagesDropped
         eval_time: 20m

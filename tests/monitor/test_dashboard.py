@@ -9,10 +9,10 @@ import os
 import sys
 import time
 
-from watched import ABSENT_SERVER, cluster, node_with_store, overload
+from watched import ABSENT_SERVER, Watched, cluster, node_with_store, overload
 
 from browser import chromium
-from fleet import run, wait
+from fleet import Fleet, run, wait
 
 MARKUP = "<img/src=x/onerror=alert(1)>"
 
@@ -56,8 +56,18 @@ def the_page_names_the_slow_subscriber_of_another_node():
         wait(30, "a blocking actor is named", lambda: browser.texts("#findings li")[0].startswith(
             "/user/shop on shop-1 has blocked its dispatcher for "))
 
+        fleet[2].kill()
+        wait(30, "the crash stays visible", lambda: len(column(browser, "members", 1)) == 2 and [
+            text.startswith("shop-3 crashed") for text in browser.texts("#findings .bad")].count(True) == 1)
+
         fleet[1].kill()
         wait(30, "the page says that it is stale", lambda: "does not answer" in browser.texts("#findings li")[0])
+
+        with Fleet(2, Watched) as lonely:
+            node = lonely[1].start()
+            wait(30, "the monitor answers", lambda: node.get("/alive")[0] == 200)
+            browser.visit(f"http://127.0.0.1:{node.monitor}/")
+            browser.expect("#findings .bad", "shop-2 is not up: its state is joining.")
 
         with node_with_store(ABSENT_SERVER) as node:
             browser.visit(f"http://127.0.0.1:{node.monitor}/")
@@ -71,9 +81,9 @@ def top_shows_the_same_without_a_monitor_address():
 
         def names_the_cause():
             lines = fleet[0].tool("top", "--tree").splitlines()
-            title = [i for i, line in enumerate(lines) if line.startswith("Slowest subscribers")][0]
-            words = lines[title + 2].split()
-            return words[:2] + words[4:] == ["shop-3", "/user/shop/billing", "slow", "orders"] and any(
+            rows = [line.split()[:2] + line.split()[5:] for line in lines]
+            return ["shop-3", "/user/shop/billing", "slow", "orders"] in rows and lines[0].startswith(
+                "! /user/shop/billing on shop-3 does not keep up with orders: ") and any(
                 line.split()[:2] == ["shop-2", "/user/shop/audit"] for line in lines)
 
         wait(30, "top names the cause", names_the_cause)

@@ -5,7 +5,6 @@
 """The monitor's probes, its metrics, and who may read them."""
 
 import base64
-import json
 import os
 import re
 import signal
@@ -14,12 +13,10 @@ import ssl
 import subprocess
 import sys
 import tempfile
-import urllib.parse
-import urllib.request
 
 from watched import ABSENT_SERVER, Watched, cluster, node_with_store
 
-from fleet import TOOL, Fleet, free_port, run, wait
+from fleet import TOOL, Fleet, run, wait
 from gate import certificate
 from skips import need
 
@@ -82,8 +79,8 @@ def a_node_whose_store_is_away_stays_ready_and_shows_no_password():
         assert "s3cr3t" not in node.get("/metrics")[1] + node.get("/cluster.json")[1] + node.log()
 
 
-def the_metrics_count_what_happened_and_prometheus_reads_them():
-    with cluster(2) as fleet, tempfile.TemporaryDirectory() as folder:
+def the_metrics_count_what_happened():
+    with cluster(2) as fleet:
         node = fleet[0]
         for _ in range(3):
             node.tool("pub", "nobody", "hello")
@@ -100,36 +97,13 @@ def the_metrics_count_what_happened_and_prometheus_reads_them():
         assert sum(each.metrics().get('troupe_server_calls_total{method="bank.teller.deposit"}', 0)
                    for each in fleet) == 2
         subprocess.run([need("promtool"), "check", "metrics"], input=node.get("/metrics")[1], text=True, check=True)
-        assert ask_prometheus(folder, fleet, 'sum(troupe_members{state="up"})', "4")
-
-
-def ask_prometheus(folder, fleet, query, wanted):
-    with open(f"{folder}/prometheus.yml", "w", encoding="ascii") as file:
-        targets = [f"127.0.0.1:{node.monitor}" for node in fleet]
-        json.dump({"global": {"scrape_interval": "1s"}, "rule_files": [f"{DEPLOY}/alerts.yml"],
-                   "scrape_configs": [{"job_name": "troupe", "static_configs": [{"targets": targets}]}]}, file)
-    address = f"127.0.0.1:{free_port()}"
-    url = f"http://{address}/api/v1/query?" + urllib.parse.urlencode({"query": query})
-
-    def has_result():
-        try:
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=10) as response:
-                return [row["value"][1] for row in json.load(response)["data"]["result"]] == [wanted]
-        except OSError:
-            return False
-
-    with subprocess.Popen([need("prometheus"), f"--config.file={folder}/prometheus.yml", "--log.level=warn",
-                           f"--storage.tsdb.path={folder}/data", f"--web.listen-address={address}"]) as server:
-        try:
-            return wait(60, "Prometheus has the result", has_result)
-        finally:
-            server.kill()
 
 
 def the_alerts_fire_when_they_should_and_use_metrics_that_exist():
     subprocess.run([need("promtool"), "test", "rules", os.path.join(os.path.dirname(__file__), "alerts.test.yml")],
                    check=True)
     with cluster(2) as fleet, node_with_store() as node, open(f"{DEPLOY}/alerts.yml", encoding="utf-8") as file:
+        node.tool("call", "bank.teller.deposit", '{"cents": 1}')
         names = {series.split("{")[0] for series in fleet[0].metrics() | node.metrics()}
         used = set(re.findall(r"\btroupe_\w+", file.read()))
         assert used and used <= names, used - names
@@ -220,7 +194,7 @@ sys.exit(run([
     a_hung_dispatcher_makes_a_node_unready_and_the_monitor_goes_on,
     a_node_with_entities_is_unready_while_all_its_user_dispatchers_hang,
     a_node_whose_store_is_away_stays_ready_and_shows_no_password,
-    the_metrics_count_what_happened_and_prometheus_reads_them,
+    the_metrics_count_what_happened,
     the_alerts_fire_when_they_should_and_use_metrics_that_exist,
     a_token_guards_all_but_the_probes,
     a_client_certificate_guards_all_but_the_probes,

@@ -6,8 +6,11 @@
  *
  *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
+ *     hoard - - COUNT                      starts so many actors that never stop
  *     block - - MICROSECONDS               holds its dispatcher, once `troupe tell` has had time to end
- *     unready - - 1                        makes the check fail; 0 lets it pass */
+ *     unready - - 1                        makes the check fail; 0 lets it pass
+ *
+ * A subscriber fails on the body "bad", and answers requests. A deposit takes a microsecond for each cent. */
 
 #include <stdatomic.h>
 #include <stdio.h>
@@ -41,12 +44,13 @@ static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
                                        const troupe_message_t *message)
 {
     const order_t *order = state;
-    (void)self;
-    (void)message;
     if (order->number > 0) {
         (void)usleep((useconds_t)order->number);
     }
-    return TROUPE_OK;
+    if (troupe_ref_is_ask(message->sender)) {
+        return troupe_tell(self, message->sender, TROUPE_TYPE_TEXT, "done", 4);
+    }
+    return message->size == 3 && memcmp(message->body, "bad", 3) == 0 ? TROUPE_EFAILED : TROUPE_OK;
 }
 
 static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
@@ -96,6 +100,12 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
     }
     if (strcmp(order.verb, "block") == 0) {
         (void)usleep((useconds_t)order.number);
+    } else if (strcmp(order.verb, "hoard") == 0) {
+        static const troupe_behavior_t cart = {sizeof(cart), "cart", 4096,
+                                               .receive = subscriber_receive};
+        for (unsigned long i = 0; i < order.number; i++) {
+            (void)!troupe_spawn(self, &cart, NULL, &(troupe_ref_t){0});
+        }
     } else if (strcmp(order.verb, "unready") == 0) {
         is_unready = order.number != 0;
     } else {
@@ -131,6 +141,7 @@ static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *ca
 {
     (void)self;
     (void)state;
+    (void)usleep((useconds_t)money->cents);
     return bank_teller_deposit_reply(call, money);
 }
 

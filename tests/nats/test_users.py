@@ -53,6 +53,7 @@ def test_a_client_may_close_while_its_password_is_checked():
     ann.send(connect(**ANN) + pub("work.a", "done"))
     ann.close()
     equal(worker.read().body, "done")
+    assert '"user":"worker"' in str(node.tool("sessions", "--json"))
 
 
 def test_requests_need_no_more_than_their_subjects():

@@ -14,10 +14,12 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/error.h"
 #include "base/text.h"
 #include "node/admin/admin_frame.h"
 #include "node/program/program_config.h"
 
+#define CLIENT_UNIT_SOCKET "/run/troupe/troupe.sock" /* As in deploy/troupe.yaml. */
 #define CLIENT_GRACE_MS 1000u /* The node's own deadline comes first: its answer says more. */
 
 /* ---- where ------------------------------------------------------------------------------------- */
@@ -28,7 +30,14 @@ static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_addr
     ret_address->sun_family = AF_UNIX;
     size_t capacity = sizeof(ret_address->sun_path);
     if (args->socket == NULL) {
-        return trp_program_socket_default(ret_address->sun_path, capacity, false);
+        const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
+        const bool fits = trp_program_socket_default(ret_address->sun_path, capacity, false);
+        /* A user who may not enter the unit's folder is told so. */
+        if ((given == NULL || given[0] == '\0') && access(ret_address->sun_path, F_OK) != 0 &&
+            (access(CLIENT_UNIT_SOCKET, F_OK) == 0 || errno == EACCES)) {
+            (void)trp_text_copy(ret_address->sun_path, capacity, CLIENT_UNIT_SOCKET);
+        }
+        return fits;
     }
     return (size_t)snprintf(ret_address->sun_path, capacity, "%s", args->socket) < capacity;
 }
@@ -36,6 +45,7 @@ static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_addr
 void tool_client_complain(const tool_client_t *client)
 {
     struct sockaddr_un address;
+    const int cause = errno;
     if (errno == EAGAIN) {
         tool_complain("the node did not answer in time");
     } else if (errno == ECONNRESET) {
@@ -46,7 +56,7 @@ void tool_client_complain(const tool_client_t *client)
         tool_complain("the request is larger than %u bytes", TRP_ADMIN_REQUEST_SIZE_MAX);
     } else if (client_address(client->args, &address)) {
         tool_complain("no node answers at %s (%s); is it running? another one: --socket PATH",
-                      address.sun_path, trp_text_of_errno(errno));
+                      address.sun_path, trp_text_of_errno(cause));
     } else {
         tool_complain("the path of the admin socket is longer than %zu bytes",
                       sizeof(address.sun_path) - 1);
@@ -244,8 +254,14 @@ tool_exit_t tool_client_judge(const cJSON *answer)
     const cJSON *text = cJSON_GetObjectItemCaseSensitive(answer, "text");
     const cJSON *error = cJSON_GetObjectItemCaseSensitive(answer, "error");
     tool_complain("%s", cJSON_IsString(text) ? text->valuestring : "the node refused");
-    bool is_timeout = cJSON_IsString(error) && strcmp(error->valuestring, "TROUPE_ETIMEOUT") == 0;
-    return is_timeout ? TOOL_TIMEOUT : TOOL_FAILED;
+    const troupe_err_t err =
+        cJSON_IsString(error) ? trp_error_find(error->valuestring) : TROUPE_EFAILED;
+    /* The node explains a wrong argument. An error that a receiver returns has only its standard text. */
+    if ((err == TROUPE_EINVAL || err == TROUPE_EBODY) && cJSON_IsString(text) &&
+        strcmp(text->valuestring, troupe_err_text(err)) != 0) {
+        return TOOL_USAGE;
+    }
+    return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_FAILED;
 }
 
 tool_exit_t tool_client_receive(tool_client_t *client, uint32_t timeout_ms, cJSON **ret_reply)
@@ -291,6 +307,7 @@ static tool_exit_t client_gather(tool_client_t *client, const tool_args_t *args,
         has_more = code == TOOL_OK && client_has_more(more);
         if (code == TOOL_OK) {
             client_append_rows(*ret_reply, more, key);
+            cJSON_AddItemToArray(*ret_reply, cJSON_DetachItemFromObjectCaseSensitive(more, "cut"));
         }
         cJSON_Delete(more);
     }

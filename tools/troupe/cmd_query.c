@@ -9,6 +9,8 @@
 #include <string.h>
 #include <time.h>
 
+#include <troupe/pubsub.h>
+
 #include "base/attr.h"
 #include "base/clock.h"
 #include "client.h"
@@ -84,9 +86,29 @@ tool_exit_t tool_run_topics(const tool_args_t *args)
         {"ELSEWHERE", "subscribers_others", true},
         {"NODES", "nodes", true},
         {"GROUPS", "groups", true},
+        {"PATTERN", "pattern", false},
     };
     return query_rows(args, query_with_limit(args, "topics", QUERY_TOPICS_LIMIT), "topics", columns,
                       TRP_ARRAY_LEN(columns));
+}
+
+tool_exit_t tool_run_subscribers(const tool_args_t *args)
+{
+    static const print_column_t columns[] = {
+        {"SUBSCRIPTION", "topic", false}, {"PATTERN", "pattern", false},
+        {"GROUP", "group", false},        {"NODE", "node", false},
+        {"COUNT", "subscribers", true},   {"REACHED", "reached", false},
+    };
+    if (args->len > 0 &&
+        (args->items[0][0] == '\0' || strlen(args->items[0]) > TROUPE_TOPIC_SIZE_MAX)) {
+        tool_complain("a topic has 1 to %u bytes", (unsigned)TROUPE_TOPIC_SIZE_MAX);
+        return TOOL_USAGE;
+    }
+    cJSON *request = query_with_limit(args, "subscribers", QUERY_TOPICS_LIMIT);
+    if (request != NULL && args->len > 0) {
+        tool_request_add(request, "topic", args->items[0], strlen(args->items[0]));
+    }
+    return query_rows(args, request, "subscribers", columns, TRP_ARRAY_LEN(columns));
 }
 
 tool_exit_t tool_run_tree(const tool_args_t *args)
@@ -95,6 +117,7 @@ tool_exit_t tool_run_tree(const tool_args_t *args)
         {"ACTOR", "path", false},           {"BEHAVIOR", "behavior", false},
         {"DISPATCHER", "dispatcher", true}, {"MAIL", "mail", true},
         {"CHILDREN", "children", true},     {"MARKS", "marks", false},
+        {"TOPICS", "topics", false},
     };
     return query_rows(args, query_with_limit(args, "tree", QUERY_TREE_LIMIT), "actors", columns,
                       TRP_ARRAY_LEN(columns));
@@ -113,6 +136,7 @@ tool_exit_t tool_run_sessions(const tool_args_t *args)
         {"OUT bytes", "bytes_out", true},
         {"WAITING", "waiting", true},
         {"DROPPED frames", "dropped", false},
+        {"USER", "user", false},
         {"IN frames/s", "frames_in_per_s", true},
         {"OUT frames/s", "frames_out_per_s", true},
     };

@@ -3,34 +3,47 @@
 
 /* `troupe top`: the cluster view as tables, once a second. */
 
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <time.h>
+#include <termios.h>
 #include <unistd.h>
 
 #include "base/attr.h"
+#include "base/clock.h"
 #include "client.h"
+#include "findings.h"
 #include "print.h"
 
-#define TOP_ROWS 10 /* Of each list. A terminal gets as many as fit. */
-#define TOP_LISTS 6
-#define TOP_LINES_PER_LIST 3 /* An empty line, the title and the names of the columns. */
+#define TOP_ROWS 10 /* Of each sorted list. */
+#define TOP_KEYS_HELP "q: quit   space, b: next, previous page   h, l: left, right"
 
 typedef struct top_list {
     const char *title;
     const char *key; /* In a member's report. */
     const char
         *order; /* The field whose largest values come first; NULL: the order of the reports. */
-    print_column_t columns[6];
+    print_column_t columns[11];
 } top_list_t;
 
-static const top_list_t top_lists[TOP_LISTS] = {
-    {"Actors that block a dispatcher",
-     "blocking",
-     "held_ms",
-     {{"NODE", "node", false}, {"ACTOR", "path", false}, {"FOR ms", "held_ms", true}}},
+static const top_list_t top_lists[] = {
+    {"",
+     "members",
+     NULL,
+     {{"NODE", "node", false},
+      {"STATE", "state", false},
+      {"BUSY %", "busy", true},
+      {"ACTORS", "actors", true},
+      {"TAKEN/s", "taken", true},
+      {"DROPS/s", "dropped", true},
+      {"IN FLIGHT", "in_flight", true},
+      {"MADE/s", "made", true},
+      {"IN/s", "received", true},
+      {"OUT/s", "handed_over", true},
+      {"VERSION", "version", false}}},
     {"Slowest subscribers and receivers",
      "mailboxes",
      "mail",
@@ -38,8 +51,13 @@ static const top_list_t top_lists[TOP_LISTS] = {
       {"ACTOR", "path", false},
       {"BEHAVIOR", "behavior", false},
       {"MAIL", "mail", true},
+      {"WAIT ms", "wait_ms", true},
       {"STATE", "state", false},
       {"TOPICS", "topics", false}}},
+    {"Slowest calls and requests",
+     "times",
+     "mean_us",
+     {{"NODE", "node", false}, {"WHAT", "what", false}, {"MEAN us", "mean_us", true}}},
     {"Busiest topics",
      "topics",
      "per_s",
@@ -58,6 +76,23 @@ static const top_list_t top_lists[TOP_LISTS] = {
       {"REASON", "reason", false},
       {"DROPS/s", "per_s", true},
       {"TOTAL", "total", true}}},
+    {"Memory in bytes",
+     "members",
+     "process_bytes",
+     {{"NODE", "node", false},
+      {"PROCESS", "process_bytes", true},
+      {"MESSAGES", "memory_bytes", true},
+      {"LINKS", "link_bytes", true},
+      {"ACTORS", "actor_bytes", true},
+      {"OTHER", "other_bytes", true}}},
+    {"Largest behaviors",
+     "behaviors",
+     "bytes",
+     {{"NODE", "node", false},
+      {"BEHAVIOR", "behavior", false},
+      {"ACTORS", "actors", true},
+      {"BYTES", "bytes", true},
+      {"MAIL bytes", "mail_bytes", true}}},
     {"Links",
      "links",
      "queue_bytes",
@@ -77,7 +112,8 @@ static const top_list_t top_tree = {"Actor tree",
                                      {"BEHAVIOR", "behavior", false},
                                      {"MAIL", "mail", true},
                                      {"CHILDREN", "children", true},
-                                     {"STATE", "state", false}}};
+                                     {"STATE", "state", false},
+                                     {"TOPICS", "topics", false}}};
 
 static const cJSON *field(const cJSON *object, const char *key)
 {
@@ -89,123 +125,171 @@ static double number(const cJSON *object, const char *key)
     return cJSON_IsNumber(field(object, key)) ? field(object, key)->valuedouble : 0;
 }
 
-static const char *member_label(const cJSON *member)
-{
-    const char *name = cJSON_GetStringValue(field(member, "name"));
-    const char *address = cJSON_GetStringValue(field(member, "address"));
-    if (name != NULL && name[0] != '\0') {
-        return name;
-    }
-    return address != NULL && address[0] != '\0' ? address : "this node";
-}
-
-/* Copies the figures of a member's report up to the member, where a table finds them. */
-static void member_flatten(cJSON *member)
+/* Turns the nested figures of a member's row into numbers. */
+static void top_flatten(cJSON *row)
 {
     static const char *const rates[] = {"made", "received", "taken", "handed_over", "dropped"};
-    const cJSON *report = field(member, "report");
     const cJSON *dispatcher = NULL;
     double busiest = 0;
-    cJSON_AddStringToObject(member, "node", member_label(member));
-    if (report == NULL) {
+    if (field(row, "dispatchers") == NULL) {
         return;
     }
     for (size_t i = 0; i < TRP_ARRAY_LEN(rates); i++) {
-        cJSON_AddNumberToObject(member, rates[i], number(field(report, rates[i]), "per_s"));
+        const double rate = number(field(row, rates[i]), "per_s");
+        cJSON_DeleteItemFromObjectCaseSensitive(row, rates[i]);
+        cJSON_AddNumberToObject(row, rates[i], rate);
     }
-    cJSON_ArrayForEach(dispatcher, field(report, "dispatchers"))
+    cJSON_ArrayForEach(dispatcher, field(row, "dispatchers"))
     {
         const double percent = number(dispatcher, "busy_percent");
         busiest = percent > busiest ? percent : busiest;
     }
-    cJSON_AddNumberToObject(member, "busy", busiest);
-    cJSON_AddNumberToObject(member, "in_flight", number(report, "in_flight"));
-    cJSON_AddNumberToObject(member, "actors", number(report, "actors"));
+    cJSON_AddNumberToObject(row, "busy", busiest);
 }
 
-static void top_print_members(const cJSON *members)
+static void top_print_list(FILE *out, const cJSON *members, const top_list_t *list)
 {
-    static const print_column_t columns[] = {
-        {"NODE", "node", false},          {"STATE", "state", false},
-        {"VERSION", "version", false},    {"BUSY %", "busy", true},
-        {"ACTORS", "actors", true},       {"MADE/s", "made", true},
-        {"IN/s", "received", true},       {"TAKEN/s", "taken", true},
-        {"OUT/s", "handed_over", true},   {"DROPS/s", "dropped", true},
-        {"IN FLIGHT", "in_flight", true},
-    };
-    for (cJSON *member = members != NULL ? members->child : NULL; member != NULL;
-         member = member->next) {
-        member_flatten(member);
-    }
-    print_table(members, columns, TRP_ARRAY_LEN(columns));
-}
-
-/* Inserts a copy of the row, and keeps at most `len_max` rows. */
-static void list_insert(cJSON *rows, const top_list_t *list, const cJSON *row, const cJSON *member,
-                        int len_max)
-{
-    cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : NULL;
-    int at = 0;
-    if (copy == NULL) {
-        return;
-    }
-    cJSON_AddStringToObject(copy, "node", member_label(member));
-    for (const cJSON *other = rows->child;
-         other != NULL &&
-         (list->order == NULL || number(other, list->order) >= number(row, list->order));
-         other = other->next) {
-        at++;
-    }
-    if (!cJSON_InsertItemInArray(rows, at, copy)) {
-        cJSON_Delete(copy);
-    }
-    cJSON_DeleteItemFromArray(rows, len_max);
-}
-
-static void top_print_list(const cJSON *members, const top_list_t *list, int len_max)
-{
-    cJSON *rows = cJSON_CreateArray();
-    const cJSON *member = NULL;
-    const cJSON *row = NULL;
+    cJSON *all = findings_gather(members, list->key);
+    cJSON *rows = all != NULL ? cJSON_CreateArray() : NULL;
     size_t columns_len = 0;
-    if (rows == NULL) {
-        return;
-    }
-    cJSON_ArrayForEach(member, members)
-    {
-        cJSON_ArrayForEach(row, field(field(member, "report"), list->key))
-        {
-            list_insert(rows, list, row, member, len_max);
+    for (int i = 0; rows != NULL && all->child != NULL && (list->order == NULL || i < TOP_ROWS);
+         i++) {
+        cJSON *first = all->child;
+        for (cJSON *row = first; list->order != NULL && row != NULL; row = row->next) {
+            first = number(row, list->order) > number(first, list->order) ? row : first;
         }
+        top_flatten(first);
+        cJSON_AddItemToArray(rows, cJSON_DetachItemViaPointer(all, first));
     }
     while (columns_len < TRP_ARRAY_LEN(list->columns) && list->columns[columns_len].title != NULL) {
         columns_len++;
     }
-    printf("\n%s%s\n", list->title, rows->child == NULL ? ": none" : "");
-    if (rows->child != NULL) {
-        print_table(rows, list->columns, columns_len);
+    if (cJSON_GetArraySize(rows) > 0) {
+        fprintf(out, "\n%s%s", list->title, list->title[0] != '\0' ? "\n" : "");
+        print_table_to(out, rows, list->columns, columns_len);
     }
     cJSON_Delete(rows);
+    cJSON_Delete(all);
 }
 
-static void top_print(const cJSON *view, bool is_terminal, bool has_tree)
+static void top_print(FILE *out, const cJSON *view, bool has_tree)
 {
     const cJSON *members = field(view, "members");
-    struct winsize window = {0};
-    int len_max = TOP_ROWS;
-    if (is_terminal) {
-        (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &window);
-        len_max =
-            (window.ws_row - cJSON_GetArraySize(members) - 2) / TOP_LISTS - TOP_LINES_PER_LIST;
-        len_max = len_max > 2 ? len_max : 2;
-        printf("\033[H\033[2J");
+    cJSON *findings = findings_make(members);
+    const int len = cJSON_GetArraySize(findings);
+    for (int i = 0; i < len && i < TOP_ROWS; i++) {
+        fprintf(out, "! %s\n", cJSON_GetArrayItem(findings, i)->valuestring);
     }
-    top_print_members(members);
-    for (size_t i = 0; i < TOP_LISTS; i++) {
-        top_print_list(members, &top_lists[i], len_max);
+    if (len > TOP_ROWS) {
+        fprintf(out, "! And %d more.\n", len - TOP_ROWS);
+    } else if (len == 0) {
+        fputs("All members are up. No slow subscriber, no drops, and no recent failure.\n", out);
+    }
+    cJSON_Delete(findings);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(top_lists); i++) {
+        top_print_list(out, members, &top_lists[i]);
     }
     if (has_tree) {
-        top_print_list(members, &top_tree, INT32_MAX);
+        top_print_list(out, members, &top_tree);
+    }
+}
+
+/* ---- the terminal ------------------------------------------------------------------------------ */
+
+typedef struct top_screen {
+    char *text;  /* The whole view, or NULL. */
+    int keys_fd; /* -1: keys are not read. */
+    int page;
+    int left; /* The first column that is shown. */
+} top_screen_t;
+
+static struct termios top_saved_mode;
+
+static void top_on_signal(int signal_number)
+{
+    (void)tcsetattr(STDIN_FILENO, TCSANOW, &top_saved_mode);
+    (void)signal(signal_number, SIG_DFL);
+    (void)raise(signal_number);
+}
+
+/* Returns the descriptor for single keys, or -1. A background job must leave the terminal's mode alone. */
+static int top_open_keys(void)
+{
+    const pid_t foreground = tcgetpgrp(STDIN_FILENO);
+    if ((foreground > 0 && foreground != getpgrp()) ||
+        tcgetattr(STDIN_FILENO, &top_saved_mode) != 0) {
+        return -1;
+    }
+    struct termios mode = top_saved_mode;
+    mode.c_lflag &= ~(tcflag_t)(ICANON | ECHO);
+    mode.c_cc[VMIN] = 1;
+    mode.c_cc[VSUSP] = _POSIX_VDISABLE;
+    (void)signal(SIGINT, top_on_signal);
+    (void)signal(SIGQUIT, top_on_signal);
+    (void)signal(SIGTERM, top_on_signal);
+    return tcsetattr(STDIN_FILENO, TCSANOW, &mode) == 0 ? STDIN_FILENO : -1;
+}
+
+/* Wrapping is off meanwhile, because some characters take two columns. */
+static void top_draw(top_screen_t *screen)
+{
+    struct winsize window = {0};
+    (void)ioctl(STDOUT_FILENO, TIOCGWINSZ, &window);
+    const int height = window.ws_row > 1 ? window.ws_row - 1 : 23;
+    const int width = window.ws_col > 0 ? window.ws_col : 80;
+    int lines = 0;
+    int column = 0;
+    for (const char *at = screen->text; *at != '\0'; at++) {
+        lines += *at == '\n';
+    }
+    const int pages = (lines - 1) / height + 1;
+    screen->page = pages > 1 ? (screen->page + pages) % pages : 0;
+    lines = 0;
+    fputs("\033[H\033[J\033[?7l", stdout);
+    for (const char *at = screen->text; *at != '\0'; at++) {
+        column = *at == '\n' ? 0 : column + (((unsigned char)*at & 0xc0) != 0x80);
+        if (lines / height == screen->page &&
+            (*at == '\n' || (column > screen->left && column <= screen->left + width))) {
+            putchar(*at);
+        }
+        lines += *at == '\n';
+    }
+    printf("%d/%d   %.*s\033[?7h", screen->page + 1, pages, width > 8 ? width - 8 : 0,
+           TOP_KEYS_HELP);
+    (void)fflush(stdout);
+}
+
+/* Handles keys for a second. Returns false to quit. */
+static bool top_wait(top_screen_t *screen)
+{
+    const uint64_t deadline = trp_clock_now() + TRP_NS_PER_S;
+    struct pollfd keys = {.fd = screen->keys_fd, .events = POLLIN};
+    char key = 0;
+    while (poll(&keys, 1, (int)trp_clock_left_ms(deadline)) > 0) {
+        if (read(keys.fd, &key, 1) != 1 || key == 'q') {
+            return false;
+        }
+        screen->page += (key == ' ') - (key == 'b');
+        screen->left += 20 * ((key == 'l') - (key == 'h' && screen->left > 0));
+        if (screen->text != NULL) {
+            top_draw(screen);
+        }
+    }
+    return true;
+}
+
+static void top_show(top_screen_t *screen, const cJSON *view, bool has_tree)
+{
+    size_t size = 0;
+    free(screen->text);
+    screen->text = NULL;
+    FILE *out = open_memstream(&screen->text, &size);
+    if (out != NULL) {
+        top_print(out, view, has_tree);
+        (void)fclose(out);
+    }
+    if (screen->text != NULL) {
+        top_draw(screen);
     }
 }
 
@@ -213,26 +297,30 @@ static void top_print(const cJSON *view, bool is_terminal, bool has_tree)
 tool_exit_t tool_run_top(const tool_args_t *args)
 {
     const bool is_terminal = isatty(STDOUT_FILENO) && !args->is_json;
+    const bool has_tree = tool_flag(args, "tree") != NULL;
     const uint64_t count = tool_flag_number(args, "count", is_terminal ? UINT32_MAX : 1);
-    for (uint64_t i = 0; i <= count; i++) {
+    top_screen_t screen = {.keys_fd = is_terminal ? top_open_keys() : -1};
+    tool_exit_t code = TOOL_OK;
+    for (uint64_t i = 0; i <= count && code == TOOL_OK && (i == 0 || top_wait(&screen)); i++) {
         cJSON *view = NULL;
-        if (i > 0) {
-            (void)nanosleep(&(struct timespec){.tv_sec = 1}, NULL);
-        }
-        tool_exit_t code = tool_call(args, tool_request("top"), &view);
-        if (code != TOOL_OK) {
-            return code;
-        }
+        code = tool_call(args, tool_request("top"), &view);
         cJSON_DeleteItemFromObjectCaseSensitive(view, "ok");
-        if (i > 0 && args->is_json) {
-            print_json(view);
-        } else if (i > 0) {
-            top_print(view, is_terminal, tool_flag(args, "tree") != NULL);
+        if (i > 0 && code == TOOL_OK) {
+            if (args->is_json) {
+                print_json(view);
+            } else if (is_terminal) {
+                top_show(&screen, view, has_tree);
+            } else {
+                top_print(stdout, view, has_tree);
+            }
+            code = fflush(stdout) == 0 ? TOOL_OK : TOOL_FAILED;
         }
         cJSON_Delete(view);
-        if (fflush(stdout) != 0) {
-            return TOOL_FAILED;
-        }
     }
-    return TOOL_OK;
+    if (screen.keys_fd >= 0) {
+        (void)tcsetattr(screen.keys_fd, TCSANOW, &top_saved_mode);
+    }
+    fputs(is_terminal ? "\r\033[K" : "", stdout);
+    free(screen.text);
+    return code;
 }

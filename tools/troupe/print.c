@@ -170,16 +170,16 @@ static size_t print_width(const char *text)
     return width;
 }
 
-static void print_padded(const char *text, size_t width, bool to_right, bool is_last)
+static void print_padded(FILE *out, const char *text, size_t width, bool to_right, bool is_last)
 {
     size_t own = print_width(text);
     size_t pad = own < width ? width - own : 0;
     if (to_right) {
-        printf("%*s%s", (int)pad, "", text);
+        fprintf(out, "%*s%s", (int)pad, "", text);
     } else {
-        printf("%s%*s", text, is_last ? 0 : (int)pad, "");
+        fprintf(out, "%s%*s", text, is_last ? 0 : (int)pad, "");
     }
-    fputs(is_last ? "\n" : "  ", stdout);
+    fputs(is_last ? "\n" : "  ", out);
 }
 
 static char *print_table_cell(const cJSON *row, const print_column_t *column)
@@ -212,18 +212,24 @@ static void print_widths(const cJSON *rows, const print_column_t *columns, size_
 
 void print_table(const cJSON *rows, const print_column_t *columns, size_t len)
 {
+    print_table_to(stdout, rows, columns, len);
+}
+
+void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns, size_t len)
+{
     size_t widths[PRINT_COLUMNS_MAX];
     if (!cJSON_IsArray(rows) || len > PRINT_COLUMNS_MAX) {
         return;
     }
     print_widths(rows, columns, len, widths);
     for (size_t i = 0; i < len; i++) {
-        print_padded(columns[i].title, widths[i], columns[i].is_number, i + 1 == len);
+        print_padded(out, columns[i].title, widths[i], columns[i].is_number, i + 1 == len);
     }
     for (const cJSON *row = rows->child; row != NULL; row = row->next) {
         for (size_t i = 0; i < len; i++) {
             char *cell = print_table_cell(row, &columns[i]);
-            print_padded(cell != NULL ? cell : "", widths[i], columns[i].is_number, i + 1 == len);
+            print_padded(out, cell != NULL ? cell : "", widths[i], columns[i].is_number,
+                         i + 1 == len);
             free(cell);
         }
     }

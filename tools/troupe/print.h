@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
 #include <cjson/cJSON.h>
 
@@ -20,6 +21,7 @@ typedef struct print_column {
 
 /* Prints rows as a table; columns are as wide as they need. */
 void print_table(const cJSON *rows, const print_column_t *columns, size_t len);
+void print_table_to(FILE *out, const cJSON *rows, const print_column_t *columns, size_t len);
 
 /* Prints a JSON value on one line. */
 void print_json(const cJSON *value);

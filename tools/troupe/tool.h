@@ -81,8 +81,8 @@ extern const tool_flag_t tool_remote_flags[];
 
 #define TOOL_REMOTE_HELP                                                                           \
     "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \
-    "/tmp/troupe-UID/troupe.sock. Exit codes: 0 done, 1 failed, 2 wrong arguments,\n"              \
-    "3 no node answers, 4 timed out.\n"
+    "/tmp/troupe-UID/troupe.sock. If that is missing: /run/troupe/troupe.sock.\n"                  \
+    "Exit codes: 0 done, 1 failed, 2 wrong arguments, 3 no node answers, 4 timed out.\n"
 
 /* Reads the arguments after the command's name. False, with words on standard error, when they are
  * wrong. `ret_is_help`: --help was given, and nothing else matters. */
@@ -118,6 +118,7 @@ tool_exit_t tool_run_ping(const tool_args_t *args);
 tool_exit_t tool_run_members(const tool_args_t *args);
 tool_exit_t tool_run_links(const tool_args_t *args);
 tool_exit_t tool_run_topics(const tool_args_t *args);
+tool_exit_t tool_run_subscribers(const tool_args_t *args);
 tool_exit_t tool_run_stats(const tool_args_t *args);
 tool_exit_t tool_run_top(const tool_args_t *args);
 tool_exit_t tool_run_sessions(const tool_args_t *args);

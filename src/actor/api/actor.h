@@ -100,6 +100,10 @@ static inline void *trp_cell_args(troupe_actor_t *cell)
     return has_args ? cell->state + trp_cell_args_offset(cell->behavior) : NULL;
 }
 
+/* The bytes of the cell and its extra part. `ret_stash_size` gets the bytes of stashed bodies. */
+size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size);
+/* Makes the `taken` of the actor's backlog advance from now on, if there is memory. */
+void trp_cell_count_taken(troupe_actor_t *cell);
 uint32_t trp_cell_children(const troupe_actor_t *cell);
 bool trp_cell_has_asks(const troupe_actor_t *cell);
 /* True if the actor has a name, or has ever had a child. */

@@ -104,6 +104,11 @@ static inline troupe_ref_t trp_dispatcher_ref(const trp_dispatcher_t *d, uint64_
     return (troupe_ref_t){TRP_UNLIKELY(id == 0) ? 0 : d->uid, id};
 }
 
+static inline troupe_actor_t *trp_dispatcher_next_runnable(const trp_dispatcher_t *d)
+{
+    return d->run_first;
+}
+
 static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
 {
     return d->run_first != NULL;

@@ -11,11 +11,13 @@
 #include <pthread.h>
 
 #include "actor/api/dispatcher.h"
+#include "base/histogram.h"
 
 typedef struct trp_dispatcher_stats {
     uint64_t waiting; /* Messages in mailboxes and incoming channels, by weight. */
     uint64_t parked;
     uint64_t spawned;
+    const trp_histogram_t *request_times;
 } trp_dispatcher_stats_t;
 
 trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d);
@@ -68,6 +70,35 @@ void *trp_scatter_gather_new(size_t size, trp_visit_fn visit,
 troupe_err_t trp_scatter_gather_take(trp_scatter_gather_t *gather, trp_runtime_t *runtime,
                                      uint64_t deadline_ns);
 void trp_scatter_gather_unref(trp_scatter_gather_t *gather);
+
+/* ---- incidents: any thread ------------------------------------------------------------------- */
+
+#define TRP_INCIDENTS_LEN 8u
+
+typedef enum trp_incident_kind {
+    TRP_INCIDENT_MEMBER_LOST,
+    TRP_INCIDENT_ACTOR_STOPPED,
+    TRP_INCIDENT_ACTOR_FAILED,
+    TRP_INCIDENT_ACTOR_RESTARTED,
+    TRP_INCIDENT_KINDS,
+} trp_incident_kind_t;
+
+typedef struct trp_incident {
+    char subject[160];
+    troupe_err_t error;
+    uint64_t count; /* 0: the entry is free. */
+    uint64_t at_ns;
+} trp_incident_t;
+
+/* Each kind keeps its own latest subjects, so frequent failures do not hide a lost member. */
+typedef struct trp_incidents {
+    uint64_t totals[TRP_INCIDENT_KINDS];
+    trp_incident_t latest[TRP_INCIDENT_KINDS][TRP_INCIDENTS_LEN];
+} trp_incidents_t;
+
+void trp_events_add_incident(trp_runtime_t *runtime, trp_incident_kind_t kind, const char *subject,
+                             troupe_err_t error);
+void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_incidents);
 
 /* ---- events ---------------------------------------------------------------------------------- */
 

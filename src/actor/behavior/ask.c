@@ -10,6 +10,7 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
 #include "actor/memory/cell_extra.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
 
@@ -170,6 +171,17 @@ void trp_ask_reply_fail(trp_dispatcher_t *d, troupe_ref_t asker, troupe_err_t er
     trp_system_send(d, asker, TRP_SYSTEM_ASK_FAILED, 0, &body, sizeof(body));
 }
 
+static TRP_NOINLINE void ask_end_request(trp_dispatcher_t *d, trp_ask_t *ask)
+{
+    trp_ask_table_t *asks = &trp_core(d)->asks;
+    if (ask->kind == TRP_ASK_TIMED) {
+        const uint64_t started_ns = asks->started_ns[trp_id_slot(ask->id) - TRP_SLOT_ASK];
+        trp_histogram_add(&asks->request_times,
+                          trp_dispatcher_now(d) > started_ns ? d->now - started_ns : 0);
+    }
+    ask_end(d, ask);
+}
+
 troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, message->target);
@@ -182,8 +194,10 @@ troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
     trp_ask_table_warm_later(&trp_core(d)->asks, ask);
-    if (TRP_LIKELY(ask->kind != TRP_ASK_SURVEY) || is_failure) {
+    if (TRP_LIKELY(ask->kind == TRP_ASK_PLAIN)) {
         ask_end(d, ask);
+    } else if (ask->kind != TRP_ASK_SURVEY || is_failure) {
+        ask_end_request(d, ask);
     }
     trp_balance_take(d, is_failure);
     troupe_reply_t reply;
@@ -461,6 +475,12 @@ void trp_ask_set_request(trp_dispatcher_t *d, uint64_t id, uint32_t copies, bool
     trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id);
     ask->copies = copies;
     ask->kind = takes_many ? TRP_ASK_SURVEY : TRP_ASK_REQUEST;
+    trp_ask_table_t *asks = &trp_core(d)->asks;
+    if (!takes_many &&
+        TRP_ARRAY_RESERVE(asks->started_ns, asks->started_capacity, asks->fresh, 64) == TROUPE_OK) {
+        ask->kind = TRP_ASK_TIMED;
+        asks->started_ns[trp_id_slot(id) - TRP_SLOT_ASK] = d->now;
+    }
 }
 
 void trp_ask_set_node(trp_dispatcher_t *d, uint64_t id, uint64_t node)

@@ -19,6 +19,7 @@ void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher)
 
 void trp_ask_table_fini(trp_ask_table_t *asks)
 {
+    trp_free(asks->started_ns);
     for (uint32_t i = 0; i < TRP_ASK_CHUNKS; i++) {
         trp_free(asks->chunks[i]);
     }

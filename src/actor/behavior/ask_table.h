@@ -26,6 +26,7 @@
 #include <troupe/ask.h>
 
 #include "actor/api/send.h"
+#include "base/histogram.h"
 #include "base/list.h"
 
 #define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
@@ -38,6 +39,7 @@ typedef enum trp_ask_kind {
     TRP_ASK_PLAIN,
     TRP_ASK_REQUEST, /* Over a topic. */
     TRP_ASK_SURVEY,  /* A request that takes answers until it fails. */
+    TRP_ASK_TIMED,   /* A request whose start is in `started_ns`. */
 } trp_ask_kind_t;
 
 /* Decides how long a stop waits for the ask. */
@@ -81,7 +83,10 @@ typedef struct trp_ask_table {
     size_t len;           /* In use. */
     size_t trail_len;
     trp_ask_t *trail[TRP_ASK_LATER]; /* Those made last; a ring. */
-    trp_ask_t *earlier; /* The newest ask is the later one of this, which may be NULL. */
+    trp_ask_t *earlier;   /* The newest ask is the later one of this, which may be NULL. */
+    uint64_t *started_ns; /* By index, because an ask has no space left. */
+    uint32_t started_capacity;
+    trp_histogram_t request_times;
 } trp_ask_table_t;
 
 void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher);

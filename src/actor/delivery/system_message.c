@@ -9,6 +9,7 @@
 
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/selection.h"
+#include "actor/events.h"
 #include "actor/flow/notice.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/lifecycle.h"
@@ -221,6 +222,10 @@ static void take_kill(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *
 static void take_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     bool has_failed = (cell->flags & TRP_CELL_SUSPENDED) != 0 && cell->extra != NULL;
+    if (has_failed && cell->extra->failure != TROUPE_OK &&
+        (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) == 0) {
+        trp_events_incident(cell, TRP_INCIDENT_ACTOR_STOPPED, (troupe_err_t)cell->extra->failure);
+    }
     trp_stop_begin(d, cell, has_failed ? (troupe_err_t)cell->extra->failure : TROUPE_OK);
 }
 

@@ -350,6 +350,7 @@ void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay
     cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
     extra->restart_delay_ns = delay_ns;
     extra->incarnation++;
+    trp_events_incident(cell, TRP_INCIDENT_ACTOR_RESTARTED, (troupe_err_t)extra->failure);
     lifecycle_cancel(d, cell);
     if (extra->children.alive > 0) {
         trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);

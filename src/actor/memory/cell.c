@@ -20,6 +20,17 @@ troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
     return entry != NULL ? entry->actor : NULL;
 }
 
+size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size)
+{
+    *ret_stash_size = cell->extra != NULL ? cell->extra->stash_size : 0;
+    return cell->cell_size + (cell->extra != NULL ? sizeof(*cell->extra) : 0);
+}
+
+void trp_cell_count_taken(troupe_actor_t *cell)
+{
+    (void)trp_extra_get(cell);
+}
+
 uint32_t trp_cell_children(const troupe_actor_t *cell)
 {
     return cell->extra != NULL ? cell->extra->children.alive : 0;

@@ -32,6 +32,8 @@ typedef struct trp_gateway {
     size_t output_size_max; /* The limit on queued output for all clients. */
     uint64_t gather_ns_max; /* The longest delay for batching output. */
     trp_trusted_proxies_t trusted_proxies;
+    /* The name under which a session's client has logged in, or "". Set before the start; may be NULL. */
+    const char *(*user_of)(const troupe_actor_t *session);
 } trp_gateway_t;
 
 /* Create before the runtime starts, and destroy after it stops. */

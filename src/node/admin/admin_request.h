@@ -30,6 +30,7 @@
     X(MEMBERS, "members", 0)                                                                       \
     X(LINKS, "links", 0)                                                                           \
     X(TOPICS, "topics", 0)                                                                         \
+    X(SUBSCRIBERS, "subscribers", 0)                                                               \
     X(STATS, "stats", 0)                                                                           \
     X(TREE, "tree", 0)                                                                             \
     X(SESSIONS, "sessions", 0)                                                                     \

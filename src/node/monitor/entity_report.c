@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "durable/durable.h"
+#include "node/monitor/counters.h"
 
 typedef struct entity_report {
     trp_json_t *json;
@@ -30,14 +31,7 @@ static void entity_report_kind(void *user, const troupe_kind_info_t *kind)
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "kind", kind->name);
     trp_json_text(json, "mode", entity_report_mode(kind));
-    trp_json_u64(json, "nodes", kind->nodes);
-    trp_json_u64(json, "shards", kind->shards);
-    trp_json_u64(json, "shards_wanted", kind->shards_wanted);
-    trp_json_u64(json, "entities", kind->entities);
-    trp_json_u64(json, "loading", kind->loading);
-    trp_json_u64(json, "started", kind->started);
-    trp_json_u64(json, "failed", kind->failed);
-    trp_json_u64(json, "moved", kind->moved);
+    trp_counters_write(json, trp_kind_counters, kind);
     trp_json_object_end(json);
 }
 
@@ -48,13 +42,9 @@ static void entity_report_store(trp_json_t *json, const troupe_store_info_t *sto
                   !store->is_available ? "unavailable"
                   : store->is_full     ? "full"
                                        : "available");
-    trp_json_u64(json, "commits", store->commits);
+    trp_counters_write(json, trp_store_counters, store);
     trp_json_u64(json, "commit_mean_us",
                  store->commits > 0 ? store->commit_ns / store->commits / TRP_NS_PER_US : 0);
-    trp_json_u64(json, "rows", store->rows);
-    trp_json_u64(json, "reads", store->reads);
-    trp_json_u64(json, "errors", store->errors);
-    trp_json_u64(json, "queue_bytes", store->queued_bytes);
     trp_json_text(json, "problem", store->problem);
     trp_json_object_end(json);
 }

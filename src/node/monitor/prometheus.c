@@ -9,13 +9,19 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/histogram.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define KEY_SIZE 320
+#define VALUES_MAX 48u
+#define BUCKET_FIRST                                                                               \
+    14u             /* The bounds of a histogram double from 2^14 ns, which is 16 us, to 34 s. */
+#define BUCKETS 22u /* In a row, the count and the sum follow them. */
 
 typedef struct row {
     char key[KEY_SIZE];
-    uint64_t values[TRP_PROMETHEUS_VALUES_MAX];
+    uint64_t values[VALUES_MAX];
 } row_t;
 
 static void put(trp_prometheus_t *writer, const char *text)
@@ -57,16 +63,23 @@ static void put_series(trp_prometheus_t *writer, const char *name, const char *c
     put(writer, "\n");
 }
 
-void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help)
+static void put_family(trp_prometheus_t *writer, const char *name, const char *help,
+                       const char *type)
 {
-    const char *suffix = strrchr(name, '_');
     put(writer, "# HELP ");
     put(writer, name);
     put(writer, " ");
     put_escaped(writer, help, "\\\n");
     put(writer, "\n# TYPE ");
     put(writer, name);
-    put(writer, suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
+    put(writer, type);
+}
+
+void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const char *help)
+{
+    const char *suffix = strrchr(name, '_');
+    put_family(writer, name, help,
+               suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
 }
 
 void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
@@ -91,33 +104,31 @@ void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const c
     put_series(writer, name, labels, number);
 }
 
-void trp_prometheus_single(trp_prometheus_t *writer, const char *name, const char *help,
-                           uint64_t value)
-{
-    trp_prometheus_family(writer, name, help);
-    trp_prometheus_series(writer, name, "", "", (double)value);
-}
-
 /* ---- tables ---------------------------------------------------------------------------------- */
 
-static size_t family_width(const trp_prometheus_family_t *family)
+static size_t field_width(const trp_field_t *field)
 {
-    return family->label != NULL ? family->len : 1;
+    const size_t len = field->reason != NULL ? field->size / sizeof(uint64_t) : 1;
+    return field->metric == NULL ? 0 : field->kind == TRP_FIELD_TIMES ? BUCKETS + 2 : len;
 }
 
-void trp_prometheus_table_begin(trp_prometheus_t *writer, const char *label,
-                                const trp_prometheus_family_t *families)
+static uint64_t field_read(const trp_field_t *field, const void *record, size_t index)
 {
-    writer->label = label;
-    writer->families = families;
-    trp_buf_init(&writer->rows, TRP_PROMETHEUS_ROWS_MAX * sizeof(row_t));
+    const trp_histogram_t *times = NULL;
+    if (field->kind != TRP_FIELD_TIMES) {
+        return trp_counters_read(field, record, index);
+    }
+    memcpy(&times, (const char *)record + field->offset, sizeof(void *));
+    return index > BUCKETS
+               ? trp_counter_get(&times->sum_ns)
+               : trp_histogram_count(times, index < BUCKETS ? BUCKET_FIRST + (uint32_t)index : 64);
 }
 
 /* NULL: no memory. */
-static row_t *table_find(trp_prometheus_t *writer, const char *key)
+static row_t *table_find(trp_prometheus_t *writer, trp_prometheus_table_t *table, const char *key)
 {
-    const size_t len = writer->rows.size / sizeof(row_t);
-    row_t *rows = (void *)writer->rows.data;
+    const size_t len = table->rows.size / sizeof(row_t);
+    row_t *rows = (void *)table->rows.data;
     row_t fresh = {{0}, {0}};
     (void)trp_text_printable(fresh.key, sizeof(fresh.key), key);
     for (size_t i = 0; i < len; i++) {
@@ -131,62 +142,97 @@ static row_t *table_find(trp_prometheus_t *writer, const char *key)
     if (len == TRP_PROMETHEUS_ROWS_MAX - 1) {
         (void)trp_text_copy(fresh.key, sizeof(fresh.key), "other");
     }
-    writer->error = trp_buf_append(&writer->rows, &fresh, sizeof(fresh));
-    return writer->error == TROUPE_OK ? (row_t *)(void *)writer->rows.data + len : NULL;
+    writer->error = trp_buf_append(&table->rows, &fresh, sizeof(fresh));
+    return writer->error == TROUPE_OK ? (row_t *)(void *)table->rows.data + len : NULL;
 }
 
-void trp_prometheus_row(trp_prometheus_t *writer, const char *key,
-                        const uint64_t values[TRP_PROMETHEUS_VALUES_MAX])
+void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, const char *label,
+                        const char *key, const void *record)
 {
-    row_t *row = writer->error == TROUPE_OK ? table_find(writer, key) : NULL;
-    size_t column = 0;
-    for (const trp_prometheus_family_t *family = writer->families;
-         row != NULL && family->name != NULL; family++) {
-        for (size_t i = 0; i < family_width(family); i++, column++) {
-            TRP_ASSERT(column < TRP_PROMETHEUS_VALUES_MAX);
-            if (!family->is_maximum) {
-                row->values[column] += values[column];
-            } else if (values[column] > row->values[column]) {
-                row->values[column] = values[column];
+    trp_prometheus_table_t *table = writer->tables;
+    while (table->fields != NULL && table->fields != fields) {
+        table++;
+    }
+    TRP_ASSERT(table + 1 < writer->tables + TRP_PROMETHEUS_TABLES_MAX);
+    if (table->fields == NULL) {
+        *table = (trp_prometheus_table_t){.fields = fields, .label = label};
+        trp_buf_init(&table->rows, TRP_PROMETHEUS_ROWS_MAX * sizeof(row_t));
+    }
+    row_t *row = writer->error == TROUPE_OK ? table_find(writer, table, key) : NULL;
+    for (size_t at = 0; row != NULL && fields->kind != TRP_FIELD_END; fields++) {
+        for (size_t i = 0; i < field_width(fields); i++, at++) {
+            const uint64_t value = field_read(fields, record, i);
+            TRP_ASSERT(at < VALUES_MAX);
+            row->values[at] = fields->kind == TRP_FIELD_MAXIMUM ? trp_max(row->values[at], value)
+                                                                : row->values[at] + value;
+        }
+    }
+}
+
+static const char *format_number(char out[32], uint64_t value, bool is_ns)
+{
+    const size_t size = trp_text_format(out, 32, "%" PRIu64, is_ns ? value / TRP_NS_PER_S : value);
+    if (is_ns) {
+        (void)trp_text_format(out + size, 32 - size, ".%09" PRIu64, value % TRP_NS_PER_S);
+    }
+    return out;
+}
+
+static void table_put_row(trp_prometheus_t *writer, const trp_field_t *field, const char *label,
+                          const char *key, const uint64_t *values)
+{
+    const bool is_times = field->kind == TRP_FIELD_TIMES;
+    char name[96];
+    char bound[32];
+    char number[32];
+    /* A histogram's count is written twice: as the last bucket, and after the sum. */
+    for (size_t i = 0; i < field_width(field) + is_times; i++) {
+        const char *labels[] = {label, key, "", "", ""};
+        const char *suffix = !is_times ? "" : i == BUCKETS + 1 ? "_sum" : "_count";
+        if (is_times && i <= BUCKETS) {
+            suffix = "_bucket";
+            labels[2] = "le";
+            labels[3] = i < BUCKETS ? format_number(bound, UINT64_C(1) << (BUCKET_FIRST + i), true)
+                                    : "+Inf";
+        } else if (field->reason != NULL) {
+            labels[2] = "reason";
+            labels[3] = field->reason(i);
+        }
+        (void)trp_text_format(name, sizeof(name), "troupe_%s%s", field->metric, suffix);
+        (void)format_number(number, values[i < field_width(field) ? i : BUCKETS],
+                            is_times ? i == BUCKETS + 1 : strstr(name, "_seconds") != NULL);
+        if (labels[3] != NULL && strcmp(labels[3], "?") != 0) {
+            put_series(writer, name, label[0] != '\0' ? labels : labels + 2, number);
+        }
+    }
+}
+
+static void table_put_field(trp_prometheus_t *writer, const trp_prometheus_table_t *table,
+                            const trp_field_t *field, size_t column)
+{
+    const row_t *rows = (void *)table->rows.data;
+    char name[96];
+    (void)trp_text_format(name, sizeof(name), "troupe_%s", field->metric);
+    if (field->kind == TRP_FIELD_TIMES) {
+        put_family(writer, name, field->help, " histogram\n");
+    } else {
+        trp_prometheus_family(writer, name, field->help);
+    }
+    for (size_t i = 0; i < table->rows.size / sizeof(row_t); i++) {
+        table_put_row(writer, field, table->label, rows[i].key, rows[i].values + column);
+    }
+}
+
+void trp_prometheus_finish(trp_prometheus_t *writer)
+{
+    for (trp_prometheus_table_t *table = writer->tables; table->fields != NULL; table++) {
+        size_t column = 0;
+        for (const trp_field_t *field = table->fields; field->kind != TRP_FIELD_END; field++) {
+            if (field->metric != NULL) {
+                table_put_field(writer, table, field, column);
             }
+            column += field_width(field);
         }
+        trp_buf_fini(&table->rows);
     }
-}
-
-static void table_put_row(trp_prometheus_t *writer, const trp_prometheus_family_t *family,
-                          const row_t *row, size_t column)
-{
-    for (size_t i = 0; i < family_width(family); i++) {
-        const uint64_t value = row->values[column + i];
-        const char *second = family->label != NULL ? family->label_value(i) : "";
-        char number[32];
-        if (second == NULL || strcmp(second, "?") == 0) {
-            continue;
-        }
-        if (strstr(family->name, "_seconds") != NULL) {
-            (void)trp_text_format(number, sizeof(number), "%" PRIu64 ".%09" PRIu64,
-                                  value / TRP_NS_PER_S, value % TRP_NS_PER_S);
-        } else {
-            (void)trp_text_format(number, sizeof(number), "%" PRIu64, value);
-        }
-        const char *const labels[] = {writer->label, row->key,
-                                      family->label != NULL ? family->label : "", second, ""};
-        put_series(writer, family->name, labels, number);
-    }
-}
-
-void trp_prometheus_table_end(trp_prometheus_t *writer)
-{
-    const size_t len = writer->rows.size / sizeof(row_t);
-    const row_t *rows = (void *)writer->rows.data;
-    size_t column = 0;
-    for (const trp_prometheus_family_t *family = writer->families; len > 0 && family->name != NULL;
-         family++) {
-        trp_prometheus_family(writer, family->name, family->help);
-        for (size_t i = 0; i < len; i++) {
-            table_put_row(writer, family, &rows[i], column);
-        }
-        column += family_width(family);
-    }
-    trp_buf_fini(&writer->rows);
 }

@@ -6,15 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
+#include "base/hash.h"
 #include "base/json_writer.h"
 #include "base/memory.h"
-#include "nats/listener.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "node/monitor/counters.h"
 #include "node/monitor/entity_report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/worker.h"
+#include "rpc/stats/server_stats.h"
 
 #define REPORT_FRESH_MS 700u
 #define REPORT_WATCHED_MS 5000u /* A report after a longer break has no rates. */
+#define REPORT_INCIDENT_S 600u
+#define REPORT_TIMING_S 10u
 #define REPORT_LINKS_LEN 32u
 #define REPORT_KINDS_LEN 32u
 #define REPORT_TREE_LEN 200u
@@ -23,7 +30,7 @@
 typedef struct report {
     trp_monitor_t *monitor;
     trp_json_t json;
-    trp_snapshot_totals_t totals;
+    trp_node_record_t node;
     uint64_t interval_ms; /* Since the last report; 0: there are no rates. */
     uint64_t samples;
 } report_t;
@@ -55,7 +62,7 @@ static uint64_t count_drops(const troupe_flow_t *flow)
 
 static void report_messages(report_t *report)
 {
-    const troupe_flow_t *now = &report->totals.user;
+    const troupe_flow_t *now = &report->node.totals.user;
     const troupe_flow_t *before = &report->monitor->baseline.user;
     const uint64_t in = now->made + now->received;
     const uint64_t out = now->taken + now->handed_over + count_drops(now);
@@ -65,7 +72,7 @@ static void report_messages(report_t *report)
     report_count(report, "handed_over", now->handed_over, before->handed_over);
     report_count(report, "dropped", count_drops(now), count_drops(before));
     trp_json_u64(&report->json, "in_flight", in > out ? in - out : 0);
-    trp_json_u64(&report->json, "in_mailboxes", report->totals.mail);
+    trp_json_u64(&report->json, "in_mailboxes", report->node.totals.mail);
     trp_json_array_begin(&report->json, "drops");
     for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
         if (now->dropped[i] > 0) {
@@ -92,7 +99,7 @@ static void report_dispatchers(report_t *report)
         trp_json_object_begin(&report->json, NULL);
         trp_json_text(&report->json, "name", trp_snapshot_dispatcher_name(runtime, i, name));
         trp_json_u64(&report->json, "busy_percent", percent < 100 ? percent : 100);
-        trp_json_bool(&report->json, "answers", !report->totals.is_late[i]);
+        trp_json_bool(&report->json, "answers", !report->node.totals.is_late[i]);
         trp_json_object_end(&report->json);
     }
     trp_json_array_end(&report->json);
@@ -133,6 +140,12 @@ static troupe_err_t report_links(report_t *report)
     if (err != TROUPE_OK) {
         return err;
     }
+    trp_node_record_t *node = &report->node;
+    for (size_t i = 0; i < len; i++) {
+        node->link_bytes += links[i].queue_bytes;
+    }
+    const uint64_t known = node->message_bytes + node->link_bytes + node->totals.actor_bytes;
+    node->other_bytes = trp_max(node->process_bytes, known) - known;
     qsort(links, len, sizeof(*links), link_compare);
     trp_json_array_begin(json, "links");
     for (size_t i = 0; i < len && i < REPORT_LINKS_LEN; i++) {
@@ -171,7 +184,7 @@ static size_t report_gather(const report_t *report, trp_snapshot_list_t list,
     size_t len = 0;
     for (uint32_t i = 0; i < report->monitor->node->base.runtime->len; i++) {
         const trp_snapshot_part_t *part = report->monitor->parts[i];
-        if (report->totals.is_late[i]) {
+        if (report->node.totals.is_late[i]) {
             continue;
         }
         const trp_snapshot_row_t *first = part->rows;
@@ -185,13 +198,15 @@ static size_t report_gather(const report_t *report, trp_snapshot_list_t list,
     return len;
 }
 
-/* A topic has a row from each dispatcher with subscribers. */
+/* A topic or a behavior has a row from each dispatcher. */
 static size_t rows_merge(trp_snapshot_row_t *rows, size_t len)
 {
     size_t kept = 0;
     for (size_t i = 0; i < len; i++) {
         if (kept > 0 && strcmp(rows[kept - 1].name, rows[i].name) == 0) {
             rows[kept - 1].weight += rows[i].weight;
+            rows[kept - 1].children += rows[i].children;
+            rows[kept - 1].mail_size += rows[i].mail_size;
         } else if (kept++ != i) {
             rows[kept - 1] = rows[i];
         }
@@ -220,19 +235,27 @@ static void report_row(report_t *report, trp_snapshot_list_t list, const trp_sna
     } else if (list == TRP_SNAPSHOT_BLOCKING) {
         trp_json_text(json, "path", row->name);
         trp_json_u64(json, "held_ms", row->weight);
+    } else if (list == TRP_SNAPSHOT_BEHAVIORS) {
+        trp_json_text(json, "behavior", row->name);
+        trp_json_u64(json, "actors", row->children);
+        trp_json_u64(json, "bytes", row->weight);
+        trp_json_u64(json, "mail_bytes", row->mail_size);
     } else if (list == TRP_SNAPSHOT_RUNNING) {
         report_actor(json, row, "busy_percent",
                      report->samples > 0 ? row->weight * 100 / report->samples : 0);
     } else {
         report_actor(json, row, "mail", row->weight);
+        if (list == TRP_SNAPSHOT_MAILBOXES) {
+            trp_json_u64(json, "wait_ms", row->wait_ns / TRP_NS_PER_MS);
+        }
     }
     trp_json_object_end(json);
 }
 
 static troupe_err_t report_lists(report_t *report)
 {
-    static const char *const keys[TRP_SNAPSHOT_LISTS] = {"mailboxes", "running", "topics", "tree",
-                                                         "blocking"};
+    static const char *const keys[TRP_SNAPSHOT_LISTS] = {"mailboxes", "running",  "topics",
+                                                         "tree",      "blocking", "behaviors"};
     trp_snapshot_row_t *rows = trp_alloc((size_t)report->monitor->node->base.runtime->len *
                                          TRP_SNAPSHOT_TREE_LEN * sizeof(*rows));
     if (rows == NULL) {
@@ -243,6 +266,8 @@ static troupe_err_t report_lists(report_t *report)
         size_t len = report_gather(report, list, rows);
         if (list == TRP_SNAPSHOT_TOPICS) {
             len = report->interval_ms > 0 ? rows_merge(rows, len) : 0;
+        } else if (list == TRP_SNAPSHOT_BEHAVIORS) {
+            len = rows_merge(rows, len);
         }
         if (!is_tree) {
             qsort(rows, len, sizeof(*rows), row_compare_weights);
@@ -257,7 +282,91 @@ static troupe_err_t report_lists(report_t *report)
     return TROUPE_OK;
 }
 
+/* ---- incidents and times --------------------------------------------------------------------- */
+
+static void report_incidents(trp_json_t *json, const trp_incidents_t *incidents)
+{
+    static const char *const kinds[TRP_INCIDENT_KINDS] = {"lost", "stopped", "failed", "restarted"};
+    trp_json_array_begin(json, "incidents");
+    for (uint32_t i = 0; i < TRP_INCIDENT_KINDS * TRP_INCIDENTS_LEN; i++) {
+        const trp_incident_t *one =
+            &incidents->latest[i / TRP_INCIDENTS_LEN][i % TRP_INCIDENTS_LEN];
+        const uint64_t age_s = (trp_clock_now() - one->at_ns) / TRP_NS_PER_S;
+        if (one->count > 0 && age_s < REPORT_INCIDENT_S) {
+            trp_json_object_begin(json, NULL);
+            trp_json_text(json, "state", kinds[i / TRP_INCIDENTS_LEN]);
+            trp_json_text(json, "subject", one->subject);
+            trp_json_text(json, "error", troupe_err_name(one->error));
+            trp_json_u64(json, "count", one->count);
+            trp_json_u64(json, "age_s", age_s);
+            trp_json_object_end(json);
+        }
+    }
+    trp_json_array_end(json);
+}
+
+static void report_time(report_t *report, const char *name, const trp_histogram_t *times)
+{
+    trp_monitor_baseline_t *baseline = &report->monitor->baseline;
+    const uint64_t hash = trp_hash_bytes(name, strlen(name), 0) | 1;
+    const uint64_t count = trp_histogram_count(times, 64);
+    const uint64_t sum_ns = trp_counter_get(&times->sum_ns);
+    trp_monitor_timing_t *timing = baseline->timings;
+    while (timing->hash != 0 && timing->hash != hash) {
+        if (++timing == baseline->timings + TRP_ARRAY_LEN(baseline->timings)) {
+            return;
+        }
+    }
+    if (report->interval_ms > 0 && count > timing->count && sum_ns >= timing->sum_ns) {
+        timing->mean_ns = (sum_ns - timing->sum_ns) / (count - timing->count);
+        timing->at = trp_clock_now();
+    }
+    *timing = (trp_monitor_timing_t){count, sum_ns, timing->mean_ns, timing->at, hash};
+    if (timing->at != 0 && trp_clock_now() - timing->at < REPORT_TIMING_S * TRP_NS_PER_S) {
+        trp_json_object_begin(&report->json, NULL);
+        trp_json_text(&report->json, "what", name);
+        trp_json_u64(&report->json, "mean_us", timing->mean_ns / TRP_NS_PER_US);
+        trp_json_object_end(&report->json);
+    }
+}
+
+static void report_served(void *report, const troupe_method_stats_t *stats)
+{
+    char name[512];
+    (void)trp_text_format(name, sizeof(name), "serves %s.%s", stats->service, stats->method);
+    report_time(report, name, ((const trp_method_report_t *)stats)->times);
+}
+
+static void report_called(void *report, const troupe_proxy_stats_t *stats)
+{
+    char name[512];
+    (void)trp_text_format(name, sizeof(name), "calls %s.%s", stats->service, stats->method);
+    report_time(report, name, ((const trp_method_report_t *)stats)->times);
+}
+
 /* ---- the whole ------------------------------------------------------------------------------- */
+
+void trp_report_collect(trp_monitor_t *monitor, const trp_top_keys_t *running,
+                        trp_node_record_t *ret)
+{
+    trp_node_t *node = monitor->node;
+    char *status = NULL;
+    *ret = (trp_node_record_t){.pubsub.size = sizeof(ret->pubsub),
+                               .request_times = &ret->totals.request_times,
+                               .started_ns = node->started_ms / 1000 * TRP_NS_PER_S,
+                               .names_max = node->settings.values.node.pubsub_names_max,
+                               .memory_limit = node->base.runtime->options.ceiling,
+                               .message_bytes = trp_depot_used(node->base.runtime->depot),
+                               .is_up = troupe_node_is_up(&node->base)};
+    trp_snapshot_take(monitor, running, &ret->totals);
+    trp_events_copy_incidents(node->base.runtime, &ret->incidents);
+    (void)!troupe_pubsub_stats(&node->base, &ret->pubsub);
+    if (trp_file_read("/proc/self/status", 65536, &status, &(size_t){0}) == TROUPE_OK) {
+        const char *line = strstr(status, "\nVmRSS:");
+        ret->process_bytes = line != NULL ? 1024 * strtoull(strchr(line, ':') + 1, NULL, 10) : 0;
+        trp_free(status);
+    }
+}
 
 static void report_collect(report_t *report, uint64_t now)
 {
@@ -269,45 +378,31 @@ static void report_collect(report_t *report, uint64_t now)
                                running.items[running.len - 1].weight < REPORT_RUNNING_SAMPLES)) {
         running.len--;
     }
-    trp_snapshot_take(report->monitor, &running, &report->totals);
-}
-
-static void report_nats(trp_json_t *json, const trp_nats_t *nats)
-{
-    static const char *const keys[TRP_NATS_COUNTER_LEN - TRP_NATS_ERROR_LEN] = {
-        "clients", "subscriptions", "received", "sent", "withheld"};
-    uint64_t errors = 0;
-    if (nats == NULL) {
-        return;
-    }
-    trp_json_object_begin(json, "nats");
-    for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
-        trp_json_u64(json, keys[i], trp_nats_counter(nats, TRP_NATS_ERROR_LEN + i));
-    }
-    for (size_t i = 0; i < TRP_NATS_ERROR_LEN; i++) {
-        errors += trp_nats_counter(nats, i);
-    }
-    trp_json_u64(json, "errors", errors);
-    trp_json_object_end(json);
+    trp_report_collect(report->monitor, &running, &report->node);
 }
 
 static troupe_err_t report_write(report_t *report)
 {
     trp_json_t *json = &report->json;
-    const trp_runtime_t *runtime = report->monitor->node->base.runtime;
+    trp_node_t *node = report->monitor->node;
     trp_json_object_begin(json, NULL);
     trp_json_u64(json, "interval_ms", report->interval_ms);
-    trp_json_u64(json, "actors", report->totals.actors);
-    trp_json_u64(json, "subscriptions", report->totals.subscriptions);
-    trp_json_u64(json, "waiting_senders", report->totals.waiting);
-    trp_json_u64(json, "memory_bytes", trp_depot_used(runtime->depot));
-    trp_json_u64(json, "memory_limit", runtime->options.ceiling);
+    report_incidents(json, &report->node.incidents);
+    trp_json_array_begin(json, "times");
+    report_time(report, "sends requests", report->node.request_times);
+    troupe_service_stats(&node->base, report_served, report);
+    troupe_proxy_stats(&node->base, report_called, report);
+    trp_json_array_end(json);
     report_messages(report);
     report_dispatchers(report);
-    report_nats(json, report->monitor->node->nats);
+    if (node->nats != NULL) {
+        trp_counters_write_object(json, "nats", trp_nats_counters,
+                                  trp_counters_read_nats(node->nats, &(trp_nats_record_t){0}));
+    }
     trp_entity_report_write(json, &report->monitor->node->base, REPORT_KINDS_LEN);
     troupe_err_t err = report_links(report);
     err = err == TROUPE_OK ? report_lists(report) : err;
+    trp_counters_write(json, trp_node_counters, &report->node);
     trp_json_object_end(json);
     return err == TROUPE_OK ? trp_json_finish(json) : err;
 }
@@ -329,7 +424,7 @@ troupe_err_t trp_report_renew(trp_monitor_t *monitor)
         trp_buf_clear(&monitor->report);
     }
     baseline->at = now;
-    baseline->user = report.totals.user;
+    baseline->user = report.node.totals.user;
     memcpy(baseline->busy_ns, monitor->busy_ns, sizeof(baseline->busy_ns));
     return err;
 }

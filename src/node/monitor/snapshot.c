@@ -12,11 +12,13 @@
 
 #define SNAPSHOT_WAIT_MS 500u
 #define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
-#define SNAPSHOT_ROWS_MAX (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN)
+#define SNAPSHOT_ROWS_MAX                                                                          \
+    (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN + TRP_SNAPSHOT_BEHAVIORS_MAX)
 #define SNAPSHOT_WAITING (TRP_CELL_PARKED | TRP_CELL_PAUSED)
 
 typedef struct snapshot_order {
     trp_snapshot_part_t *part; /* The answer, until it is collected. */
+    trp_wait_sampler_t *sampler;
     bool has_details;
     uint32_t running_len;
     uint64_t running[TRP_SNAPSHOT_TOP_LEN]; /* Ids. */
@@ -82,7 +84,10 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
         walk->last_behavior = walk_find_behavior(walk, cell->behavior);
     }
     trp_snapshot_behavior_t *sum = &walk->part->behaviors[walk->last_behavior];
+    size_t stash_size = 0;
     sum->actors++;
+    sum->size += trp_cell_size(cell, &stash_size);
+    sum->stash_size += stash_size;
     sum->waiting += (cell->flags & SNAPSHOT_WAITING) != 0 ? 1 : 0;
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     if (backlog.len > 0) {
@@ -122,8 +127,7 @@ static void copy_topic_name(char *out, size_t capacity, const trp_atom_t *name)
     (void)trp_text_printable(out, capacity, text);
 }
 
-/* Returns whether one of them drops messages, because the actor is too slow. */
-static bool row_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell)
+bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell)
 {
     const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(cell->dispatcher);
     const trp_subscription_t *next =
@@ -147,7 +151,8 @@ static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
                              troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     copy_behavior_name(row->behavior, cell->behavior);
     row->children = trp_cell_children(cell);
-    const bool is_dropping = row_set_topics(row, cell) || (cell->flags & TRP_CELL_FULL) != 0;
+    const bool is_dropping =
+        trp_snapshot_set_topics(row, cell) || (cell->flags & TRP_CELL_FULL) != 0;
     if ((cell->flags & SNAPSHOT_WAITING) != 0) {
         row->state = "waiting";
     } else if (is_dropping) {
@@ -194,6 +199,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
     trp_snapshot_part_t *part = walk->part;
     for (uint32_t i = 0; i < walk->fullest_len; i++) {
         part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest[i], walk->fullest_lens[i]);
+        part->rows[i].wait_ns = trp_wait_sampler_add(order->sampler, walk->fullest[i]);
     }
     for (uint32_t i = 0; i < order->running_len; i++) {
         const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
@@ -210,6 +216,14 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
     }
     if (d->index == trp_runtime_system_index(d->runtime)) {
         part_add_blocking(part, d);
+    }
+    for (uint32_t i = 0; i < part->behaviors_len; i++) {
+        const trp_snapshot_behavior_t *sum = &part->behaviors[i];
+        trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BEHAVIORS, sum->size);
+        memcpy(row->name, sum->name, sizeof(row->name));
+        row->children = (uint32_t)sum->actors;
+        row->mail_size = sum->mail * sizeof(trp_message_t) + sum->mail_size + sum->stash_size;
+        row->weight += row->mail_size;
     }
 }
 
@@ -231,6 +245,17 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         walk_cell(&walk, cell);
     }
+    for (uint32_t i = 0; i < walk.fullest_len; i++) {
+        (void)trp_wait_sampler_add(order->sampler, walk.fullest[i]);
+    }
+    /* Prometheus sees no increase in a series that did not begin at 0. */
+    for (uint32_t i = 0; i < part->behaviors_len; i++) {
+        (void)trp_wait_sampler_find(order->sampler, part->behaviors[i].name);
+    }
+    trp_wait_sampler_run(order->sampler, d);
+    part->waits = order->sampler->waits;
+    part->waits_len = order->sampler->waits_len;
+    part->request_times = trp_dispatcher_stats(d).request_times;
     part->user = *trp_balance_of(d, TRP_USER);
     part->system = *trp_balance_of(d, TRP_SYSTEM);
     if (order->has_details) {
@@ -243,7 +268,9 @@ static void snapshot_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     snapshot_order_t *order = &((snapshot_gather_t *)base)->orders[d->index];
     trp_free(order->part);
-    order->part = part_make(d, order);
+    order->sampler =
+        order->sampler != NULL ? order->sampler : trp_calloc(1, sizeof(*order->sampler));
+    order->part = order->sampler != NULL ? part_make(d, order) : NULL;
 }
 
 /* ---- the collector --------------------------------------------------------------------------- */
@@ -252,6 +279,7 @@ static void snapshot_fini(trp_scatter_gather_t *base)
 {
     for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
         trp_free(((snapshot_gather_t *)base)->orders[i].part);
+        trp_free(((snapshot_gather_t *)base)->orders[i].sampler);
     }
 }
 
@@ -282,10 +310,12 @@ static void totals_add_part(trp_snapshot_totals_t *totals, const trp_snapshot_pa
 {
     trp_balance_sum(&part->user, &totals->user);
     trp_balance_sum(&part->system, &totals->system);
+    trp_histogram_merge(&totals->request_times, part->request_times);
     totals->spawned += part->spawned;
     totals->subscriptions += part->subscriptions;
     for (uint32_t i = 0; i < part->behaviors_len; i++) {
         totals->actors += part->behaviors[i].actors;
+        totals->actor_bytes += part->behaviors[i].size;
         totals->mail += part->behaviors[i].mail;
         totals->waiting += part->behaviors[i].waiting;
     }

@@ -12,6 +12,7 @@
 #include <troupe/stats.h>
 
 #include "node/monitor/state.h"
+#include "node/monitor/wait_sampler.h"
 
 #define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
 #define TRP_SNAPSHOT_BEHAVIORS_MAX                                                                 \
@@ -22,6 +23,8 @@
 typedef struct trp_snapshot_behavior {
     char name[TRP_SNAPSHOT_TEXT_SIZE];
     uint64_t actors;
+    uint64_t size;
+    uint64_t stash_size;
     uint64_t mail;
     uint64_t mail_size;
     uint64_t mail_max;
@@ -36,7 +39,9 @@ typedef struct trp_snapshot_row {
     char behavior[TRP_SNAPSHOT_TEXT_SIZE];
     char topics[TRP_SNAPSHOT_TEXT_SIZE]; /* The first of its subscriptions. */
     const char *state;                   /* Static: "waiting", "dropping", "slow" or "". */
-    uint32_t children;
+    uint32_t children;                   /* For a behavior: its actors. */
+    uint64_t wait_ns;
+    uint64_t mail_size; /* The part of a behavior's weight that is mail. */
 } trp_snapshot_row_t;
 
 typedef enum trp_snapshot_list {
@@ -45,6 +50,7 @@ typedef enum trp_snapshot_list {
     TRP_SNAPSHOT_TOPICS,    /* By deliveries since the last snapshot with details. */
     TRP_SNAPSHOT_TREE,      /* Actors that have a name or children, with their mail. */
     TRP_SNAPSHOT_BLOCKING,  /* Actors that hold a default dispatcher, by milliseconds. */
+    TRP_SNAPSHOT_BEHAVIORS, /* By bytes. */
     TRP_SNAPSHOT_LISTS,
 } trp_snapshot_list_t;
 
@@ -53,6 +59,9 @@ struct trp_snapshot_part {
     trp_counters_t system;
     uint64_t spawned;
     uint64_t subscriptions;
+    const trp_histogram_t *request_times;
+    const trp_behavior_waits_t *waits;
+    uint32_t waits_len;
     uint32_t behaviors_len;
     trp_snapshot_behavior_t behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
     /* Only with details: the lists, one after the other. */
@@ -70,6 +79,8 @@ typedef struct trp_snapshot_totals {
     uint64_t subscriptions;
     uint64_t mail;
     uint64_t waiting;
+    uint64_t actor_bytes;
+    trp_histogram_t request_times;
     uint32_t late; /* Dispatchers that have not answered. */
     bool is_late[TRP_DISPATCHERS_MAX];
 } trp_snapshot_totals_t;
@@ -79,6 +90,9 @@ troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);
 /* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */
 void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
                        trp_snapshot_totals_t *ret_totals);
+
+/* Returns whether a subscription drops messages because the actor is too slow. On the actor's dispatcher. */
+bool trp_snapshot_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell);
 
 /* "default-0", "system-0". Returns `out`. */
 const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,

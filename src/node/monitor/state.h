@@ -56,11 +56,20 @@ typedef struct trp_monitor_peer {
     trp_buf_t report;
 } trp_monitor_peer_t;
 
+typedef struct trp_monitor_timing {
+    uint64_t count;
+    uint64_t sum_ns;
+    uint64_t mean_ns; /* Of the last interval that had a timed call. */
+    uint64_t at;      /* The end of that interval. */
+    uint64_t hash;    /* Of the name. 0: the entry is free. */
+} trp_monitor_timing_t;
+
 /* The counters of the last report, from which the next one works out its rates. */
 typedef struct trp_monitor_baseline {
     uint64_t at;
     troupe_flow_t user;
     uint64_t busy_ns[TRP_DISPATCHERS_MAX];
+    trp_monitor_timing_t timings[256];
 } trp_monitor_baseline_t;
 
 struct trp_monitor {

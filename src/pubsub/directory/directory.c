@@ -402,7 +402,7 @@ static bool directory_is_counted(const trp_topic_t *topic, const trp_place_t *pl
     return false;
 }
 
-static void directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
+void trp_directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
 {
     memset(ret_info, 0, sizeof(*ret_info));
     for (uint32_t i = 0; i <= topic->pattern_len; i++) {
@@ -439,7 +439,7 @@ troupe_err_t trp_directory_count(trp_directory_t *directory, troupe_topic_t hand
     pthread_mutex_lock(&directory->lock);
     const trp_topic_t *topic = trp_directory_find_topic(directory, handle.id, handle.generation);
     if (topic != NULL) {
-        directory_info(topic, ret_info);
+        trp_directory_info(topic, ret_info);
         ret_info->name_size = topic->name->size;
     }
     pthread_mutex_unlock(&directory->lock);
@@ -457,7 +457,7 @@ void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit
         const trp_topic_t *topic = is_more ? directory->topics[id] : NULL;
         if (topic != NULL && topic->name->space == TRP_SPACE_TOPIC &&
             topic->places.len + topic->pattern_len > 0) {
-            directory_info(topic, &info);
+            trp_directory_info(topic, &info);
             name = trp_intern_ref(directory->names, topic->name);
         }
         pthread_mutex_unlock(&directory->lock);
@@ -468,6 +468,36 @@ void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit
             trp_intern_unref(directory->names, &name);
         }
     }
+}
+
+typedef struct directory_visitor {
+    trp_record_fn visit;
+    void *context;
+} directory_visitor_t;
+
+static void directory_visit_pattern(void *context, void *value)
+{
+    const directory_visitor_t *visitor = context;
+    const trp_pattern_t *pattern = value;
+    visitor->visit(visitor->context,
+                   &(trp_topic_t){.name = pattern->name, .places = pattern->places});
+}
+
+void trp_directory_visit_records(trp_directory_t *directory, trp_record_fn visit, void *context)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_trie_visit(&directory->trie, directory_visit_pattern,
+                   &(directory_visitor_t){visit, context});
+    for (uint32_t id = 1; id < directory->topic_capacity; id++) {
+        const trp_topic_t *topic = directory->topics[id];
+        if (topic != NULL && topic->name->space == TRP_SPACE_TOPIC &&
+            topic->places.len + topic->pattern_len > 0) {
+            visit(context, topic);
+        }
+        pthread_mutex_unlock(&directory->lock); /* Dispatchers must not wait for the whole walk. */
+        pthread_mutex_lock(&directory->lock);
+    }
+    pthread_mutex_unlock(&directory->lock);
 }
 
 uint32_t trp_directory_len(trp_directory_t *directory)

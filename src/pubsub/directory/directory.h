@@ -113,6 +113,12 @@ troupe_err_t trp_directory_count(trp_directory_t *directory, troupe_topic_t topi
 /* Plain and pattern subscribers of the topic on all nodes. */
 uint32_t trp_directory_subscribers(trp_directory_t *directory, uint32_t id);
 void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit, void *context);
+/* Visits each pattern and topic that has subscribers, with the lock held. A pattern comes as a record with only a name
+ * and places. */
+typedef void (*trp_record_fn)(void *context, const trp_topic_t *record);
+void trp_directory_visit_records(trp_directory_t *directory, trp_record_fn visit, void *context);
+/* With the lock held. */
+void trp_directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info);
 uint32_t trp_directory_len(trp_directory_t *directory);
 
 #endif

@@ -171,7 +171,7 @@ void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
     if (call->counts != NULL) {
         trp_counter_add(&call->counts->errors, reply->status != TROUPE_OK);
         if (call->begun_ns != 0) {
-            trp_server_stats_time(call->counts, trp_clock_now() - call->begun_ns);
+            trp_histogram_add(&call->counts->times, trp_clock_now() - call->begun_ns);
         }
     }
     if (call->memos.len > 0) {

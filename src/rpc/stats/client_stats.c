@@ -227,7 +227,7 @@ void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
     }
     uint64_t calls = atomic_load_explicit(&row->figures.calls, memory_order_relaxed);
     if (begun_ns != 0 && calls % TRP_SERVER_STATS_SAMPLE == 0 && !spot.is_shared) {
-        trp_server_stats_time(&row->figures, trp_clock_now() - begun_ns);
+        trp_histogram_add(&row->figures.times, trp_clock_now() - begun_ns);
     }
     spot_count(spot, &row->figures.calls, 1);
     spot_count(spot, &row->figures.bytes_out, tally->bytes_out);
@@ -288,11 +288,11 @@ static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
         .retries = trp_counter_get(&sum.retries),
         .bytes_out = trp_counter_get(&sum.figures.bytes_out),
         .bytes_in = trp_counter_get(&sum.figures.bytes_in),
-        .p50_ns = trp_server_stats_quantile(&sum.figures, 500),
-        .p99_ns = trp_server_stats_quantile(&sum.figures, 990),
+        .p50_ns = trp_histogram_quantile(&sum.figures.times, 500),
+        .p99_ns = trp_histogram_quantile(&sum.figures.times, 990),
     };
     if (stats.calls > 0) {
-        fn(user, &stats);
+        fn(user, &(trp_method_report_t){.called = stats, .times = &sum.figures.times}.called);
     }
 }
 

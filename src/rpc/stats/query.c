@@ -40,13 +40,13 @@ static void served_show(const trp_served_t *served, troupe_method_stats_fn fn, v
             .errors = trp_counter_get(&sum.errors),
             .bytes_in = trp_counter_get(&sum.bytes_in),
             .bytes_out = trp_counter_get(&sum.bytes_out),
-            .p50_ns = trp_server_stats_quantile(&sum, 500),
-            .p99_ns = trp_server_stats_quantile(&sum, 990),
+            .p50_ns = trp_histogram_quantile(&sum.times, 500),
+            .p99_ns = trp_histogram_quantile(&sum.times, 990),
             .cancelled = trp_counter_get(&sum.cancelled),
             .expired = trp_counter_get(&sum.expired),
         };
         if (stats.calls + stats.cancelled + stats.expired > 0) {
-            fn(user, &stats);
+            fn(user, &(trp_method_report_t){.served = stats, .times = &sum.times}.served);
         }
     }
 }

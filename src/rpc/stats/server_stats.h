@@ -12,11 +12,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/api/runtime.h"
-#include "base/counter.h"
+#include <troupe/services.h>
 
-#define TRP_SERVER_STATS_SAMPLE 8u  /* One call of so many is timed. */
-#define TRP_SERVER_STATS_TIMES 168u /* Four steps an octave, up to 2^42 ns. */
+#include "actor/api/runtime.h"
+#include "base/histogram.h"
+
+#define TRP_SERVER_STATS_SAMPLE 8u /* One call of so many is timed. */
 
 typedef struct trp_method_figures {
     _Atomic uint64_t calls;
@@ -25,7 +26,7 @@ typedef struct trp_method_figures {
     _Atomic uint64_t bytes_out;
     _Atomic uint64_t cancelled; /* Never begun: the caller had given up, */
     _Atomic uint64_t expired;   /* or its time was over. */
-    _Atomic uint32_t times[TRP_SERVER_STATS_TIMES];
+    trp_histogram_t times;
 } trp_method_figures_t;
 
 /* Of one service as it is served by one call of troupe_serve. */
@@ -38,12 +39,18 @@ typedef struct trp_server_stats {
 /* The dispatcher's own row; NULL without memory: what is not counted is served all the same. */
 trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,
                                            uint32_t method_len);
-void trp_server_stats_time(trp_method_figures_t *row, uint64_t ns);
 void trp_server_stats_free(trp_server_stats_t *counts);
 
 /* Adds one to the other. */
 void trp_server_stats_add(trp_method_figures_t *sum, trp_method_figures_t *row);
-/* The time that so many of a thousand calls took at most; 0: none was timed. */
-uint64_t trp_server_stats_quantile(trp_method_figures_t *row, uint32_t permille);
+
+/* The callbacks of troupe_service_stats and troupe_proxy_stats get the first member of this struct. */
+typedef struct trp_method_report {
+    union {
+        troupe_method_stats_t served;
+        troupe_proxy_stats_t called;
+    };
+    const trp_histogram_t *times;
+} trp_method_report_t;
 
 #endif

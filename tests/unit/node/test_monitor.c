@@ -72,24 +72,23 @@ static void a_taken_port_fails_the_start(void)
 
 static void a_table_has_a_bounded_number_of_series(void)
 {
-    static const trp_prometheus_family_t families[] = {{.name = "calls_total", .help = "Calls."},
-                                                       {0}};
+    static const trp_field_t fields[2] = {
+        {TRP_FIELD_SUM, NULL, "calls_total", "Calls.", .size = 8}};
     trp_buf_t out;
     trp_prometheus_t writer = {.out = &out};
     trp_buf_init(&out, 1u << 20);
-    trp_prometheus_table_begin(&writer, "method", families);
     for (uint32_t i = 0; i < TRP_PROMETHEUS_ROWS_MAX + 9; i++) {
         char key[16];
         (void)snprintf(key, sizeof(key), "%u", i);
-        trp_prometheus_row(&writer, key, TRP_PROMETHEUS_VALUES(1));
+        trp_prometheus_add(&writer, fields, "method", key, &(uint64_t){1});
     }
-    trp_prometheus_row(&writer, "0", TRP_PROMETHEUS_VALUES(4));
-    trp_prometheus_table_end(&writer);
+    trp_prometheus_add(&writer, fields, "method", "0", &(uint64_t){4});
+    trp_prometheus_finish(&writer);
     CHECK_OK(writer.error);
     CHECK_OK(trp_buf_append_u8(&out, 0));
-    CHECK_NOT_NULL(strstr((const char *)out.data, "counter\ncalls_total{method=\"0\"} 5\n"));
+    CHECK_NOT_NULL(strstr((const char *)out.data, "counter\ntroupe_calls_total{method=\"0\"} 5\n"));
     CHECK_NOT_NULL(
-        strstr((const char *)out.data, "\"1022\"} 1\ncalls_total{method=\"other\"} 10\n"));
+        strstr((const char *)out.data, "\"1022\"} 1\ntroupe_calls_total{method=\"other\"} 10\n"));
     trp_buf_fini(&out);
 }
 

@@ -77,6 +77,10 @@ static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row
                         sizeof(row->client));
     (void)trp_text_copy(row->source, sizeof(row->source), session->source->address);
     row->who = cell != NULL ? trp_dispatcher_ref(d, cell->id) : troupe_ref_none();
+    const trp_gateway_t *gateway = trp_gateway_of(d->runtime);
+    (void)trp_text_printable(row->user, sizeof(row->user),
+                             cell != NULL && gateway->user_of != NULL ? gateway->user_of(cell)
+                                                                      : "");
     row->id = session->actor;
     row->age_ns = d->now > session->since_ns ? d->now - session->since_ns : 0;
     row->traffic = trp_gateway_session_traffic(session);

@@ -22,6 +22,7 @@ typedef struct trp_top_sessions_row {
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* The listener's or connector's address. */
     troupe_ref_t who;                        /* None if the session has no actor. */
     uint64_t id; /* The actor's id, even after its end; 0: no actor yet. */
+    char user[64];
     uint64_t age_ns;
     troupe_traffic_t traffic;
     troupe_datagram_drops_t dropped;

@@ -14,9 +14,8 @@
 #include "node/admin/ops/admin_ops.h"
 #include "node/lookup.h"
 #include "node/monitor/cluster_view.h"
+#include "node/monitor/report.h"
 #include "node/node_cluster.h"
-
-#define CLUSTER_LINKS_MAX 4096u
 
 static troupe_err_t cluster_refuse_local(trp_admin_session_t *session)
 {
@@ -187,22 +186,8 @@ static void cluster_link(trp_json_t *json, const trp_link_peer_info_t *info)
     trp_json_uid(json, "uid", info->uid);
     trp_json_text(json, "name", info->name);
     trp_json_text(json, "state", trp_link_state_name(info->state));
-    trp_json_bool(json, "is_stalled", info->is_stalled);
     trp_json_u64(json, "rtt_us", info->rtt_ns / TRP_NS_PER_US);
-    trp_json_u64(json, "messages_out", info->messages_out);
-    trp_json_u64(json, "bytes_out", info->bytes_out);
-    trp_json_u64(json, "frames_out", info->frames_out);
-    trp_json_u64(json, "messages_in", info->messages_in);
-    trp_json_u64(json, "bytes_in", info->bytes_in);
-    trp_json_u64(json, "frames_in", info->frames_in);
-    trp_json_u64(json, "queue_bytes", info->queue_bytes);
-    trp_json_u64(json, "credit_bytes", info->credit_bytes);
-    trp_json_u64(json, "sessions", info->sessions);
-    trp_json_u64(json, "queue_full", info->queue_full);
-    trp_json_u64(json, "unknown_types", info->unknown_types);
-    trp_json_u64(json, "protocol_errors", info->protocol_errors);
-    trp_json_u64(json, "stray_frames", info->strays);
-    trp_json_u64(json, "unknown_frames", info->unknown_frames);
+    trp_counters_write(json, trp_link_counters, info);
     trp_json_object_end(json);
 }
 
@@ -241,14 +226,12 @@ troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_reque
     if (link == NULL) {
         return cluster_refuse_local(session);
     }
-    trp_link_peer_info_t *infos = trp_calloc(CLUSTER_LINKS_MAX, sizeof(*infos));
-    if (infos == NULL) {
-        return trp_admin_refuse(session, TROUPE_ENOMEM, NULL);
+    trp_link_peer_info_t *infos = NULL;
+    size_t len = 0;
+    troupe_err_t err = trp_report_links(session->node, &infos, &len);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, NULL);
     }
-    size_t len = trp_link_peers(link, infos, CLUSTER_LINKS_MAX);
-    bool is_cut = len > CLUSTER_LINKS_MAX;
-    len = is_cut ? CLUSTER_LINKS_MAX : len;
-    troupe_err_t err = TROUPE_OK;
     trp_admin_rows_begin(session, "links");
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         cluster_link(&session->json, &infos[i]);
@@ -258,7 +241,7 @@ troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_reque
     if (err == TROUPE_OK) {
         err = cluster_send_refusals(session);
     }
-    return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
+    return err == TROUPE_OK ? trp_admin_rows_end(session, false) : err;
 }
 
 /* ---- ping ------------------------------------------------------------------------------------------------ */

@@ -63,30 +63,6 @@ void trp_admin_gateways_fini(trp_admin_gateways_t *gateways)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* frames_out = frames_written + frames_waiting + the sum of unsent. */
-static void write_sent(trp_json_t *json, const troupe_frames_sent_t *sent)
-{
-    trp_json_u64(json, "frames_written", sent->written);
-    trp_json_u64(json, "frames_waiting", sent->waiting);
-    trp_json_object_begin(json, "unsent");
-    for (size_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
-        trp_json_u64(json, troupe_unsent_name((troupe_unsent_t)i), sent->unsent[i]);
-    }
-    trp_json_object_end(json);
-}
-
-static void write_traffic(trp_json_t *json, const troupe_traffic_t *traffic)
-{
-    trp_json_u64(json, "sessions", traffic->sessions);
-    trp_json_u64(json, "frames_in", traffic->frames_in);
-    trp_json_u64(json, "frames_out", traffic->frames_out);
-    trp_json_u64(json, "frames_refused", traffic->frames_refused);
-    trp_json_u64(json, "bytes_in", traffic->bytes_in);
-    trp_json_u64(json, "bytes_out", traffic->bytes_out);
-    trp_json_u64(json, "waiting", traffic->waiting_size);
-    write_sent(json, &traffic->sent);
-}
-
 /* A session that ended between the two looks may be missing in the second. */
 static uint64_t per_second(uint64_t now, uint64_t before, uint64_t between_ns)
 {
@@ -121,16 +97,12 @@ static void write_source_rates(trp_json_t *json, const trp_admin_gateways_t *gat
 static void write_refusals(trp_json_t *json, const troupe_listener_info_t *info)
 {
     uint64_t known = info->refused_full + info->refused_address + info->refused_rate;
-    trp_json_u64(json, "accepted", info->accepted);
-    trp_json_u64(json, "refused", info->refused);
     trp_json_object_begin(json, "refused_by");
     trp_json_u64(json, "connections_max", info->refused_full);
     trp_json_u64(json, "connections_per_address_max", info->refused_address);
     trp_json_u64(json, "accepts_per_second_max", info->refused_rate);
     trp_json_u64(json, "other", info->refused > known ? info->refused - known : 0);
     trp_json_object_end(json);
-    trp_json_u64(json, "handshakes_failed", info->handshakes_failed);
-    trp_json_u64(json, "handshakes_delayed", info->handshakes_delayed);
 }
 
 static void write_endings(trp_json_t *json, const troupe_listener_info_t *info)
@@ -141,21 +113,6 @@ static void write_endings(trp_json_t *json, const troupe_listener_info_t *info)
             trp_json_u64(json, troupe_session_end_name((troupe_session_end_t)i), info->ended[i]);
         }
     }
-    trp_json_object_end(json);
-    trp_json_u64(json, "cut", info->cut);
-    trp_json_u64(json, "crowded", info->crowded);
-}
-
-static void write_drops(trp_json_t *json, const troupe_datagram_drops_t *drops)
-{
-    trp_json_object_begin(json, "dropped");
-    trp_json_u64(json, "busy", drops->busy);
-    trp_json_u64(json, "bad", drops->bad);
-    trp_json_u64(json, "unsent", drops->unsent);
-    trp_json_u64(json, "truncated", drops->truncated);
-    trp_json_u64(json, "overrun", drops->overrun);
-    trp_json_u64(json, "hasty", drops->hasty);
-    trp_json_u64(json, "unconfirmed", drops->unconfirmed);
     trp_json_object_end(json);
 }
 
@@ -177,11 +134,11 @@ static void write_listener(trp_json_t *json, const trp_traffic_row_t *row)
         TRP_CONTAINER_OF(row->source, trp_gateway_listener_t, source);
     troupe_listener_info_t info = {.size = sizeof(info)};
     trp_gateway_listener_get(listener, &info);
-    trp_json_bool(json, "draining", info.is_draining);
+    trp_counters_write(json, trp_listener_counters, &info);
     write_refusals(json, &info);
     write_endings(json, &info);
     if (listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
-        write_drops(json, &info.dropped);
+        trp_counters_write_object(json, "dropped", trp_datagram_counters, &info.dropped);
         trp_json_u64(json, "errors", info.errors);
     }
     write_outcomes(json, row);
@@ -205,7 +162,7 @@ static void write_connector(trp_json_t *json, const trp_traffic_row_t *row)
     trp_json_object_end(json);
     trp_json_text(json, "error", info.error);
     if (trp_connector_of(row->source)->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
-        write_drops(json, &info.dropped);
+        trp_counters_write_object(json, "dropped", trp_datagram_counters, &info.dropped);
     }
 }
 
@@ -219,7 +176,7 @@ static void write_rows(trp_json_t *json, const trp_admin_gateways_t *gateways, b
         }
         trp_json_object_begin(json, NULL);
         trp_json_text(json, "address", row->source->address);
-        write_traffic(json, &row->traffic);
+        trp_counters_write(json, trp_traffic_counters, &row->traffic);
         write_source_rates(json, gateways, row);
         if (is_connector) {
             write_connector(json, row);
@@ -317,6 +274,7 @@ static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_top_
     char who[TROUPE_REF_TEXT_SIZE];
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "client", row->client);
+    trp_json_text(json, "user", row->user);
     trp_json_text(json, "listener", row->source);
     trp_json_text(json, "actor",
                   troupe_ref_is_none(row->who) ? "" : troupe_ref_format(row->who, who));

@@ -32,16 +32,7 @@ static void hub_write_backplane(trp_json_t *json, const troupe_hub_t *hub)
     }
     trp_json_text(json, "backplane_state", info.is_connected ? "connected" : "disconnected");
     trp_json_object_begin(json, "backplane");
-    trp_json_u64(json, "outages", info.outages);
-    trp_json_u64(json, "gaps", info.gaps);
-    trp_json_u64(json, "published", info.published);
-    trp_json_u64(json, "lost", info.lost);
-    trp_json_u64(json, "unsent", info.unsent);
-    trp_json_u64(json, "rejected", info.rejected);
-    trp_json_u64(json, "received", info.received);
-    trp_json_u64(json, "delivered", info.delivered);
-    trp_json_u64(json, "queued", info.queued);
-    trp_json_u64(json, "delivering", info.delivering);
+    trp_counters_write(json, trp_backplane_counters, &info);
     for (size_t i = 0; i < TROUPE_BACKPLANE_DROP_LEN; i++) {
         trp_json_u64(json, drops[i], info.dropped[i]);
     }
@@ -53,25 +44,13 @@ static void hub_write(trp_json_t *json, const troupe_hub_t *hub)
     troupe_hub_info_t info = {.size = sizeof(info)};
     (void)!troupe_hub_get(hub, &info);
     trp_json_text(json, "name", hub->options.name);
-    trp_json_u64(json, "connections", info.connections);
-    trp_json_u64(json, "requests", info.requests);
-    trp_json_u64(json, "succeeded", info.succeeded);
-    trp_json_u64(json, "rejected", info.rejected);
-    trp_json_u64(json, "broadcasts", info.broadcasts);
-    trp_json_u64(json, "deliveries", info.deliveries);
+    trp_counters_write(json, trp_hub_counters, &info);
     trp_json_object_begin(json, "errors");
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
         trp_json_u64(json, hub->errors[i], info.errors[i]);
     }
     trp_json_object_end(json);
-    trp_json_object_begin(json, "faults");
-    trp_json_u64(json, "abandoned", info.abandoned);
-    trp_json_u64(json, "refused", info.refused);
-    trp_json_u64(json, "undelivered", info.undelivered);
-    trp_json_u64(json, "dropped", info.dropped);
-    trp_json_u64(json, "cut", info.cut);
-    trp_json_u64(json, "floods", info.floods);
-    trp_json_object_end(json);
+    trp_counters_write_object(json, "faults", trp_hub_fault_counters, &info);
     hub_write_backplane(json, hub);
 }
 

@@ -3,6 +3,7 @@
 
 /* Operations that look at this node alone. */
 
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -11,14 +12,23 @@
 #include <troupe/stats.h>
 #include <troupe/version.h>
 
+#include "actor/api/mailbox.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
-#include "node/admin/ops/actor_tree.h"
+#include "base/json.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "node/admin/ops/admin_ops.h"
+#include "node/monitor/counters.h"
+#include "node/monitor/snapshot.h"
 #include "node/node_cluster.h"
+#include "pubsub/shard.h"
 
 #define LOCAL_TREE_LIMIT 10000u
+#define LOCAL_TREE_LEN_MAX 1000000u
 
 /* ---- info ---------------------------------------------------------------------------------------- */
 
@@ -75,95 +85,171 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     return trp_admin_reply_send(session, false);
 }
 
+/* ---- collected rows ------------------------------------------------------------------------------ */
+
+static int local_compare_rows(const void *a, const void *b)
+{
+    const trp_view_t *left = a;
+    const trp_view_t *right = b;
+    return memcmp(left->data, right->data, trp_min(left->size, right->size));
+}
+
+/* Sends the objects of an open JSON array, sorted by their text, and so by their first member. */
+static troupe_err_t local_send_rows(trp_admin_session_t *session, const char *key,
+                                    const trp_buf_t *array, bool is_cut)
+{
+    trp_json_reader_t reader = {(const char *)array->data, (const char *)array->data + array->size};
+    trp_view_t *rows = NULL;
+    uint32_t capacity = 0;
+    uint32_t len = 0;
+    troupe_err_t err = TROUPE_OK;
+    while (reader.end - reader.at > 1) {
+        const char *begin = ++reader.at;
+        if (TRP_ARRAY_RESERVE(rows, capacity, len + 1, 64) != TROUPE_OK ||
+            !trp_json_skip(&reader, TRP_JSON_DEPTH_MAX)) {
+            trp_free(rows);
+            return trp_admin_refuse(session, TROUPE_ENOMEM, NULL);
+        }
+        rows[len++] = trp_view_make(begin, (size_t)(reader.at - begin));
+    }
+    if (len > 0) {
+        qsort(rows, len, sizeof(*rows), local_compare_rows);
+    }
+    trp_admin_rows_begin(session, key);
+    for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
+        trp_json_raw(&session->json, NULL, rows[i]);
+        err = trp_admin_rows_next(session, key);
+    }
+    trp_free(rows);
+    return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
+}
+
 /* ---- topics -------------------------------------------------------------------------------------- */
 
-/* The topics are copied first: the visitor runs under a lock of the pub/sub room and must not write to
- * a socket. */
+/* The rows are collected first, because the visitor holds the directory's lock and must not write to a socket. */
 typedef struct local_topics {
-    trp_buf_t rows;
-    uint32_t len;
-    uint32_t limit; /* 0: none. */
+    const trp_admin_request_t *request;
+    uint64_t uid;
+    troupe_member_t *members;
+    size_t members_len;
+    trp_json_t json; /* An array of the rows. */
+    uint64_t left;   /* Rows until the limit. */
     bool is_cut;
-    troupe_err_t error;
 } local_topics_t;
 
-static bool local_visit_topic(const troupe_topic_info_t *info, void *context)
+static bool local_begin_row(local_topics_t *topics, const trp_atom_t *name)
+{
+    topics->is_cut = topics->is_cut || topics->left-- == 0;
+    if (!topics->is_cut) {
+        trp_json_object_begin(&topics->json, NULL);
+        trp_json_bytes(&topics->json, "topic", name->bytes, name->size);
+        trp_json_bool(&topics->json, "pattern", name->space == TRP_SPACE_PATTERN);
+    }
+    return !topics->is_cut;
+}
+
+static void local_visit_topic(void *context, const trp_topic_t *record)
 {
     local_topics_t *topics = context;
-    const uint64_t numbers[] = {info->subscribers_here, info->subscribers_others, info->nodes,
-                                info->groups};
-    if (topics->limit > 0 && topics->len == topics->limit) {
-        topics->is_cut = true;
-        return false;
+    troupe_topic_info_t info;
+    if (local_begin_row(topics, record->name)) {
+        trp_directory_info(record, &info);
+        trp_counters_write(&topics->json, trp_topic_counters, &info);
+        trp_json_object_end(&topics->json);
     }
-    topics->error = trp_buf_append(&topics->rows, numbers, sizeof(numbers));
-    if (topics->error == TROUPE_OK) {
-        topics->error = trp_buf_append_block(&topics->rows, info->name, info->name_size);
-    }
-    topics->len += 1;
-    return topics->error == TROUPE_OK;
 }
 
-static troupe_err_t local_send_topic(trp_admin_session_t *session, trp_view_t *rows)
+/* Returns "" if the subscription matches, the reason if it nearly does, and otherwise NULL. */
+static const char *local_mismatch(const trp_atom_t *name, trp_view_t topic)
 {
-    uint64_t numbers[4];
-    trp_view_t name;
-    const uint8_t *data = NULL;
-    trp_json_t *json = &session->json;
-    troupe_err_t err = trp_view_take(rows, sizeof(numbers), &data);
-    if (err == TROUPE_OK) {
-        err = trp_view_take_block(rows, TROUPE_TOPIC_SIZE_MAX, &name);
+    const trp_view_t own = trp_atom_view(name);
+    char texts[2][64];
+    if (topic.size == 0 ||
+        (own.size == topic.size && memcmp(own.data, topic.data, own.size) == 0)) {
+        return "";
     }
-    if (err != TROUPE_OK) {
-        return err;
+    if (trp_pattern_check(own) == TROUPE_OK && trp_pattern_matches(own, topic)) {
+        return name->space == TRP_SPACE_PATTERN ? "" : "no: subscribed as a name, not as a pattern";
     }
-    memcpy(numbers, data, sizeof(numbers));
-    trp_json_object_begin(json, NULL);
-    trp_json_bytes(json, "topic", name.data, name.size);
-    trp_json_u64(json, "subscribers_here", numbers[0]);
-    trp_json_u64(json, "subscribers_others", numbers[1]);
-    trp_json_u64(json, "nodes", numbers[2]);
-    trp_json_u64(json, "groups", numbers[3]);
-    trp_json_object_end(json);
-    return trp_admin_rows_next(session, "topics");
+    (void)trp_text_escape(texts[0], sizeof(texts[0]), own.data, own.size);
+    (void)trp_text_escape(texts[1], sizeof(texts[1]), topic.data, topic.size);
+    if (name->space == TRP_SPACE_PATTERN) {
+        return strncasecmp(texts[0], texts[1], strcspn(texts[0], ".*")) == 0
+                   ? "no: the pattern does not match"
+                   : NULL;
+    }
+    return trp_text_distance(texts[0], texts[1]) <= 2 ? "no: the name differs" : NULL;
 }
 
+/* Returns which publishes reach the subscribers. */
+static const char *local_put_place(local_topics_t *topics, const trp_place_t *place)
+{
+    static const troupe_member_t unknown;
+    const troupe_member_t *member = &unknown;
+    const trp_view_t group =
+        place->group != NULL ? trp_atom_view(place->group) : trp_view_from_string("");
+    const size_t size = strlen(TROUPE_QUEUE_GROUP);
+    for (size_t i = 0; i < topics->members_len; i++) {
+        member = topics->members[i].uid == (place->node != 0 ? place->node : topics->uid)
+                     ? &topics->members[i]
+                     : member;
+    }
+    trp_json_text(&topics->json, "node", member->name[0] != '\0' ? member->name : member->address);
+    trp_json_bytes(&topics->json, "group", group.data, group.size);
+    trp_json_u64(&topics->json, "subscribers", place->weight);
+    if (member->is_unreachable || member->is_unlinked) {
+        return "no: the node does not answer";
+    }
+    if (group.size >= size && memcmp(group.data, TROUPE_QUEUE_GROUP, size) == 0) {
+        return "one of the group";
+    }
+    return group.size > 0 ? "only by a request or a publish to groups" : "yes";
+}
+
+static void local_visit_subscribers(void *context, const trp_topic_t *record)
+{
+    local_topics_t *topics = context;
+    const char *mismatch = local_mismatch(record->name, topics->request->topic);
+    /* Near misses may take only half of the rows, so that they hide no match. */
+    if (mismatch == NULL || (mismatch[0] != '\0' && topics->left <= topics->request->limit / 2)) {
+        return;
+    }
+    for (uint32_t i = 0; i < record->places.len && local_begin_row(topics, record->name); i++) {
+        const char *reach = local_put_place(topics, &record->places.items[i]);
+        trp_json_text(&topics->json, "reached", mismatch[0] != '\0' ? mismatch : reach);
+        trp_json_object_end(&topics->json);
+    }
+}
+
+/* Also runs `subscribers`. */
 troupe_err_t trp_admin_topics(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
-    local_topics_t topics = {.limit = request->limit, .error = TROUPE_OK};
-    trp_buf_init(&topics.rows, (size_t)1024 * 1024 * 1024);
-    troupe_err_t err = troupe_topics_visit(&session->node->base, local_visit_topic, &topics);
-    err = err == TROUPE_OK ? topics.error : err;
-    if (err != TROUPE_OK) {
-        trp_buf_fini(&topics.rows);
-        return trp_admin_refuse(session, err, NULL);
+    trp_node_t *node = session->node;
+    local_topics_t topics = {request, node->uid,
+                             .left = request->limit > 0 ? request->limit : UINT64_MAX};
+    trp_buf_t rows;
+    trp_buf_init(&rows, (size_t)1024 * 1024 * 1024);
+    trp_json_init(&topics.json, &rows);
+    troupe_err_t err = node->pubsub != NULL ? TROUPE_OK : TROUPE_ENOTREADY;
+    if (err == TROUPE_OK && node->cluster != NULL) {
+        err = trp_node_cluster_members(node->cluster, &topics.members, &topics.members_len);
     }
-    trp_view_t rows = trp_buf_view(&topics.rows);
-    trp_admin_rows_begin(session, "topics");
-    while (rows.size > 0 && err == TROUPE_OK) {
-        err = local_send_topic(session, &rows);
+    if (err == TROUPE_OK) {
+        trp_json_array_begin(&topics.json, NULL);
+        trp_directory_visit_records(
+            &node->pubsub->directory,
+            request->op == TRP_ADMIN_TOPICS ? local_visit_topic : local_visit_subscribers, &topics);
+        err = topics.json.error;
     }
-    trp_buf_fini(&topics.rows);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, topics.is_cut) : err;
+    err = err == TROUPE_OK
+              ? local_send_rows(session, trp_admin_op_name(request->op), &rows, topics.is_cut)
+              : trp_admin_refuse(session, err, NULL);
+    trp_free(topics.members);
+    trp_buf_fini(&rows);
+    return err;
 }
 
 /* ---- statistics ------------------------------------------------------------------------------------ */
-
-static void local_flow(trp_json_t *json, const char *key, const troupe_flow_t *flow)
-{
-    trp_json_object_begin(json, key);
-    trp_json_u64(json, "made", flow->made);
-    trp_json_u64(json, "received", flow->received);
-    trp_json_u64(json, "taken", flow->taken);
-    trp_json_u64(json, "handed_over", flow->handed_over);
-    trp_json_u64(json, "in_flight", flow->in_flight);
-    trp_json_object_begin(json, "dropped");
-    for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
-        trp_json_u64(json, troupe_drop_text((troupe_drop_t)i), flow->dropped[i]);
-    }
-    trp_json_object_end(json);
-    trp_json_object_end(json);
-}
 
 troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
@@ -182,17 +268,9 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
         return trp_admin_refuse(session, err, NULL);
     }
     trp_admin_reply_begin(session);
-    local_flow(json, "user", &stats.user);
-    local_flow(json, "system", &stats.system);
-    trp_json_u64(json, "actors", stats.actors);
-    trp_json_u64(json, "spawned", stats.spawned);
-    trp_json_u64(json, "asks", stats.asks);
-    trp_json_u64(json, "timers", stats.timers);
-    trp_json_u64(json, "parked", stats.parked);
-    trp_json_u64(json, "pool_bytes", stats.pool_bytes);
-    trp_json_u64(json, "pool_kept_bytes", stats.pool_kept_bytes);
-    trp_json_u64(json, "wakeups", stats.wakeups);
-    trp_json_u64(json, "dispatchers", stats.dispatchers);
+    trp_counters_write_object(json, "user", trp_message_counters, &stats.user);
+    trp_counters_write_object(json, "system", trp_message_counters, &stats.system);
+    trp_counters_write(json, trp_runtime_counters, &stats);
     trp_admin_methods_write(json, session->node);
     trp_admin_gateways_write(json, &gateways);
     trp_admin_hubs_write(json, session->node);
@@ -225,37 +303,63 @@ static void local_marks(trp_json_t *json, uint32_t flags)
     trp_json_array_end(json);
 }
 
-static void local_actor(trp_json_t *json, const trp_tree_row_t *row)
+typedef struct local_tree {
+    trp_scatter_gather_t base;
+    trp_buf_t rows;
+    trp_json_t json;
+    uint64_t left;
+    bool is_cut;
+} local_tree_t;
+
+static void local_tree_fini(trp_scatter_gather_t *base)
 {
-    trp_json_object_begin(json, NULL);
-    trp_json_text(json, "path", row->path);
-    trp_json_text(json, "behavior", row->behavior);
-    trp_json_u64(json, "dispatcher", row->dispatcher);
-    trp_json_u64(json, "mail", row->mail);
-    trp_json_u64(json, "children", row->children);
-    local_marks(json, row->flags);
-    trp_json_object_end(json);
+    trp_buf_fini(&((local_tree_t *)base)->rows);
+}
+
+static void local_tree_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
+{
+    local_tree_t *tree = (local_tree_t *)base;
+    trp_json_t *json = &tree->json;
+    const troupe_actor_t *cell = NULL;
+    char path[TROUPE_PATH_SIZE_MAX];
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL && tree->left > 0;
+         tree->left--) {
+        trp_snapshot_row_t row = {0};
+        (void)trp_snapshot_set_topics(&row, cell);
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "path",
+                      troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+        trp_json_text(json, "behavior", cell->behavior->name != NULL ? cell->behavior->name : "");
+        trp_json_u64(json, "dispatcher", d->index);
+        trp_json_u64(json, "mail", trp_mailbox_backlog(cell).len);
+        trp_json_u64(json, "children", trp_cell_children(cell));
+        local_marks(json, cell->flags);
+        trp_json_text(json, "topics", row.topics);
+        trp_json_object_end(json);
+    }
+    tree->is_cut = tree->is_cut || cell != NULL;
 }
 
 troupe_err_t trp_admin_tree(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
-    trp_tree_t tree;
-    uint32_t limit = request->limit > 0 ? request->limit : LOCAL_TREE_LIMIT;
-    limit = limit < TRP_TREE_LEN_MAX ? limit : TRP_TREE_LEN_MAX;
-    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
-    troupe_err_t err = trp_node_tree(session->node, limit, deadline, &tree);
-    if (err != TROUPE_OK) {
-        return trp_admin_refuse(session, err,
-                                err == TROUPE_ETIMEOUT ? "a dispatcher does not answer" : NULL);
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(request->timeout_ms);
+    local_tree_t *tree = trp_scatter_gather_new(sizeof(*tree), local_tree_visit, local_tree_fini);
+    if (tree == NULL) {
+        return trp_admin_refuse(session, TROUPE_ENOMEM, NULL);
     }
-    trp_admin_rows_begin(session, "actors");
-    for (size_t i = 0; i < tree.len && err == TROUPE_OK; i++) {
-        local_actor(&session->json, &tree.rows[i]);
-        err = trp_admin_rows_next(session, "actors");
-    }
-    bool is_cut = tree.is_cut;
-    trp_tree_fini(&tree);
-    return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
+    tree->left =
+        request->limit > 0 ? trp_min(request->limit, LOCAL_TREE_LEN_MAX) : LOCAL_TREE_LIMIT;
+    trp_buf_init(&tree->rows, (size_t)1024 * 1024 * 1024);
+    trp_json_init(&tree->json, &tree->rows);
+    trp_json_array_begin(&tree->json, NULL);
+    troupe_err_t err = trp_scatter_gather_take(&tree->base, session->node->base.runtime, deadline);
+    err = err == TROUPE_OK ? tree->json.error : err;
+    err = err == TROUPE_OK
+              ? local_send_rows(session, "actors", &tree->rows, tree->is_cut)
+              : trp_admin_refuse(session, err,
+                                 err == TROUPE_ETIMEOUT ? "a dispatcher does not answer" : NULL);
+    trp_scatter_gather_unref(&tree->base);
+    return err;
 }
 
 /* ---- log levels --------------------------------------------------------------------------------------- */

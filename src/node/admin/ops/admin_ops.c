@@ -23,6 +23,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_MEMBERS] = trp_admin_members,
         [TRP_ADMIN_LINKS] = trp_admin_links,
         [TRP_ADMIN_TOPICS] = trp_admin_topics,
+        [TRP_ADMIN_SUBSCRIBERS] = trp_admin_topics,
         [TRP_ADMIN_STATS] = trp_admin_stats,
         [TRP_ADMIN_TREE] = trp_admin_tree,
         [TRP_ADMIN_PUB] = trp_admin_pub,

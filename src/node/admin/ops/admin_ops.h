@@ -14,6 +14,7 @@
 #include "net/gateway/stats/traffic.h"
 #include "node/admin/admin_request.h"
 #include "node/admin/admin_session.h"
+#include "node/monitor/counters.h"
 #include "rpc/dynamic.h"
 
 /* What the clients' sides of the node do; see admin_gateway.c. */

@@ -202,14 +202,7 @@ static void method_write(void *user, const troupe_method_stats_t *stats)
 {
     trp_json_t *json = user;
     method_begin(json, stats->service, stats->method);
-    trp_json_u64(json, "calls", stats->calls);
-    trp_json_u64(json, "errors", stats->errors);
-    trp_json_u64(json, "bytes_in", stats->bytes_in);
-    trp_json_u64(json, "bytes_out", stats->bytes_out);
-    trp_json_u64(json, "p50_ns", stats->p50_ns);
-    trp_json_u64(json, "p99_ns", stats->p99_ns);
-    trp_json_u64(json, "cancelled", stats->cancelled);
-    trp_json_u64(json, "expired", stats->expired);
+    trp_counters_write(json, trp_server_counters, stats);
     trp_json_object_end(json);
 }
 
@@ -218,13 +211,7 @@ static void called_write(void *user, const troupe_proxy_stats_t *stats)
 {
     trp_json_t *json = user;
     method_begin(json, stats->service, stats->method);
-    trp_json_u64(json, "calls", stats->calls);
-    trp_json_u64(json, "errors", stats->errors);
-    trp_json_u64(json, "retries", stats->retries);
-    trp_json_u64(json, "bytes_out", stats->bytes_out);
-    trp_json_u64(json, "bytes_in", stats->bytes_in);
-    trp_json_u64(json, "p50_ns", stats->p50_ns);
-    trp_json_u64(json, "p99_ns", stats->p99_ns);
+    trp_counters_write(json, trp_client_counters, stats);
     trp_json_object_begin(json, "failed");
     for (size_t i = 0; i < stats->failed_len; i++) {
         trp_json_u64(json, troupe_err_name(stats->failed[i].error), stats->failed[i].count);

@@ -1,0 +1,127 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "findings.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "node/monitor/http.h"
+#include "print.h"
+
+static const char *findings_text(const cJSON *object, const char *key)
+{
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItem(object, key));
+    return text != NULL ? text : "";
+}
+
+static void findings_add_row(cJSON *rows, const cJSON *row, const cJSON *member)
+{
+    const char *name = findings_text(member, "name");
+    cJSON *copy = cJSON_IsObject(row) ? cJSON_Duplicate(row, true) : NULL;
+    name = name[0] != '\0' ? name : findings_text(member, "address");
+    cJSON_AddStringToObject(copy, "node", name[0] != '\0' ? name : "this node");
+    cJSON *report = cJSON_DetachItemFromObject(copy, "report");
+    while (cJSON_IsObject(report) && report->child != NULL) {
+        cJSON_AddItemToArray(copy, cJSON_DetachItemViaPointer(report, report->child));
+    }
+    cJSON_Delete(report);
+    if (!cJSON_AddItemToArray(rows, copy)) {
+        cJSON_Delete(copy);
+    }
+}
+
+cJSON *findings_gather(const cJSON *members, const char *list)
+{
+    cJSON *rows = cJSON_CreateArray();
+    const cJSON *member = NULL;
+    cJSON_ArrayForEach(member, members)
+    {
+        const cJSON *found = cJSON_GetObjectItem(cJSON_GetObjectItem(member, "report"), list);
+        findings_add_row(rows, strcmp(list, "members") == 0 ? member : found, member);
+        for (const cJSON *row = cJSON_IsArray(found) ? found->child : NULL; row != NULL;
+             row = row->next) {
+            findings_add_row(rows, row, member);
+        }
+    }
+    return rows;
+}
+
+static bool findings_match(const cJSON *rule, const cJSON *row)
+{
+    const char *state = findings_text(row, "state");
+    const cJSON *min = cJSON_GetObjectItem(rule, "min");
+    const cJSON *excluded = NULL;
+    cJSON_ArrayForEach(excluded, cJSON_GetObjectItem(rule, "unless"))
+    {
+        if (strcmp(excluded->valuestring, state) == 0) {
+            return false;
+        }
+    }
+    return (!cJSON_HasObjectItem(rule, "state") ||
+            strcmp(findings_text(rule, "state"), state) == 0) &&
+           (min == NULL || cJSON_GetNumberValue(cJSON_GetObjectItem(
+                               row, findings_text(rule, "field"))) >= min->valuedouble);
+}
+
+static bool findings_is_repeated(const cJSON *rule, const cJSON *first, const cJSON *row)
+{
+    const char *key = findings_text(rule, "unique");
+    for (; key[0] != '\0' && first != row; first = first->next) {
+        if (findings_match(rule, first) &&
+            strcmp(findings_text(first, key), findings_text(row, key)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static cJSON *findings_fill(const char *text, const cJSON *row)
+{
+    char out[1024] = "";
+    for (size_t size = 0; *text != '\0' && size + 1 < sizeof(out); text++) {
+        char key[64];
+        if (*text != '{') {
+            out[size++] = *text;
+            continue;
+        }
+        text +=
+            1 + trp_text_format(key, sizeof(key), "%.*s", (int)strcspn(text + 1, "}"), text + 1);
+        char *fallback = key + strcspn(key, "|");
+        if (*fallback != '\0') {
+            *fallback++ = '\0';
+        }
+        char *value = print_cell(row, key);
+        size += trp_text_copy(out + size, sizeof(out) - size,
+                              value != NULL && value[0] != '\0' ? value : fallback);
+        free(value);
+    }
+    return cJSON_CreateString(out);
+}
+
+cJSON *findings_make(const cJSON *members)
+{
+    const troupe_http_file_t *file = trp_dashboard_files;
+    while (strcmp(file->path, "/findings.json") != 0) {
+        file++;
+    }
+    cJSON *rules = cJSON_ParseWithLength(file->data, file->size);
+    cJSON *findings = cJSON_CreateArray();
+    const cJSON *rule = NULL;
+    const cJSON *row = NULL;
+    cJSON_ArrayForEach(rule, rules)
+    {
+        cJSON *rows = findings_gather(members, findings_text(rule, "list"));
+        cJSON_ArrayForEach(row, rows)
+        {
+            if (findings != NULL && findings_match(rule, row) &&
+                !findings_is_repeated(rule, rows->child, row)) {
+                cJSON_AddItemToArray(findings, findings_fill(findings_text(rule, "text"), row));
+            }
+        }
+        cJSON_Delete(rows);
+    }
+    cJSON_Delete(rules);
+    return findings;
+}

@@ -1,0 +1,17 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What is wrong in a cluster view, by the rules of clients/dashboard/findings.json. dashboard.js describes them. */
+
+#ifndef TROUPE_TOOL_FINDINGS_H
+#define TROUPE_TOOL_FINDINGS_H
+
+#include <cjson/cJSON.h>
+
+/* Copies the rows of one list of all reports, and gives each a "node". The list "members" has the members, with the
+ * fields of their reports. The caller deletes the array. */
+cJSON *findings_gather(const cJSON *members, const char *list);
+/* An array of printable sentences, which the caller deletes. */
+cJSON *findings_make(const cJSON *members);
+
+#endif
