@@ -142,6 +142,7 @@ def subscribers_tells_whom_a_publish_reaches():
                 ("jobs.eu", "", "shop-2", "yes"),
                 ("jobs.eu", "troupe.queue.a", "shop-2", "one of the group")]
             assert "jobs.*.done" in node.tool("topics")
+        assert len(set(subscribers(first))) == len(subscribers(first))  # The hub subscribes on each dispatcher.
         assert "unrelated" in second.tool("tree")
         for words in (["subscribers", ""], ["log", "loud"], ["sub", "a*", "--pattern"], ["down", "::"]):
             assert subprocess.run([TOOL, *words, "--socket", first.admin], check=False).returncode == 2, words

@@ -214,10 +214,20 @@ static void local_visit_subscribers(void *context, const trp_topic_t *record)
     if (mismatch == NULL || (mismatch[0] != '\0' && topics->left <= topics->request->limit / 2)) {
         return;
     }
-    for (uint32_t i = 0; i < record->places.len && local_begin_row(topics, record->name); i++) {
-        const char *reach = local_put_place(topics, &record->places.items[i]);
-        trp_json_text(&topics->json, "reached", mismatch[0] != '\0' ? mismatch : reach);
-        trp_json_object_end(&topics->json);
+    for (uint32_t i = 0; i < record->places.len && !topics->is_cut; i++) {
+        trp_place_t place = record->places.items[i];
+        /* This node has a place for each dispatcher. The first one gets their sum. */
+        for (uint32_t k = 0; place.node == 0 && place.weight > 0 && k < record->places.len; k++) {
+            const trp_place_t *other = &record->places.items[k];
+            if (k != i && other->node == 0 && other->group == place.group) {
+                place.weight = k < i ? 0 : place.weight + other->weight;
+            }
+        }
+        if (place.weight > 0 && local_begin_row(topics, record->name)) {
+            const char *reach = local_put_place(topics, &place);
+            trp_json_text(&topics->json, "reached", mismatch[0] != '\0' ? mismatch : reach);
+            trp_json_object_end(&topics->json);
+        }
     }
 }
 
