@@ -89,7 +89,7 @@ has ERR "no such actor"
 run 4 "$TROUPE" ask "troupe://shop@$C_ADDRESS/system/lookup" x --timeout 200 --socket "$WORK/a.sock"
 
 # ---- a ping tells the state of the member, not that of the node which is asked
-run 1 "$TROUPE" ping nonsense --socket "$WORK/a.sock"
+run 2 "$TROUPE" ping nonsense --socket "$WORK/a.sock"
 has ERR "a member is an address"
 U=$("$TROUPE" info --socket "$WORK/c.sock" | sed -n 's/^uid *//p')
 run 0 "$TROUPE" ping "$U" --json --socket "$WORK/a.sock"
@@ -105,7 +105,7 @@ run 1 "$TROUPE" down "$SEED" --socket "$WORK/a.sock"
 has ERR "does not down itself"
 run 1 "$TROUPE" down 127.0.0.1:1 --socket "$WORK/a.sock"
 has ERR "no such member"
-run 1 "$TROUPE" down nonsense --socket "$WORK/a.sock"
+run 2 "$TROUPE" down nonsense --socket "$WORK/a.sock"
 has ERR "a member is an address"
 
 # ---- another cluster's node is refused, and says why

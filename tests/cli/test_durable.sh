@@ -83,9 +83,9 @@ for format in "" --json --raw; do
     lacks ERR "not shown whole"
 done
 
-run 1 "$TROUPE" pub "${at[@]}" --durable "$(printf 'x%.0s' {1..256})" tea
+run 2 "$TROUPE" pub "${at[@]}" --durable "$(printf 'x%.0s' {1..256})" tea
 has ERR "1 to 255 bytes"
-run 1 "$TROUPE" sub "${at[@]}" --consumer billing --pattern 'orders.*'
+run 2 "$TROUPE" sub "${at[@]}" --consumer billing --pattern 'orders.*'
 has ERR "no patterns"
 run 1 bash -c '"$@" >/dev/full' - "$TROUPE" sub "${at[@]}" --consumer full --count 1 large
 has ERR "standard output"

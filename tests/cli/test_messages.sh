@@ -191,7 +191,7 @@ ended 0 "$SUB"
 grep -qF 'a\x00\xff: hello' "$WORK/sub" || fail "it got: $(cat "$WORK/sub")"
 run 1 "$TROUPE" pub orders hello --hex "${S[@]}"
 has ERR "isn't hexadecimal"
-run 1 "$TROUPE" pub '' hello "${S[@]}"
+run 2 "$TROUPE" pub '' hello "${S[@]}"
 has ERR "a topic has 1 to"
 
 # ---- a reader with --drop slows nobody, gets the newest message, and is told what it has missed

@@ -67,7 +67,7 @@ done
 ended 0 "$PATTERN"
 OUT=$(cat "$WORK/pattern")
 has OUT new
-run 1 "$TROUPE" sub 'or*.x' --pattern "${S[@]}"
+run 2 "$TROUPE" sub 'or*.x' --pattern "${S[@]}"
 has ERR "a pattern is words with dots between them"
 run 1 "$TROUPE" pub orders x --type none.such "${S[@]}"
 has ERR "no such message type"
@@ -75,7 +75,7 @@ has ERR "no such message type"
 # ---- actors
 run 1 "$TROUPE" ask /user/none hello "${S[@]}"
 has ERR "no such actor"
-run 1 "$TROUPE" tell nonsense hello "${S[@]}"
+run 2 "$TROUPE" tell nonsense hello "${S[@]}"
 has ERR "neither a path"
 run 1 "$TROUPE" ask troupe://127.0.0.1:1/user/x hello "${S[@]}"
 run 4 "$TROUPE" ask /system/lookup hello --timeout 100 "${S[@]}"
@@ -85,8 +85,8 @@ run 0 "$TROUPE" tell '#0000000000000001.0000000000000001' hello "${S[@]}"
 # ---- logs
 run 0 "$TROUPE" log error "${S[@]}"
 run 0 "$TROUPE" log debug --room link "${S[@]}"
-run 1 "$TROUPE" log loud "${S[@]}"
-run 1 "$TROUPE" log debug --room kitchen "${S[@]}"
+run 2 "$TROUPE" log loud "${S[@]}"
+run 2 "$TROUPE" log debug --room kitchen "${S[@]}"
 run 0 "$TROUPE" log debug "${S[@]}"
 grep -q '^{"time":' "$WORK/one.log" || grep -q '^{' "$WORK/one.log" || fail "the log isn't JSON"
 mv "$WORK/one.log" "$WORK/one.log.1"

@@ -8,7 +8,7 @@
 #include <troupe/traffic.h>
 
 #include "nats/listener.h"
-#include "node/monitor/report.h"
+#include "node/monitor/snapshot.h"
 #include "rpc/stats/server_stats.h"
 
 #define FIELD(kind, field, reason, ...)                                                            \

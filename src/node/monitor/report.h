@@ -12,16 +12,6 @@
 
 #define TRP_REPORT_SIZE_MAX ((size_t)512 * 1024)
 
-typedef struct trp_node_record {
-    trp_snapshot_totals_t totals;
-    trp_incidents_t incidents;
-    troupe_pubsub_stats_t pubsub;
-    const trp_histogram_t *request_times;
-    uint64_t started_ns, names_max, memory_limit;
-    uint64_t process_bytes, message_bytes, link_bytes, other_bytes;
-    bool is_up;
-} trp_node_record_t;
-
 /* Takes a snapshot, as trp_snapshot_take does, and adds the node's own figures. */
 void trp_report_collect(trp_monitor_t *monitor, const trp_top_keys_t *running,
                         trp_node_record_t *ret);

@@ -85,6 +85,17 @@ typedef struct trp_snapshot_totals {
     bool is_late[TRP_DISPATCHERS_MAX];
 } trp_snapshot_totals_t;
 
+/* The figures of a whole node; see trp_report_collect. */
+typedef struct trp_node_record {
+    trp_snapshot_totals_t totals;
+    trp_incidents_t incidents;
+    troupe_pubsub_stats_t pubsub;
+    const trp_histogram_t *request_times;
+    uint64_t started_ns, names_max, memory_limit;
+    uint64_t process_bytes, message_bytes, link_bytes, other_bytes;
+    bool is_up;
+} trp_node_record_t;
+
 troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);
 
 /* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */

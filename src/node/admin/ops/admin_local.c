@@ -143,7 +143,6 @@ static bool local_begin_row(local_topics_t *topics, const trp_atom_t *name)
     if (!topics->is_cut) {
         trp_json_object_begin(&topics->json, NULL);
         trp_json_bytes(&topics->json, "topic", name->bytes, name->size);
-        trp_json_bool(&topics->json, "pattern", name->space == TRP_SPACE_PATTERN);
     }
     return !topics->is_cut;
 }
@@ -155,6 +154,7 @@ static void local_visit_topic(void *context, const trp_topic_t *record)
     if (local_begin_row(topics, record->name)) {
         trp_directory_info(record, &info);
         trp_counters_write(&topics->json, trp_topic_counters, &info);
+        trp_json_bool(&topics->json, "pattern", record->name->space == TRP_SPACE_PATTERN);
         trp_json_object_end(&topics->json);
     }
 }
@@ -226,6 +226,7 @@ static void local_visit_subscribers(void *context, const trp_topic_t *record)
         if (place.weight > 0 && local_begin_row(topics, record->name)) {
             const char *reach = local_put_place(topics, &place);
             trp_json_text(&topics->json, "reached", mismatch[0] != '\0' ? mismatch : reach);
+            trp_json_bool(&topics->json, "pattern", record->name->space == TRP_SPACE_PATTERN);
             trp_json_object_end(&topics->json);
         }
     }

@@ -30,6 +30,7 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
         return err;
     }
     if (err == TROUPE_EBODY) {
+        err = TROUPE_EINVAL;
         text = "headers are NAME=VALUE: at most 32, of 8,192 bytes in all, with names of up to 255";
     } else if (err == TROUPE_ETYPE) {
         text = TRP_ADMIN_NO_TYPE_TEXT;
