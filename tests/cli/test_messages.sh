@@ -189,7 +189,7 @@ has OUT 'a\x00\xff'
 run 0 "$TROUPE" pub 6100ff hello --hex --confirm "${S[@]}"
 ended 0 "$SUB"
 grep -qF 'a\x00\xff: hello' "$WORK/sub" || fail "it got: $(cat "$WORK/sub")"
-run 1 "$TROUPE" pub orders hello --hex "${S[@]}"
+run 2 "$TROUPE" pub orders hello --hex "${S[@]}"
 has ERR "isn't hexadecimal"
 run 2 "$TROUPE" pub '' hello "${S[@]}"
 has ERR "a topic has 1 to"

@@ -257,7 +257,7 @@ tool_exit_t tool_client_judge(const cJSON *answer)
     const troupe_err_t err =
         cJSON_IsString(error) ? trp_error_find(error->valuestring) : TROUPE_EFAILED;
     /* The node explains a wrong argument. An error that a receiver returns has only its standard text. */
-    if (err == TROUPE_EINVAL && cJSON_IsString(text) &&
+    if ((err == TROUPE_EINVAL || err == TROUPE_EPROTOCOL) && cJSON_IsString(text) &&
         strcmp(text->valuestring, troupe_err_text(err)) != 0) {
         return TOOL_USAGE;
     }
