@@ -48,7 +48,7 @@ function gather(members, list, order) {
     return members
         .flatMap((member) => [list === "members" ? member : member.report?.[list] ?? []].flat().map(
             (/** @type {Row} */ row) => ({ ...row, node: label(member) })))
-        .sort((a, b) => b[order] - a[order]);
+        .sort((/** @type {Row} */ a, /** @type {Row} */ b) => b[order] - a[order]);
 }
 
 // ---- tables

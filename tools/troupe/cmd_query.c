@@ -135,8 +135,8 @@ tool_exit_t tool_run_sessions(const tool_args_t *args)
         {"IN bytes", "bytes_in", true},
         {"OUT bytes", "bytes_out", true},
         {"WAITING", "waiting", true},
-        {"DROPPED frames", "dropped", false},
         {"USER", "user", false},
+        {"DROPPED frames", "dropped", false},
         {"IN frames/s", "frames_in_per_s", true},
         {"OUT frames/s", "frames_out_per_s", true},
     };

@@ -158,6 +158,8 @@ const trp_field_t trp_traffic_counters[] = {
 #define RECORD troupe_listener_info_t
 const trp_field_t trp_listener_counters[] = {
     KEY_AS(is_draining, "draining"),
+    KEY(cut),
+    KEY(crowded),
     KEY(accepted),
     SUM(refused, "refused", "gateway_refused_connections_total",
         "Connections that were closed at once."),
@@ -165,8 +167,6 @@ const trp_field_t trp_listener_counters[] = {
         "Of TLS or WebSocket."),
     KEY(handshakes_delayed),
     ARRAY(ended, counters_end, NULL, "gateway_ended_sessions_total", "Sessions that have ended."),
-    KEY(cut),
-    KEY(crowded),
     {0},
 };
 #undef RECORD

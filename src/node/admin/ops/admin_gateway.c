@@ -134,8 +134,8 @@ static void write_listener(trp_json_t *json, const trp_traffic_row_t *row)
         TRP_CONTAINER_OF(row->source, trp_gateway_listener_t, source);
     troupe_listener_info_t info = {.size = sizeof(info)};
     trp_gateway_listener_get(listener, &info);
-    trp_counters_write(json, trp_listener_counters, &info);
     write_refusals(json, &info);
+    trp_counters_write(json, trp_listener_counters, &info);
     write_endings(json, &info);
     if (listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
         trp_counters_write_object(json, "dropped", trp_datagram_counters, &info.dropped);
