@@ -7,6 +7,9 @@ Results are kept beside the program until it is built again, so the groups can r
 once every figure has been measured with the same build.
 """
 
+# figures.py has no annotations.
+# mypy: allow-untyped-calls
+
 import argparse
 import hashlib
 import json
@@ -26,9 +29,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/reference/benchmarks.md"
 HEADLINES = {
     "pub/sub one-way, one node, each pair across dispatchers": "topics within a node | {} messages/s",
-    "pub/sub one-way across two processes, over raw ZeroMQ": "topics between actors of two processes | {} times raw ZeroMQ",
-    "thread to thread, 32 B, over raw ZeroMQ": "topics between threads of two processes | {} times raw ZeroMQ",
-    "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's": "median latency between them, for actors | {} times raw ZeroMQ's",
+    "pub/sub one-way across two processes, over raw ZeroMQ": "two processes, actor to actor | {} times raw ZeroMQ",
+    "thread to thread, 32 B, over raw ZeroMQ": "two processes, thread to thread | {} times raw ZeroMQ",
+    "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's": "two processes, median latency | {} times raw ZeroMQ's",
     "two-way calls in turn over TCP, over gRPC": "typed calls over TCP, one at a time | {} times gRPC",
 }
 SYSTEMS = {"none": "Troupe", "zenoh": "Zenoh", "zeromq": "ZeroMQ", "nats": "NATS"}
@@ -62,7 +65,7 @@ def table(group: list[Figure], results: Results) -> str:
 
 def replace(path: pathlib.Path, mark: str, text: str) -> None:
     pattern = rf"(<!-- {mark}: begin -->\n).*(<!-- {mark}: end -->)"
-    page, count = re.subn(pattern, lambda found: f"{found[1]}{text}\n{found[2]}", path.read_text(), flags=re.S)
+    page, count = re.subn(pattern, rf"\g<1>{text}\n\g<2>", path.read_text(), flags=re.S)
     if count != 1:
         sys.exit(f"{path} has no place for '{mark}'")
     path.write_text(page)

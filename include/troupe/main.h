@@ -28,7 +28,7 @@ TROUPE_BEGIN_DECLS
  * each new node after a rejoin. `config` is for troupe_config_serve. An error ends the program with exit code 1. */
 typedef troupe_err_t (*troupe_setup_fn)(troupe_node_t *node, troupe_config_t *config, void *user);
 
-/* Runs until a signal or `troupe leave`, and returns an exit code of `troupe node` (docs/reference/options.md). It takes
+/* Runs until a signal or `troupe leave`, and returns an exit code of `troupe node` (docs/reference/commands.md). It takes
  * --config FILE, --check, --help and --KEY=VALUE for each option. Arguments after `--` are left to the program.
  * `setup` may be NULL. */
 TROUPE_API int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user);

@@ -15,7 +15,7 @@ BELOW: dict[str, list[str]] = {
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
     "entity": ["base", "contract", "actor", "net/link", "cluster", "store"],
-    "durable": ["base", "actor", "entity"],
+    "durable": ["base", "actor", "store", "entity"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "nats": ["base", "contract", "actor", "net/link", "net/gateway", "pubsub", "durable", "rpc"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],

@@ -206,7 +206,7 @@ def the_watchers_of_a_node_that_is_cut_off_are_told_once_within_the_bound():
 
 
 def told_once_within_the_bound(lose, between=(None, None), **options):
-    # A probe each 500 ms, its time-out, suspicion, 3 s in which it may come back; see configuration.md.
+    # A probe each 500 ms, its time-out, suspicion, 3 s in which it may come back; see options.md.
     bound = 0.5 + 0.2 + 1 + 3 + 1.5
     with two_nodes(between, **options) as (a, b):
         ref = spawn(b, "r")

@@ -4,7 +4,8 @@
 
 """Every C example of the manual compiles, and the guides stay short.
 
-An example may use the earlier examples of its page, and the names of context.h. Whole programs are in test_documents.sh.
+An example may use the earlier examples of its page, and the names of context.h. test_documents.sh runs
+whole programs.
 """
 
 import os
@@ -42,7 +43,8 @@ def program_of(page):
             else:
                 statements += placed
             line += paragraph.count("\n") + 2
-    return examples and f"{definitions}troupe_err_t examples(void) {{\n{statements}{'}' * len(examples)} return err; }}\n"
+    statements += "}" * len(examples)
+    return examples and f"{definitions}troupe_err_t examples(void) {{\n{statements} return err; }}\n"
 
 
 def compiles(page, program):

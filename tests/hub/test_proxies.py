@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Listeners behind proxies: real nginx and HAProxy with the configurations of docs/operate/proxies.md, and what else a proxy
+"""Listeners behind proxies: real nginx and HAProxy configured as in docs/operate/proxies.md, and what else a proxy
 or a client may send."""
 
 import contextlib

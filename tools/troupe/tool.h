@@ -12,7 +12,7 @@
 
 #include "node/program/program.h"
 
-/* Documented in docs/reference/options.md; scripts rely on them. */
+/* Documented in docs/reference/commands.md; scripts rely on them. */
 typedef enum tool_exit {
     TOOL_OK = TRP_EXIT_OK,
     TOOL_FAILED = TRP_EXIT_FAILED,   /* The node said no, or something went wrong. */

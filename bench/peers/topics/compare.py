@@ -4,7 +4,7 @@
 """Compares Troupe's topics with other systems, between two processes on loopback.
 
 A case runs Troupe and its peers in turn, in new processes, for several rounds. A ratio is the median of the rounds'
-ratios. harness.c describes the programs that this script starts, and docs/reference/benchmarks.md the loads.
+ratios. harness.c describes the programs that this script starts, and docs/internals/benchmarks.md the loads.
 """
 
 import argparse

@@ -10,7 +10,7 @@
 
 #include <troupe/main.h>
 
-/* Documented in docs/reference/options.md; scripts rely on them. */
+/* Documented in docs/reference/commands.md; scripts rely on them. */
 typedef enum trp_exit {
     TRP_EXIT_OK = 0,
     TRP_EXIT_FAILED = 1,
