@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Buffers whose memory is used again. Zeroed memory is an empty one.
+/* Reusable byte buffers. A zeroed struct is an empty buffer.
  *
- * Thread rule: a buffer belongs to its thread, or its owner locks. */
+ * Thread rule: one thread at a time. */
 
 #ifndef TROUPE_RPC_BUFFER_H
 #define TROUPE_RPC_BUFFER_H
@@ -18,13 +18,13 @@ typedef struct trp_rpc_buffer {
     uint32_t capacity;
 } trp_rpc_buffer_t;
 
-/* Makes sure of room for `size` bytes; NULL without memory. What was in it is lost. */
+/* Reserves `size` bytes, and may discard the contents. NULL without memory. */
 uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size);
-/* Copies bytes into it. False without memory. */
+/* Replaces the contents. False without memory. */
 bool trp_rpc_buffer_set(trp_rpc_buffer_t *bytes, const void *data, size_t size);
-/* Copies bytes behind those that are there. False without memory. */
+/* False without memory. */
 bool trp_rpc_buffer_append(trp_rpc_buffer_t *bytes, const void *data, size_t size);
-/* Empties it, and keeps memory of up to `keep_max` bytes. */
+/* Empties the buffer, and frees its memory if the capacity exceeds `keep_max`. */
 void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max);
 
 #endif

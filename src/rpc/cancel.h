@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Giving up a call: the frame that tells its servant, whoever sends it, and the mark for a call that hasn't had its turn.
+/* Cancelling a call: builds the cancel frame, and marks the call in case it is still queued.
  *
  * Thread rule: any. */
 
@@ -18,17 +18,17 @@
 
 typedef struct trp_cancel {
     troupe_ref_t servant;
-    uint64_t caller;    /* Id of the slot or ask that has waited. */
-    uint64_t stream;    /* The servant's name for it; 0: it has sent nothing yet. */
-    uint64_t end_ns;    /* Until when the call would have lasted. */
-    trp_view_t headers; /* With the key by which a host finds who has it. */
+    uint64_t caller;    /* Id of the slot or ask that was waiting. */
+    uint64_t stream;    /* The servant's stream id; 0: no reply has arrived yet. */
+    uint64_t end_ns;    /* The call's deadline. */
+    trp_view_t headers; /* They hold the key by which a host finds the instance. */
 } trp_cancel_t;
 
-/* Writes the frame and returns its size. A call whose servant is of this node is marked at once; another node does so when
- * the frame comes in. `rpc` is NULL for a client without a node. */
+/* Writes the frame and returns its size. A call to a local servant is marked at once; a remote node marks the call
+ * when the frame arrives. `rpc` is NULL for a client without a node. */
 size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TRP_CANCEL_SIZE_MAX]);
 
-/* The headers of a request that is kept to be sent again; empty when none is. */
+/* The headers of the request that is kept for retries; empty if none is kept. */
 static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)
 {
     const trp_rpc_buffer_t *request = &attempt->request;

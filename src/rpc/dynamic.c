@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Contracts that are read at run time, and calls by them. */
+/* Loading contracts at run time, and calling their methods. */
 
 #include "rpc/dynamic.h"
 
@@ -20,9 +20,9 @@
 #include "rpc/connection/connection.h"
 #include "rpc/discovery/version_check.h"
 
-#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* Of a description as a tree. */
+#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For an unpacked description. */
 
-/* Reads a description, which it copies. EBODY, with the reason; ETOOBIG; ENOMEM. For _fini on success only. */
+/* Copies and loads a description. EBODY, with the reason; ETOOBIG; ENOMEM. Call _fini only after success. */
 static troupe_err_t dynamic_service_init(trp_dynamic_service_t *service, trp_view_t description,
                                          char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
@@ -97,9 +97,9 @@ troupe_err_t trp_dynamic_service_write(const trp_dynamic_service_t *service, trp
     return err;
 }
 
-/* ---- by an endpoint -------------------------------------------------------------------------- */
+/* ---- through an endpoint -------------------------------------------------------------------------- */
 
-/* What an endpoint answers to the question for that service; "": for all that there are. */
+/* Fetches a service's description from an endpoint, or the list of services if `name` is "". */
 static troupe_err_t dynamic_ask(const troupe_proxy_options_t *where, const char *name,
                                 uint32_t timeout_ms, trp_buf_t *ret_answer,
                                 char ret_text[TRP_DYNAMIC_TEXT_SIZE])
@@ -137,7 +137,7 @@ troupe_err_t trp_dynamic_service_fetch(trp_dynamic_service_t *service,
     return err;
 }
 
-/* Gives out one row of the list. EPROTOCOL. */
+/* Parses one entry of the list, and passes it to `fn`. EPROTOCOL. */
 static troupe_err_t dynamic_give_offer(trp_view_t *rows, troupe_service_fn fn, void *user)
 {
     char name[TRP_DYNAMIC_NAME_SIZE];
@@ -175,19 +175,17 @@ troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t time
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
-/* Calls with JSON. */
+#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For a request, or a JSON answer. */
+#define DYNAMIC_NAMES_MAX 64u                         /* Methods considered for a spelling hint. */
+#define DYNAMIC_LOOK_MS 100u                          /* Polling interval of `is_over`. */
+#define DYNAMIC_GRACE_MS 5000u /* Extra time for streams, so our clearer timeout comes first. */
 
-#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* Of a request, and of an answer as JSON. */
-#define DYNAMIC_NAMES_MAX 64u                         /* Methods that are looked at for a hint. */
-#define DYNAMIC_LOOK_MS 100u   /* So often it is asked whether anybody still waits. */
-#define DYNAMIC_GRACE_MS 5000u /* Streams have more time than who waits: its words are clearer. */
-
-/* A call under way. */
+/* A call in flight. */
 typedef struct dynamic {
     const trp_dynamic_call_t *call;
     const troupe_method_t *method;
     troupe_proxy_t *proxy;
-    troupe_memory_t *memory; /* Of the request. */
+    troupe_memory_t *memory; /* Holds the request. */
     troupe_result_t result;
     trp_buf_t json;
     trp_dynamic_end_t *end;
@@ -236,7 +234,7 @@ static troupe_err_t dynamic_find(dynamic_t *dynamic)
     return dynamic_no_method(dynamic);
 }
 
-/* People mistype names: a member that would be skipped is refused here. */
+/* Parses the request. An unknown member is refused here, since it is probably a typo. */
 static troupe_err_t dynamic_read(dynamic_t *dynamic, void **ret_message)
 {
     const troupe_layout_t *layout = dynamic->method->request;
@@ -284,7 +282,7 @@ static troupe_err_t dynamic_give(dynamic_t *dynamic)
 {
     const trp_dynamic_call_t *call = dynamic->call;
     troupe_err_t err = TROUPE_OK;
-    if (dynamic->result.reply == NULL) { /* A receipt. */
+    if (dynamic->result.reply == NULL) { /* The method has no reply message. */
         return TROUPE_OK;
     }
     err = trp_layout_write_json(dynamic->method->reply, dynamic->result.reply, &dynamic->json);
@@ -306,7 +304,7 @@ static void dynamic_note_raised(dynamic_t *dynamic)
     }
 }
 
-/* Notes what the servant says of its error. */
+/* Records the servant's error text and declared error. */
 static troupe_err_t dynamic_refused(dynamic_t *dynamic, troupe_err_t error)
 {
     if (error == TROUPE_ERAISED) {
@@ -323,7 +321,7 @@ static bool dynamic_is_over(const dynamic_t *dynamic)
     return call->is_over != NULL && call->is_over(call->context);
 }
 
-/* The call's own deadline ends it. */
+/* The call's deadline bounds the loop. */
 static troupe_err_t dynamic_await(dynamic_t *dynamic, troupe_slot_t *slot)
 {
     while (troupe_slots_wait(&slot, 1, 1, DYNAMIC_LOOK_MS) == TROUPE_ETIMEOUT) {
@@ -339,7 +337,7 @@ static troupe_err_t dynamic_await(dynamic_t *dynamic, troupe_slot_t *slot)
 /* The next reply of a stream. EEND: there are no more. */
 static troupe_err_t dynamic_next(dynamic_t *dynamic, troupe_slot_t *slot, uint64_t end)
 {
-    while (!dynamic_is_over(dynamic)) { /* Before each: replies may come without a pause. */
+    while (!dynamic_is_over(dynamic)) { /* Checked first: a busy stream never times out. */
         troupe_err_t err = troupe_slot_next(slot, DYNAMIC_LOOK_MS, &dynamic->result);
         if (err != TROUPE_ETIMEOUT || trp_clock_now() >= end) {
             return err;

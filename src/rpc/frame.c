@@ -11,7 +11,7 @@
 
 /* ---- heads ----------------------------------------------------------------------------------- */
 
-/* Splits what comes after a head. */
+/* Splits the bytes after the head into headers and body. */
 static troupe_err_t frame_split(trp_view_t rest, uint32_t headers_size, trp_view_t *ret_headers,
                                 trp_view_t *ret_body)
 {
@@ -122,7 +122,7 @@ troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
     return none;
 }
 
-/* ---- trying again ---------------------------------------------------------------------------- */
+/* ---- retries ---------------------------------------------------------------------------- */
 
 _Static_assert(TROUPE_ATTEMPTS_MAX == 9, "it is what one digit can say");
 

@@ -13,7 +13,7 @@
 #include "contract/flat_copy.h"
 #include "rpc/frame.h"
 
-/* In front of a struct: its address when its pointers were right. */
+/* The head holds the struct's address at the time when its pointers were valid. */
 #define OBJECT_HEAD_SIZE sizeof(uint64_t)
 
 _Static_assert(OBJECT_HEAD_SIZE % TRP_FLAT_ALIGN == 0, "a struct behind its head is aligned");
@@ -25,7 +25,7 @@ static size_t object_gap(size_t at)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* False: it is no message that may be sent, or too large for an object. Packing says which. */
+/* False: the message is invalid, or too large for an object. The caller then packs it, which reports any error. */
 static bool payload_write_object(trp_payload_t *payload, trp_payload_room_t *room)
 {
     size_t head_at = room->size + object_gap(room->size);
@@ -101,7 +101,7 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
     const void *message = trp_object_open(layout, object.data);
     size_t size = 0;
     troupe_err_t err = troupe_layout_pack(layout, message, NULL, 0, &size, NULL);
-    TRP_ASSERT(err == TROUPE_OK); /* It has been looked at. */
+    TRP_ASSERT(err == TROUPE_OK); /* The object was validated when it was written. */
     if (trp_rpc_buffer_reserve(ret_request, at + size) == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What requests and answers carry: a message, packed; or, from a caller to a servant of the same node and back, as an
- * object, the struct itself with all that it points to.
+/* The body of a request or an answer. It is either a packed message or, within one node, an
+ * *object*: a flat copy of the struct and all that it points to.
  *
  *     head | headers | MessagePack
  *     head | headers | 0 to 7 bytes | where the struct was | struct | elements | texts | ...
  *
- * Either is bytes to whoever sends, queues, keeps or drops the frame. A copy of an object has pointers into the original, which
- * are put right by who reads it. So objects are read only from frames that no other node can have made: those of the room's
- * local types (internal.h). Frames lie at addresses that 8 divides.
+ * Both are plain bytes to code that sends, queues or drops the frame. A copied object still points into the
+ * original, until its reader relocates it. So objects are read only from frames that no peer can send: those of the
+ * local types (internal.h). Frames are aligned to 8 bytes.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -25,34 +25,34 @@
 #include "base/view.h"
 #include "rpc/buffer.h"
 
-/* Larger ones are packed. A result has room for twice as much. */
+/* Larger messages are packed. A result's memory limit is twice this. */
 #define TRP_OBJECT_SIZE_MAX (8u * 1024u * 1024u)
 
 typedef struct trp_payload {
     const troupe_layout_t *layout;
     const void *message;
-    bool is_object;            /* It may be one; once it is written: it is one. */
-    troupe_problem_t *problem; /* Why it can't be written; NULL: nobody asks. */
+    bool is_object;            /* In: an object is allowed. Out: an object was written. */
+    troupe_problem_t *problem; /* Receives the reason for an error; may be NULL. */
 } trp_payload_t;
 
-/* The frame that it is written into, behind what is there. */
+/* The frame that a payload is appended to. */
 typedef struct trp_payload_room {
     uint8_t *frame;
     size_t size;
     size_t capacity;
 } trp_payload_room_t;
 
-/* Writes it and adds to the room's size what it takes. If that is larger than the capacity then, what was written is of no use,
- * and the caller comes back with more room. The errors of troupe_layout_pack. */
+/* Appends the payload, and adds its size to the buffer's. If the size then exceeds the capacity, the output is
+ * invalid and the caller must retry with a larger buffer. The errors of troupe_layout_pack. */
 troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room);
 
-/* The object in what follows the headers: aligned like the frame, and of the size that a copy of it has. */
+/* Returns the object in a body, without its alignment padding. */
 trp_view_t trp_object_find(trp_view_t body);
-/* The message in an object that was found, or in a copy that is aligned. Its pointers are put right: nobody else may read it
- * meanwhile, unless it lies where it was read before. */
+/* Returns the message in an object, or in an aligned copy of one. If the object has moved, its pointers are
+ * relocated in place, so no other thread may read it meanwhile. */
 void *trp_object_open(const troupe_layout_t *layout, const void *object);
 
-/* Writes a request that has an object anew, packed. ENOMEM. */
+/* Copies a request that holds an object, with the message packed instead. ENOMEM. */
 troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
                               trp_rpc_buffer_t *ret_request);
 

@@ -13,14 +13,14 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
 {
     const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
     if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
-        /* A sender that nobody can answer, but somebody: the link's short way is for messages with one. */
+        /* A dummy sender for one-way calls, because the link's fast path needs a sender. */
         const troupe_ref_t nobody = {rpc->runtime->uid, trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
         const trp_outgoing_t message = {
             .to = servant,
             .sender = id != 0 ? caller : nobody,
             .data = frame.data,
             .size = frame.size,
-            .type = rpc->request_type.id, /* Objects stay here. */
+            .type = rpc->request_type.id, /* Never a local type. */
         };
         return trp_external_outboxes_send(rpc->doors, &message, room_deadline_ns, is_last);
     }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The room as a whole: its hooks in runtime and link, its shards, deadlines that nobody watches. */
+/* The module's life cycle, its hooks in the runtime and the link, and the sweep of expired calls. */
 
 #include "rpc/rpc.h"
 
@@ -37,7 +37,8 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
     }
     shard->rpc = context;
     shard->d = d;
-    /* A client may still ask for a stream that another dispatcher, or the node before this one, has named. */
+    /* Starts at a hashed value, because a client may still pull a stream id of another dispatcher or an earlier
+     * node. */
     shard->pass_number = trp_hash_u64(d->uid ^ d->index);
     trp_dues_init(shard);
     trp_chunked_reply_init(shard);
@@ -64,9 +65,9 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
     trp_free(shard);
 }
 
-/* ---- deadlines that nobody watches ----------------------------------------------------------- */
+/* ---- expiry ----------------------------------------------------------- */
 
-/* Calls that come meanwhile find no time set, and ask for one of their own. */
+/* `sweep_ns` is cleared first, so that calls made during the sweep schedule their own. */
 static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_rpc_t *rpc = TRP_CONTAINER_OF(alarm, trp_rpc_t, sweep);
@@ -97,7 +98,7 @@ static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
     trp_rpc_t *rpc = context;
     trp_cancelled_add_node(&rpc->withdrawn, uid);
     trp_dues_node_down(rpc, uid);
-    trp_announce_node_down(rpc, uid); /* First: what is tried again goes elsewhere. */
+    trp_announce_node_down(rpc, uid); /* First, so that retries avoid the node. */
     trp_pending_table_end_all(rpc->pending, slot_is_at_node, &uid, reason);
 }
 
@@ -158,7 +159,7 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
     return err;
 }
 
-/* Nothing would join the calls that the thread has made until it has an answer. */
+/* Flushes the thread's batched calls, since it adds no more while it waits. */
 static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 {
     const trp_rpc_t *rpc = context;
@@ -233,7 +234,8 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     if (rpc == NULL) {
         return;
     }
-    /* Their actors have ended, and cancelled them: another thread is about to let go. Acquire: pairs with that. */
+    /* The actors have cancelled these calls, but another thread may still be completing one. Acquire: pairs with the
+     * release in endpoint_on_done. */
     while (atomic_load_explicit(&rpc->far_asks, memory_order_acquire) > 0) {
         (void)sched_yield();
     }
@@ -257,7 +259,7 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     trp_free(rpc);
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- queries --------------------------------------------------------------------------------- */
 
 void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The room's face to the composition root: one per node.
+/* The interface through which a node creates and stops its rpc module.
  *
  * Thread rule: each function says. */
 
@@ -22,20 +22,20 @@ typedef struct trp_rpc_options {
     trp_runtime_t *runtime;      /* Borrowed. */
     trp_link_t *link;            /* Borrowed; NULL: no other nodes. */
     trp_log_t *log;              /* Borrowed; may be NULL. */
-    const trp_client_t *clients; /* Borrowed: how services are called, each once. */
+    const trp_client_t *clients; /* Borrowed; at most one per service. */
     size_t client_len;
-    uint32_t dispatch_timeout_ms; /* Of proxies that have none of their own. */
+    uint32_t dispatch_timeout_ms; /* The default for proxies. */
 } trp_rpc_options_t;
 
-/* Hooks itself into the runtime and the link; before either starts. EEXIST: a type of its names is taken; ENOMEM. */
+/* Registers hooks with the runtime and the link, before either starts. EEXIST: a type name is taken; ENOMEM. */
 troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rpc);
-/* The node is about to stop: others are told that it serves nothing any more. Doesn't wait. */
+/* Withdraws this node's services from its peers before it stops. Does not wait. */
 void trp_rpc_begin_drain(trp_rpc_t *rpc);
-/* Waits until calls of other nodes are answered that have begun; later ones are refused. ETIMEOUT: some are not. */
+/* Waits until the started calls of other nodes are answered, and refuses later ones. ETIMEOUT: some remain. */
 troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns);
-/* Ends all calls of plain threads with ESTOPPED, now and from now on. Before the runtime stops. NULL is fine. */
+/* Ends all current and future calls of plain threads with ESTOPPED. Call before the runtime stops. Accepts NULL. */
 void trp_rpc_stop(trp_rpc_t *rpc);
-/* After the dispatchers and the link have ended; all proxies are closed. NULL is fine. */
+/* The dispatchers and the link must have ended, and all proxies must be closed. Accepts NULL. */
 void trp_rpc_destroy(trp_rpc_t **rpc_p);
 
 #endif

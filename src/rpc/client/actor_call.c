@@ -77,7 +77,7 @@ static uint32_t asked_left_ms(trp_dispatcher_t *d, const trp_asked_t *asked)
 static troupe_err_t asked_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                    void *context);
 
-/* Tells the servant; else its silence, or the end of the call's time, does. */
+/* If the cancel is lost, the servant ends the call at its deadline, or when no pull comes. */
 static void asked_send_cancel(trp_dispatcher_t *d, const trp_asked_t *asked)
 {
     uint8_t frame[TRP_CANCEL_SIZE_MAX];
@@ -97,7 +97,7 @@ static void asked_send_cancel(trp_dispatcher_t *d, const trp_asked_t *asked)
                                : trp_send(d, &letter));
 }
 
-/* The actor stops or restarts: nobody wants the result. */
+/* Cancels the call without a result, as when the actor stops or restarts. */
 static void asked_abandon(trp_dispatcher_t *d, void *context)
 {
     trp_asked_t *asked = context;
@@ -132,7 +132,7 @@ static troupe_err_t asked_send(troupe_actor_t *self, trp_asked_t *asked, trp_vie
     return err;
 }
 
-/* Calls that the program makes meanwhile are for whom this one was made. */
+/* Runs the result callback. Calls that it makes inherit this call's context. */
 static troupe_err_t asked_tell(troupe_actor_t *self, void *state, const trp_asked_t *asked,
                                const troupe_result_t *result)
 {
@@ -143,7 +143,7 @@ static troupe_err_t asked_tell(troupe_actor_t *self, void *state, const trp_aske
     return err;
 }
 
-/* The end, told to the actor. */
+/* Delivers the final result, and releases the record. */
 static troupe_err_t asked_finish(troupe_actor_t *self, void *state, trp_asked_t *asked,
                                  troupe_result_t *result)
 {
@@ -168,12 +168,12 @@ static troupe_err_t asked_pull(troupe_actor_t *self, trp_asked_t *asked, troupe_
     bool is_here = servant.node == self->dispatcher->uid;
     asked->attempt.servant = servant;
     asked->attempt.deadline_ns = now + life;
-    asked->attempt.request.size = 0; /* What has begun isn't sent again. */
+    asked->attempt.request.size = 0; /* A started stream is not retried. */
     trp_reply_stream_put_pull(frame, &asked->stream, 0, is_here ? now + life : life);
     return asked_send(self, asked, trp_view_make(frame, sizeof(frame)));
 }
 
-/* Gives out what has come. An error of the program's ends the stream. */
+/* Delivers the buffered replies. An error from the callback ends the stream. */
 static troupe_err_t asked_give_items(troupe_actor_t *self, void *state, trp_asked_t *asked,
                                      troupe_ref_t servant)
 {
@@ -216,7 +216,7 @@ static troupe_err_t asked_on_part(troupe_actor_t *self, void *state, trp_asked_t
 
 /* ---- replies --------------------------------------------------------------------------------- */
 
-/* Sends it to another servant. */
+/* False: the call was not resent. */
 static bool asked_again(troupe_actor_t *self, trp_asked_t *asked, troupe_err_t error)
 {
     trp_balancer_choice_t choice;
@@ -232,7 +232,7 @@ static bool asked_again(troupe_actor_t *self, trp_asked_t *asked, troupe_err_t e
     return false;
 }
 
-/* What has ended a call without an answer; OK: it has one, or isn't made again. */
+/* The error that may justify a retry; OK if the answer is final. */
 static troupe_err_t asked_loss(const trp_asked_t *asked, const troupe_reply_t *reply)
 {
     bool is_lost = reply->error == TROUPE_OK && asked->attempt.may_repeat &&
@@ -277,7 +277,7 @@ static bool asked_set_behalf(trp_asked_t *asked, const trp_draft_t *draft)
                                                    draft->principal.size);
 }
 
-/* A record for what is in the draft. */
+/* Writes and sends the request, and fills in `asked`. */
 static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *request,
                               trp_asked_t *asked)
 {
@@ -290,7 +290,7 @@ static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *requ
                         (trp_time_left_t){draft.now_ns, draft.deadline_ns});
         trp_attempt_t attempt = trp_rpc_request_attempt(&draft);
         if (draft.proxy->connection != NULL) {
-            attempt.request.size = 0; /* The slot keeps it. */
+            attempt.request.size = 0; /* The slot keeps the request. */
         }
         bool is_kept =
             trp_attempt_set(&asked->attempt, &attempt) && asked_set_behalf(asked, &draft);
@@ -339,18 +339,18 @@ troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *requ
 
 /* ---- through an endpoint --------------------------------------------------------------------- */
 
-/* Calls that actors make by endpoints. A slot of the connection's pending table has the call, as any other by that
- * connection; whichever thread gives it its answer sends that on to the actor's ask:
+/* An actor's call to an endpoint has a slot in the connection's pending table, like any other call on that
+ * connection. The thread that completes the slot posts the answer to the actor's ask:
  *
  *     actor: ask, slot --frame--> endpoint --answer--> slot --task--> dispatcher --> ask --> on_reply
  *
- * The ask decides: what comes after its end is late. Until the slot is given back its thread may touch the node, which
- * waits for that at its end. */
+ * An answer that arrives after the ask has ended is late. The completing thread may use the node until it has
+ * released the slot, so trp_rpc_destroy waits for that. */
 
 typedef struct far_answer {
     uint64_t ask;
     troupe_err_t error;
-    uint32_t retries; /* That its slot has made. */
+    uint32_t retries; /* Retries made by the slot. */
     trp_body_t *body; /* NULL: there is only the error. */
 } far_answer_t;
 
@@ -378,7 +378,7 @@ static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* The node ends. */
+/* Runs instead of the task if the node stops. */
 static void far_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
@@ -406,7 +406,7 @@ static void far_on_done(troupe_slot_t *slot)
     const trp_task_t task = {far_arrive, far_abandon, &answer, sizeof(answer)};
     trp_pending_table_put(slot);
     trp_proxy_release(proxy);
-    /* Who has cancelled it isn't told. When the task finds no memory, the ask's own deadline ends it. */
+    /* A cancelled call needs no answer. If the task cannot be posted, the ask's deadline ends the call. */
     if (answer.error != TROUPE_ECANCELED &&
         trp_runtime_post_task(rpc->runtime, trp_id_dispatcher(answer.ask), &task) != TROUPE_OK &&
         answer.body != NULL) {
@@ -418,7 +418,7 @@ static void far_on_done(troupe_slot_t *slot)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* A slot that has sent the frame. */
+/* Takes a slot and sends the frame. */
 static troupe_err_t far_send(trp_asked_t *asked, trp_view_t frame, troupe_slot_t **ret_slot)
 {
     troupe_proxy_t *proxy = asked->underway.proxy;
@@ -444,7 +444,7 @@ static troupe_err_t far_send(trp_asked_t *asked, trp_view_t frame, troupe_slot_t
     return TROUPE_OK;
 }
 
-/* Sends a request by the connection of its proxy; the answer comes to `on_reply`. */
+/* Sends a request on the proxy's connection. `on_reply` receives the answer. */
 static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame,
                                     uint32_t timeout_ms, troupe_reply_fn on_reply)
 {
@@ -467,21 +467,21 @@ static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_asked_t *asked, tr
     return TROUPE_OK;
 }
 
-/* Its answer is there, or isn't wanted any more. */
+/* Detaches the slot from the call, and cancels it if it is still waiting. */
 static void ask_forget(trp_asked_t *asked)
 {
     uint64_t id = 0;
     troupe_slot_t *slot = asked->slot;
     const troupe_proxy_t *proxy = asked->underway.proxy;
     asked->slot = NULL;
-    /* Another id every time that it is sent again. */
+    /* Loops because a concurrent retry changes the id. */
     while (slot != NULL && (id = trp_pending_table_find_asker(slot, asked->ask)) != 0) {
         uint8_t frame[TRP_REQUEST_SIZE];
         const trp_request_t cancel = {.kind = TRP_REQUEST_CANCEL, .id = id};
         const trp_caller_answer_t end = {.id = id, .error = TROUPE_ECANCELED};
         trp_request_put(frame, &cancel);
         if (trp_pending_table_answer(proxy->pending, &end)) {
-            /* Else the servant learns it from the deadline. */
+            /* If this fails, the servant ends the call at its deadline. */
             (void)!trp_rpc_connection_send(proxy->connection, trp_view_make(frame, sizeof(frame)),
                                            0);
         }

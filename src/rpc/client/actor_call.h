@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Calls that actors make: an ask underneath, whose reply becomes a result.
+/* Calls made by actors. Each call is an ask whose reply is converted to a result.
  *
  * Thread rule: the actor's dispatcher. */
 
@@ -10,27 +10,27 @@
 
 #include "rpc/client/stream.h"
 
-/* What is kept of an actor's call until its result. */
+/* The state of an actor's pending call. */
 struct trp_asked {
     trp_asked_t *next_free;
     trp_rpc_shard_t *shard;
     trp_underway_t underway;
     trp_attempt_t attempt;
-    uint64_t ask; /* The present one's id: what the servant knows the call by. */
+    uint64_t ask; /* Id of the current ask, by which the servant identifies the call. */
     troupe_result_fn fn;
     void *context;
-    trp_behalf_t behalf;          /* For whom it was made; so are the calls of its continuation. */
-    trp_reply_stream_in_t stream; /* Of a method with many replies. */
-    troupe_slot_t *slot; /* By an endpoint: that had the call when it was sent; NULL: none. */
+    trp_behalf_t behalf;          /* The outer call, which calls made by `fn` also inherit from. */
+    trp_reply_stream_in_t stream; /* Only for a streaming method. */
+    troupe_slot_t *slot;          /* The slot of a call through an endpoint; otherwise NULL. */
 };
 
-/* Whether an actor of the proxy's node calls. */
+/* Whether the caller is an actor on the proxy's node. */
 bool trp_ask_is_actor(const troupe_proxy_t *proxy);
-/* Sends a one-way request in the calling actor's name. */
+/* Sends a one-way request with the calling actor as its sender. */
 troupe_err_t trp_ask_send(const trp_draft_t *draft);
-/* Whether a call of an actor of this dispatcher is under way to that node. */
+/* Whether an actor on this dispatcher has a call in flight to `node`. */
 bool trp_asked_are_at(trp_dispatcher_t *d, uint64_t node);
-/* Frees those that aren't in use. */
+/* Frees the records on the free list. */
 void trp_asked_free_all(trp_rpc_shard_t *shard);
 
 #endif

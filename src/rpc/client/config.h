@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a node's configuration says of those who call a service: what proxies have whose programs say nothing else.
+/* Proxy defaults for each service, from the node's configuration.
  *
  * Thread rule: immutable. */
 
@@ -14,13 +14,13 @@
 #include <troupe/call.h>
 #include <troupe/client.h>
 
-/* All is borrowed. 0 and NULL: it isn't said. */
+/* All pointers are borrowed. 0 and NULL mean unset. */
 typedef struct trp_client {
     const char *service;
-    const char *address;             /* Of an endpoint; NULL: it is sought in the cluster. */
-    troupe_tls_client_options_t tls; /* Its size is 0 where the address has no TLS. */
+    const char *address;             /* An endpoint; NULL: look for the service in the cluster. */
+    troupe_tls_client_options_t tls; /* `size` is 0 if the address does not use TLS. */
     const char *principal;
-    const char *token; /* Goes with each call, as the header TRP_HEADER_TOKEN. */
+    const char *token; /* Sent with each call as TRP_HEADER_TOKEN. */
     uint32_t timeout_ms;
     uint32_t dispatch_timeout_ms;
     uint32_t connect_timeout_ms;
@@ -28,10 +28,10 @@ typedef struct trp_client {
     uint32_t calls_max;
 } trp_client_t;
 
-/* What is said of callers of that service; NULL: nothing. */
+/* NULL if the service has no configuration. */
 const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, const char *service);
 
-/* The options with what the program has left open. */
+/* Returns `options` with its unset fields filled in from the configuration. */
 troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
                                            const troupe_proxy_options_t *options);
 

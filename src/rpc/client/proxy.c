@@ -51,7 +51,7 @@ void trp_proxy_unref(troupe_proxy_t *proxy)
     }
 }
 
-/* In this order, so that there are never more held than there are. */
+/* The order ensures that `held` never exceeds `refs`. */
 void trp_proxy_hold(troupe_proxy_t *proxy)
 {
     atomic_fetch_add(&proxy->refs, 1);
@@ -80,7 +80,7 @@ static bool options_are_good(const troupe_node_t *node, const troupe_proxy_optio
            !(has_servant && options->address != NULL);
 }
 
-/* What the node's configuration says of it; NULL: nothing, or the program says where the service is. */
+/* The service's configuration. NULL if there is none, or if the program gave an address or a servant. */
 static const trp_client_t *proxy_client(const troupe_node_t *node,
                                         const troupe_proxy_options_t *options)
 {
@@ -131,7 +131,7 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
     return err;
 }
 
-/* Where the calls go. */
+/* Binds the proxy to an endpoint, a fixed servant or a directory entry. */
 static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
                                const troupe_proxy_options_t *options)
 {
@@ -244,7 +244,7 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
     if (trp_external_is_inside(proxy->rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
-    trp_rpc_judge(proxy->rpc); /* What could not be found out before. */
+    trp_rpc_judge(proxy->rpc); /* Repeats checks that failed earlier. */
     if (proxy->entry != NULL) {
         return trp_service_directory_wait(&proxy->rpc->known, proxy->entry, deadline);
     }
@@ -281,11 +281,11 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
 
 #define LOCATE_SCHEME "troupe://"
 #define LOCATE_MS 10000u
-/* Who looks up actors of other members, and the type of its messages: as troupe_lookup_at asks. */
+/* The actor that resolves paths on other members, and its message type, as used by troupe_lookup_at. */
 #define LOCATE_PATH "/system/lookup"
 #define LOCATE_TYPE "troupe.lookup"
 
-/* Asks in a slot's name: whatever answers an ask answers it. */
+/* Sends the lookup with a slot as its sender, which receives replies like an ask. */
 static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
                                  uint64_t deadline_ns, troupe_slot_t **ret_slot)
 {
@@ -333,8 +333,8 @@ static troupe_err_t locate_far(trp_rpc_t *rpc, troupe_ref_t lookup, const char *
     return err;
 }
 
-/* "/user/x" of this node, or "troupe://host:port/user/x" of another member, which is asked for `timeout_ms` at most.
- * ENOENT: no such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher can't wait for another node; EINVAL. */
+/* Resolves "/user/x" on this node, or "troupe://host:port/user/x" on another member within `timeout_ms`. ENOENT: no
+ * such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher cannot wait for another node; EINVAL. */
 static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
                                  troupe_ref_t *ret_ref)
 {

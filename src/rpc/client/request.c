@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Writing requests, and choosing who gets them. */
+/* Writing requests, and choosing their servants. */
 
 #include <string.h>
 
@@ -17,7 +17,7 @@
 _Static_assert(TRP_DRAFT_ROOM >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
                "a draft always has room for its headers");
 
-/* ---- what was asked for ---------------------------------------------------------------------- */
+/* ---- options and nested calls ---------------------------------------------------------------------- */
 
 static troupe_err_t request_check(const troupe_request_t *request)
 {
@@ -32,8 +32,7 @@ static troupe_err_t request_check(const troupe_request_t *request)
     return is_good ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-/* A call that was answered bounds nothing any more. Nor does a stream: each of its replies has a time of its own, and it may
- * go on for ever. */
+/* The deadline of an answered call is not inherited. Neither is a stream's, which restarts with each pull. */
 static void rpc_request_set_within(trp_draft_t *draft, const troupe_call_t *call)
 {
     bool is_stream = (call->method->flags & TROUPE_METHOD_STREAM) != 0;
@@ -43,7 +42,7 @@ static void rpc_request_set_within(trp_draft_t *draft, const troupe_call_t *call
     draft->principal = troupe_call_principal(call);
 }
 
-/* What follows from a result may go on when the call has ended for which it began. */
+/* A chain of result callbacks may outlive its outer call, and then no longer inherits the deadline. */
 static void rpc_request_set_behalf(trp_draft_t *draft, const trp_rpc_shard_t *shard)
 {
     const trp_behalf_t *behalf = shard->behalf;
@@ -55,8 +54,8 @@ static void rpc_request_set_behalf(trp_draft_t *draft, const trp_rpc_shard_t *sh
         (troupe_text_t){(const char *)behalf->principal.data, behalf->principal.size};
 }
 
-/* Finds out for which call this one is made: the one that the program names, in whose function this thread is, or that was
- * served when the call was made whose result it has. */
+/* Finds the outer call. In order of precedence: the `within` option, the method that is running, or the outer call
+ * of the result callback that is running. */
 static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_request_t *request)
 {
     const troupe_proxy_t *proxy = draft->proxy;
@@ -81,7 +80,7 @@ static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_req
     return TROUPE_OK;
 }
 
-/* What is waited for at most, and not longer than for the call that this one is made for. */
+/* The call's own deadline, capped by the inherited one. */
 static uint64_t rpc_request_deadline(const trp_draft_t *draft, const troupe_request_t *request)
 {
     uint32_t timeout_ms = request->options->timeout_ms;
@@ -106,14 +105,14 @@ static uint64_t proxy_own_key(const troupe_proxy_t *proxy)
     return trp_key_hash(&proxy->number, sizeof(proxy->number));
 }
 
-/* The servant that has the caller's own instance: the same one as long as it is there, whoever comes or goes beside it. */
+/* Chooses the host of the per-caller instance. It stays the same while it exists, even if other servants change. */
 static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wish,
                                            trp_balancer_choice_t *ret_choice)
 {
     wish->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
     while (trp_balancer_take(&proxy->entry->choices, wish, ret_choice)) {
         uint64_t found = trp_key_rank(ret_choice->servant, wish->key_hash, false);
-        /* Relaxed: nothing else is told by it. Who comes second goes where the first one went. */
+        /* Relaxed: no other data depends on it. The loser of a race adopts the winner's host. */
         if (found == wish->home ||
             atomic_compare_exchange_strong_explicit(&proxy->home, &wish->home, found,
                                                     memory_order_relaxed, memory_order_relaxed)) {
@@ -123,7 +122,7 @@ static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wi
     return false;
 }
 
-/* Another one than `failed`, if there is one. */
+/* Avoids `failed` if there is another servant. */
 static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t failed,
                          trp_balancer_choice_t *ret_choice)
 {
@@ -134,7 +133,7 @@ static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t 
         return proxy->judge == NULL || trp_proxy_explain(proxy, text) == TROUPE_OK;
     }
     if (key_hash == 0) {
-        /* Not one atomic step: that two threads choose the same one now and then does no harm. */
+        /* Not an atomic increment: it is harmless if two threads occasionally choose the same servant. */
         wish.turn = atomic_load_explicit(&proxy->turn, memory_order_relaxed);
         atomic_store_explicit(&proxy->turn, wish.turn + 1, memory_order_relaxed);
     } else if (key_hash == proxy_own_key(proxy)) {
@@ -143,7 +142,7 @@ static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t 
     return trp_balancer_take(&proxy->entry->choices, &wish, ret_choice);
 }
 
-/* The key of the instance that is meant; empty when the service has one for all. */
+/* The instance's key; empty if the call needs none. */
 static troupe_text_t rpc_request_key(const trp_draft_t *draft, const troupe_request_t *request)
 {
     const troupe_text_t none = {"", 0};
@@ -162,7 +161,7 @@ static troupe_err_t rpc_request_choose(trp_draft_t *draft, const troupe_request_
     draft->turn = proxy->entry != NULL ? trp_balancer_turn(&proxy->entry->choices) : 0;
     if (!proxy_choose(proxy, 0, troupe_ref_none(), &draft->choice)) {
         troupe_err_t err = trp_proxy_explain(proxy, text);
-        if (err == TROUPE_ENOTREADY) { /* Unless somebody has asked, and waits for the answer. */
+        if (err == TROUPE_ENOTREADY) { /* Starts the check, unless it is running. */
             trp_rpc_judge(proxy->rpc);
         }
         return err;
@@ -184,15 +183,15 @@ bool trp_rpc_request_is_late(const trp_draft_t *draft)
            !trp_service_directory_look_up(&proxy->rpc->known, proxy->entry->name, &choice);
 }
 
-/* An instance that has ended has its successor where it was, as long as its host is in the row: calls that went elsewhere would
- * find another one there. */
+/* Whether to retry on the same host. A host replaces an instance that has ended, so going elsewhere would create a
+ * second instance for the key. */
 static bool attempt_stays(const trp_attempt_t *attempt, troupe_err_t error)
 {
     return attempt->key_hash != 0 && trp_error_is_end(error) && attempt->repeats < TRP_REPEATS_MAX;
 }
 
-/* Which servant had better not get it again. An instance has its caller's state, so that a call goes elsewhere only with the
- * whole servant gone; one of a key moves with the row of servants, and not before. */
+/* The servant that a retry should avoid. A per-caller instance holds state, so its calls move only if the host is
+ * lost. A keyed call moves only when the directory changes. */
 static troupe_ref_t attempt_avoids(const troupe_proxy_t *proxy, const trp_attempt_t *attempt,
                                    troupe_err_t error)
 {
@@ -201,13 +200,13 @@ static troupe_ref_t attempt_avoids(const troupe_proxy_t *proxy, const trp_attemp
     return is_left ? attempt->servant : troupe_ref_none();
 }
 
-/* Whether a call may be made again that this servant may have begun: both versions must say so. */
+/* A call that may have started is retried only if both versions declare the method idempotent. */
 static bool choice_may_repeat(const trp_balancer_choice_t *choice, const troupe_method_t *method)
 {
     return (method->flags & TROUPE_METHOD_IDEMPOTENT) != 0 && !choice->is_once;
 }
 
-/* Makes what is kept a request for that servant, who may not take objects. False without memory. */
+/* Packs the kept request if the new servant does not accept objects. False without memory. */
 static bool attempt_suit(trp_attempt_t *attempt, const trp_underway_t *underway,
                          const trp_balancer_choice_t *choice)
 {
@@ -293,7 +292,7 @@ static troupe_err_t rpc_request_add_given(const trp_draft_t *draft, const troupe
     return err == TROUPE_OK ? rpc_request_add_options(request, headers) : err;
 }
 
-/* Puts what was given behind what interceptors have added, and keeps all of it for their ends. */
+/* Appends the given headers to those that interceptors added, and keeps a copy for the `end` callbacks. */
 static troupe_err_t rpc_request_join_headers(const trp_headers_t *given, trp_headers_t *headers,
                                              trp_memos_t *memos)
 {
@@ -314,7 +313,7 @@ static troupe_err_t rpc_request_join_headers(const trp_headers_t *given, trp_hea
     return TROUPE_OK;
 }
 
-/* Headers of interceptors come first, and so count first; but they see those that are given. */
+/* Interceptors see the given headers, but their own are written first and so take precedence. */
 static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_draft_t *draft,
                                                        const troupe_request_t *request,
                                                        const trp_headers_t *given,
@@ -352,7 +351,7 @@ static troupe_err_t rpc_request_write_headers(const trp_draft_t *draft,
     return err == TROUPE_OK ? rpc_request_intercept(draft, request, &given, headers, memos) : err;
 }
 
-/* Writes the message behind what is there; in a block, when the draft's own room is too small. */
+/* Appends the message, moving to an allocated block if the inline buffer is too small. */
 static troupe_err_t rpc_request_write_body(trp_draft_t *draft, const void *message)
 {
     trp_payload_t payload = {draft->method->request, message, draft->is_local, NULL};
@@ -397,7 +396,7 @@ troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *r
     bool is_oneway = (draft->method->flags & TROUPE_METHOD_ONEWAY) != 0;
     bool is_idempotent = (draft->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
     draft->now_ns = is_oneway ? 0 : trp_clock_now();
-    /* Only interceptors want the time of a one-way call. */
+    /* Only interceptors need the start time of a one-way call. */
     underway->begun_ns =
         is_oneway && draft->proxy->interceptor_len > 0 ? trp_clock_now() : draft->now_ns;
     draft->deadline_ns = is_oneway ? 0 : rpc_request_deadline(draft, request);
@@ -427,7 +426,7 @@ troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *r
     return err;
 }
 
-/* Only where there may be another servant, or another connection. */
+/* The request is kept only if a retry could use another servant or socket. */
 trp_attempt_t trp_rpc_request_attempt(const trp_draft_t *draft)
 {
     const troupe_proxy_t *proxy = draft->proxy;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What became of a call, as the program sees it. */
+/* Converts the outcome of a call to a troupe_result_t. */
 
 #include "rpc/client/result.h"
 
@@ -14,7 +14,7 @@
 #include "contract/value.h"
 #include "rpc/payload.h"
 
-#define RESULT_TEXT_SIZE_MAX 1024u /* Of a servant's words. */
+#define RESULT_TEXT_SIZE_MAX 1024u /* Longer error texts are truncated. */
 
 /* ---- memory ---------------------------------------------------------------------------------- */
 
@@ -33,7 +33,7 @@ void troupe_result_free(troupe_result_t *result)
     result->headers_size = 0;
 }
 
-/* Ends what it held, and gives it its own room to begin with; beyond that what an answer of that size may take. */
+/* Resets the result. Its arena starts with the inline buffer, and is limited according to the answer's size. */
 static void result_begin(troupe_result_t *result, size_t size)
 {
     troupe_result_free(result);
@@ -57,7 +57,7 @@ static troupe_err_t result_keep(troupe_result_t *result, trp_view_t bytes, const
         if (bytes.size > 0) {
             memcpy(copy, bytes.data, bytes.size);
         }
-        ((char *)copy)[bytes.size] = '\0'; /* Texts are given out as strings. */
+        ((char *)copy)[bytes.size] = '\0'; /* Texts are returned as C strings. */
         *ret_data = copy;
     }
     return err;
@@ -75,7 +75,7 @@ static troupe_err_t result_keep_headers(troupe_result_t *result, trp_view_t head
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* The struct itself came: it needs no more than a place to stay. */
+/* An object needs no decoding. It is copied unless the frame outlives the result. */
 static troupe_err_t result_take_object(troupe_result_t *result, const troupe_layout_t *layout,
                                        const trp_answer_body_t *body)
 {
@@ -109,7 +109,7 @@ static troupe_err_t result_read_message(troupe_result_t *result, const troupe_la
     return err;
 }
 
-/* An error that the contract declares; one that ours doesn't know is there by its number only. */
+/* Decodes a declared error. If our contract does not know the error, the result has only its number. */
 static troupe_err_t result_read_raised(troupe_result_t *result, const troupe_method_t *method,
                                        uint64_t number, const trp_answer_body_t *body)
 {
@@ -131,15 +131,14 @@ static troupe_err_t result_read_text(troupe_result_t *result, trp_view_t body)
     return err;
 }
 
-/* An error as the program gets it. That a stream has ended well is said by no status: a servant that fails with EEND has
- * failed. */
+/* Maps a wire status to an error. EEND becomes EFAILED, because it would look like the normal end of a stream. */
 static troupe_err_t status_error(uint16_t status)
 {
     bool is_known = strcmp(troupe_err_name((troupe_err_t)status), "TROUPE_E?") != 0;
     return is_known && status != TROUPE_EEND ? (troupe_err_t)status : TROUPE_EFAILED;
 }
 
-/* The proxy's limit is one of packed bytes, also where nothing was packed. */
+/* The proxy's limit applies to the packed size, even for an object. */
 static troupe_err_t result_check_object(const troupe_result_t *result,
                                         const troupe_layout_t *layout, size_t size_max)
 {
@@ -166,7 +165,7 @@ static troupe_err_t result_read_reply(troupe_result_t *result, const trp_underwa
                : err;
 }
 
-/* What the answer's body is depends on its status. */
+/* The status determines whether the body is a reply, a declared error or a text. */
 static troupe_err_t result_read_frame(troupe_result_t *result, const trp_underway_t *underway,
                                       const trp_outcome_t *outcome)
 {
@@ -192,7 +191,7 @@ static troupe_err_t result_read_frame(troupe_result_t *result, const trp_underwa
                : result_read_text(result, body.bytes);
 }
 
-/* What came can't be read: the program gets nothing of it but the reason. */
+/* Discards an undecodable answer, and leaves only the error and its reason. */
 static void result_refuse(troupe_result_t *result, troupe_err_t error, const char *problem)
 {
     troupe_ref_t servant = result->servant;
@@ -202,7 +201,7 @@ static void result_refuse(troupe_result_t *result, troupe_err_t error, const cha
     (void)!result_read_text(result, trp_view_from_string(problem));
 }
 
-/* Every failure says something, but for those whose data do: declared errors. */
+/* Sets a default text for a failure that has none. Declared errors have data instead. */
 static void result_explain(troupe_result_t *result, const char *text)
 {
     if (result->text[0] == '\0' && result->error != TROUPE_OK && result->error != TROUPE_EEND &&
@@ -235,7 +234,7 @@ troupe_err_t trp_result_read_item(troupe_result_t *result, trp_underway_t *under
     return result->error;
 }
 
-/* The status alone, for who wants nothing else. */
+/* Decodes only the status. */
 static troupe_err_t outcome_status(const trp_outcome_t *outcome)
 {
     trp_answer_t answer;
@@ -250,7 +249,7 @@ static troupe_err_t outcome_status(const trp_outcome_t *outcome)
     return status_error(answer.status);
 }
 
-/* What isn't the service's isn't counted: a wrong argument. */
+/* A method of another service is a wrong argument, and is not counted. */
 static void underway_count(const trp_underway_t *underway, troupe_err_t error)
 {
     const troupe_proxy_t *proxy = underway->proxy;
@@ -307,10 +306,11 @@ void trp_underway_end(trp_underway_t *underway, troupe_err_t error)
     underway_end(underway, error, NULL);
 }
 
-/* For a program that doesn't want to know more. */
+/* Ends a call whose caller passed no result. */
 static troupe_err_t result_skip(trp_underway_t *underway, const trp_outcome_t *outcome)
 {
-    if (underway->memos.len > 0 || underway->tally.dump != 0) { /* But others do. */
+    /* Interceptors or the log need one. */
+    if (underway->memos.len > 0 || underway->tally.dump != 0) {
         troupe_result_t result = TROUPE_RESULT_INIT;
         troupe_err_t err = trp_result_read(&result, underway, outcome);
         troupe_result_free(&result);
@@ -324,7 +324,7 @@ static troupe_err_t result_skip(trp_underway_t *underway, const trp_outcome_t *o
     return err;
 }
 
-/* Reads an answer that could not be read once more, for what is wrong with it. */
+/* Decodes an invalid answer again, to get the error text. */
 static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *underway,
                                 const trp_outcome_t *outcome, troupe_err_t error)
 {
@@ -332,7 +332,7 @@ static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *u
     trp_answer_t answer;
     trp_view_t headers;
     trp_view_t body;
-    if (outcome->is_local) { /* An object: it is there, or there was no memory for it. */
+    if (outcome->is_local) { /* An object: too large, or out of memory. */
         if (result->reply != NULL) {
             trp_error_text_untaken(underway->proxy, underway->method->reply, result->reply,
                                    &problem);
@@ -382,14 +382,14 @@ troupe_err_t trp_result_read_end(troupe_result_t *result, trp_underway_t *underw
     result->servant = outcome->servant;
     if (outcome->error == TROUPE_OK &&
         trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
-        (void)!result_keep_headers(result, headers); /* Without memory it has ended all the same. */
+        (void)!result_keep_headers(result, headers); /* On ENOMEM, only the headers are lost. */
     }
     underway_end(underway, TROUPE_OK, result);
     result->error = TROUPE_EEND;
     return TROUPE_EEND;
 }
 
-/* Who serves it, or why nobody can be called, as the node or the connection knows it. */
+/* Takes the error text from the connection or the directory. */
 static void result_explain_proxy(troupe_result_t *result, const troupe_proxy_t *proxy)
 {
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
@@ -488,7 +488,7 @@ void trp_error_text_unwritten(const troupe_request_t *request, troupe_problem_t 
     }
 }
 
-/* Reads it once more, for the words. */
+/* Unpacks the body only to get the error text. */
 static void error_text_read(const troupe_layout_t *layout, trp_view_t body,
                             troupe_problem_t *ret_problem)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Streams at their caller. */
+/* The caller's side of streams. */
 
 #include "rpc/client/stream.h"
 
@@ -12,9 +12,9 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
-/* ---- what came ------------------------------------------------------------------------------- */
+/* ---- batches ------------------------------------------------------------------------------- */
 
-/* Takes the first reply of a row. False: there is no whole one. */
+/* Takes the first reply off a batch. False: no complete reply is left. */
 static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)
 {
     trp_answer_body_t item = {.is_kept = false};
@@ -33,7 +33,7 @@ static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_i
     return true;
 }
 
-/* Else a reply that is cut off would look like the end of the row. */
+/* Without this check, a truncated reply would look like the end of the batch. */
 static bool stream_is_whole(trp_view_t row, bool is_local)
 {
     trp_answer_body_t item;
@@ -63,7 +63,7 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
     if (answer.status != TROUPE_OK) {
         return (troupe_err_t)answer.status;
     }
-    /* With an error of its own the outcome isn't read as the answer of a whole call. */
+    /* Setting the outcome's error keeps it from being decoded as an ordinary answer. */
     if (!stream_is_whole(body, outcome->is_local)) {
         outcome->error = TROUPE_EPROTOCOL;
         return TROUPE_EPROTOCOL;
@@ -81,7 +81,7 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
 
 bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret_item)
 {
-    if (stream->at == stream->items.size) { /* Rows that were all empty have no memory. */
+    if (stream->at == stream->items.size) { /* `items.data` may still be NULL. */
         return false;
     }
     trp_view_t rest =
@@ -117,7 +117,7 @@ static uint64_t slot_life_ns(const troupe_slot_t *slot)
     return trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : TROUPE_CALL_TIMEOUT_MS);
 }
 
-/* Asks for the next replies while the program works on these. */
+/* Requests the next batch while the program consumes this one. */
 static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
@@ -136,7 +136,7 @@ static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
     }
 }
 
-/* Waits for the answer that is under way. ETIMEOUT: it still is. */
+/* Waits for the requested batch. ETIMEOUT: it is still pending. */
 static troupe_err_t slot_await_more(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
                                     uint64_t deadline_ns)
 {
@@ -156,13 +156,13 @@ static trp_reply_stream_in_t *slot_stream(troupe_slot_t *slot)
     if (slot->stream == NULL) {
         slot->stream = trp_calloc(1, sizeof(*slot->stream));
         if (slot->stream != NULL) {
-            slot->stream->is_pulled = true; /* By the call itself. */
+            slot->stream->is_pulled = true; /* The call itself is the first pull. */
         }
     }
     return slot->stream;
 }
 
-/* Gives out the next reply. False: none is there. */
+/* Returns the next reply in `result`. False: the batch is exhausted. */
 static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
                            troupe_result_t *result, troupe_err_t *ret_err)
 {
@@ -192,7 +192,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
     troupe_err_t err = stream != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     while (err == TROUPE_OK && !slot_give_next(slot, stream, result, &err)) {
         if (!stream->is_pulled && stream->has_more) {
-            slot_pull(slot, stream); /* An answer without replies: a sign of life. */
+            slot_pull(slot, stream); /* An empty batch is a keepalive. */
         } else if (!stream->is_pulled) {
             const trp_outcome_t last = trp_slot_outcome(slot);
             return trp_result_read_end(result, &slot->underway, &last);
@@ -203,7 +203,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
         }
         trp_outcome_t outcome = trp_slot_outcome(slot);
         err = trp_reply_stream_take(stream, &outcome);
-        if (err != TROUPE_OK) { /* The same that ends any call, with its text and data. */
+        if (err != TROUPE_OK) { /* Decoded like the failure of any call, with its text and data. */
             return trp_result_read(result, &slot->underway, &outcome);
         }
     }

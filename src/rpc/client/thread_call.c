@@ -13,7 +13,7 @@
 #include "rpc/client/actor_call.h"
 #include "rpc/client/stream.h"
 
-/* Dispatchers must not wait, nor who brings others their answers. */
+/* Dispatchers must not wait, nor may a thread inside a slot's callback. */
 static bool thread_is_busy(void)
 {
     return *trp_here != NULL || trp_pending_table_telling > 0;
@@ -21,7 +21,7 @@ static bool thread_is_busy(void)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* Until when a call may wait for room. Milliseconds do: the coarse clock is cheap. */
+/* The deadline for waiting for queue space. The cheap coarse clock is precise enough. */
 static uint64_t draft_room_deadline(const trp_draft_t *draft)
 {
     if (thread_is_busy()) {
@@ -33,7 +33,7 @@ static uint64_t draft_room_deadline(const trp_draft_t *draft)
 
 static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft, bool blocks)
 {
-    uint64_t id = slot->id; /* Nobody renews it before it was sent. */
+    uint64_t id = slot->id; /* The id cannot change before the send. */
     trp_request_aim(draft->proxy, draft->data, &draft->choice, id,
                     (trp_time_left_t){draft->now_ns, draft->deadline_ns});
     const troupe_proxy_t *proxy = draft->proxy;
@@ -44,7 +44,7 @@ static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft, bool bloc
                : trp_rpc_post(proxy->rpc, draft->choice.servant, id, frame, deadline, blocks);
 }
 
-/* What could not be sent to one servant may be to another: as if the first had refused it. Returns the error if not. */
+/* Treats a failed send as a refusal, so that another servant is tried. Returns the error if there is no retry. */
 static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t error)
 {
     const trp_caller_answer_t failure = {.id = id, .error = error};
@@ -55,7 +55,7 @@ static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t e
     return trp_slot_is_done(slot) ? slot->error : TROUPE_OK;
 }
 
-/* A call that is under way, with its slot; or an error, and there is none. `blocks`: its caller waits for it next. */
+/* Starts a call and returns its slot. `blocks`: the caller will wait for it at once. */
 static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
                                troupe_slot_t **ret_slot)
 {
@@ -84,7 +84,7 @@ static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
         return TROUPE_OK;
     }
     if (slot != NULL) {
-        /* Else the slot may still wait, and be changed by another thread. */
+        /* Without an entry the slot may still be waiting, and another thread may change it. */
         if (request->proxy->entry != NULL) {
             underway.tally = slot->underway.tally;
         }
@@ -95,7 +95,7 @@ static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
     return err;
 }
 
-/* ---- sending again, and the end ----------------------------------------------------------- */
+/* ---- retries and completion ----------------------------------------------------------- */
 
 bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
 {
@@ -116,7 +116,7 @@ bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
     return false;
 }
 
-/* Gives out what a slot that is done holds, and ends it. */
+/* Decodes the result of a completed slot, and releases the slot. */
 static troupe_err_t slot_finish(troupe_slot_t *slot, troupe_result_t *result)
 {
     troupe_proxy_t *proxy = slot->underway.proxy;
@@ -139,12 +139,12 @@ static void slot_tell(troupe_slot_t *slot)
 
 /* ---- blocking -------------------------------------------------------------------------------- */
 
-/* Waits for a slot as long as its caller has said. */
+/* Waits until the slot completes or its deadline passes. */
 static void slot_await(troupe_slot_t *slot)
 {
     uint64_t deadline = slot->attempt.deadline_ns; /* Set before it was sent. */
     if (!trp_slots_await(&slot, 1, 1, deadline)) {
-        (void)trp_slot_end(slot, TROUPE_ETIMEOUT); /* If it has ended just now: all the better. */
+        (void)trp_slot_end(slot, TROUPE_ETIMEOUT); /* An answer that has just arrived wins. */
     }
 }
 
@@ -188,7 +188,7 @@ static void oneway_on_done(troupe_slot_t *slot)
     trp_proxy_unref(proxy);
 }
 
-/* An actor must not wait for a connection to an endpoint: a slot does, as long as another caller would. */
+/* An actor must not wait for a connection, so its request is parked in a slot until the dispatch timeout. */
 static TRP_NOINLINE troupe_err_t oneway_park(const trp_draft_t *draft)
 {
     troupe_proxy_t *proxy = draft->proxy;
@@ -263,7 +263,7 @@ troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t *
     return err;
 }
 
-/* Each notes its place, and so loses it to a second one. */
+/* Each slot records its index. A duplicate overwrites the earlier index. */
 static bool slots_are_distinct(troupe_slot_t *const *slots, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
@@ -319,8 +319,7 @@ troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
     return slot_finish(slot, result);
 }
 
-/* Tells the servant, with the key by which a host finds who has the call. One that doesn't arrive is a call that its
- * deadline ends. */
+/* The cancel carries the key, by which a host finds the instance. If it is lost, the deadline ends the call. */
 static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, uint64_t id)
 {
     uint8_t frame[TRP_CANCEL_SIZE_MAX];

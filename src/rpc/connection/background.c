@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a connection's lazy thread does: sends what the kernel didn't take at once and one-way calls that come in
- * floods, reads for calls that nobody waits for, and connects for those who must not wait. A program that only makes
- * blocking calls has none. */
+/* A connection's background thread. It sends leftover and batched output, reads answers that no thread waits for,
+ * and connects for callers that must not wait. Blocking calls alone normally do not start it. */
 
 #include <poll.h>
 
@@ -12,9 +11,9 @@
 #include "rpc/pending/table.h"
 
 #define BACKGROUND_SLICE_NS (50 * TRP_NS_PER_MS)
-#define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* For what a flood adds meanwhile. */
+#define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* The pause in which a batch grows. */
 
-/* Sends what waits. False: nothing did. */
+/* Sends buffered output. False: there was none. */
 static bool background_send(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
@@ -22,7 +21,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     bool has_work = line != 0 && connection->out.size > 0;
     troupe_err_t err = has_work ? trp_rpc_connection_flush(connection) : TROUPE_OK;
     bool is_full = connection->out.size > 0;
-    int fd = has_work ? connection->sock.fd : -1; /* Else who connects may just open it. */
+    int fd = has_work ? connection->sock.fd : -1; /* Otherwise the leader may be setting it. */
     (void)pthread_mutex_unlock(&connection->mutex);
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, line, err);
@@ -36,7 +35,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     return has_work;
 }
 
-/* Whether it has to lead: calls were given away that wait still, or a connection is wanted. */
+/* Whether calls are pending that no thread waits for, or a socket is needed. */
 static bool background_must_lead(trp_rpc_connection_t *connection)
 {
     if (atomic_load(&connection->line) != 0) {
@@ -45,20 +44,20 @@ static bool background_must_lead(trp_rpc_connection_t *connection)
     if (atomic_load(&connection->must_read) &&
         trp_pending_table_waiting(connection->pending) == 0) {
         atomic_store(&connection->must_read, false);
-        /* One that was given away since the look is seen now. */
+        /* Checks again, for a call that was added before the flag was cleared. */
         atomic_store(&connection->must_read, trp_pending_table_waiting(connection->pending) > 0);
     }
     return atomic_load(&connection->must_read) || atomic_load(&connection->must_connect);
 }
 
-/* Whoever waits for an answer of his own comes first, and does the same. */
+/* Leads for one step only, so that a thread that waits for its own answer can take over. */
 static void background_lead(trp_rpc_connection_t *connection)
 {
     trp_latch_t latch;
     trp_latch_init(&latch);
     uint64_t now = trp_clock_now();
     if (now >=
-        connection->sweep_ns) { /* Nobody else sees the deadlines of calls that were given away. */
+        connection->sweep_ns) { /* No other thread watches the deadlines of calls with callbacks. */
         uint64_t next = trp_pending_table_sweep(connection->pending, now);
         connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
     }
@@ -70,7 +69,7 @@ static void background_lead(trp_rpc_connection_t *connection)
     }
 }
 
-/* Closes the connection unless somebody uses it. Who has a call has a slot; who sends one-way calls leaves a trace. */
+/* Closes the socket if it is unused. A two-way call holds a slot, and a one-way call updates `burst_ns`. */
 static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
 {
     if (!trp_leader_try(&connection->leader)) {
@@ -90,7 +89,7 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     return is_unused;
 }
 
-/* Waits until the connection has been unused for long enough. False: there is nothing to wait for. */
+/* Waits for the idle timeout, and then closes the socket. False: there is no timeout or no socket. */
 static bool background_watch_idle(trp_rpc_connection_t *connection)
 {
     bool is_there = atomic_load(&connection->line) != 0 || atomic_load(&connection->is_resting);

@@ -1,16 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connections of connections: made, awaited and lost. Who leads does it, but for the loss, which anybody may notice. */
+/* Connecting, and losing a socket. Only the leader connects, but any thread may detect a loss. */
 
 #include "base/clock.h"
 #include "base/text.h"
 #include "rpc/connection/state.h"
 
-#define CONNECT_PAUSE_NS (50 * TRP_NS_PER_MS) /* After so long it is looked whether it is over, */
-#define CONNECT_LOOK_NS (5 * TRP_NS_PER_MS)   /* or whether anybody wants a connection again. */
+#define CONNECT_PAUSE_NS (50 * TRP_NS_PER_MS) /* How often a backoff checks for close. */
+#define CONNECT_LOOK_NS (5 * TRP_NS_PER_MS)   /* How often to check if a socket is needed. */
 
-/* ---- the end --------------------------------------------------------------------------------- */
+/* ---- losing a socket --------------------------------------------------------------------------------- */
 
 bool trp_slot_is_on_line(const troupe_slot_t *slot, const void *line)
 {
@@ -30,14 +30,13 @@ void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, tr
     (void)pthread_mutex_unlock(&connection->mutex);
     if (is_first) {
         trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line, error);
-        if (atomic_load(&connection->line) !=
-            0) { /* Made by another thread before all were parked. */
+        if (atomic_load(&connection->line) != 0) { /* Another thread reconnected meanwhile. */
             trp_rpc_connection_resume(connection);
         }
     }
 }
 
-/* Whether our version and the servant's both call it idempotent. */
+/* Whether both versions declare the method idempotent. */
 static bool connect_is_idempotent(trp_rpc_connection_t *connection, const troupe_slot_t *slot)
 {
     (void)pthread_mutex_lock(&connection->mutex);
@@ -46,7 +45,7 @@ static bool connect_is_idempotent(trp_rpc_connection_t *connection, const troupe
     return !is_once && (slot->underway.method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
 }
 
-/* What an endpoint has refused, or not taken before it stopped, was certainly not begun; of what was lost nobody knows. */
+/* A call that the endpoint refused, or left out of its goaway, never started. After a lost socket that is unknown. */
 static bool connect_may_repeat(trp_rpc_connection_t *connection, const troupe_slot_t *slot,
                                troupe_err_t error)
 {
@@ -74,9 +73,9 @@ bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t e
     return true;
 }
 
-/* ---- greeting -------------------------------------------------------------------------------- */
+/* ---- handshake -------------------------------------------------------------------------------- */
 
-/* Reads on; when nothing has come for a while, that is no error before the deadline. */
+/* Reads more input. A read that times out before the deadline is not an error. */
 static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t deadline_ns)
 {
     troupe_err_t err = trp_rpc_input_fill(&connection->in, &connection->sock, deadline_ns);
@@ -84,7 +83,7 @@ static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t d
     return err == TROUPE_ETIMEOUT && may_go_on ? TROUPE_OK : err;
 }
 
-/* The answer to the question, whole. On a connection that was in use others may come before it. */
+/* Reads until the describe answer is complete. On a reused socket, other answers may precede it. */
 static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t deadline_ns,
                                  size_t *ret_end, trp_view_t *ret_frame)
 {
@@ -107,7 +106,7 @@ static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t dead
             return TROUPE_OK;
         }
         if (id == TRP_RPC_CONNECTION_NOTICE_ID && status == TROUPE_ESTOPPED) {
-            return TROUPE_EUNREACHABLE; /* There may be another one. */
+            return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
         }
         if (!atomic_load(&connection->is_resting)) {
             return TROUPE_EPROTOCOL;
@@ -119,7 +118,7 @@ static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t dead
     return err;
 }
 
-/* What has come together with the answer is heard before anything is sent: maybe the endpoint stops. */
+/* Handles the frames that came with the describe answer before anything is sent, since one may be a goaway. */
 static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
                                       char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
@@ -127,7 +126,7 @@ static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
     if (connection->is_parted) {
         trp_rpc_connection_see_off(connection);
         trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "the endpoint stops");
-        return TROUPE_EUNREACHABLE; /* There may be another one. */
+        return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
     }
     if (err != TROUPE_OK) {
         trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "what answers is no endpoint");
@@ -135,7 +134,7 @@ static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
     return err;
 }
 
-/* Asks who serves us, until there is one whom we understand, or no version is left. */
+/* Requests descriptions until a version is compatible, or none is left. */
 static troupe_err_t connect_greet(trp_rpc_connection_t *connection, uint64_t deadline_ns,
                                   trp_rpc_connection_terms_t *ret_terms,
                                   char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
@@ -178,7 +177,7 @@ void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection)
     connection->is_asking = false;
 }
 
-/* Tries the addresses that the name has, until somebody answers. */
+/* Tries each address of the host until one accepts. */
 static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t deadline_ns,
                                  char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
@@ -204,7 +203,7 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
     return err;
 }
 
-/* From now on everybody sends by it. */
+/* Makes the socket available to all senders. */
 static void connect_publish(trp_rpc_connection_t *connection,
                             const trp_rpc_connection_terms_t *terms)
 {
@@ -220,12 +219,12 @@ static void connect_publish(trp_rpc_connection_t *connection,
     trp_rpc_connection_resume(connection);
     trp_leader_release(&connection->leader);
     if (connection->idle_ns != 0) {
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else it stays open. */
+        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* On failure, no idle timeout. */
     }
 }
 
-/* Notes why, and when it may be tried again. Where only a servant is missing the connection stays, and the next one who
- * calls asks again. */
+/* Records the error and the backoff. If only a servant is missing, the socket stays open, and the next call
+ * renegotiates. */
 static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, const char *text)
 {
     bool is_unserved = trp_rpc_connection_is_unserved(error);
@@ -242,11 +241,11 @@ static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, c
     atomic_store(&connection->is_resting, is_unserved);
     trp_text_copy(connection->text, sizeof(connection->text), text);
     (void)pthread_mutex_unlock(&connection->mutex);
-    atomic_store(&connection->must_connect, false); /* Who waits goes on waiting by his call. */
+    atomic_store(&connection->must_connect, false); /* Waiting threads retry for themselves. */
     trp_rpc_connection_refuse(connection, error, trp_rpc_connection_is_refusal(error), text);
 }
 
-/* Until then it is too early, unless it is over before. */
+/* Sleeps until `until_ns`, unless the latch is set or the connection is closed first. */
 static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *latch,
                           uint64_t until_ns)
 {
@@ -260,7 +259,7 @@ static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *l
     }
 }
 
-/* Waits until another attempt may be made. Not OK: there is none. */
+/* Waits out the backoff. After an error, no attempt may be made. */
 static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_latch_t *latch,
                                        uint64_t deadline_ns)
 {
@@ -269,7 +268,7 @@ static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_lat
         return TROUPE_OK;
     }
     if (trp_rpc_connection_is_refusal(connection->error)) {
-        return connection->error; /* Nothing has changed so soon. */
+        return connection->error; /* A refusal stands during the backoff. */
     }
     connect_pause(connection, latch, next < deadline_ns ? next : deadline_ns);
     uint64_t now = trp_clock_now();

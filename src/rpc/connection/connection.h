@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connections: how a proxy's requests reach an endpoint, and the answers its pending table, without a node. Connects
- * when it is first needed, and again when a connection is lost.
+/* A proxy's connection to an endpoint, which needs no node. It connects on first use, reconnects after a loss, and
+ * delivers answers to its own pending table.
  *
  * Thread rule: any; several threads send and wait at once. */
 
@@ -17,7 +17,7 @@
 #include "base/view.h"
 #include "rpc/pending/table.h"
 
-#define TRP_RPC_CONNECTION_SCHEME "troupe+" /* Addresses that need one begin so. */
+#define TRP_RPC_CONNECTION_SCHEME "troupe+" /* The prefix of endpoint addresses. */
 #define TRP_RPC_CONNECTION_TEXT_SIZE 512u
 
 typedef struct trp_rpc_connection trp_rpc_connection_t;
@@ -27,34 +27,33 @@ typedef struct trp_rpc_connection_options {
     const troupe_service_t *service;
     const troupe_tls_client_options_t *tls; /* NULL: defaults. */
     uint32_t connect_timeout_ms;
-    uint32_t idle_ms; /* A connection that is unused for so long is closed; 0: never. */
-    /* Where the description of what is served goes, whichever version it is; NULL: it must go with `service`. Written by
-     * who waits for the connection. */
+    uint32_t idle_ms; /* Idle timeout; 0: none. */
+    /* Receives the served description, whatever its version. The connecting thread writes it. NULL: the version must
+     * be compatible with `service`. */
     trp_buf_t *description;
 } trp_rpc_connection_options_t;
 
-/* Reads the files of TLS. EINVAL; ENOENT, EPERM: such a file; ENOMEM. */
+/* Loads the TLS files. EINVAL; ENOENT, EPERM: a file cannot be read; ENOMEM. */
 troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options,
                                      trp_rpc_connection_t **ret_connection);
-/* Ends all calls with ESTOPPED, once what was sent has left. Slots may still be taken. */
+/* Flushes the output, then ends all calls with ESTOPPED. Their results can still be taken. */
 void trp_rpc_connection_close(trp_rpc_connection_t *connection);
-/* Nobody uses a slot of its pending table any more. NULL is fine. */
+/* No slot of its pending table may be in use. Accepts NULL. */
 void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p);
 
-/* Whose calls its answers end. */
 trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection);
 
-/* Sends a request (docs/reference/wire/rpc.md). Waits for a connection and for room until the deadline. 0: not at all; a call whose slot has
- * its request is sent once there is a connection. EFULL; EUNREACHABLE and what connecting has failed with: it certainly wasn't
- * sent. */
+/* Sends a request. Waits until the deadline for a socket and for buffer space. With deadline 0 it does not wait, and
+ * a call whose slot keeps its request is parked until there is a socket. After EFULL, EUNREACHABLE or a connect
+ * error, the request was certainly not sent. */
 troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection, trp_view_t frame,
                                      uint64_t deadline_ns);
 
-/* Waits until there is a connection to an endpoint. ENOENT: nobody behind it serves us; EVERSION: only others do. */
+/* Waits until connected. ENOENT: the service is not served; EVERSION: only incompatible versions are. */
 troupe_err_t trp_rpc_connection_reach(trp_rpc_connection_t *connection, uint64_t deadline_ns);
-/* The same, and waits for a servant, too. ETIMEOUT: there was none. */
+/* As above, but also waits for a servant. ETIMEOUT: none appeared. */
 troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t deadline_ns);
-/* Why there is no connection, for people. */
+/* Copies the reason why the endpoint is not connected. */
 void trp_rpc_connection_explain(trp_rpc_connection_t *connection,
                                 char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE]);
 

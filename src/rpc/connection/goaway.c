@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Endpoints that stop. Such a one says good-bye, with the ids of the calls that it has begun and will answer. All others
- * that were sent by that connection it has never seen: they are made again by the next one, whichever methods they call.
+/* A stopping endpoint sends a goaway with the ids of the calls that it has started and will answer. It never saw
+ * the other calls on that socket, so they are resent on the next one, even if they are not idempotent.
  *
- *     line 7 --good-bye: a, b--> calls a, b: line 8, read by a goaway thread until they are answered
- *                                all others: parked, until there is line 9 */
+ *     epoch 7 --goaway: a, b---> calls a, b: epoch 8, read by a goaway thread until they are answered
+ *                                all others: parked, until epoch 9 */
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -25,7 +25,7 @@ static void goaway_end(trp_goaway_t *goaway, uint64_t line)
     atomic_store(&goaway->line, 0);
 }
 
-/* Reads until nobody waits for anything any more. */
+/* Reads until no call on this socket is pending. */
 static bool goaway_work(void *context)
 {
     trp_goaway_t *goaway = context;
@@ -89,7 +89,7 @@ bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection)
            !trp_pending_table_has(connection->pending, slot_wants_line, NULL);
 }
 
-/* ---- parting --------------------------------------------------------------------------------- */
+/* ---- receiving a goaway --------------------------------------------------------------------------------- */
 
 void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
 {
@@ -102,7 +102,7 @@ void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
     (void)pthread_mutex_lock(&connection->mutex);
     uint64_t line = atomic_load(&connection->line);
     atomic_store(&connection->line, 0);
-    trp_buf_clear(&connection->out); /* Nobody would read it. */
+    trp_buf_clear(&connection->out); /* The endpoint has stopped reading. */
     trp_text_copy(connection->text, sizeof(connection->text), "the endpoint stops");
     (void)pthread_mutex_unlock(&connection->mutex);
     if (trp_answer_get(frame, &answer, &headers, &ids) != TROUPE_OK) {
@@ -113,7 +113,7 @@ void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
     }
     connection->is_parted = true;
     connection->parting = is_any ? rest : 0;
-    connection->place++; /* Others may be there for longer. */
+    connection->place++; /* Try another address next. */
     if (line != 0) {
         trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line, TROUPE_ESTOPPED);
     }
@@ -145,7 +145,7 @@ void trp_rpc_connection_see_off(trp_rpc_connection_t *connection)
     }
     trp_rpc_connection_hang_up(connection);
     if (line != 0 && (goaway == NULL || trp_lazy_thread_rouse(&goaway->lazy_thread) != TROUPE_OK)) {
-        /* Too many endpoints stop at a time, or there is no thread: as if the connection had broken. */
+        /* No goaway entry or thread is available, so the socket counts as lost. */
         if (goaway != NULL) {
             goaway_end(goaway, line);
         } else {

@@ -11,8 +11,7 @@ static void *lazy_thread_run(void *context)
 {
     trp_lazy_thread_t *lazy_thread = context;
     for (;;) {
-        trp_latch_shut(
-            &lazy_thread->latch); /* Before both looks: what comes after them opens it. */
+        trp_latch_shut(&lazy_thread->latch); /* Before both checks, so no wake-up is lost. */
         if (atomic_load(&lazy_thread->must_end)) {
             return NULL;
         }
@@ -40,9 +39,10 @@ void trp_lazy_thread_fini(trp_lazy_thread_t *lazy_thread)
 
 troupe_err_t trp_lazy_thread_rouse(trp_lazy_thread_t *lazy_thread)
 {
-    /* Sequentially consistent, as are what there is to be done and trp_latch_shut: who finds it open is seen. */
+    /* This load, the work flags and trp_latch_shut are sequentially consistent. So if the latch is open, the thread
+     * will see the new work. */
     if (atomic_load(&lazy_thread->latch.state) == TRP_LATCH_OPEN) {
-        return TROUPE_OK; /* It will look. */
+        return TROUPE_OK;
     }
     (void)pthread_mutex_lock(&lazy_thread->mutex);
     if (!lazy_thread->is_started && !atomic_load(&lazy_thread->must_end)) {

@@ -6,7 +6,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 
-/* Lies on the stack of a thread that waits. In the list until it has the lead or gives up. */
+/* Lives on a waiting thread's stack. It stays in the list until the thread leads or gives up. */
 typedef struct leader_follower {
     trp_node_link_t link;
     trp_latch_t *latch;
@@ -36,7 +36,7 @@ bool trp_leader_try(trp_leader_t *leader)
     return leads;
 }
 
-/* Whether it is over, as seen under the lock: later nobody touches the follower any more. */
+/* Decides under the lock whether the wait has ended. Afterwards no other thread touches the follower. */
 static bool follower_is_done(trp_leader_t *leader, leader_follower_t *self, uint64_t deadline_ns)
 {
     bool has_ended = trp_latch_is_set(self->latch) || trp_clock_now() >= deadline_ns;
@@ -93,7 +93,7 @@ void trp_leader_release(trp_leader_t *leader)
     (void)pthread_mutex_lock(&leader->mutex);
     TRP_LIST_FOREACH (link, &leader->followers) {
         const leader_follower_t *follower = TRP_CONTAINER_OF(link, leader_follower_t, link);
-        /* Woken with the lock held, as there may be any number of them; they need it next, but this is rare. */
+        /* Wakes under the lock, because the list is unbounded. The followers then contend for it, but this is rare. */
         if (follower->may_be_released && trp_latch_set(follower->latch)) {
             trp_latch_wake(follower->latch);
         }

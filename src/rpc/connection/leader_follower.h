@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The lead: of several threads that wait for something from one source, one works for all of them until it has what it
- * waits for itself; then the next one does. So whoever is alone waits at the source, and wakes nobody.
+/* Leader/followers: when several threads wait on one source, the leader reads for all until its own answer
+ * arrives. Then a follower takes over. A single thread thus reads the source itself, and needs no wake-up.
  *
  *     thread 1: leads: reads ... its answer: passes the lead on
- *     thread 2:         dozes ......................... leads: reads ...
- *     thread 3:                  dozes ... its answer
+ *     thread 2:         waits ......................... leads: reads ...
+ *     thread 3:                  waits ... its answer
  *
  * Thread rule: any. */
 
@@ -29,15 +29,15 @@ typedef struct trp_leader {
 void trp_leader_init(trp_leader_t *leader);
 void trp_leader_fini(trp_leader_t *leader);
 
-/* Takes the lead if nobody has it. */
+/* Becomes the leader if there is none. */
 bool trp_leader_try(trp_leader_t *leader);
-/* Waits until the latch is set, the deadline has passed, or there is the lead to be had. True: the caller has it, and
- * must pass it on. Who `may_be_released` doesn't insist on it: trp_leader_release sets its latch. */
+/* Waits for the latch, the deadline or the lead. True: the caller is the leader, and must call trp_leader_pass. With
+ * `may_be_released`, trp_leader_release sets the latch. */
 bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released,
                       uint64_t deadline_ns);
-/* Gives the lead to who has waited for it longest. */
+/* Passes the lead to the follower that has waited longest. */
 void trp_leader_pass(trp_leader_t *leader);
-/* Whoever waits for what the leader has just done need not wait any longer. */
+/* Wakes the followers that wait with `may_be_released`. */
 void trp_leader_release(trp_leader_t *leader);
 
 #endif

@@ -1,11 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who serves a connection's calls behind the endpoint, in which version; and the calls that are parked until that is
- * known.
- *
- * It is asked as a connection is made, and again when a call finds that its version isn't served any more: servants come
- * and go while the connection stays. */
+/* Negotiates the service's version with the endpoint, and parks calls meanwhile. This happens on connecting, and
+ * again when a call's version is no longer served, because servants change while the socket stays open. */
 
 #include "rpc/connection/state.h"
 
@@ -18,7 +15,7 @@
 #include "rpc/client/proxy.h"
 #include "rpc/pending/table.h"
 
-#define NEGOTIATE_VERSIONS_MAX 16u /* Of one service, that are looked at. */
+#define NEGOTIATE_VERSIONS_MAX 16u /* Versions tried in one negotiation. */
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
@@ -43,7 +40,8 @@ static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t con
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (is_left) {
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else the next call sends it. */
+        /* On failure, the next call flushes. */
+        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
     }
     return err;
 }
@@ -55,7 +53,7 @@ troupe_err_t trp_rpc_connection_ask(trp_rpc_connection_t *connection)
     return negotiate_ask(connection, connection->service->hash, 0);
 }
 
-/* They come in a circle, so that the first one that comes again is the end. */
+/* The endpoint cycles through the versions, so all have been seen when the first returns. */
 bool trp_rpc_connection_ask_next(trp_rpc_connection_t *connection, uint64_t refused)
 {
     if (refused == connection->refused || ++connection->refused_len >= NEGOTIATE_VERSIONS_MAX) {
@@ -65,7 +63,7 @@ bool trp_rpc_connection_ask_next(trp_rpc_connection_t *connection, uint64_t refu
     return negotiate_ask(connection, refused, TRP_REQUEST_NEXT) == TROUPE_OK;
 }
 
-/* The endpoint knew of a servant, who was no more when he was asked. */
+/* Whether the servant that the endpoint chose had already ended. */
 static bool negotiate_is_gone(uint16_t status)
 {
     return status == TROUPE_ENOACTOR || status == TROUPE_ESTOPPED || status == TROUPE_ENODE ||
@@ -114,7 +112,7 @@ troupe_err_t trp_rpc_connection_judge(const trp_rpc_connection_t *connection, tr
 
 /* ---- parked calls ---------------------------------------------------------------------------- */
 
-/* Sends one of them. With the lock of its shard held. */
+/* Sends a parked call. With its shard's lock held. */
 static void slot_resume(troupe_slot_t *slot, void *context)
 {
     trp_rpc_connection_t *connection = context;
@@ -137,7 +135,7 @@ static void slot_resume(troupe_slot_t *slot, void *context)
                                 trp_view_make(frame, attempt->request.size), 0) == TROUPE_OK) {
         attempt->servant.id = line;
         attempt->is_parked = false;
-    } /* Else it waits on, for its deadline at worst. */
+    } /* Otherwise the call stays parked, at most until its deadline. */
     (void)pthread_mutex_unlock(&connection->mutex);
 }
 
@@ -158,7 +156,8 @@ void trp_rpc_connection_resume(trp_rpc_connection_t *connection)
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, line, err);
     } else if (is_left) {
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else the next call sends it. */
+        /* On failure, the next call flushes. */
+        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
     }
     if (line != 0) {
         trp_pending_table_end_all(connection->pending, slot_is_too_large, &size_max,
@@ -171,8 +170,7 @@ typedef struct negotiate_refusal {
     bool is_final;
 } negotiate_refusal_t;
 
-/* One that was under way before is sent again as long as there is time; one that wasn't waits as long as any call does
- * that can't be sent. */
+/* A retried call stays parked until its deadline, and a call that was never sent only until the dispatch timeout. */
 static bool slot_gives_up(const troupe_slot_t *slot, const void *context)
 {
     const negotiate_refusal_t *refusal = context;
@@ -195,7 +193,7 @@ void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t er
     trp_pending_table_answer_all(connection->pending, slot_gives_up, &refusal, &answer);
 }
 
-/* ---- while there is a connection ------------------------------------------------------------- */
+/* ---- renegotiation ------------------------------------------------------------- */
 
 bool trp_rpc_connection_rest(trp_rpc_connection_t *connection, uint64_t line)
 {
@@ -250,7 +248,7 @@ void trp_rpc_connection_heed(trp_rpc_connection_t *connection, trp_view_t frame)
         return;
     }
     if (id != TRP_RPC_CONNECTION_NOTICE_ID) {
-        trp_rpc_connection_give(connection, frame, TROUPE_EVERSION); /* Which parks the call. */
+        trp_rpc_connection_give(connection, frame, TROUPE_EVERSION); /* This parks the call. */
     }
     if (status == TROUPE_EVERSION && !connection->is_asking) {
         connection->is_asking = trp_rpc_connection_ask(connection) == TROUPE_OK;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of connections. */
+/* Opening and closing connections. */
 
 #include <poll.h>
 #include <string.h>
@@ -14,9 +14,9 @@
 #define CONNECTION_CONNECT_MS 10000u
 #define CONNECTION_BACKOFF_MIN_NS (10 * TRP_NS_PER_MS)
 #define CONNECTION_BACKOFF_MAX_NS (2 * TRP_NS_PER_S)
-#define CONNECTION_NAME_KEEP_NS (5 * TRP_NS_PER_S) /* So long a late answer of a look-up is good. */
-#define CONNECTION_CLOSE_NS TRP_NS_PER_S           /* What was sent has so long to leave. */
-#define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, rows of a stream, descriptions. */
+#define CONNECTION_NAME_KEEP_NS (5 * TRP_NS_PER_S)   /* How long a late lookup result is valid. */
+#define CONNECTION_CLOSE_NS TRP_NS_PER_S             /* Time limit for the final flush. */
+#define CONNECTION_ANSWER_SIZE ((size_t)1024 * 1024) /* Headers, batches, descriptions. */
 
 /* ---- opening ------------------------------------------------------------------------------------ */
 
@@ -51,7 +51,7 @@ static size_t layout_size(const troupe_layout_t *layout)
     return layout->size_max != 0 ? layout->size_max : TROUPE_BULK_SIZE_MAX;
 }
 
-/* The largest reply or error, beside what any endpoint may say. */
+/* The largest reply or declared error, plus an allowance that every service needs. */
 static size_t service_answer_size(const troupe_service_t *service)
 {
     size_t size = TROUPE_BODY_SIZE_MAX;
@@ -86,8 +86,7 @@ static void connection_init(trp_rpc_connection_t *connection,
     trp_buf_init(&connection->out, TRP_RPC_CONNECTION_OUT_MAX + TROUPE_BULK_SIZE_MAX);
     trp_backoff_init(&connection->backoff, CONNECTION_BACKOFF_MIN_NS, CONNECTION_BACKOFF_MAX_NS,
                      0.5);
-    (void)!trp_random_system(&seed,
-                             sizeof(seed)); /* Only so that clients don't come all together. */
+    (void)!trp_random_system(&seed, sizeof(seed)); /* Only for the backoff's jitter. */
     trp_random_seed(&connection->random, seed);
     (void)pthread_mutex_init(&connection->mutex, NULL);
     connection->idle_ns = trp_clock_from_ms(options->idle_ms);
@@ -107,7 +106,7 @@ troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options
     connection_init(connection, options);
     troupe_err_t err = address_parse(options->address, &connection->target, &is_tls);
     if (err == TROUPE_OK && !is_tls && options->tls != NULL) {
-        err = TROUPE_EINVAL; /* Somebody believes that it is encrypted. */
+        err = TROUPE_EINVAL; /* The program wrongly expects encryption. */
     }
     if (err == TROUPE_OK && is_tls) {
         err = connection_set_tls(connection, options->tls);
@@ -123,7 +122,7 @@ troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options
     return TROUPE_OK;
 }
 
-/* One-way calls that were said to be on their way leave. */
+/* Flushes the output, which may hold one-way calls that were reported as sent. */
 static void connection_drain(trp_rpc_connection_t *connection)
 {
     uint64_t deadline = trp_clock_now() + CONNECTION_CLOSE_NS;
@@ -166,7 +165,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
     trp_free(connection);
 }
 
-/* ---- being asked ----------------------------------------------------------------------------- */
+/* ---- accessors ----------------------------------------------------------------------------- */
 
 trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection)
 {

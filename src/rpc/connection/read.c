@@ -1,17 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Reading by connections: from bytes to answers, and to those who wait for them. */
+/* Reads frames from a socket, and delivers them to the pending calls. */
 
 #include "base/clock.h"
 #include "rpc/connection/state.h"
 
-#define READ_SIZE ((size_t)4 * 1024)             /* Room for this much at least, */
-#define READ_ROOM_SIZE ((size_t)64 * 1024)       /* or this much to begin with. */
-#define READ_ROOM_KEEP_MAX ((size_t)1024 * 1024) /* What a large answer needed isn't kept. */
-#define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024) /* No answer has more. */
+#define READ_SIZE ((size_t)4 * 1024)             /* Minimum free space for a read. */
+#define READ_ROOM_SIZE ((size_t)64 * 1024)       /* The initial capacity. */
+#define READ_ROOM_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed when empty. */
+#define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024)
 
-/* Behind what is there already: memory grows with what has come, not with what is announced. */
+/* The buffer grows with the bytes received, not with the size that a frame claims. */
 troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
                                 uint64_t deadline_ns)
 {
@@ -61,7 +61,7 @@ void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t 
         .data = is_whole ? frame.data : NULL,
         .size = is_whole ? frame.size : 0,
     };
-    (void)trp_pending_table_answer(connection->pending, &answer); /* Else it is late. */
+    (void)trp_pending_table_answer(connection->pending, &answer); /* A late answer is dropped. */
 }
 
 troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_input_t *in)

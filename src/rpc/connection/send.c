@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Sending by connections. */
+/* Sending and batching requests on a connection. */
 
 #include <poll.h>
 #include <string.h>
@@ -11,16 +11,13 @@
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
-#define CONNECTION_QUIET_NS                                                                        \
-    (100 * TRP_NS_PER_MS)       /* Then it is asked whether the server is still there. */
-#define CONNECTION_BURST_LEN 8u /* Calls within a tick that are a flood, */
-#define CONNECTION_TICK_MAX_NS                                                                     \
-    (10 * TRP_NS_PER_MS) /* and ticks this far apart have nothing to do with each other. */
-#define CONNECTION_BATCH_SIZE ((size_t)32 * 1024) /* So much isn't left to the lazy thread. */
-#define CONNECTION_HEAR_MAX 100u /* Times that a connection is read that can't be written to, */
-#define CONNECTION_HEAR_NS (5 * TRP_NS_PER_MS) /* each for so long at most. */
-#define CONNECTION_ASK_NS                                                                          \
-    (50 * TRP_NS_PER_MS) /* So often it is asked whether somebody serves now. */
+#define CONNECTION_QUIET_NS (100 * TRP_NS_PER_MS) /* After this silence, probe before sending. */
+#define CONNECTION_BURST_LEN 8u /* More calls than this in one tick are batched. */
+#define CONNECTION_TICK_MAX_NS (10 * TRP_NS_PER_MS) /* A longer gap ends a burst. */
+#define CONNECTION_BATCH_SIZE ((size_t)32 * 1024)   /* The sender flushes at this size. */
+#define CONNECTION_HEAR_MAX 100u                    /* Reads of a socket after a write error. */
+#define CONNECTION_HEAR_NS (5 * TRP_NS_PER_MS)      /* The timeout of each such read. */
+#define CONNECTION_ASK_NS (50 * TRP_NS_PER_MS)      /* Polling interval for a servant. */
 
 /* ---- output: with the mutex held ------------------------------------------------------------- */
 
@@ -62,7 +59,7 @@ troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection)
     return TROUPE_OK;
 }
 
-/* Whether calls come so fast, with nobody waiting for an answer meanwhile, that a system call for each is a waste. */
+/* Whether to batch: calls come so fast, with no thread waiting, that a system call for each is wasteful. */
 static bool connection_is_flooded(trp_rpc_connection_t *connection)
 {
     uint64_t tick = trp_clock_coarse();
@@ -77,7 +74,7 @@ static bool connection_is_flooded(trp_rpc_connection_t *connection)
            !atomic_load_explicit(&connection->must_read, memory_order_relaxed);
 }
 
-/* Waits until the rest of what was sent before has left far enough. EAGAIN: the connection has ended meanwhile. */
+/* Waits until `out` has space for `size` bytes. EAGAIN: the socket was lost meanwhile. */
 static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint64_t line,
                                          size_t size, uint64_t deadline_ns)
 {
@@ -90,7 +87,7 @@ static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint6
         }
         int fd = connection->sock.fd;
         (void)pthread_mutex_unlock(&connection->mutex);
-        /* Should it be closed now, this waits for nothing or for somebody else's, and the look below finds out. */
+        /* The descriptor may be closed or reused during the poll. The check of the epoch below detects that. */
         bool has_room = trp_client_socket_poll(fd, POLLOUT, deadline_ns);
         (void)pthread_mutex_lock(&connection->mutex);
         err = atomic_load(&connection->line) != line ? TROUPE_EAGAIN
@@ -100,7 +97,7 @@ static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint6
     return err;
 }
 
-/* A frame for the kernel at once, if nothing is before it. */
+/* Writes a frame directly to the socket. `out` must be empty. */
 static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_t head,
                                      trp_view_t rest)
 {
@@ -114,7 +111,7 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
     return err;
 }
 
-/* The same behind what waits. */
+/* Appends a frame to `out`, and flushes unless it may be batched. */
 static troupe_err_t connection_join(trp_rpc_connection_t *connection, trp_view_t head,
                                     trp_view_t rest, bool may_wait)
 {
@@ -155,9 +152,9 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
         }
         if (TRP_UNLIKELY(connection->terms.contract == 0) &&
             (frame.data[1] & TRP_REQUEST_ONEWAY) != 0) {
-            return TROUPE_ENOENT; /* Nobody would tell its caller later. */
+            return TROUPE_ENOENT; /* A one-way call cannot report this later. */
         }
-        /* The servant's version, which this connection has asked for. */
+        /* The negotiated version. */
         trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET,
                        connection->terms.contract);
         bytes[TRP_FRAME_HEAD_SIZE + 1] &=
@@ -174,7 +171,7 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
     return err == TROUPE_OK ? connection_join(connection, head, rest, may_wait) : err;
 }
 
-/* EAGAIN: that connection has ended, and nothing of the frame was understood there. */
+/* EAGAIN: the socket of this epoch is gone, and the frame was not sent. */
 static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t line,
                                    trp_view_t frame, uint64_t deadline_ns)
 {
@@ -183,12 +180,13 @@ static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t li
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(is_left)) {
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else the next call sends it. */
+        /* On failure, the next call flushes. */
+        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
     }
     return err;
 }
 
-/* Who was silent for a while may have gone; to find that out before a call is lost costs one look. */
+/* After a silence, the server may have closed the socket. One read detects that before a call is lost. */
 static void connection_look(trp_rpc_connection_t *connection)
 {
     uint64_t now = trp_clock_coarse();
@@ -204,7 +202,7 @@ static void connection_look(trp_rpc_connection_t *connection)
     trp_leader_pass(&connection->leader);
 }
 
-/* The present connection's number; if need be one is made. */
+/* Returns the current epoch, and connects first if necessary. */
 static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t deadline_ns,
                                     uint64_t *ret_line)
 {
@@ -227,7 +225,7 @@ static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t d
         } else if (!trp_latch_is_set(&latch)) {
             err = TROUPE_EUNREACHABLE;
         }
-        /* What may be better soon is tried again as long as there is time. */
+        /* Transient errors are retried until the deadline. */
         if (err != TROUPE_OK && !trp_rpc_connection_is_refusal(err) && err != TROUPE_ESTOPPED) {
             err = trp_clock_now() < deadline_ns ? TROUPE_OK : err;
         }
@@ -235,8 +233,7 @@ static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t d
     return err;
 }
 
-/* What can't be written to has ended. What it has said before is heard first: maybe a good-bye, and which calls it has never
- * seen. */
+/* Reads a socket to its end after a write error. It may hold a goaway, which shows which calls never started. */
 static void connection_hear_out(trp_rpc_connection_t *connection, uint64_t line, bool may_wait)
 {
     for (uint32_t i = 0; i < CONNECTION_HEAR_MAX && atomic_load(&connection->line) == line; i++) {
@@ -255,7 +252,7 @@ static void connection_hear_out(trp_rpc_connection_t *connection, uint64_t line,
     trp_rpc_connection_lose(connection, line, TROUPE_EUNREACHABLE);
 }
 
-/* By the connection that there is now. EAGAIN: it has ended; the call can go by another one. */
+/* Sends on the current socket. EAGAIN: it was lost, and the call can use the next one. */
 static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t frame, uint64_t id,
                                    uint64_t deadline_ns)
 {
@@ -265,7 +262,7 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
     if (err == TROUPE_EUNREACHABLE && may_park) {
         if (trp_pending_table_park(connection->pending, id) &&
             atomic_load(&connection->line) != 0) {
-            trp_rpc_connection_resume(connection); /* Who connected has not seen it. */
+            trp_rpc_connection_resume(connection); /* The connecting thread missed this call. */
         }
         return TROUPE_OK;
     }
@@ -273,16 +270,16 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
         return err;
     }
     if (id != 0 && !trp_pending_table_mark(connection->pending, id, line)) {
-        return TROUPE_OK; /* It has ended meanwhile, and has its result. */
+        return TROUPE_OK; /* The call has completed meanwhile. */
     }
     err = connection_put(connection, line, frame, deadline_ns);
     if (err == TROUPE_ENOENT && trp_rpc_connection_rest(connection, line)) {
-        return TROUPE_EAGAIN; /* And asks first. */
+        return TROUPE_EAGAIN; /* The retry renegotiates first. */
     }
     if (err != TROUPE_EUNREACHABLE) {
         return err;
     }
-    if (id != 0) { /* Not one of those that end with this connection. */
+    if (id != 0) { /* Unmark the call, so that it does not fail with this socket. */
         (void)trp_pending_table_mark(connection->pending, id, 0);
     }
     connection_hear_out(connection, line, deadline_ns != 0);
@@ -298,7 +295,7 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
     if (atomic_load(&connection->line) != 0) {
         connection_look(connection);
     } else if (is_cancel) {
-        return TROUPE_EUNREACHABLE; /* Who has gone need not be told. */
+        return TROUPE_EUNREACHABLE; /* A lost socket has cancelled its calls. */
     }
     troupe_err_t err = TROUPE_EAGAIN;
     while (err == TROUPE_EAGAIN) {
@@ -323,7 +320,7 @@ troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t 
         (void)trp_latch_wait(&pause, next);
         troupe_err_t last = trp_rpc_connection_reach(connection, deadline_ns);
         uint64_t now = trp_clock_now();
-        /* A question that the deadline has cut off says nothing: the answer before it holds. */
+        /* If the deadline cut off the last request, the previous error stands. */
         err = last == TROUPE_EUNREACHABLE && now >= deadline_ns ? err : last;
         next = now + CONNECTION_ASK_NS;
     }

@@ -43,7 +43,7 @@ void trp_announce_fini(trp_announce_t *tell)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* All that this node serves. NULL without memory. */
+/* Encodes this node's announcement. NULL without memory. */
 static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
 {
     trp_announce_t *tell = &rpc->tell;
@@ -59,13 +59,13 @@ static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
     return data;
 }
 
-/* ---- telling: on the system dispatcher ------------------------------------------------------- */
+/* ---- sending: on the system dispatcher ------------------------------------------------------- */
 
-/* Whether there is no need to tell it again. */
+/* False: the send must be retried. */
 static bool announce_peer(trp_rpc_t *rpc, uint64_t uid, const uint8_t *data, size_t size)
 {
     troupe_err_t err = trp_link_control_send(rpc->link, uid, TRP_SERVICE_RPC, data, size);
-    /* Without a session it is told when the next one begins. */
+    /* A peer without a session gets the list when its next session begins. */
     return err != TROUPE_EFULL && err != TROUPE_ENOMEM;
 }
 
@@ -122,7 +122,7 @@ static trp_servant_info_t *announce_find(const trp_announce_t *tell, troupe_ref_
     return NULL;
 }
 
-/* Locked: makes this node's own picture and the others' follow. */
+/* Locked. Updates the local directory, and notifies the peers. */
 static troupe_err_t announce_changed(trp_rpc_t *rpc)
 {
     const trp_announce_t *tell = &rpc->tell;
@@ -160,7 +160,7 @@ void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant)
     trp_servant_info_t *info = announce_find(tell, servant);
     if (info != NULL) {
         *info = tell->own[--tell->own_len];
-        /* Others who aren't told call it in vain, and then another one. */
+        /* If this fails, callers find the servant gone and retry elsewhere. */
         (void)!announce_changed(rpc);
     }
     (void)pthread_mutex_unlock(&tell->mutex);
@@ -168,7 +168,7 @@ void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant)
 
 /* ---- peers ----------------------------------------------------------------------------------- */
 
-/* Locked. Its index; `peers_len`: it isn't there. */
+/* Locked. The peer's index, or `peers_len` if it is unknown. */
 static size_t announce_find_peer(const trp_announce_t *tell, uint64_t uid)
 {
     size_t i = 0;
@@ -189,7 +189,6 @@ static void announce_add_peer(trp_announce_t *tell, uint64_t uid)
     (void)pthread_mutex_unlock(&tell->mutex);
 }
 
-/* Whether it says when it has nothing under way here. */
 static void announce_set_knows_quiet(trp_announce_t *tell, uint64_t uid, bool knows)
 {
     (void)pthread_mutex_lock(&tell->mutex);
@@ -200,7 +199,7 @@ static void announce_set_knows_quiet(trp_announce_t *tell, uint64_t uid, bool kn
     (void)pthread_mutex_unlock(&tell->mutex);
 }
 
-/* Nobody waits for a peer to say that it is quiet any more. */
+/* Stops waiting for the peer's QUIET. */
 static void announce_quiet(trp_announce_t *tell, uint64_t uid)
 {
     (void)pthread_mutex_lock(&tell->mutex);
@@ -222,7 +221,7 @@ void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node)
         (void)pthread_cond_broadcast(&tell->changed);
     }
     (void)pthread_mutex_unlock(&tell->mutex);
-    (void)!trp_service_directory_set_node(&rpc->known, node, NULL, 0); /* Less never fails. */
+    (void)!trp_service_directory_set_node(&rpc->known, node, NULL, 0); /* Removing cannot fail. */
 }
 
 void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
@@ -248,7 +247,7 @@ void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_ev
     }
 }
 
-/* ---- what others tell ------------------------------------------------------------------------ */
+/* ---- receiving ------------------------------------------------------------------------ */
 
 static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
@@ -268,7 +267,7 @@ static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t ui
     return err;
 }
 
-/* Another node can't call a service of this one: its people are to know why. */
+/* Logs why a peer has refused the version of a local service. */
 static troupe_err_t told_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_view_t data)
 {
     const uint8_t *head = NULL;

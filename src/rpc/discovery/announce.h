@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What this node serves, and telling the others: all of it, whenever a session with one begins and whenever it changes
+/* Announces this node's servants. A peer gets the full list when its session begins, and after each change
  * (docs/reference/wire/rpc.md has the bytes).
  *
  *     servants of this node --own--> system dispatcher --control service--> peers --> their directory
@@ -26,14 +26,14 @@
 void trp_announce_init(trp_announce_t *tell);
 void trp_announce_fini(trp_announce_t *tell);
 
-/* A servant of this node is there, or has ended. Any thread. EFULL, ENOMEM. */
+/* Add and remove a local servant. Any thread. EFULL, ENOMEM. */
 troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info);
 void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant);
 
-/* Tells all of them again; without memory a bit later. Any thread. ESTOPPED. */
+/* Sends the list to all peers; failed sends are retried later. Any thread. ESTOPPED. */
 troupe_err_t trp_announce_everybody(trp_rpc_t *rpc);
 
-/* A node is gone for good. Any thread. */
+/* Forgets a node and its servants. Any thread. */
 void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node);
 
 /* Hooks of the link, on the system dispatcher. */
@@ -42,11 +42,9 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
 
 /* ---- the wire format ------------------------------------------------------------------------- */
 
-/* An offer: the bytes in which a node tells its peers all that it serves (docs/reference/wire/rpc.md).
- *
- * Thread rule: pure. */
+/* Thread rule: the functions below are pure. */
 
-#define TRP_ANNOUNCEMENT_LEN_MAX 4096u /* Servants of one node that others are told of. */
+#define TRP_ANNOUNCEMENT_LEN_MAX 4096u /* Announced servants per node. */
 
 typedef struct trp_announcement {
     trp_servant_info_t *servants;
@@ -57,7 +55,7 @@ typedef struct trp_announcement {
 /* The caller frees the bytes. NULL without memory. */
 uint8_t *trp_announcement_write(const trp_announcement_t *offer, size_t *ret_size);
 
-/* Of the node `uid`. The caller frees its `servants`. EPROTOCOL, ENOMEM. */
+/* Decodes an announcement from node `uid`. The caller frees `servants`. EPROTOCOL, ENOMEM. */
 troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_offer);
 
 #endif

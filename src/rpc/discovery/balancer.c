@@ -18,7 +18,7 @@ typedef struct balancer_choice_cell {
 } balancer_choice_cell_t;
 
 struct trp_balancer_choice_row {
-    trp_balancer_choice_row_t *outgrown; /* The next one that became too small. */
+    trp_balancer_choice_row_t *outgrown; /* The next outgrown array. */
     balancer_choice_cell_t cells[];
 };
 
@@ -81,7 +81,7 @@ void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choi
     atomic_store_explicit(&cell->instances, choice->instances, memory_order_relaxed);
     atomic_store_explicit(&cell->service, choice->service, memory_order_relaxed);
     atomic_store_explicit(&cell->is_once, choice->is_once, memory_order_relaxed);
-    /* Release: who sees the length sees the row that is so long. */
+    /* Release: a reader that sees this length also sees an array that is long enough. */
     atomic_store_explicit(&choices->len, len + 1, memory_order_release);
 }
 
@@ -95,7 +95,7 @@ void trp_balancer_mark(trp_balancer_t *choices)
 void trp_balancer_end(trp_balancer_t *choices)
 {
     uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_relaxed);
-    /* Release: who sees the even turn sees all that was written before. */
+    /* Release: a reader that sees the even turn also sees all earlier writes. */
     atomic_store_explicit(&choices->turn, turn + 1, memory_order_release);
 }
 
@@ -113,7 +113,7 @@ static trp_balancer_choice_t cell_read(const balancer_choice_cell_t *cell)
     return choice;
 }
 
-/* What is left of a servant's good name when another one has failed. */
+/* Preference after a failure: 2 on another node, 1 on the same node, 0 for the failed servant itself. */
 static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
 {
     return failed.node != servant.node ? 2 : failed.id != servant.id ? 1 : 0;
@@ -129,7 +129,7 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
         trp_balancer_choice_t choice = cell_read(&row->cells[i]);
         uint32_t standing = standing_after(wish->failed, choice.servant);
         uint64_t rank = trp_key_rank(choice.servant, wish->key_hash, is_sharded);
-        if (rank == wish->home && standing > 0) { /* Whoever else of its node has failed. */
+        if (rank == wish->home && standing > 0) { /* Even if a neighbor on its node failed. */
             return i;
         }
         if (standing > best_standing || (standing == best_standing && rank >= best_rank)) {
@@ -160,7 +160,7 @@ static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len
     return best;
 }
 
-/* One reading of the row; false: it was being written. */
+/* One read under the sequence lock. False: a write interfered. */
 static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
                          trp_balancer_choice_t *ret_choice, uint32_t *ret_len)
 {
@@ -179,7 +179,7 @@ static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
         *ret_choice = cell_read(&row->cells[index]);
     }
     *ret_len = len;
-    /* What was read is read before the second look; pairs with the fence in trp_balancer_begin. */
+    /* Orders the reads before the second load of `turn`; pairs with the fence in trp_balancer_begin. */
     atomic_thread_fence(memory_order_acquire);
     return (turn & 1u) == 0 && turn == atomic_load_explicit(&choices->turn, memory_order_relaxed);
 }

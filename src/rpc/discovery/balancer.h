@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The servants that a service's proxies choose from: a row that any thread reads without a lock while another writes it
- * anew. `turn` is odd meanwhile, and another one afterwards: who has read across a change reads again (a sequence lock:
- * Boehm, "Can Seqlocks Get Along With Programming Language Memory Models?", 2012). Rows that became too small stay until
- * the end, for somebody may be reading them.
+/* The array of servants that a service's proxies choose from, under a sequence lock (Boehm, "Can Seqlocks Get Along
+ * With Programming Language Memory Models?", 2012). `turn` is odd during a write, and a reader retries if it has
+ * changed. Outgrown arrays are kept until the end, because a thread may still be reading them.
  *
- * Thread rule: any thread takes; one at a time writes. */
+ * Thread rule: any thread reads; one at a time writes. */
 
 #ifndef TROUPE_RPC_DISCOVERY_BALANCER_H
 #define TROUPE_RPC_DISCOVERY_BALANCER_H
@@ -27,9 +26,9 @@ typedef struct trp_balancer_choice {
     troupe_ref_t servant;
     uint64_t contract;  /* Hash of its version. */
     uint32_t instances; /* troupe_instances_t */
-    /* What it serves, if it is of this node: who has the same tables, not only their likes, sends objects. Else NULL. */
+    /* A local servant's tables; otherwise NULL. A caller with the same pointer sends objects. */
     const troupe_service_t *service;
-    bool is_once; /* What it may have begun isn't sent to another one, whatever our version says. */
+    bool is_once; /* Never retry a call that may have started, even if our version allows it. */
 } trp_balancer_choice_t;
 
 typedef struct trp_balancer_choice_row trp_balancer_choice_row_t;
@@ -37,8 +36,8 @@ typedef struct trp_balancer_choice_row trp_balancer_choice_row_t;
 typedef struct trp_balancer {
     _Atomic uint32_t turn;
     _Atomic uint32_t len;
-    _Atomic uint32_t reachable_len; /* These come first. */
-    _Atomic bool is_sharded;        /* All of them are. */
+    _Atomic uint32_t reachable_len; /* Reachable servants come first. */
+    _Atomic bool is_sharded;        /* All servants are sharded. */
     trp_balancer_choice_row_t *_Atomic row;
     trp_balancer_choice_row_t *outgrown;
     uint32_t capacity;
@@ -46,8 +45,8 @@ typedef struct trp_balancer {
 
 void trp_balancer_fini(trp_balancer_t *choices);
 
-/* Writing them anew: begin, add the reachable ones, mark, add the others, end. Without memory for a longer row the last
- * ones are left out, until the next change. */
+/* To rewrite the array: begin, add the reachable servants, mark, add the others, end. If the array cannot grow, the
+ * last servants are left out until the next change. */
 void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max, bool is_sharded);
 void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choice);
 void trp_balancer_mark(trp_balancer_t *choices);
@@ -58,28 +57,26 @@ static inline bool trp_balancer_are_none(const trp_balancer_t *choices)
     return atomic_load_explicit(&choices->len, memory_order_relaxed) == 0;
 }
 
-/* Another number after each writing. */
+/* The sequence number, which changes with each write. */
 static inline uint32_t trp_balancer_turn(const trp_balancer_t *choices)
 {
     return atomic_load_explicit(&choices->turn, memory_order_relaxed);
 }
 
-/* Which of them is wanted. */
+/* How to choose a servant. */
 typedef struct trp_wish {
-    uint64_t
-        key_hash; /* The one that has this key: the same on all nodes that know the same servants. 0: any, */
-    uint32_t turn; /* and another one for the next number. */
-    uint64_t home; /* With a key: the one of that rank, as long as it is there. 0: none. */
-    troupe_ref_t
-        failed; /* Another one than this, if there is one; best one on another node. None: none has. */
+    uint64_t key_hash;   /* Nodes that know the same servants choose the same one; 0: no key. */
+    uint32_t turn;       /* Without a key: the round-robin counter. */
+    uint64_t home;       /* With a key: prefer the servant of this rank. 0: none. */
+    troupe_ref_t failed; /* If set, avoid this servant, and preferably its node. */
 } trp_wish_t;
 
-/* False: there is none. */
+/* False: there is no servant. */
 bool trp_balancer_take(trp_balancer_t *choices, const trp_wish_t *wish,
                        trp_balancer_choice_t *ret_choice);
 
-/* How often the host of an instance that has ended gets a call again. It makes another instance, but may hear of the end only
- * after the call. */
+/* Retries on the same host after an instance has ended. The host replaces the instance, but may learn of its end
+ * only after the call arrives. */
 #define TRP_REPEATS_MAX 3u
 
 /* Whether an error says that an actor has ended: a servant, or only an instance whose host is still there. */
@@ -88,13 +85,13 @@ static inline bool trp_error_is_end(troupe_err_t error)
     return error == TROUPE_ENOACTOR || error == TROUPE_ESTOPPED;
 }
 
-/* Whether a servant may be gone with all its instances. */
+/* Whether an error may mean that a servant is gone with all its instances. */
 static inline bool trp_error_is_loss(troupe_err_t error)
 {
     return trp_error_is_end(error) || error == TROUPE_EUNREACHABLE || error == TROUPE_ENODE;
 }
 
-/* What a key is to all functions here; not 0. */
+/* Never 0, which means no key. */
 static inline uint64_t trp_key_hash(const void *key, size_t size)
 {
     return trp_hash_stable(key, size, 0) | 1u;

@@ -242,7 +242,7 @@ troupe_err_t trp_service_directory_open(trp_service_directory_t *known,
     return err;
 }
 
-/* ---- judging --------------------------------------------------------------------------------- */
+/* ---- version checks --------------------------------------------------------------------------------- */
 
 /* Locked. */
 static bool service_directory_serves(const trp_service_directory_t *known, const char *name,
@@ -257,7 +257,7 @@ static bool service_directory_serves(const trp_service_directory_t *known, const
     return false;
 }
 
-/* Locked. Versions come and go; without this their verdicts would only come. */
+/* Locked. Drops the verdicts on versions that are no longer served, so that the list stays bounded. */
 static void entry_forget(const trp_service_directory_t *known, trp_entry_t *entry)
 {
     trp_verdict_on_t **link = &entry->verdicts;
@@ -393,9 +393,9 @@ troupe_err_t trp_service_directory_wait(trp_service_directory_t *known, trp_entr
     return err;
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- listing --------------------------------------------------------------------------------- */
 
-/* Locked. Why no entry of that name goes with the version; "": one does, or there is none. */
+/* Locked. The reason why all entries of that name refuse the servant's version; otherwise "". */
 static const char *service_directory_refused(const trp_service_directory_t *known,
                                              const trp_servant_info_t *info)
 {
@@ -433,33 +433,29 @@ void trp_service_directory_visit(trp_service_directory_t *known, troupe_service_
 
 /* ---- finding the nearest servant ------------------------------------------------------------- */
 
-/* Finding one servant by what it serves, for clients that have no entry; and the verdict on one version. */
-
-/* ---- finding --------------------------------------------------------------------------------- */
-
 static uint64_t rank_nearness(troupe_ref_t servant, troupe_ref_t near)
 {
     if (servant.node != near.node) {
         return 1;
     }
-    /* Another dispatcher costs the waking of a thread there, and of this one for the answer. */
+    /* Another dispatcher costs two wake-ups: one for the request, and one for the answer. */
     return trp_id_dispatcher(servant.id) == trp_id_dispatcher(near.id) ? 3 : 2;
 }
 
-/* Of any version. */
+/* Ranks a servant of any version. */
 static uint64_t rank_by_name(const trp_servant_info_t *info, const trp_seek_t *seek)
 {
     if (!trp_view_equal_string(seek->name, info->name)) {
         return 0;
     }
-    if (seek->is_next) { /* It comes last itself. */
+    if (seek->is_next) { /* `seek->contract` itself ranks last. */
         uint64_t rank = UINT64_MAX - (info->contract - seek->contract - 1);
         return rank > 0 ? rank : 1;
     }
     return rank_nearness(info->servant, seek->near) + (info->contract == seek->contract ? 3 : 0);
 }
 
-/* How good a servant is for that client; 0: not at all. */
+/* Higher is better; 0: the servant does not match. */
 static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *seek, bool is_sharded)
 {
     if (!info->is_reachable || troupe_ref_equal(info->servant, seek->failed)) {

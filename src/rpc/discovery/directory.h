@@ -1,13 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What this node knows of who serves what.
+/* This node's directory of the cluster's servants.
  *
  *     servants: every one of the cluster       entries: a service in the version that proxies of this node have
- *       node, id, name, contract  ---------->    choices: the servants that go with it, reachable ones first
+ *       node, id, name, contract  ---------->    choices: the compatible servants, reachable ones first
  *                                  verdicts
  *
- * Proxies take from an entry's choices without the lock (balancer.h). Entries stay until the end. Thread rule: any. */
+ * Proxies read an entry's choices without the lock (balancer.h). Entries stay until the end. Thread rule: any.
+ * */
 
 #ifndef TROUPE_RPC_DISCOVERY_DIRECTORY_H
 #define TROUPE_RPC_DISCOVERY_DIRECTORY_H
@@ -23,15 +24,15 @@
 #include "rpc/discovery/balancer.h"
 
 #define TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX 255u
-#define TRP_SERVICE_DIRECTORY_SERVANTS_MAX 65536u /* Of all nodes. */
+#define TRP_SERVICE_DIRECTORY_SERVANTS_MAX 65536u /* In the whole cluster. */
 #define TRP_SERVICE_DIRECTORY_ENTRIES_MAX 4096u
 #define TRP_SERVICE_DIRECTORY_TEXT_SIZE 256u
 
-/* A servant as its node tells of it. */
+/* An announced servant. */
 typedef struct trp_servant_info {
     troupe_ref_t servant;
     uint64_t contract;               /* Hash of its version. */
-    const troupe_service_t *service; /* Of this node's own: its tables. Else NULL. */
+    const troupe_service_t *service; /* A local servant's tables; otherwise NULL. */
     uint8_t instances;               /* troupe_instances_t */
     bool is_reachable;
     bool is_sharded; /* Its instances are entities. */
@@ -39,13 +40,13 @@ typedef struct trp_servant_info {
 } trp_servant_info_t;
 
 typedef enum trp_judgement {
-    TRP_JUDGEMENT_OPEN = 0, /* Nobody has asked for its description yet. */
+    TRP_JUDGEMENT_OPEN = 0, /* The description has not been requested yet. */
     TRP_JUDGEMENT_ASKED,
     TRP_JUDGEMENT_GOOD,
     TRP_JUDGEMENT_REFUSED,
 } trp_judgement_t;
 
-/* What was found out about another version. */
+/* The cached result of comparing another version with ours. */
 typedef struct trp_verdict_on {
     struct trp_verdict_on *next;
     uint64_t contract;
@@ -60,28 +61,28 @@ typedef struct trp_entry {
     uint64_t contract; /* Our version's hash. */
     void *description;
     size_t description_size;
-    trp_verdict_on_t *verdicts; /* Under the lock, as the next two. */
+    trp_verdict_on_t *verdicts; /* The lock protects this and the next two. */
     uint32_t verdicts_len;
-    uint32_t verdicts_max; /* When there are so many, those are dropped that nobody needs. */
+    uint32_t verdicts_max; /* At this length, unused verdicts are dropped. */
     trp_balancer_t choices;
 } trp_entry_t;
 
-/* What a servant is sought for. Equals take turns with each: a client that connects, calls once and leaves would meet the same
- * one for ever if all were counted together. */
+/* Each purpose has its own round-robin counter. With a shared counter, clients that connect, call once and leave
+ * could all get the same servant. */
 typedef enum trp_seek_purpose {
     TRP_SEEK_CALL = 0,
-    TRP_SEEK_PLACE,       /* For a client that connects: near whom it is best put. */
-    TRP_SEEK_DESCRIPTION, /* To be asked for it. */
+    TRP_SEEK_PLACE, /* Choosing the dispatcher of a new session. */
+    TRP_SEEK_DESCRIPTION,
     TRP_SEEK_PURPOSES,
 } trp_seek_purpose_t;
 
 typedef struct trp_service_directory {
     pthread_mutex_t mutex;
-    pthread_cond_t changed; /* Some entry's choices or verdicts have. */
+    pthread_cond_t changed; /* Signalled when choices or verdicts change. */
     trp_servant_info_t *servants;
     size_t servants_len;
     size_t servants_capacity;
-    uint64_t finds[TRP_SEEK_PURPOSES]; /* For taking equals in turn. */
+    uint64_t finds[TRP_SEEK_PURPOSES]; /* Round-robin counters. */
     trp_entry_t *entries;
     size_t entries_len;
 } trp_service_directory_t;
@@ -89,64 +90,60 @@ typedef struct trp_service_directory {
 void trp_service_directory_init(trp_service_directory_t *known);
 void trp_service_directory_fini(trp_service_directory_t *known);
 
-/* Replaces all that is known of a node's servants. EFULL, ENOMEM: as it was. */
+/* Replaces a node's servants. After EFULL or ENOMEM, nothing has changed. */
 troupe_err_t trp_service_directory_set_node(trp_service_directory_t *known, uint64_t node,
                                             const trp_servant_info_t *servants, size_t len);
 void trp_service_directory_set_reachable(trp_service_directory_t *known, uint64_t node,
                                          bool is_reachable);
 
-/* The entry of a service in that version, made if need be; good until the end. EFULL, ENOMEM. */
+/* Finds or creates the entry for this version of the service. It lives as long as the directory. EFULL, ENOMEM. */
 troupe_err_t trp_service_directory_open(trp_service_directory_t *known,
                                         const troupe_service_t *service, trp_entry_t **ret_entry);
 
-/* Who is sought for a client without an entry of its own. */
+/* A servant query for an endpoint's client, which has no entry. */
 typedef struct trp_seek {
     trp_seek_purpose_t purpose;
-    troupe_ref_t
-        near; /* The client: best is one on its dispatcher, then one on its node. Equals take turns. */
-    uint64_t
-        contract;    /* The version. With a name it is only preferred, or the one to go on from. */
-    trp_view_t name; /* Not empty: any version of this service, */
-    bool
-        is_next; /* the next one in the circle of their hashes: so all can be asked for, one by one. */
-    uint64_t key_hash;   /* The one that has this key. 0: there is none. */
-    troupe_ref_t home;   /* This one, as long as it is there. */
-    troupe_ref_t failed; /* Any but this. */
+    troupe_ref_t near;   /* Prefer this actor's dispatcher, then its node. Ties rotate. */
+    uint64_t contract;   /* The required version. With `name`, only the preferred one. */
+    trp_view_t name;     /* If not empty, match any version of this service. */
+    bool is_next;        /* With `name`: take the hash after `contract`, wrapping around. */
+    uint64_t key_hash;   /* Selects the key's owner; 0: no key. */
+    troupe_ref_t home;   /* Prefer this servant. */
+    troupe_ref_t failed; /* Exclude this servant. */
 } trp_seek_t;
 
-/* A reachable servant. False: there is none. */
+/* Finds a reachable servant. False: there is none. */
 bool trp_service_directory_find(trp_service_directory_t *known, const trp_seek_t *seek,
                                 trp_balancer_choice_t *ret_choice);
 
-/* Fills in what is known of a choice's servant. False: nothing is, or it serves something else. */
+/* Fills in the other fields for `choice->servant`. False: the servant is unknown, or serves another service. */
 bool trp_service_directory_look_up(trp_service_directory_t *known, const char *name,
                                    trp_balancer_choice_t *choice);
 
-/* ---- judging --------------------------------------------------------------------------------- */
+/* ---- version checks --------------------------------------------------------------------------------- */
 
-/* A servant whose version nobody has compared with an entry's yet; from now on somebody has asked. */
+/* A servant whose version has not been compared with an entry's. Taking it sets the verdict to ASKED. */
 typedef struct trp_unjudged {
     trp_entry_t *entry;
     troupe_ref_t servant;
     uint64_t contract;
-    bool is_once; /* With the verdict: as in trp_balancer_choice_t. */
+    bool is_once; /* Part of the verdict: see trp_balancer_choice_t. */
 } trp_unjudged_t;
 bool trp_service_directory_take_unjudged(trp_service_directory_t *known,
                                          trp_unjudged_t *ret_unjudged);
-/* OPEN: it couldn't be found out; the next one who looks asks again. `text` may be NULL. */
+/* Records a verdict. OPEN means that the check failed, and is repeated on next use. `text` may be NULL. */
 void trp_service_directory_judge(trp_service_directory_t *known, const trp_unjudged_t *unjudged,
                                  trp_judgement_t judgement, const char *text);
-/* Why there is no choice: ENOENT: nobody serves it; EVERSION, with the reason; ENOTREADY: it is being looked at. */
+/* Why the entry has no servant. ENOENT: none is announced; EVERSION, with the reason; ENOTREADY: a check is running. */
 troupe_err_t trp_service_directory_explain(trp_service_directory_t *known, const trp_entry_t *entry,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 
-/* Whether a version goes with the entry's; until `deadline_ns` it waits for the verdict. OK; EVERSION, with the reason;
- * ENOTREADY: it is being looked at. */
+/* Waits until the deadline for the verdict on a version. OK; EVERSION, with the reason; ENOTREADY: no verdict yet. */
 troupe_err_t trp_service_directory_compare(trp_service_directory_t *known, const trp_entry_t *entry,
                                            uint64_t contract, uint64_t deadline_ns,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 
-/* Waits until there is a choice. The errors of trp_service_directory_explain once the deadline has passed. */
+/* Waits until the entry has a servant. At the deadline: EVERSION if all were refused, otherwise ETIMEOUT. */
 troupe_err_t trp_service_directory_wait(trp_service_directory_t *known, trp_entry_t *entry,
                                         uint64_t deadline_ns);
 

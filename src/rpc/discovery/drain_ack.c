@@ -12,10 +12,10 @@
 #include "rpc/pending/table.h"
 
 #define DRAIN_ACK_REST_MIN_NS TRP_NS_PER_MS
-#define DRAIN_ACK_REST_MAX_NS (64 * TRP_NS_PER_MS) /* A look goes over all that wait. */
+#define DRAIN_ACK_REST_MAX_NS (64 * TRP_NS_PER_MS) /* Each poll scans all pending calls. */
 #define DRAIN_ACK_SIZE 8u
 
-/* What a dispatcher is asked, and says: it has no calls there. */
+/* Posted to a dispatcher, which posts it back if it has no calls to the node. */
 typedef struct drain_ack_question {
     trp_rpc_t *rpc;
     uint64_t uid;
@@ -39,7 +39,7 @@ static bool slot_is_there(const troupe_slot_t *slot, const void *context)
            slot->underway.begun_ns <= parting->since_ns;
 }
 
-/* False: it isn't told yet. */
+/* Sends QUIET if no call is left. False: try again later. */
 static bool parting_end(const trp_rpc_t *rpc, const trp_parting_t *parting)
 {
     const uint8_t data[DRAIN_ACK_SIZE] = {TRP_ANNOUNCE_QUIET};
@@ -48,7 +48,7 @@ static bool parting_end(const trp_rpc_t *rpc, const trp_parting_t *parting)
     }
     troupe_err_t err =
         trp_link_control_send(rpc->link, parting->uid, TRP_SERVICE_RPC, data, sizeof(data));
-    return err != TROUPE_EFULL && err != TROUPE_ENOMEM; /* Else it has gone. */
+    return err != TROUPE_EFULL && err != TROUPE_ENOMEM; /* Other errors: the peer is gone. */
 }
 
 static void drain_ack_end(trp_rpc_t *rpc)
@@ -81,7 +81,7 @@ static void drain_ack_heard(trp_dispatcher_t *d, void *payload, size_t size)
     drain_ack_end(question.rpc);
 }
 
-/* On each dispatcher. Who has calls there says nothing, and is asked again. */
+/* Runs on each dispatcher. One that still has calls does not reply, and is polled again. */
 static void drain_ack_asked(trp_dispatcher_t *d, void *payload, size_t size)
 {
     drain_ack_question_t question = TRP_PAYLOAD(drain_ack_question_t, payload, size);
@@ -96,13 +96,13 @@ static void parting_ask(trp_rpc_t *rpc, const trp_parting_t *parting)
 {
     for (uint32_t i = 0; i < rpc->runtime->len; i++) {
         const drain_ack_question_t question = {rpc, parting->uid, parting->number, i};
-        if (parting->is_busy[i]) { /* Without memory it is asked with the next look. */
+        if (parting->is_busy[i]) { /* If this fails, the next poll repeats it. */
             (void)!trp_runtime_post(rpc->runtime, i, drain_ack_asked, &question, sizeof(question));
         }
     }
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- polling --------------------------------------------------------------------------------- */
 
 static void drain_ack_look(trp_rpc_t *rpc, trp_dispatcher_t *d)
 {

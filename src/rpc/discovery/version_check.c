@@ -21,7 +21,7 @@
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-/* Asks a servant for its description. The slot has no proxy: it is the caller's to read and to put back. */
+/* Requests a servant's description. The slot has no proxy, so the caller must read and release it. */
 static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
                                    troupe_slot_t **ret_slot)
 {
@@ -46,7 +46,7 @@ static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_
     return TROUPE_OK;
 }
 
-/* The description in an answer; empty when it is none. */
+/* The description in an answer; empty if the request failed. */
 static trp_view_t describe_read(const troupe_slot_t *slot)
 {
     trp_answer_t answer;
@@ -59,15 +59,15 @@ static trp_view_t describe_read(const troupe_slot_t *slot)
     return is_there ? body : trp_view_make(NULL, 0);
 }
 
-/* ---- judging --------------------------------------------------------------------------------- */
+/* ---- checking --------------------------------------------------------------------------------- */
 
-/* In the slot that waits for the description. */
+/* The context of the slot that waits for the description. */
 typedef struct version_check_job {
     trp_rpc_t *rpc;
     trp_unjudged_t unjudged;
 } version_check_job_t;
 
-/* Tells the other node's people, too. */
+/* Sends the refusal to the servant's node, which logs it too. */
 static void version_check_tell(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
                                const char *text)
 {
@@ -82,7 +82,7 @@ static void version_check_tell(const trp_rpc_t *rpc, const trp_unjudged_t *unjud
     trp_store_le64(data + 8, unjudged->contract);
     trp_store_le64(data + 16, unjudged->entry->contract);
     memcpy(data + TRP_ANNOUNCE_REFUSAL_SIZE, text, size);
-    /* It is for people, and in this node's log in any case. */
+    /* Best effort: the refusal is already in this node's log. */
     (void)!trp_link_control_send(rpc->link, unjudged->servant.node, TRP_SERVICE_RPC, data,
                                  TRP_ANNOUNCE_REFUSAL_SIZE + size);
 }
@@ -99,19 +99,19 @@ static void version_check_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
     version_check_tell(rpc, unjudged, text);
 }
 
-/* Whichever is the newer one, what only the caller calls idempotent isn't repeated. */
+/* A method that only the caller declares idempotent is not retried, whichever version is newer. */
 static void version_check_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, trp_view_t theirs)
 {
     const trp_entry_t *entry = unjudged->entry;
     const trp_view_t ours = trp_view_make(entry->description, entry->description_size);
     char reason[TRP_SERVICE_DIRECTORY_TEXT_SIZE] = "";
-    /* What is judged is kept by the hash: so a description must be the one that it names. */
+    /* Verdicts are cached by hash, so the description must match the announced hash. */
     if (troupe_description_hash(theirs.data, theirs.size) != unjudged->contract) {
         version_check_refuse(rpc, unjudged, "its description is of another version");
         return;
     }
     const troupe_err_t err = trp_compatible_service(ours, theirs, reason, sizeof(reason));
-    if (err == TROUPE_ENOMEM) { /* No verdict: one would be kept for good. */
+    if (err == TROUPE_ENOMEM) { /* A transient error must not be cached. */
         trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
     } else if (err == TROUPE_OK) {
         trp_unjudged_t judged = *unjudged;
@@ -159,14 +159,14 @@ TRP_NOINLINE void trp_rpc_judge(trp_rpc_t *rpc)
     trp_unjudged_t unjudged;
     while (trp_service_directory_take_unjudged(&rpc->known, &unjudged)) {
         if (version_check_begin(rpc, &unjudged) != TROUPE_OK) {
-            /* The next one who looks tries again. */
+            /* The next use repeats the check. */
             trp_service_directory_judge(&rpc->known, &unjudged, TRP_JUDGEMENT_OPEN, NULL);
             return;
         }
     }
 }
 
-/* Fills in what and how a servant of this node serves that was never announced. Other servants are left alone. */
+/* Fills in the tables and instance mode of a local servant that was never announced. Ignores other servants. */
 static void look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
 {
     (void)pthread_mutex_lock(&rpc->mutex);
@@ -183,7 +183,7 @@ static void look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
 
 void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice)
 {
-    /* One that isn't told of judges itself: it refuses all versions but its own. */
+    /* An unannounced servant is not checked here. It refuses all versions but its own. */
     if (!trp_service_directory_look_up(&rpc->known, service->name, choice)) {
         choice->contract = service->hash;
         choice->instances = TROUPE_INSTANCE_SINGLE;
@@ -191,7 +191,7 @@ void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_balanc
     }
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- describing --------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out,
                                      size_t capacity, size_t *ret_size)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Endpoints: sessions of a gateway that pass calls on. */
+/* An endpoint is a gateway listener whose sessions forward calls. */
 
 #include <inttypes.h>
 #include <stdint.h>
@@ -21,10 +21,10 @@
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 
-/* Clients that a dispatcher can serve beside its servants before the others had better help. */
+/* This many clients are placed beside their servants. Further ones are better spread over all dispatchers. */
 #define AFFINITY_CLIENTS_MAX 4u
 
-/* What all sessions of an endpoint are given. */
+/* The spawn arguments of an endpoint's sessions. */
 typedef struct endpoint_rules {
     uint32_t calls_max;
     uint32_t idle_ms;
@@ -38,7 +38,7 @@ _Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args a
 typedef struct endpoint_session {
     trp_guest_t guest;
     endpoint_rules_t rules;
-    char *principal; /* Owned; NULL: nobody in particular. */
+    char *principal; /* Owned; NULL: anonymous. */
     bool is_known;
     uint32_t refusals;
 } endpoint_session_t;
@@ -69,7 +69,7 @@ static troupe_err_t session_refuse(troupe_actor_t *self, uint64_t id, troupe_err
     return session_send(self, &refusal);
 }
 
-/* An answer that can't be sent would leave its caller waiting: then the client learns it from the connection's end. */
+/* If an answer cannot be sent, the session closes, so that its caller is not left waiting. */
 static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const trp_passed_t *answer)
 {
     const endpoint_session_t *session = state;
@@ -88,7 +88,7 @@ static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const t
     return TROUPE_OK;
 }
 
-/* ---- who it is ------------------------------------------------------------------------------- */
+/* ---- authentication ------------------------------------------------------------------------------- */
 
 troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
 {
@@ -105,7 +105,7 @@ static troupe_err_t session_ask_who(const endpoint_session_t *session, const tro
         return session->rules.greet(session->rules.greet_context, guest, ret_principal);
     }
     if (guest->tls !=
-        NULL) { /* Only who was asked for a certificate has a subject, and it was verified. */
+        NULL) { /* The subject is set only if a client certificate was requested and verified. */
         *ret_principal = troupe_text_from(guest->tls->subject);
     }
     return TROUPE_OK;
@@ -135,7 +135,7 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
     return err;
 }
 
-/* Whether the client may call. Descriptions are for everybody who came in. */
+/* Whether the client may make this request. Any connected client may request descriptions. */
 static bool session_admits(troupe_actor_t *self, endpoint_session_t *session, trp_view_t frame)
 {
     trp_request_t request;
@@ -176,7 +176,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 {
     endpoint_session_t *session = state;
     if (!message->is_frame) {
-        return TROUPE_OK; /* Nobody has anything to tell it. */
+        return TROUPE_OK; /* The session expects no other messages. */
     }
     trp_view_t frame = trp_view_make(message->body, message->size);
     if (TRP_UNLIKELY(!session->is_known) && !session_admits(self, session, frame)) {
@@ -222,7 +222,7 @@ static const troupe_behavior_t session_behavior = {
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-/* What is the endpoint's must be left to it. */
+/* The program must not set the listener options that the endpoint controls. */
 static bool options_are_good(const troupe_endpoint_options_t *options)
 {
     const troupe_session_options_t *session = &options->listener.session;
@@ -258,7 +258,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
     listener.session.framing.kind = TROUPE_FRAMING_LENGTH;
     listener.session.framing.length_size = 4;
     listener.session.framing.frame_size_max = rules.frame_size_max;
-    if (listener.session.idle_ms == 0) { /* One of its own sees to that. */
+    if (listener.session.idle_ms == 0) { /* The endpoint has its own idle timeout. */
         listener.session.idle_ms = TROUPE_IDLE_FOREVER;
     }
     const trp_peek_t peek = {affinity_place, trp_rpc_of(node), AFFINITY_CLIENTS_MAX};
@@ -274,7 +274,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
 
 #define AFFINITY_LENGTH_SIZE 4u /* Before each frame. */
 
-/* The first frame; empty: it isn't there as a whole. */
+/* The first frame; empty if it is incomplete. */
 static trp_view_t affinity_frame(trp_view_t first)
 {
     const uint8_t *data = first.data;

@@ -16,13 +16,12 @@
 #include "rpc/endpoint/forward_select.h"
 #include "rpc/internal.h"
 
-#define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* Of a client that names none. */
-#define FORWARD_IDLE_NS                                                                            \
-    (UINT64_C(60) * TRP_NS_PER_S)             /* Then a stream is forgotten that nobody asks for. */
-#define FORWARD_LIMIT_SIZE 32u                /* Of the header that tells it. */
-#define FORWARD_ROOM_KEEP_MAX (1024u * 1024u) /* What a large request needed isn't kept. */
-#define FORWARD_REPEAT_MAX 16384u             /* Larger ones are not sent again. */
-#define FORWARD_REPEAT_KEEP 1024u             /* Memory for that stays with a record. */
+#define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* If the client gives no timeout. */
+#define FORWARD_IDLE_NS (UINT64_C(60) * TRP_NS_PER_S)    /* Lifetime of a stream without pulls. */
+#define FORWARD_LIMIT_SIZE 32u                           /* Space for the size_max header. */
+#define FORWARD_ROOM_KEEP_MAX (1024u * 1024u)            /* A larger scratch buffer is freed. */
+#define FORWARD_REPEAT_MAX 16384u                        /* Larger requests are not retried. */
+#define FORWARD_REPEAT_KEEP 1024u /* A free record keeps a buffer up to this size. */
 
 static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
                                  uint64_t id);
@@ -39,7 +38,7 @@ static void forward_put(trp_forward_t *pass)
     shard->pass_free = pass;
 }
 
-/* The client has forgotten them: what it asked for last stands last. */
+/* Drops the streams that the client has stopped pulling. The longest idle is first in the list. */
 static void guest_sweep(trp_guest_t *guest, uint64_t now_ns)
 {
     trp_node_link_t *first = trp_list_first(&guest->streams);
@@ -120,17 +119,17 @@ static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forwa
     return forward_refuse(self, state, guest, id, error);
 }
 
-/* Keeps a stream that goes on for its next pull. */
+/* Keeps an unfinished stream for its next pull. */
 static void forward_rest(trp_forward_t *pass, uint64_t stream, uint64_t now_ns)
 {
     pass->stream = stream;
-    pass->request.size = 0; /* What has begun isn't sent again. */
+    pass->request.size = 0; /* A started stream is not retried. */
     pass->idle_ns = now_ns;
     trp_list_remove(&pass->link);
     trp_list_push_back(&pass->guest->streams, &pass->link);
 }
 
-/* Who asks for a service learns how large a request may be: the framer would take a larger one for the end. */
+/* Adds the request size limit to a description, because a larger frame would close the session. */
 static void forward_add_limit(const trp_guest_t *guest, trp_passed_t *passed,
                               uint8_t room[FORWARD_LIMIT_SIZE])
 {
@@ -145,10 +144,10 @@ static void forward_add_limit(const trp_guest_t *guest, trp_passed_t *passed,
     }
 }
 
-/* Sends it to another servant. */
+/* False: the call was not resent. */
 static bool forward_again(troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error);
 
-/* What has ended a call without an answer; OK: it has one, or isn't made again. */
+/* The error that may justify a retry; OK if the answer is final. */
 static troupe_err_t forward_loss(const trp_forward_t *pass, const troupe_reply_t *reply)
 {
     const trp_rpc_buffer_t *request = &pass->request;
@@ -178,7 +177,7 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     uint8_t room[FORWARD_LIMIT_SIZE];
     trp_passed_t passed = {.headers = {NULL, 0}};
     memcpy(passed.head, frame, TRP_ANSWER_SIZE);
-    passed.head[1] &= (uint8_t)~TRP_ANSWER_LOST; /* Others were asked already. */
+    passed.head[1] &= (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
     trp_store_le64(passed.head + TRP_ANSWER_ID_OFFSET, pass->id);
     passed.rest = trp_view_make(frame + TRP_ANSWER_SIZE, message->size - TRP_ANSWER_SIZE);
     if (TRP_UNLIKELY(pass->is_question) && guest->size_max > 0) {
@@ -218,7 +217,7 @@ static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t h
     return err;
 }
 
-/* Writes the frame anew: who the client is, is the session's to say. Empty: it can't be written. */
+/* Rewrites the frame with the session's principal in place of any that the client sent. Empty on failure. */
 static trp_view_t forward_write(trp_rpc_shard_t *shard, const trp_guest_t *guest,
                                 trp_forward_parts_t *parts)
 {
@@ -239,9 +238,9 @@ static trp_view_t forward_write(trp_rpc_shard_t *shard, const trp_guest_t *guest
     return trp_view_make(data, TRP_REQUEST_SIZE + out.size + parts->body.size);
 }
 
-/* ---- passing --------------------------------------------------------------------------------- */
+/* ---- forwarding --------------------------------------------------------------------------------- */
 
-/* With the key by which a host finds who has the call. What doesn't arrive is ended by its deadline. */
+/* The cancel carries the key, by which a host finds the instance. If it is lost, the deadline ends the call. */
 static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *pass, uint64_t sender)
 {
     uint8_t frame[TRP_CANCEL_SIZE_MAX];
@@ -259,7 +258,7 @@ static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *pass, 
     (void)!trp_send(d, &letter);
 }
 
-/* The client has gone, or its actor starts anew. */
+/* Called when the session stops or restarts. */
 static void forward_abandon(trp_dispatcher_t *d, void *context)
 {
     trp_forward_t *pass = context;
@@ -304,7 +303,7 @@ static bool forward_again(troupe_actor_t *self, trp_forward_t *pass, troupe_err_
     return false;
 }
 
-/* Without memory for it the client hears of a refusal. */
+/* Keeps the request for retries. Without memory, the client gets the first servant's error. */
 static void forward_keep(trp_forward_t *pass, trp_view_t frame)
 {
     if (!pass->is_question && frame.size <= FORWARD_REPEAT_MAX) {
@@ -333,14 +332,14 @@ static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_forward_
     forward_keep(pass, frame);
     err = frame.size > 0 ? forward_ask(self, pass, frame, left) : TROUPE_ETOOBIG;
     trp_rpc_buffer_clear(&shard->out, FORWARD_ROOM_KEEP_MAX);
-    /* What can't be sent to one servant may be to another. */
+    /* After a failed send, another servant is tried. */
     return err == TROUPE_OK || forward_again(self, pass, err)
                ? TROUPE_OK
                : forward_give_up(self, state, pass, err);
 }
 
-/* Nobody waits to be told what becomes of it. But who calls a version that is gone would do so for ever: he is told, once
- * a version. */
+/* One-way calls get no answer. But a caller of a removed version would go on for ever, so it gets one notice for
+ * each version. */
 static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_t *guest,
                                    trp_forward_parts_t *parts)
 {
@@ -356,7 +355,7 @@ static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_
     const trp_letter_spec_t letter = {parts->servant, self->id, shard->rpc->request_type,
                                       frame.data, frame.size};
     if (frame.size > 0) {
-        (void)!trp_send(self->dispatcher, &letter); /* Counted there as a dead letter. */
+        (void)!trp_send(self->dispatcher, &letter); /* A failure is counted as a dead letter. */
     }
     return TROUPE_OK;
 }
@@ -396,7 +395,7 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t 
     return err == TROUPE_OK ? TROUPE_OK : forward_give_up(self, state, pass, err);
 }
 
-/* Tells the servant, and the client that it was done. */
+/* Cancels the call at its servant, and answers the client with ECANCELED. */
 static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_t *guest,
                                    const trp_request_t *request)
 {
@@ -435,7 +434,7 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
     TRP_ASSERT(trp_list_is_empty(&guest->asked)); /* Their asks have ended before. */
 }
 
-/* Without memory for it nothing is said, and the client learns the end from the connection. */
+/* Without memory no goaway is sent, and the client only sees the socket close. */
 troupe_err_t trp_guest_part(trp_guest_t *guest, troupe_actor_t *self, void *state)
 {
     trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->out;
@@ -482,8 +481,6 @@ troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, 
 
 /* ---- listing services ------------------------------------------------------------------------ */
 
-/* What is served behind an endpoint, for clients that ask for no service by its name. */
-
 #define LIST_SIZE_MAX 60000u
 
 typedef struct list_writer {
@@ -522,7 +519,7 @@ static void list_visit(void *context, const troupe_service_info_t *info)
     }
 }
 
-/* Answers with what is served: forward.c. */
+/* Answers a describe request that names no service with the list of all services. */
 static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
                                  uint64_t id)
 {

@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Requests of clients that are no nodes: an actor that stands for such a client (a gateway's session) passes their frames
- * on, and gets answers that it can send as they are.
+/* Forwards the requests of clients without a node. A gateway session passes in its client's frames, and gets back
+ * answers that are ready to send.
  *
- *     client --frame--> session --trp_forward--> servant, here if there is one --> session --answer--> client
+ *     client --frame--> session --trp_forward--> servant, preferably local --> session --answer--> client
  *
  * Thread rule: the actor's dispatcher, in its callbacks. */
 
@@ -18,16 +18,15 @@
 #include "rpc/endpoint/client_state.h"
 
 void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max);
-/* Tells the client that nothing more is taken from it, and which of its calls are answered yet: all others it can make
- * elsewhere. Errors of the callback. */
+/* Sends a goaway, which lists the calls that will still be answered. The client may resend all others elsewhere.
+ * Returns the callback's error. */
 troupe_err_t trp_guest_part(trp_guest_t *guest, troupe_actor_t *self, void *state);
-/* In the actor's `stop`: servants are told that nobody waits any more. */
+/* Call from the actor's `stop`. Cancels the client's streams. */
 void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self);
 
-/* Passes a request on. EPROTOCOL: it is none, and the client had better be sent away. Errors of a callback are passed
- * through. */
+/* Forwards a request. EPROTOCOL: it is malformed, and the session should end. Also returns the callback's errors. */
 troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame);
-/* Whether a client's call is under way from this dispatcher to that node. */
+/* Whether this dispatcher has a forwarded call in flight to `node`. */
 bool trp_passes_are_at(trp_dispatcher_t *d, uint64_t node);
 
 #endif

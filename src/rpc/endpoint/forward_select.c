@@ -11,9 +11,9 @@ uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, ui
     return servant.node == shard->d->uid ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
 }
 
-/* ---- clients' own instances ------------------------------------------------------------------ */
+/* ---- per-caller instances ------------------------------------------------------------------ */
 
-/* The servant that has the client's own instance of that version; none: it has no such thing. */
+/* The host of the client's instance of that version, if it has one. */
 static troupe_ref_t guest_home(const trp_guest_t *guest, uint64_t contract)
 {
     for (uint32_t i = 0; i < TRP_GUEST_HOMES; i++) {
@@ -30,7 +30,7 @@ static void guest_set_home(trp_guest_t *guest, const trp_balancer_choice_t *choi
     while (i < TRP_GUEST_HOMES && guest->homes[i].contract != choice->contract) {
         i++;
     }
-    if (i == TRP_GUEST_HOMES) { /* The eldest one makes room. */
+    if (i == TRP_GUEST_HOMES) { /* Replace the oldest entry. */
         i = guest->home_next++ % TRP_GUEST_HOMES;
     }
     guest->homes[i] = (trp_guest_home_t){choice->contract, choice->servant};
@@ -50,11 +50,11 @@ static troupe_err_t pass_choose_description(trp_service_directory_t *known, trp_
     }
     parts->servant = choice.servant;
     parts->body = trp_view_make(NULL, 0);
-    parts->head.contract = 0; /* Whichever the servant has. */
+    parts->head.contract = 0; /* Any version. */
     return TROUPE_OK;
 }
 
-/* Whoever has that version: the client has compared it with its own. */
+/* Only the exact version matches, because that is the one that the client has checked. */
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts)
 {
@@ -62,7 +62,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     uint64_t contract = parts->head.contract;
     trp_seek_t seek = {.near = troupe_self(self), .contract = contract};
     if (parts->head.method == TRP_METHOD_DESCRIBE) {
-        guest->unserved = 0; /* From now on the client knows better. */
+        guest->unserved = 0; /* The client is renegotiating. */
         return pass_choose_description(known, &seek, parts);
     }
     parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
@@ -87,9 +87,9 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     return TROUPE_OK;
 }
 
-/* ---- trying again ---------------------------------------------------------------------------- */
+/* ---- retries ---------------------------------------------------------------------------- */
 
-/* As trp_attempt_again for callers with a node: what was certainly not begun, or may be begun twice. */
+/* The rules of trp_attempt_retry: the call certainly never started, or it is idempotent. */
 static bool pass_may_repeat(const trp_forward_t *pass, troupe_err_t error)
 {
     bool is_idempotent =
@@ -113,7 +113,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *pass, t
                        .contract = trp_load_le64(request->data + TRP_REQUEST_CONTRACT_OFFSET)};
     if (pass->has_own_key) {
         seek.home = guest_home(pass->guest, seek.contract);
-        seek.home = troupe_ref_is_none(seek.home) ? pass->servant : seek.home; /* Forgotten. */
+        seek.home = troupe_ref_is_none(seek.home) ? pass->servant : seek.home; /* Evicted. */
     } else if (pass->key_size > 0) {
         seek.key_hash = trp_key_hash(pass->key, pass->key_size);
     }

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who gets the requests of clients without a node, and what is kept of a request until its answer.
+/* The record of a forwarded request, and the choice of its servant.
  *
- * Thread rule: the dispatcher of the client's actor. */
+ * Thread rule: the session's dispatcher. */
 
 #ifndef TROUPE_RPC_ENDPOINT_FORWARD_SELECT_H
 #define TROUPE_RPC_ENDPOINT_FORWARD_SELECT_H
@@ -18,47 +18,46 @@
 
 #define TRP_FORWARD_KEY_SIZE_MAX 255u
 
-/* A request that was passed on, until its answer; or a stream between two pulls. */
+/* A forwarded request that awaits its answer, or a stream between two pulls. */
 struct trp_forward {
     trp_node_link_t link; /* In the guest's `asked` or `streams`. */
     trp_forward_t *next_free;
-    trp_forward_t *next; /* Of all that the shard has. */
+    trp_forward_t *next; /* In the shard's list of all records. */
     trp_rpc_shard_t *shard;
     trp_guest_t *guest;
-    uint64_t id;  /* The client's. */
-    uint64_t ask; /* What the servant knows it by. */
+    uint64_t id;  /* The client's call id. */
+    uint64_t ask; /* The id by which the servant identifies the call. */
     troupe_ref_t servant;
-    uint64_t stream;  /* The servant's name for it; 0: it is none. */
-    uint64_t number;  /* What the client calls it. */
-    uint64_t idle_ns; /* Since when it is. */
-    bool is_question; /* For a description. */
-    uint64_t end_ns;  /* When the client gives up. */
-    trp_rpc_buffer_t
-        request; /* For another servant, should this one refuse it; empty: it isn't sent again. */
-    uint32_t tries;   /* Servants that had it before. */
-    uint32_t repeats; /* How often one got it again for another instance. */
-    bool has_own_key; /* The key is the client itself. */
-    uint8_t key_size; /* Which instance has it, for who cancels it. */
+    uint64_t stream;          /* The servant's stream id; 0: not a stream. */
+    uint64_t number;          /* The stream id that the client sees. */
+    uint64_t idle_ns;         /* When the stream became idle. */
+    bool is_question;         /* A describe request. */
+    uint64_t end_ns;          /* The call's deadline. */
+    trp_rpc_buffer_t request; /* Kept for retries; empty: no retry. */
+    uint32_t tries;           /* Servants that have failed the call. */
+    uint32_t repeats;         /* Retries on the same host. */
+    bool has_own_key;         /* The key is the session's id. */
+    uint8_t key_size;         /* The key is kept for cancels and retries. */
     char key[TRP_FORWARD_KEY_SIZE_MAX];
 };
 
-/* What a request consists of. */
+/* A parsed request. */
 typedef struct trp_forward_parts {
     trp_request_t head;
     trp_view_t headers;
     trp_view_t body;
     troupe_text_t key;
-    bool has_own_key; /* It is the client itself. */
+    bool has_own_key; /* The key is the session's id. */
     troupe_ref_t servant;
 } trp_forward_parts_t;
 
 /* Finds a servant and the key for a request. EVERSION, ENOENT, EINVAL. */
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts);
-/* Makes the request that is kept one for another servant; false: there is none, or it may have been begun. */
+/* Chooses the servant for a retry. False: there is none, or a retry is not allowed. */
 bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error);
 
-/* How a request tells its time: as a point of this node's clock, or as what is left where it goes to another node. */
+/* The value of a request's time field: a deadline for a local servant, or the time left for a remote one. */
 uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns);
 
 #endif

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a pending table consists of: shards of slots, each slot a call that somebody waits for.
+/* The shards and slots of a pending table. Each slot holds one pending call.
  *
- * Thread rule: fields and functions are the shard's lock's, but for what a slot says otherwise. */
+ * Thread rule: hold the shard's lock, unless a field says otherwise. */
 
 #ifndef TROUPE_RPC_PENDING_ENTRY_H
 #define TROUPE_RPC_PENDING_ENTRY_H
@@ -29,16 +29,15 @@
 #define TRP_PENDING_TABLE_CHUNK_LEN (1u << TRP_PENDING_TABLE_CHUNK_BITS)
 #define TRP_PENDING_TABLE_SHARD_LEN_MAX (1u << 17) /* Slots of one shard. */
 #define TRP_PENDING_TABLE_CHUNKS (TRP_PENDING_TABLE_SHARD_LEN_MAX / TRP_PENDING_TABLE_CHUNK_LEN)
-#define TRP_PENDING_TABLE_SHARD_SHIFT                                                              \
-    (23u - TRP_PENDING_TABLE_SHARD_BITS)  /* Below the bit that says that it is an ask. */
-#define TRP_SLOT_ROOM 192u                /* Answers up to this size lie in the slot. */
+#define TRP_PENDING_TABLE_SHARD_SHIFT (23u - TRP_PENDING_TABLE_SHARD_BITS) /* Below TRP_SLOT_ASK. */
+#define TRP_SLOT_ROOM 192u                /* Answers up to this size are stored inline. */
 #define TRP_SLOT_KEEP_MAX 16384u          /* A buffer up to this size stays with its slot. */
-#define TRP_PENDING_TABLE_COPY_MAX 65536u /* What is larger is copied before the lock is taken. */
+#define TRP_PENDING_TABLE_COPY_MAX 65536u /* Larger answers are copied before locking. */
 
 typedef struct trp_pending_table trp_pending_table_t;
 typedef struct trp_pending_table_shard trp_pending_table_shard_t;
 
-/* Gets a slot that is done, and gives it back. */
+/* Receives a completed slot, and must return it to the table. */
 typedef void (*trp_slot_fn)(troupe_slot_t *slot);
 
 typedef enum trp_slot_state {
@@ -47,57 +46,56 @@ typedef enum trp_slot_state {
     TRP_SLOT_DONE,
 } trp_slot_state_t;
 
-/* A thread that waits until so many slots are done. Lies on its stack. */
+/* A thread that waits for `left` more slots. It lives on that thread's stack. */
 typedef struct trp_sleeper {
     trp_latch_t latch;
     _Atomic int32_t left;
 } trp_sleeper_t;
 
-/* What a caller keeps of a call until it has its result. */
+/* The caller's state of a call in flight. */
 typedef struct trp_underway {
     troupe_proxy_t *proxy; /* Reference. */
     const troupe_method_t *method;
     uint64_t begun_ns;
     trp_service_stats_t tally;
-    trp_memos_t memos; /* Of its interceptors. */
+    trp_memos_t memos;
 } trp_underway_t;
 
-/* Who has a request, and what it takes to send it to somebody else. */
+/* A call's current servant, and its retry state. */
 typedef struct trp_attempt {
     troupe_ref_t servant;
-    uint64_t key_hash; /* Which servant has its key; 0: any. */
+    uint64_t key_hash; /* Selects the servant; 0: any. */
     uint64_t deadline_ns;
-    trp_rpc_buffer_t request; /* Empty: it isn't sent again. */
-    uint32_t tries;           /* Servants that had it before. */
-    uint32_t repeats;         /* How often one got it again for another instance. */
-    bool may_repeat;          /* Whatever its servant has done of it. */
-    bool is_parked;           /* Behind connections: whoever makes one sends it. */
-    uint64_t asker;           /* The actor's ask that has its answer; 0: it is no actor's. */
+    trp_rpc_buffer_t request; /* Kept for retries; empty: no retry. */
+    uint32_t tries;           /* Servants that have failed the call. */
+    uint32_t repeats;         /* Retries on the same host. */
+    bool may_repeat;          /* A retry is allowed even if the call has started. */
+    bool is_parked;           /* Waits for the next socket to an endpoint. */
+    uint64_t asker;           /* The ask that receives the answer; 0: not an actor's call. */
 } trp_attempt_t;
 
 struct troupe_slot {
-    trp_pending_table_t *pending; /* Both for ever. */
+    trp_pending_table_t *pending; /* This and `shard` never change. */
     trp_pending_table_shard_t *shard;
-    /* Under the shard's lock, as long as it waits. */
+    /* Under the shard's lock while the slot waits. */
     uint64_t id;
-    _Atomic uint8_t
-        state; /* trp_slot_state_t. Its taker may look without the lock whether it is done. */
-    uint32_t next_free; /* Index + 1. */
+    _Atomic uint8_t state; /* trp_slot_state_t. The owner may test for DONE without the lock. */
+    uint32_t next_free;    /* Index + 1. */
     trp_sleeper_t *sleeper;
-    trp_slot_fn done; /* Not NULL: called when it is done, to end the slot. */
+    trp_slot_fn done; /* The completion callback; may be NULL. */
     trp_attempt_t attempt;
-    /* What became of it. */
+    /* The outcome. */
     troupe_err_t error;   /* Not OK: there is no answer. */
-    troupe_ref_t servant; /* Who answered. */
-    uint16_t type;        /* Of the answer's message. */
-    uint32_t size;        /* Of the answer, which lies in `room` or in `buffer`. */
+    troupe_ref_t servant; /* The answer's sender. */
+    uint16_t type;        /* The answer's message type. */
+    uint32_t size;        /* The answer's size. See trp_slot_data. */
     trp_rpc_buffer_t buffer;
-    /* The taker's. */
+    /* These fields belong to the slot's owner. */
     trp_underway_t underway;
-    size_t place;        /* In the row that it is awaited in. */
-    troupe_slot_fn then; /* The program's, of a slot that it gave away. */
+    size_t place;        /* Its index in troupe_slots_wait, to detect duplicates. */
+    troupe_slot_fn then; /* Set by troupe_slot_then. */
     void *then_context;
-    struct trp_reply_stream_in *stream; /* NULL: it is none, or nothing has come yet. */
+    struct trp_reply_stream_in *stream; /* Allocated by the first troupe_slot_next. */
     TRP_ALIGNED(16) uint8_t room[TRP_SLOT_ROOM];
 };
 
@@ -105,7 +103,7 @@ struct trp_pending_table_shard {
     TRP_ALIGNED(TRP_CACHE_LINE) pthread_mutex_t mutex;
     uint32_t fresh; /* Lowest index never used. */
     uint32_t free_first;
-    uint32_t waiting; /* Slots in that state. */
+    uint32_t waiting; /* Slots in TRP_SLOT_WAITING. */
     bool is_closed;
     troupe_slot_t *chunks[TRP_PENDING_TABLE_CHUNKS];
 };
@@ -130,7 +128,7 @@ static inline troupe_slot_t *trp_pending_table_shard_at(const trp_pending_table_
                          [index & (TRP_PENDING_TABLE_CHUNK_LEN - 1)];
 }
 
-/* The slot that waits under that id; NULL: none does. */
+/* The waiting slot with that id, or NULL. */
 static inline troupe_slot_t *trp_pending_table_shard_find(const trp_pending_table_shard_t *shard,
                                                           uint64_t id)
 {

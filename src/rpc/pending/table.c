@@ -13,8 +13,8 @@
 #include "base/tsan.h"
 #include "rpc/frame.h"
 
-/* A slot that has come so far isn't taken again. The rest is for one call, which may renew its id: when it is
- * sent again, and for each part of a stream. */
+/* A slot is retired at this generation. The remaining range is for its last call, which renews the id for each retry
+ * and each pull. */
 #define GENERATION_MAX (UINT32_MAX / 2u)
 
 static bool answer_is_part(const trp_caller_answer_t *answer);
@@ -22,7 +22,7 @@ static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer
 
 bool trp_attempt_set(trp_attempt_t *attempt, const trp_attempt_t *from)
 {
-    trp_rpc_buffer_t request = attempt->request; /* Its memory is used again. */
+    trp_rpc_buffer_t request = attempt->request; /* Reuses the buffer. */
     *attempt = *from;
     attempt->request = request;
     return trp_rpc_buffer_set(&attempt->request, from->request.data, from->request.size);
@@ -37,7 +37,7 @@ static uint32_t pending_own_shard(void)
                       (64u - TRP_PENDING_TABLE_SHARD_BITS));
 }
 
-/* Locked. Release: pairs with the acquire in slot_is_done; what became of the call was written before. */
+/* Locked. Release: publishes the call's outcome; pairs with the acquire in slot_is_done. */
 static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
 {
     trp_tsan_give(slot);
@@ -48,7 +48,7 @@ static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
 
 void trp_slot_renew_id(troupe_slot_t *slot)
 {
-    /* Generation 0 never is. */
+    /* Skips generation 0. */
     bool is_last = trp_id_generation(slot->id) == UINT32_MAX;
     slot->id += is_last ? 2 - (UINT64_C(1) << 32) : 1;
 }
@@ -105,7 +105,7 @@ static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slo
     shard->waiting++;
 }
 
-/* Locked. Of the memos only those that are there. */
+/* Locked. Copies only the memos in use. */
 static bool slot_set(troupe_slot_t *slot, const trp_underway_t *underway,
                      const trp_attempt_t *attempt)
 {
@@ -130,7 +130,7 @@ troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_unde
     (void)pthread_mutex_lock(&shard->mutex);
     bool is_closed = shard->is_closed;
     if (is_closed) {
-        /* Nobody would end it. */
+        /* Nothing would complete a new slot. */
     } else if (shard->free_first != 0) {
         slot = trp_pending_table_shard_at(shard, shard->free_first - 1);
         shard->free_first = slot->next_free;
@@ -169,21 +169,21 @@ uint64_t trp_pending_table_renew(troupe_slot_t *slot, troupe_ref_t servant, uint
     TRP_ASSERT(slot->state == TRP_SLOT_DONE);
     trp_slot_renew_id(slot);
     slot->attempt.servant = servant;
-    slot->attempt.request.size = 0; /* What has begun isn't sent again. */
+    slot->attempt.request.size = 0; /* A started stream is not retried. */
     slot_begin_wait(shard, slot, deadline_ns);
     uint64_t id = slot->id;
     (void)pthread_mutex_unlock(&shard->mutex);
     return id;
 }
 
-/* ---- ends ------------------------------------------------------------------------------------ */
+/* ---- completion ------------------------------------------------------------------------------------ */
 
 TRP_THREAD_LOCAL uint32_t trp_pending_table_telling;
 
-/* Whom to tell of a slot that is done, after the lock was let go. */
+/* The notifications for a completed slot, which are made after unlocking. */
 typedef struct pending_news {
-    troupe_slot_t *given;     /* Its `done` is to be called. */
-    const trp_latch_t *latch; /* Somebody sleeps there. */
+    troupe_slot_t *given;     /* Call this slot's `done`. */
+    const trp_latch_t *latch; /* Wake this latch. */
 } pending_news_t;
 
 /* Locked. */
@@ -193,7 +193,7 @@ static pending_news_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_t 
     trp_sleeper_t *sleeper = slot->sleeper;
     slot_set_state(slot, TRP_SLOT_DONE);
     shard->waiting--;
-    /* Acquire and release: who counts the last one down has seen all the others. */
+    /* Acquire and release: the thread that completes the last slot sees all the others. */
     if (sleeper != NULL &&
         atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1 &&
         trp_latch_set(&sleeper->latch)) {
@@ -214,7 +214,7 @@ static void pending_tell(pending_news_t news)
     }
 }
 
-/* Locked. Takes over the bytes that were copied before, if any were. */
+/* Locked. Takes ownership of `copied` if the answer was copied in advance. */
 static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
                       trp_rpc_buffer_t *copied)
 {
@@ -236,7 +236,7 @@ static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
     }
 }
 
-/* Locked. Whether it was sent to another servant, as this one has failed or ended. */
+/* Locked. Retries a failed call. True: it was resent. */
 static bool slot_goes_on(const trp_pending_table_t *pending, troupe_slot_t *slot,
                          const trp_caller_answer_t *answer)
 {
@@ -245,7 +245,7 @@ static bool slot_goes_on(const trp_pending_table_t *pending, troupe_slot_t *slot
     if (answer->error == TROUPE_OK && !is_lost) {
         return false;
     }
-    slot->buffer.size = 0; /* Pieces of an answer that nobody will end. */
+    slot->buffer.size = 0; /* Discards an incomplete chunked answer. */
     return pending->hooks.again != NULL &&
            pending->hooks.again(pending->hooks.context, slot,
                                 is_lost ? TROUPE_ESTOPPED : answer->error);
@@ -306,7 +306,7 @@ bool trp_slot_end(troupe_slot_t *slot, troupe_err_t error)
     return is_ours;
 }
 
-/* The next slot from `index` on that is to end, ended; UINT32_MAX: there is none. */
+/* Completes or retries the next matching slot from `index` on. Returns the index after it, or UINT32_MAX if none. */
 static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_shard_t *shard,
                                uint32_t index, const trp_caller_answer_t *answer,
                                trp_slot_is_one_fn is_one, const void *context)
@@ -319,7 +319,7 @@ static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_s
         troupe_slot_t *slot = trp_pending_table_shard_at(shard, index++);
         if (slot->state == TRP_SLOT_WAITING && is_one(slot, context)) {
             is_found = true;
-            /* Once the pending table is closed nobody would end what is sent again. */
+            /* After the table has closed, nothing would complete a retry. */
             bool must_wait = !shard->is_closed && slot_goes_on(pending, slot, answer);
             if (!must_wait) {
                 slot_fill(slot, answer, &none);
@@ -405,8 +405,6 @@ void trp_pending_table_destroy(trp_pending_table_t **pending_p)
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
-/* Waiting for slots, and giving them to a callback instead. */
-
 /* Without the lock. Acquire: pairs with the release in slot_set_state. */
 static bool slot_is_done(const troupe_slot_t *slot)
 {
@@ -415,7 +413,7 @@ static bool slot_is_done(const troupe_slot_t *slot)
     return is_done;
 }
 
-/* Whether one wait of the pending table's owner does for all. */
+/* Whether all slots are in one table, so that its `wait` hook serves them all. */
 static bool slots_are_together(troupe_slot_t *const *slots, size_t len)
 {
     for (size_t i = 1; i < len; i++) {
@@ -426,7 +424,7 @@ static bool slots_are_together(troupe_slot_t *const *slots, size_t len)
     return true;
 }
 
-/* Nobody waits by the pending table's own way: its owner has to see to the answers. */
+/* Asks the table's owner to read answers in the background, because no thread is in its `wait` hook. */
 static troupe_err_t pending_attend(const trp_pending_table_t *pending)
 {
     return pending->hooks.attend != NULL ? pending->hooks.attend(pending->hooks.context)
@@ -436,13 +434,13 @@ static troupe_err_t pending_attend(const trp_pending_table_t *pending)
 bool trp_slot_is_done(troupe_slot_t *slot)
 {
     const bool is_done = slot_is_done(slot);
-    if (!is_done) { /* Who only looks doesn't wait. */
+    if (!is_done) { /* A polling caller does not read the socket. */
         (void)!pending_attend(slot->pending);
     }
     return is_done;
 }
 
-/* Says who waits for it. False: it is done, and knows nobody. */
+/* Registers the waiting thread. False: the slot has completed, and is counted at once. */
 static bool slot_set_sleeper(troupe_slot_t *slot, trp_sleeper_t *sleeper)
 {
     trp_pending_table_shard_t *shard = slot->shard;
@@ -452,7 +450,7 @@ static bool slot_set_sleeper(troupe_slot_t *slot, trp_sleeper_t *sleeper)
     slot->sleeper = must_wait ? sleeper : NULL;
     (void)pthread_mutex_unlock(&shard->mutex);
     if (!must_wait && atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1) {
-        (void)trp_latch_set(&sleeper->latch); /* Nobody sleeps yet. */
+        (void)trp_latch_set(&sleeper->latch); /* The thread is not asleep yet. */
     }
     return must_wait;
 }
@@ -478,7 +476,7 @@ bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min, u
     for (size_t i = 0; i < len; i++) {
         must_wait = slot_set_sleeper(slots[i], &sleeper) || must_wait;
     }
-    if (!must_wait) { /* So it is with calls whose answers have come together. */
+    if (!must_wait) { /* Common when answers arrive together. */
         return true;
     }
     const trp_pending_table_hooks_t *hooks = &slots[0]->pending->hooks;
@@ -488,11 +486,11 @@ bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min, u
         hooks->wait(hooks->context, &sleeper.latch, deadline_ns);
     } else {
         for (size_t i = 0; i < len; i++) {
-            (void)!pending_attend(slots[i]->pending); /* Else the deadline ends the wait. */
+            (void)!pending_attend(slots[i]->pending); /* On failure, the deadline ends the wait. */
         }
         (void)trp_latch_wait(&sleeper.latch, deadline_ns);
     }
-    /* Under the locks: whoever counts down has done so when this returns. */
+    /* Taking the locks ensures that no other thread still uses `sleeper`. */
     for (size_t i = 0; i < len; i++) {
         slot_clear_sleeper(slots[i]);
     }
@@ -509,15 +507,13 @@ void trp_slot_give(troupe_slot_t *slot, trp_slot_fn done)
     trp_caller_answer_t failure = {.id = slot->id, .error = TROUPE_ENOMEM};
     (void)pthread_mutex_unlock(&shard->mutex);
     if (is_done) {
-        done(slot); /* On a thread that nobody waits for. */
+        done(slot); /* Not during a delivery, so the callback may wait. */
     } else if (pending_attend(pending) != TROUPE_OK) {
-        (void)trp_pending_table_answer(pending, &failure); /* Nobody else would end it. */
+        (void)trp_pending_table_answer(pending, &failure); /* No thread would read the answer. */
     }
 }
 
 /* ---- deadlines ------------------------------------------------------------------------------- */
-
-/* Deadlines of slots that no thread waits for. */
 
 typedef struct pending_overdue {
     uint64_t now_ns;
@@ -641,16 +637,13 @@ bool trp_pending_table_is_unused(trp_pending_table_t *pending)
 
 /* ---- chunked replies ------------------------------------------------------------------------- */
 
-/* Large answers, which come to plain threads in pieces. */
-
 static bool answer_is_part(const trp_caller_answer_t *answer)
 {
     return answer->error == TROUPE_OK && answer->size >= TRP_ANSWER_SIZE &&
            (((const uint8_t *)answer->data)[1] & TRP_ANSWER_PART) != 0;
 }
 
-/* Puts a piece behind those that have come; true: there are more to come. Memory is taken for what is there, never for
- * what is said to follow. */
+/* Appends a piece. True: more follow. Memory grows with the bytes received, not with the announced size. */
 static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer)
 {
     const uint8_t *frame = answer->data;
@@ -667,7 +660,7 @@ static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer
         return true;
     }
     slot->size = slot->error == TROUPE_OK ? slot->buffer.size : 0;
-    if (slot->size > 0 && slot->size <= TRP_SLOT_ROOM) { /* Where a small answer is looked for. */
+    if (slot->size > 0 && slot->size <= TRP_SLOT_ROOM) { /* trp_slot_data expects it inline. */
         memcpy(slot->room, slot->buffer.data, slot->size);
     }
     return false;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A call as its servant sees it: what it brings along, and its answer. */
+/* The servant's view of a call: its accessors, and answering it. */
 
 #include <string.h>
 
@@ -14,9 +14,9 @@
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/servant.h"
 
-#define ANSWER_ROOM 1024u /* Tried first for a reply, beside its headers. */
+#define ANSWER_ROOM 1024u /* The initial space for a reply's body. */
 
-/* ---- what it brings along -------------------------------------------------------------------- */
+/* ---- accessors -------------------------------------------------------------------- */
 
 const troupe_method_t *troupe_call_method(const troupe_call_t *call)
 {
@@ -60,7 +60,7 @@ uint32_t troupe_call_left_ms(const troupe_call_t *call)
 
 /* ---- writing answers ------------------------------------------------------------------------- */
 
-/* Whether the call can be answered now, and where it is kept. */
+/* Checks that the call can be answered now, and points `*call_p` to its live copy. */
 static troupe_err_t call_check(troupe_call_t **call_p)
 {
     if (*call_p == NULL) {
@@ -85,7 +85,7 @@ troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troup
     return trp_answer_headers_add(&call->out, name, value);
 }
 
-/* Behind head and headers, in as much room as it takes. */
+/* Writes the body after the head and headers, growing the buffer as needed. */
 static troupe_err_t answer_write_body(trp_rpc_buffer_t *out, size_t headers_end,
                                       trp_payload_t *payload)
 {
@@ -120,7 +120,7 @@ static troupe_err_t answer_write_text(trp_rpc_buffer_t *out, size_t headers_end,
 troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
                               const trp_reply_t *reply)
 {
-    /* EEND is what callers are told of a stream that has ended well, and so can't be a failure. */
+    /* EEND means the normal end of a stream to callers, so it cannot be sent as a failure. */
     const trp_answer_t head = {
         .flags = reply->flags,
         .status = (uint16_t)(reply->status != TROUPE_EEND ? reply->status : TROUPE_EFAILED),
@@ -195,7 +195,7 @@ troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_
     return trp_send(d, &letter);
 }
 
-/* An answer that couldn't be given is none. */
+/* Logs the answer, unless sending it failed. */
 static void call_show(troupe_call_t *call, const trp_reply_t *reply, troupe_err_t err)
 {
     if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
-#define MARK_LIFE_NS (UINT64_C(60) * TRP_NS_PER_S) /* Where nobody knows when the call ends. */
+#define MARK_LIFE_NS (UINT64_C(60) * TRP_NS_PER_S) /* If the deadline is unknown. */
 
 typedef struct cancelled_mark {
     trp_table_entry_t entry; /* By `caller`. */
@@ -39,7 +39,7 @@ void trp_cancelled_fini(trp_cancelled_t *withdrawn)
     (void)pthread_mutex_destroy(&withdrawn->mutex);
 }
 
-/* Locked. Lets the oldest ones go whose time is over. */
+/* Locked. Removes expired marks from the front of the table. */
 static void cancelled_sweep(trp_cancelled_t *withdrawn, uint64_t now_ns)
 {
     trp_table_entry_t *first = trp_table_first(&withdrawn->marks);
@@ -54,7 +54,7 @@ void trp_cancelled_add(trp_cancelled_t *withdrawn, troupe_ref_t caller, uint64_t
     uint64_t now = trp_clock_now();
     cancelled_mark_t *mark = trp_calloc(1, sizeof(*mark));
     if (mark == NULL) {
-        return; /* The call is run in vain. */
+        return; /* The call runs needlessly. */
     }
     mark->caller = caller;
     mark->end_ns = end_ns != 0 ? end_ns : now + MARK_LIFE_NS;

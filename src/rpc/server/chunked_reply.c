@@ -10,16 +10,16 @@
 #include "rpc/frame.h"
 
 #define PIECE_SIZE 32768u
-#define CHUNKED_REPLY_TURN_MAX 256u /* Of one answer, before others have their turn. */
+#define CHUNKED_REPLY_TURN_MAX 256u /* Pieces of one answer per turn. */
 #define CHUNKED_REPLY_REST_NS TRP_NS_PER_MS
 #define CHUNKED_REPLY_KEPT_MAX                                                                     \
     ((size_t)512 * 1024 * 1024) /* Bytes of all answers that wait on a dispatcher. */
 
-/* An answer of which some is still to be sent. */
+/* A partly sent answer. */
 typedef struct chunked_reply {
     trp_node_link_t link;
     troupe_ref_t caller;
-    uint64_t id;     /* The caller's name for the call. */
+    uint64_t id;     /* The caller's call id. */
     uint64_t sender; /* The servant. */
     uint64_t deadline_ns;
     trp_view_t whole;
@@ -52,7 +52,7 @@ static troupe_err_t chunked_reply_send_one(trp_dispatcher_t *d, chunked_reply_t 
     return err;
 }
 
-/* The method has run: were the call to fail otherwise it might be sent to another servant, and done twice. */
+/* Fails the call with a real answer. The method has run, and a delivery error could make the caller retry it. */
 static void chunked_reply_give_up(trp_dispatcher_t *d, const chunked_reply_t *chunked_reply)
 {
     uint8_t answer[TRP_ANSWER_SIZE];
@@ -61,11 +61,10 @@ static void chunked_reply_give_up(trp_dispatcher_t *d, const chunked_reply_t *ch
     const trp_letter_spec_t letter = {chunked_reply->caller, chunked_reply->sender,
                                       trp_rpc_shard_of(d)->rpc->answer_type, answer,
                                       sizeof(answer)};
-    (void)!trp_send(d,
-                    &letter); /* Without memory for it, too, the caller's deadline ends the call. */
+    (void)!trp_send(d, &letter); /* If this fails too, the caller's deadline ends the call. */
 }
 
-/* Sends what the link takes now. True: nothing is left, or nobody waits for it any more. */
+/* Sends as many pieces as the link accepts. True: all are sent, or the deadline has passed. */
 static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_reply)
 {
     if (chunked_reply->deadline_ns != 0 && chunked_reply->deadline_ns <= d->now) {
@@ -75,13 +74,13 @@ static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_re
          i < CHUNKED_REPLY_TURN_MAX && chunked_reply->at < chunked_reply->whole.size; i++) {
         if (chunked_reply_must_wait(d, chunked_reply) ||
             chunked_reply_send_one(d, chunked_reply) != TROUPE_OK) {
-            return false; /* Without memory for one it is tried again, too. */
+            return false; /* A failed send is retried too. */
         }
     }
     return chunked_reply->at == chunked_reply->whole.size;
 }
 
-/* ---- what is left ---------------------------------------------------------------------------- */
+/* ---- the backlog ---------------------------------------------------------------------------- */
 
 static void chunked_reply_free(chunked_reply_t *chunked_reply)
 {
@@ -103,7 +102,7 @@ static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* All of them are large, so that there are never many. */
+/* The answers are large, so the list is short. */
 static size_t chunked_reply_kept(const trp_rpc_shard_t *shard)
 {
     size_t size = 0;

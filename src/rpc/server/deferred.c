@@ -9,9 +9,9 @@
 #include "base/memory.h"
 #include "rpc/server/servant.h"
 
-#define DUE_RETRY_NS (10 * TRP_NS_PER_MS) /* When there was no memory to tell of an end. */
-#define DUE_AGAIN_NS TRP_NS_PER_S         /* When it was told, and nothing has come of it. */
-#define DUE_HEADERS_KEEP 256u             /* Memory for headers that stays for the next call. */
+#define DUE_RETRY_NS (10 * TRP_NS_PER_MS) /* Retry of an expiry that found no memory. */
+#define DUE_AGAIN_NS TRP_NS_PER_S         /* Retry of an expiry that had no effect. */
+#define DUE_HEADERS_KEEP 256u             /* A free due keeps a buffer up to this size. */
 
 /* A drain waits for the deferred calls of other nodes, so they are counted. */
 static void drain_add_due(trp_rpc_t *rpc)
@@ -28,7 +28,7 @@ static void drain_end_due(trp_rpc_t *rpc)
     }
 }
 
-/* ---- the shard's ------------------------------------------------------------------------------ */
+/* ---- the pool ------------------------------------------------------------------------------ */
 
 static trp_due_t *dues_at(const trp_rpc_shard_t *shard, uint32_t index)
 {
@@ -99,7 +99,7 @@ static uint64_t due_id(const trp_due_t *due)
 
 /* ---- deferring ------------------------------------------------------------------------------- */
 
-/* It hears of it as if the caller had cancelled. */
+/* The servant receives the expiry as a cancel request. */
 void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
@@ -115,7 +115,7 @@ void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
         .origin = TRP_MADE,
     };
     trp_message_t *message = trp_incoming_cell(d, &in, false);
-    /* It comes back as long as the call is open: the mailbox may be full. */
+    /* The alarm repeats while the call is open, because the mailbox may be full. */
     trp_alarm_set(d, &due->alarm, d->now + (message != NULL ? DUE_AGAIN_NS : DUE_RETRY_NS));
     if (message != NULL) {
         trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -128,7 +128,7 @@ static void due_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_due_expire(d, TRP_CONTAINER_OF(alarm, trp_due_t, alarm));
 }
 
-/* What the call brought along lies in its message, and on the stack what interceptors have added, which counts first. */
+/* Copies the headers out of the message and the stack. Those from interceptors go first, to take precedence. */
 static bool due_keep_headers(trp_due_t *due, const troupe_call_t *call)
 {
     due->headers.size = 0;
@@ -175,12 +175,12 @@ TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *r
     if (!trp_is_here(call->self)) {
         return TROUPE_ETHREAD;
     }
-    if (call->due != NULL && call->due->stream != NULL) { /* It is kept open anyway. */
+    if (call->due != NULL && call->due->stream != NULL) { /* A stream is already deferred. */
         ret_due->id = due_id(call->due);
         return TROUPE_OK;
     }
     if (call->is_answered || call->due != NULL || troupe_ref_is_none(call->caller)) {
-        return TROUPE_EBUSY; /* There is no answer that would be due. */
+        return TROUPE_EBUSY; /* There is no answer left to defer. */
     }
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
     if (call->instance->due_len >= call->instance->served->due_max) {
@@ -228,7 +228,7 @@ void trp_due_end(trp_due_t *due)
     trp_instance_t *instance = due->call.instance;
     instance->due_len--;
     bool is_last = instance->is_leaving && instance->due_len == 0;
-    if (instance->served->is_once || is_last) { /* It may be a stream's turn, and no callback. */
+    if (instance->served->is_once || is_last) { /* This may run outside a callback. */
         trp_system_send(shard->d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
     if (due->is_far) {
@@ -258,7 +258,7 @@ troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller)
     due->call.caller = caller;
     troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
                                      sizeof(due->call.caller));
-    TRP_ASSERT(err == TROUPE_OK); /* One has just been taken out: there is room and memory. */
+    TRP_ASSERT(err == TROUPE_OK); /* It reuses the space of the removed entry. */
     return err;
 }
 
@@ -292,7 +292,8 @@ static void dues_on_node_down(trp_dispatcher_t *d, void *payload, size_t size)
 
 void trp_dues_node_down(const trp_rpc_t *rpc, uint64_t node)
 {
-    for (uint32_t i = 0; i < rpc->runtime->len; i++) { /* Without memory their time ends them. */
+    /* If this fails, the calls end at their deadlines. */
+    for (uint32_t i = 0; i < rpc->runtime->len; i++) {
         (void)!trp_runtime_post(rpc->runtime, i, dues_on_node_down, &node, sizeof(node));
     }
 }
@@ -308,7 +309,8 @@ void trp_dues_orphan(trp_instance_t *instance)
         if (due->stream != NULL) {
             trp_reply_stream_flush(due);
         }
-        if (due->is_open) { /* No memory, or nobody waits: the caller learns it from his next pull or his deadline. */
+        /* The answer was not sent. The caller finds out at its next pull or its deadline. */
+        if (due->is_open) {
             trp_call_drop(&due->call, TROUPE_ESTOPPED);
             trp_due_end(due);
         }

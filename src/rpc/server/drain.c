@@ -11,11 +11,11 @@
 #include "rpc/frame.h"
 #include "rpc/rpc.h"
 
-#define DRAIN_HEAR_MS 1000u /* For others to hear that there is nothing here any more. */
+#define DRAIN_HEAR_MS 1000u /* Time for peers to see the empty announcement. */
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
-/* Relaxed: nothing else is told by it. */
+/* Relaxed: no other data depends on `is_closed`. */
 bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
                        const troupe_message_t *message)
 {
@@ -35,7 +35,7 @@ bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
 
 /* ---- the node: the thread that stops it ------------------------------------------------------ */
 
-/* Asks all peers for a sign that they have nothing under way here. */
+/* Asks all peers to send QUIET once they have no calls in flight here. */
 static void drain_ask(trp_rpc_t *rpc)
 {
     trp_announce_t *tell = &rpc->tell;
@@ -44,8 +44,7 @@ static void drain_ask(trp_rpc_t *rpc)
         tell->peers[i].is_awaited = tell->peers[i].knows_quiet;
     }
     (void)pthread_mutex_unlock(&tell->mutex);
-    (void)!trp_announce_everybody(
-        rpc); /* Without memory for it the wait is in vain, and bounded. */
+    (void)!trp_announce_everybody(rpc); /* On failure, the wait times out. */
 }
 
 /* Locked. */
@@ -72,8 +71,8 @@ static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uin
     return !awaits(rpc);
 }
 
-/* Whether peers had nothing under way here when they were asked last. A stream whose caller was busy with its replies was
- * under way all the same: its last answer may be on its way still when it has ended. */
+/* Whether all peers have sent QUIET and no remote call is deferred. A peer does not count a stream between two
+ * pulls. So after such a stream ends, the peers must be asked again: its last answer may still be in flight. */
 static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns)
 {
     (void)pthread_mutex_lock(&rpc->tell.mutex);

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A node that stops takes its services back, and answers what other nodes have called before it leaves them.
+/* A stopping node withdraws its services, and answers its peers' calls before it leaves.
  *
- *     told: "it serves nothing" -> callers go elsewhere -> all say "quiet" -> closed -> the node leaves
+ *     announce an empty list -> callers go elsewhere -> all say "quiet" -> closed -> the node leaves
  *
- * Nothing is refused at first: callers who don't know yet are served. Once the node is closed, calls are answered as those
- * that an actor has left in its mailbox: not begun, so that they are made elsewhere whatever they do.
+ * At first the node still serves callers that have not seen the announcement. Once it is closed, calls fail as
+ * not started, like mail left in a stopped actor's mailbox. Any method can then be retried elsewhere.
  *
  * Thread rule: each function says. */
 
@@ -19,7 +19,7 @@
 
 #include "rpc/internal.h"
 
-/* Whether a request is not to be begun, as its node is closed: then it was answered. On the servant's dispatcher. */
+/* If the node is closed, fails a remote two-way call and returns true. On the servant's dispatcher. */
 bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
                        const troupe_message_t *message);
 #endif

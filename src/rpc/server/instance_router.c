@@ -10,7 +10,7 @@
 #include "base/random.h"
 #include "rpc/server/key_front.h"
 
-/* One of its children, by the key that it serves: the caller's own for instances of one call. */
+/* An instance and its key. A per-call instance uses the caller's reference as its key. */
 typedef struct instance_router_child {
     trp_table_entry_t entry; /* By `key`. */
     trp_table_entry_t entry_by_ref;
@@ -22,7 +22,7 @@ typedef struct instance_router_child {
 typedef struct instance_router {
     trp_table_t children;
     trp_table_t children_by_ref;
-    troupe_ref_t ref; /* Its own. */
+    troupe_ref_t ref; /* The host itself. */
 } instance_router_t;
 
 /* ---- children -------------------------------------------------------------------------------- */
@@ -86,7 +86,7 @@ static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_
     return TROUPE_OK;
 }
 
-/* Takes it out, and lets it end once it has served what it has. False without memory: it goes on. */
+/* Removes the child, which stops after its queued requests. False without memory: the child stays. */
 static bool instance_router_dismiss(trp_dispatcher_t *d, instance_router_t *instance_router,
                                     instance_router_child_t *child)
 {
@@ -104,7 +104,7 @@ void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t
     instance_router_t *instance_router = state;
     trp_table_entry_t *entry =
         trp_table_find(&instance_router->children_by_ref, &child, sizeof(child));
-    if (entry != NULL) { /* Else it was let go already. */
+    if (entry != NULL) { /* Otherwise it was already dismissed. */
         (void)instance_router_dismiss(
             self->dispatcher, instance_router,
             TRP_CONTAINER_OF(entry, instance_router_child_t, entry_by_ref));
@@ -113,7 +113,6 @@ void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* What tells instances apart. */
 static trp_view_t instance_router_key(const trp_served_t *router, const troupe_message_t *message,
                                       trp_view_t headers)
 {
@@ -124,19 +123,19 @@ static trp_view_t instance_router_key(const trp_served_t *router, const troupe_m
     return trp_view_make(key.data, key.size);
 }
 
-/* The instance for a call, made if need be. */
+/* Spawns the instance for a call, unless `*child_p` can serve it. */
 static troupe_err_t instance_router_choose(troupe_actor_t *self, instance_router_t *instance_router,
                                            const trp_request_t *request, trp_view_t key,
                                            instance_router_child_t **child_p)
 {
-    /* One-way calls have no caller that would tell them apart: each has its instance all the same. */
+    /* One-way calls can share a sender, but each still needs its own instance. */
     bool is_new = trp_served_of(self)->instances == TROUPE_INSTANCE_CALL &&
                   (request->flags & TRP_REQUEST_ONEWAY) != 0;
     if (*child_p != NULL && !is_new) {
         return TROUPE_OK;
     }
     if (*child_p != NULL) {
-        instance_router_remove(instance_router, *child_p); /* It goes on, and ends by itself. */
+        instance_router_remove(instance_router, *child_p); /* It stops after its call. */
     }
     return instance_router_spawn(self, instance_router, key, child_p);
 }
@@ -155,7 +154,7 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
     bool is_own =
         request.contract == router->service->hash && request.method != TRP_METHOD_DESCRIBE;
     if (err != TROUPE_OK || (is_call && !is_own)) {
-        return trp_servant_take(self, state, message); /* Which describes itself, or refuses. */
+        return trp_servant_take(self, state, message); /* Sends the description or a refusal. */
     }
     trp_view_t key = instance_router_key(router, message, headers);
     bool is_singleton = router->kind != NULL && router->instances != TROUPE_INSTANCE_KEY;

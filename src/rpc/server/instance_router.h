@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Hosts: servants that have instances of their own for each call, caller or key. A host hands requests on as they are;
+/* A host is a servant with one instance per call, caller or key. It forwards requests unchanged, and
  * the instance answers the caller itself.
  *
  *     caller --> host: by key or caller --> child --> caller
  *                  `--> key_front.h, if the instances are entities
  *
- * An instance never ends by itself while the host may send to it: it is told to *leave*, behind all that it was sent, and
- * ends with its last answer. Whatever comes later is for the next one.
+ * An instance does not stop while its host may send to it. The host sends *leave* after all earlier requests,
+ * and the instance ends with its last answer. Later requests go to a new instance.
  *
  * Thread rule: the host's dispatcher. */
 
@@ -17,13 +17,13 @@
 
 #include "rpc/server/servant.h"
 
-/* What a host is: the "program" of its own servant. */
+/* Takes the place of the program's behavior in a host. */
 extern const troupe_behavior_t trp_instance_router_behavior;
 
-/* Hands a request to the instance that it is for. */
+/* Routes a request to its instance. */
 troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
                                       const troupe_message_t *message);
-/* An instance has nothing to do, and asks to be let go. */
+/* Handles an idle instance's request to be stopped. */
 void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t child);
 
 #endif

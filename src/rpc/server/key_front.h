@@ -11,7 +11,7 @@
 
 #include "rpc/server/servant.h"
 
-/* The "program" of the front's own servant. */
+/* Takes the place of the program's behavior in a front. */
 extern const troupe_behavior_t trp_key_front_behavior;
 
 /* Makes the kind whose entities are instances of `front->worker`. The errors of troupe_kind_offer. Any thread. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From a request to the program's function. */
+/* Dispatches a request to the program's method. */
 
 #include "rpc/server/servant.h"
 
@@ -14,7 +14,7 @@
 #include "net/link/limits.h"
 #include "rpc/payload.h"
 
-#define FAULT_FIRST 100 /* Errors from here on are failures of the actor, too. */
+#define FAULT_FIRST 100 /* Errors from this number up also fail the actor. */
 
 /* ---- methods --------------------------------------------------------------------------------- */
 
@@ -39,7 +39,7 @@ static TRP_NOINLINE void call_refuse(troupe_call_t *call, troupe_err_t error, ui
                                      const char *text)
 {
     const trp_reply_t reply = {.status = error, .detail = detail, .text = troupe_text_from(text)};
-    /* Without memory for it the caller's deadline ends the call. */
+    /* If the answer cannot be sent, the caller's deadline ends the call. */
     if (trp_call_answer(call, &reply) != TROUPE_OK) {
         trp_call_drop(call, error);
     }
@@ -83,7 +83,7 @@ static bool call_is_permitted(const troupe_call_t *call)
                            call->method->permission));
 }
 
-/* Makes the struct of the request in the shard's room. */
+/* Unpacks the request into `shard->request`. */
 static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_shard_t *shard, const troupe_layout_t *layout,
                                              trp_view_t body, troupe_memory_t *memory,
                                              troupe_problem_t *problem)
@@ -109,7 +109,7 @@ static trp_method_figures_t *call_figures(const troupe_call_t *call)
     return TRP_LIKELY(row != NULL) ? row + (call->method - served->service->methods) : NULL;
 }
 
-/* Whether somebody still waits for it. It may have stood in the mailbox for long. */
+/* False if the call expired or was cancelled while it was queued. Such a call is counted here. */
 static bool call_is_awaited(const troupe_call_t *call)
 {
     trp_rpc_t *rpc = call->instance->served->rpc;
@@ -128,7 +128,7 @@ static bool call_is_awaited(const troupe_call_t *call)
     return false;
 }
 
-/* Counts a call, and now and then begins to take its time. */
+/* Counts a call, and starts timing it if it is sampled. */
 static void call_count(troupe_call_t *call, size_t size)
 {
     trp_method_figures_t *row = call_figures(call);
@@ -143,7 +143,7 @@ static void call_count(troupe_call_t *call, size_t size)
     call->counts = row;
 }
 
-/* A call without an answer fails; if there was one that could not be sent, its caller hears what was wrong with it. */
+/* Fails a call that the method did not answer. If a reply could not be encoded, the error text says why. */
 static TRP_NOINLINE void call_fail_unanswered(troupe_call_t *call, troupe_err_t err)
 {
     const troupe_problem_t problem = trp_rpc_shard_of(call->self->dispatcher)->problem;
@@ -156,7 +156,7 @@ static TRP_NOINLINE void call_fail_unanswered(troupe_call_t *call, troupe_err_t 
     call_refuse(call, err != TROUPE_OK ? err : TROUPE_EFAILED, 0, text);
 }
 
-/* What follows from how the program's function has returned. */
+/* Finishes the call after the method has returned `err`. Returns the error that fails the actor, if any. */
 static troupe_err_t call_returned(troupe_call_t *call, troupe_err_t err)
 {
     bool is_kept = call->due != NULL && err == TROUPE_OK;
@@ -172,7 +172,7 @@ static troupe_err_t call_returned(troupe_call_t *call, troupe_err_t err)
     return (int)err >= FAULT_FIRST ? err : TROUPE_OK;
 }
 
-/* A stream is kept open from the beginning. */
+/* A stream is deferred from the start. */
 static troupe_err_t call_open_stream(troupe_call_t *call)
 {
     troupe_due_t id;
@@ -203,7 +203,7 @@ static troupe_err_t call_run(troupe_call_t *call, void *state, const void *reque
     return call_returned(call, err);
 }
 
-/* The interceptors' turn. False: one of them has refused it. */
+/* False: an interceptor has refused the call. */
 static bool call_intercept(troupe_call_t *call, const void *request)
 {
     const trp_served_t *served = call->instance->served;
@@ -230,7 +230,7 @@ static bool call_intercept(troupe_call_t *call, const void *request)
     return err == TROUPE_OK;
 }
 
-/* Whether the body is the struct itself. Others may set the flag as they like. */
+/* The OBJECT flag is trusted only in a local message, since a peer could set it. */
 static bool call_has_object(const troupe_call_t *call, const trp_request_t *request)
 {
     return call->is_local && (request->flags & TRP_REQUEST_OBJECT) != 0;
@@ -262,7 +262,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
             trp_call_show(call, request, NULL);
         }
         call->added = (trp_headers_t){added, 0, sizeof(added)};
-        /* Permission comes after interceptors: one of them may have found out who calls. */
+        /* Permission is checked after the interceptors, which may set the principal. */
         if (!call_intercept(call, request)) {
             err = TROUPE_OK;
         } else if (!call_is_permitted(call)) {
@@ -277,7 +277,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* The description of the contract. */
+/* Answers with the contract's description. */
 static TRP_NOINLINE void call_describe(troupe_call_t *call)
 {
     const troupe_service_t *service = call->instance->served->service;
@@ -290,8 +290,7 @@ static TRP_NOINLINE void call_describe(troupe_call_t *call)
     }
 }
 
-/* When its caller gives up, as a point of this node's clock. The link notes that as a request comes in, but for those
- * that come through its bulk lane. */
+/* The request's deadline on this node's clock. The link converts the time left on arrival, except for bulk messages. */
 static uint64_t request_deadline(const trp_dispatcher_t *d, const troupe_message_t *message,
                                  uint64_t left_ns)
 {
@@ -340,7 +339,7 @@ static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_me
     call->due = NULL;
     call->begun_ns = 0;
     call->counts = NULL;
-    call->memos.len = 0; /* The rest of them is nobody's before an interceptor begins. */
+    call->memos.len = 0; /* The items are set when their interceptors begin. */
 }
 
 void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,

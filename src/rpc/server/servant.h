@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Servants: what is served, its instances, and the call that one of them serves.
+/* Servants: a served service, its instances, and their calls.
  *
  *     served: service, functions, limits --- instances: actors
  *                                              cell: the program's state | trp_instance_t
  *
- * Thread rule: the servant's dispatcher; what is served is immutable but for its counters. */
+ * Thread rule: the servant's dispatcher; trp_served_t is immutable except for its counters. */
 
 #ifndef TROUPE_RPC_SERVER_SERVANT_H
 #define TROUPE_RPC_SERVER_SERVANT_H
@@ -27,18 +27,17 @@
 #define TRP_SERVANT_DUE_MAX 65536u
 #define TRP_SERVANT_INSTANCES_MAX 65536u
 #define TRP_SERVANT_IDLE_MS 300000u
-#define TRP_SERVANT_LEAVE_MS 10000u /* For the answers that an instance owes when it has to end. */
+#define TRP_SERVANT_LEAVE_MS 10000u /* Time for a leaving instance to finish its calls. */
 
 struct trp_served {
-    trp_served_t
-        *next; /* All that were served on the node. They stay until its end, as behaviors do. */
+    trp_served_t *next; /* The node's list. Entries live as long as the node, like behaviors. */
     trp_rpc_t *rpc;
     const troupe_service_t *service;
-    troupe_ref_t ref; /* Who serves it, itself or as a host. Under the room's mutex. */
+    troupe_ref_t ref; /* The servant or its host. Under trp_rpc_t's mutex. */
     troupe_servant_t servant;
-    troupe_behavior_t own;      /* The program's, or one that does nothing. */
-    troupe_behavior_t behavior; /* Of instances: the room's callbacks around those. */
-    size_t instance_offset;     /* In the state. */
+    troupe_behavior_t own;      /* The program's behavior; may be empty. */
+    troupe_behavior_t behavior; /* The instances' behavior, which wraps `own`. */
+    size_t instance_offset;     /* Offset of trp_instance_t in the actor's state. */
     uint32_t due_max;
     troupe_permit_fn permit;
     void *permit_context;
@@ -46,47 +45,47 @@ struct trp_served {
     uint32_t interceptor_len;
     trp_server_stats_t *counts;
     uint32_t instances; /* troupe_instances_t */
-    /* Of a host: what its instances serve, how they are spawned, and how many there may be. */
-    const trp_served_t *worker; /* NULL: it is no host. */
+    /* Only for a host: how its instances are created. */
+    const trp_served_t *worker; /* NULL: not a host. */
     troupe_spawn_options_t spawn;
-    void *args; /* A copy of the program's, for `spawn`. */
+    void *args; /* A copy of the program's spawn arguments. */
     uint32_t instances_max;
-    const struct trp_kind_config *kind; /* NULL: they are no entities. */
-    /* Of a host's instances. */
-    uint32_t idle_ms; /* One ends when it had no call for so long; 0: never. */
-    bool is_once;     /* It ends with its first answer. */
-    bool is_private;  /* Others are not told. */
+    const struct trp_kind_config *kind; /* NULL: the instances are not entities. */
+    /* Only for a host's instances. */
+    uint32_t idle_ms; /* Idle timeout; 0: none. */
+    bool is_once;     /* The instance stops after its first answer. */
+    bool is_private;  /* The servant is not announced. */
 };
 
-/* What the room keeps of an instance, behind the program's state. */
+/* The module's part of an instance's state. It follows the program's part. */
 typedef struct trp_instance {
     const trp_served_t *served;
-    trp_list_t dues; /* Calls that it answers later. */
+    trp_list_t dues; /* Deferred calls. */
     uint32_t due_len;
-    bool is_leaving;  /* It ends once there are none. */
-    trp_alarm_t last; /* When it ends in any case. */
+    bool is_leaving;  /* The instance stops once `dues` is empty. */
+    trp_alarm_t last; /* Forces a leaving instance to stop. */
 } trp_instance_t;
 
 struct troupe_call {
     troupe_actor_t *self;
     trp_instance_t *instance;
     const troupe_method_t *method;
-    troupe_ref_t caller;  /* Who gets the answer; none: nobody wants one. */
-    uint64_t id;          /* The caller's name for it. */
+    troupe_ref_t caller;  /* Receives the answer; none for a one-way call. */
+    uint64_t id;          /* The caller's call id. */
     uint64_t deadline_ns; /* 0: none. */
-    trp_view_t headers;   /* Those that came, in the message. */
-    trp_headers_t added;  /* By interceptors; they count first. */
+    trp_view_t headers;   /* The request's headers; they point into the message. */
+    trp_headers_t added;  /* Added by interceptors; they take precedence. */
     trp_headers_t out;    /* For the answer. */
     bool is_answered;
     bool is_shown;                /* The request is in the log. */
-    bool is_local;                /* Its caller has our tables, and takes objects. */
-    trp_due_t *due;               /* Not NULL: it is answered later. */
-    uint64_t begun_ns;            /* 0: its time isn't taken. */
-    trp_method_figures_t *counts; /* Of its method; NULL: it isn't counted. */
+    bool is_local;                /* The caller has the same tables, and accepts objects. */
+    trp_due_t *due;               /* Set if the call is deferred. */
+    uint64_t begun_ns;            /* 0: the call is not timed. */
+    trp_method_figures_t *counts; /* The method's counters; may be NULL. */
     trp_memos_t memos;
 };
 
-/* A call that is answered later. Lies in a chunk of its shard, and is found by its index and generation. */
+/* A deferred call. It lives in a chunk of its shard, and is found by index and generation. */
 struct trp_due {
     trp_table_entry_t entry; /* By call.caller. */
     trp_node_link_t link;    /* In its instance's list. */
@@ -94,14 +93,14 @@ struct trp_due {
     uint32_t generation;
     uint32_t next_free; /* Index + 1. */
     bool is_open;
-    bool is_far; /* Another node waits for it. */
+    bool is_far; /* The caller is on another node. */
     trp_alarm_t alarm;
-    trp_rpc_buffer_t headers; /* A copy of the call's, whose message has gone. */
+    trp_rpc_buffer_t headers; /* A copy, because the request's message is freed. */
     troupe_call_t call;
-    struct trp_reply_stream_out *stream; /* NULL: it has one reply. */
+    struct trp_reply_stream_out *stream; /* NULL: not a stream. */
 };
 
-/* What a servant serves: its behavior lies in it. */
+/* A servant's behavior is embedded in its trp_served_t. */
 static inline const trp_served_t *trp_served_of(const troupe_actor_t *self)
 {
     const void *served = (const char *)self->behavior - offsetof(trp_served_t, behavior);
@@ -115,7 +114,7 @@ static inline trp_instance_t *trp_instance_of(troupe_actor_t *self)
 
 /* The method of that number; NULL: there is none. */
 const troupe_method_t *trp_service_method(const troupe_service_t *service, uint16_t number);
-/* Serves one request: the body of a message of that type. */
+/* Serves one request message. */
 troupe_err_t trp_servant_take(troupe_actor_t *self, void *state, const troupe_message_t *message);
 /* Answers a request with an error. */
 void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
@@ -123,24 +122,24 @@ void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
-/* What an answer is made of. */
+/* The contents of an answer. */
 typedef struct trp_reply {
     uint8_t flags;
     troupe_err_t status;
     uint64_t detail;
-    const troupe_layout_t *layout; /* Of `message`; NULL: `text` is the body. */
+    const troupe_layout_t *layout; /* Describes `message`; NULL: `text` is the body. */
     const void *message;
     troupe_text_t text;
 } trp_reply_t;
 
 /* Answers and ends the call. EBODY, ETOOBIG: it is still open. */
 troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply);
-/* Writes an answer into the shard's buffer, and says of which type it is. */
+/* Encodes an answer into `shard->out`, and sets `shard->out_type`. */
 troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
                               const trp_reply_t *reply);
-/* Sends an answer, head and all, to who waits for it. */
+/* Sends a whole answer frame to the caller. */
 troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_view_t answer);
-/* Ends it, with an answer that was sent or without one: frees what it has and lets its interceptors end. */
+/* Ends a call, answered or not: counts it, ends its interceptors and frees its headers. */
 void trp_call_close(troupe_call_t *call, const trp_reply_t *reply);
 static inline void trp_call_drop(troupe_call_t *call, troupe_err_t error)
 {
@@ -153,7 +152,7 @@ static inline bool trp_call_is_open(const troupe_call_t *call)
     return !call->is_answered && (call->due == NULL || call->due->is_open);
 }
 
-/* A call that was kept open goes on in its due, whichever of the two the program uses. NULL: it was answered. */
+/* The live copy of a call, which for a deferred call is in its due. NULL: the call was answered. */
 static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 {
     return !trp_call_is_open(call) ? NULL : call->due != NULL ? &call->due->call : call;
@@ -162,38 +161,38 @@ static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 /* Writes the request to the node's log, or, with `reply`, its answer. */
 void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply);
 
-/* ---- calls that are answered later ----------------------------------------------------------- */
+/* ---- deferred calls ----------------------------------------------------------- */
 
-/* It was answered, or nobody wants it any more. */
+/* Releases a call that was answered or cancelled. */
 void trp_due_end(trp_due_t *due);
-/* The caller has cancelled it, or its time is over. `stream` is what it is called by, 0: by its caller. */
+/* Ends a cancelled or expired call. It is found by `stream`, or by `caller` if that is 0. */
 troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller,
                             uint64_t stream);
-/* Whether that caller still waits for an answer to a call that was kept open here. */
+/* Whether `caller` has an open deferred call on this shard. */
 bool trp_due_is_awaited(const trp_rpc_shard_t *shard, troupe_ref_t caller);
-/* Lets the servant know that its time is over. */
+/* Notifies the servant that the call has expired. */
 void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due);
-/* A node has gone, and with it all callers there. Any thread. */
+/* Expires the deferred calls from a lost node. Any thread. */
 void trp_dues_node_down(const trp_rpc_t *rpc, uint64_t node);
-/* Somebody else waits for it from now on. EEXIST, ENOMEM. */
+/* Changes the recipient of the answer. EEXIST: `caller` already has a call here. */
 troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller);
-/* Tells all who wait for an instance that there will be no answer: it stops or restarts. */
+/* Fails all deferred calls of an instance that stops or restarts. */
 void trp_dues_orphan(trp_instance_t *instance);
 void trp_dues_init(trp_rpc_shard_t *shard);
 void trp_dues_fini(trp_rpc_shard_t *shard);
 
 /* ---- streams: the servant's side ------------------------------------------------------------- */
 
-/* Makes a call that is kept open one with many replies. ENOMEM. */
+/* Turns a deferred call into a stream. ENOMEM. */
 troupe_err_t trp_reply_stream_open(trp_due_t *due);
 void trp_reply_stream_close(trp_due_t *due);
-/* One more reply. EFULL. */
+/* Buffers a reply. EFULL. */
 troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply);
-/* The last answer follows what is still there. */
+/* Queues the final answer after the buffered replies. */
 troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply);
-/* Sends what is there now, if the caller waits; with the last answer the call ends. */
+/* Sends the buffered replies if the caller is waiting. Sending the final answer ends the call. */
 void trp_reply_stream_flush(trp_due_t *due);
-/* The caller wants more. */
+/* Handles a pull request. */
 troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message, const trp_request_t *request);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is served, and the life of its instances: the program's callbacks with the room's around them. */
+/* troupe_serve, and the instances' behavior, which wraps the program's callbacks. */
 
 #include <string.h>
 
@@ -24,7 +24,7 @@
 
 /* ---- instances ------------------------------------------------------------------------------- */
 
-/* Others are told of it once it can serve. */
+/* Called once the servant is ready to serve. */
 static troupe_err_t servant_announce(const troupe_actor_t *self, const trp_served_t *served)
 {
     trp_servant_info_t info = {
@@ -54,13 +54,13 @@ static troupe_err_t servant_init(troupe_actor_t *self, void *state, const void *
         if (err != TROUPE_OK && served->kind != NULL) { /* The offer must not outlive its front. */
             served->own.stop(self, state, err);
         }
-    } else if (err != TROUPE_OK) { /* A restart that fails: it may be the end. */
+    } else if (err != TROUPE_OK) { /* A failed restart may be final. */
         trp_announce_remove(served->rpc, troupe_self(self));
     }
     return err;
 }
 
-/* It has had time enough. */
+/* Stops a leaving instance that still has deferred calls after TRP_SERVANT_LEAVE_MS. */
 static void instance_on_last(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_instance_t *instance = TRP_CONTAINER_OF(alarm, trp_instance_t, last);
@@ -83,7 +83,7 @@ static void instance_leave(troupe_actor_t *self, trp_instance_t *instance)
                   trp_dispatcher_now(self->dispatcher) + trp_clock_from_ms(TRP_SERVANT_LEAVE_MS));
 }
 
-/* What is no request: between host and instance, or the program's. */
+/* Handles *leave* messages, and passes all others to the program. */
 static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
                                           const troupe_message_t *message)
 {
@@ -130,7 +130,7 @@ static troupe_err_t servant_signal(troupe_actor_t *self, void *state, const trou
         const trp_letter_spec_t leave = {
             {self->dispatcher->uid, self->parent}, self->id, served->rpc->leave_type, NULL, 0};
         if (instance->due_len == 0) {
-            (void)!trp_send(self->dispatcher, &leave); /* Else it asks again. */
+            (void)!trp_send(self->dispatcher, &leave); /* Repeated at the next timeout. */
         }
         return TROUPE_OK;
     }
@@ -144,13 +144,13 @@ static void servant_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     if (instance->served->own.stop != NULL) {
         instance->served->own.stop(self, state, reason);
     }
-    if ((self->flags & TRP_CELL_RESTARTING) == 0) { /* First: what is made again goes elsewhere. */
+    if ((self->flags & TRP_CELL_RESTARTING) == 0) { /* First, so that retries go elsewhere. */
         trp_announce_remove(instance->served->rpc, troupe_self(self));
     }
     trp_dues_orphan(instance);
 }
 
-/* ---- what is served -------------------------------------------------------------------------- */
+/* ---- served services -------------------------------------------------------------------------- */
 
 static void served_set_behavior(trp_served_t *served, const troupe_servant_t *servant)
 {
@@ -207,7 +207,7 @@ static troupe_err_t served_new(trp_rpc_t *rpc, const troupe_servant_t *servant,
     return TROUPE_OK;
 }
 
-/* How instances are spawned: as the program says, with its args kept for as long as there are any. */
+/* Copies the program's spawn options and arguments, which later instances need. */
 static troupe_err_t served_set_spawn(trp_served_t *served, const troupe_serve_options_t *options)
 {
     served->spawn = *TRP_SIZED_READ_OPTIONAL(options->spawn);
@@ -238,7 +238,7 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     if (TRP_SIZED_READ_OPTIONAL(options->kind)->is_singleton) {
         plain.instances = TROUPE_INSTANCE_SINGLE; /* Callers need no key. */
     }
-    plain.interceptors = NULL; /* Requests pass: those are the instances'. */
+    plain.interceptors = NULL; /* Interceptors run in the instances. */
     plain.interceptor_len = 0;
     troupe_err_t err = served_new(worker->rpc, &servant, &plain, &router);
     if (err == TROUPE_OK) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Streams at their servant. */
+/* The servant's side of streams. */
 
 #include <string.h>
 
@@ -13,28 +13,26 @@
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
 
-#define STREAM_SIZE_MAX                                                                            \
-    60000u /* Bytes of replies that wait for a pull; with a head in one envelope. */
-#define STREAM_SILENT_MS 30000u /* Without a pull for so long the caller is gone. */
-#define ITEMS_ROOM 1024u        /* At first. */
+#define STREAM_SIZE_MAX 60000u  /* Bytes buffered between pulls; fits in one envelope. */
+#define STREAM_SILENT_MS 30000u /* A stream expires after this long without a pull. */
+#define ITEMS_ROOM 1024u        /* The initial capacity. */
 
-/* What a due has when it is a stream. */
+/* The stream state of a deferred call. */
 struct trp_reply_stream_out {
-    trp_rpc_buffer_t items; /* Room for an answer's head, then replies behind their sizes. */
-    trp_rpc_buffer_t end;   /* The last answer, when it is more than the end; else empty. */
+    trp_rpc_buffer_t items; /* Space for an answer's head, then size-prefixed replies. */
+    trp_rpc_buffer_t end;   /* The final answer if it has an error or headers; else empty. */
     troupe_type_t end_type;
     trp_due_t *due;
-    trp_node_link_t link; /* In the shard's list of those to be sent. */
+    trp_node_link_t link; /* In the shard's list of streams to flush. */
     bool is_wanted;       /* The caller waits. */
     bool has_ended;
-    troupe_err_t error; /* How. */
-    bool wants_room;    /* The servant was told that it is full. */
+    troupe_err_t error; /* The final status. */
+    bool wants_room;    /* The servant has got EFULL. */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* Sends a frame whose head is still to be written, to who waits. What can't be sent is a caller that hears nothing
- * until its time is over, and then gives up. */
+/* Fills in the frame's head, and sends it. If the send fails, the caller times out. */
 static void stream_send(trp_due_t *due, trp_rpc_buffer_t *frame, uint8_t flags)
 {
     const trp_answer_t head = {
@@ -53,7 +51,7 @@ static void stream_send(trp_due_t *due, trp_rpc_buffer_t *frame, uint8_t flags)
 
 static void stream_watch(trp_due_t *due);
 
-/* Sends what is there, if the caller waits. `must` sends also nothing: a sign of life. */
+/* Sends the buffered replies if the caller is waiting. With `must`, an empty batch is sent as a keepalive. */
 static void stream_flush(trp_due_t *due, bool must)
 {
     struct trp_reply_stream_out *stream = due->stream;
@@ -83,7 +81,7 @@ void trp_reply_stream_flush(trp_due_t *due)
     stream_flush(due, false);
 }
 
-/* Sends, in one answer each, what the callbacks of a turn have written. */
+/* Flushes the replies written during a dispatcher's turn, as one answer per stream. */
 static void stream_on_turn(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
@@ -111,9 +109,9 @@ static void stream_flush_soon(trp_due_t *due)
     }
 }
 
-/* ---- times ----------------------------------------------------------------------------------- */
+/* ---- timeouts ----------------------------------------------------------------------------------- */
 
-/* Who waits hears something in time; who doesn't ask for a while is gone. */
+/* Sends a keepalive to a waiting caller, or expires a stream that is no longer pulled. */
 static void stream_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_due_t *due = TRP_CONTAINER_OF(alarm, trp_due_t, alarm);
@@ -166,7 +164,7 @@ void trp_reply_stream_close(trp_due_t *due)
     trp_free(stream);
 }
 
-/* Writes a reply behind the others, where it is no part of them yet. EFULL. */
+/* Writes a reply after the others, without changing `items->size`. EFULL. */
 static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload, size_t *ret_end)
 {
     const size_t at = items->size + TRP_REPLY_STREAM_ITEM_HEAD;
@@ -178,7 +176,7 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
     if (err != TROUPE_OK) {
         return err;
     }
-    bool is_first = items->size == TRP_ANSWER_SIZE; /* One that is large may always go. */
+    bool is_first = items->size == TRP_ANSWER_SIZE; /* The first reply may exceed the limit. */
     if (!is_first && room.size > STREAM_SIZE_MAX) {
         return TROUPE_EFULL;
     }

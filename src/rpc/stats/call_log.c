@@ -7,7 +7,7 @@
  *     answer service=bank.teller method=open caller=#a.b error=TROUPE_OK reply=...
  *     called service=bank.teller method=open call=3 request=bank.account{id: 7}            the caller's
  *     result service=bank.teller method=open call=3 servant=#c.d error=TROUPE_OK reply=...
- *     more   of=#a.b text=...                                                              what found no room */
+ *     more   of=#a.b text=...                                                              a continuation */
 
 #include <string.h>
 
@@ -16,16 +16,15 @@
 #include "rpc/client/proxy.h"
 #include "rpc/server/servant.h"
 
-#define CALL_LOG_TEXT_SIZE 4096u /* Of a whole message; one beyond ends with "...". */
-#define CALL_LOG_PART_SIZE                                                                         \
-    600u /* Of it in one record: with names of any length there is room for no more. */
+#define CALL_LOG_TEXT_SIZE 4096u /* A longer message is cut off with "...". */
+#define CALL_LOG_PART_SIZE 600u  /* Per record; leaves space for the longest names. */
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
 /* A message as text, and how much of it was written. */
 typedef struct call_log {
     trp_log_t *log;
-    const char *id; /* What the records of one call have in common. */
+    const char *id; /* Identifies the records of one call. */
     size_t at;
     char text[CALL_LOG_TEXT_SIZE];
 } call_log_t;
@@ -33,14 +32,13 @@ typedef struct call_log {
 static void call_log_print(call_log_t *call_log, const troupe_layout_t *layout, const void *message)
 {
     call_log->at = 0;
-    memset(call_log->text, 0,
-           sizeof(call_log->text)); /* As much of it is looked at as there may be. */
+    memset(call_log->text, 0, sizeof(call_log->text)); /* Any part of it may be read. */
     if (layout != NULL && message != NULL) {
         (void)troupe_layout_print(layout, message, call_log->text, sizeof(call_log->text));
     }
 }
 
-/* The next part of the text, which `out` gets. */
+/* Copies the next part of the text to `out`. */
 static const char *call_log_next(call_log_t *call_log, char out[CALL_LOG_PART_SIZE + 1])
 {
     const char *rest = call_log->text + call_log->at;
@@ -48,7 +46,7 @@ static const char *call_log_next(call_log_t *call_log, char out[CALL_LOG_PART_SI
     if (size > CALL_LOG_PART_SIZE) {
         size = CALL_LOG_PART_SIZE;
         while (size > 0 && (rest[size] & 0xc0) == 0x80) {
-            size--; /* Not within a character. */
+            size--; /* Do not split a UTF-8 character. */
         }
     }
     memcpy(out, rest, size);
@@ -100,7 +98,7 @@ TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const 
     char caller[TROUPE_REF_TEXT_SIZE];
     call_log_t call_log;
     bool is_description = reply != NULL && reply->status == TROUPE_OK && call->method == NULL;
-    if (is_description) { /* It is no call of the service's. */
+    if (is_description) { /* Describe requests are not logged. */
         return;
     }
     call_log.log = call->instance->served->rpc->log;
@@ -110,7 +108,7 @@ TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const 
         call_show_request(call, &call_log);
         return;
     }
-    if (!call->is_shown) { /* No answer without a call. */
+    if (!call->is_shown) { /* Every logged answer gets a call record. */
         call_log.at = 0;
         (void)trp_text_copy(call_log.text, sizeof(call_log.text),
                             call->due != NULL ? "(it came before)" : "(it was not read)");
@@ -143,7 +141,6 @@ TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *messag
     call_log_rest(&call_log);
 }
 
-/* What the result's message is. */
 static const troupe_layout_t *result_layout(const troupe_method_t *method,
                                             const troupe_result_t *result)
 {

@@ -14,13 +14,13 @@
 
 #define CLIENT_STATS_PLACE_BITS 6u
 #define CLIENT_STATS_PLACES (1u << CLIENT_STATS_PLACE_BITS)
-#define CLIENT_STATS_PROBES 4u      /* Places that a thread tries. */
-#define CLIENT_STATS_CONDITIONS 48u /* Errors below 100, as many as there may be, */
-#define CLIENT_STATS_FAULTS 8u      /* and from there on. */
+#define CLIENT_STATS_PROBES 4u      /* Stripes that a thread tries. */
+#define CLIENT_STATS_CONDITIONS 48u /* Counters for error numbers below 100. */
+#define CLIENT_STATS_FAULTS 8u      /* Counters for error numbers from 100 up. */
 #define CLIENT_STATS_ERRORS (CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULTS)
 #define CLIENT_STATS_FAULT_FIRST 100u
 
-/* Of one method in one place. */
+/* One method's counters in one stripe. */
 typedef struct client_stats_row {
     trp_method_figures_t figures;
     _Atomic uint64_t retries;
@@ -28,8 +28,8 @@ typedef struct client_stats_row {
 } client_stats_row_t;
 
 typedef struct client_stats_place {
-    _Atomic uintptr_t owner;          /* What no two living threads have alike; 0: nobody's. */
-    client_stats_row_t *_Atomic rows; /* By method; NULL: it hasn't counted yet. */
+    _Atomic uintptr_t owner;          /* A thread-local address; 0: unclaimed. */
+    client_stats_row_t *_Atomic rows; /* By method; allocated on first use. */
 } client_stats_place_t;
 
 struct trp_client_stats {
@@ -39,7 +39,7 @@ struct trp_client_stats {
     char **methods;
     uint32_t method_len;
     _Atomic bool is_dumped;
-    _Atomic uint32_t dumped;                              /* Calls that were. */
+    _Atomic uint32_t dumped;                              /* The number of logged calls. */
     client_stats_place_t places[CLIENT_STATS_PLACES + 1]; /* The last one is shared. */
 };
 
@@ -146,14 +146,14 @@ bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, c
     return is_found;
 }
 
-/* ---- places ---------------------------------------------------------------------------------- */
+/* ---- stripes ---------------------------------------------------------------------------------- */
 
 static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *place,
                                                         uint32_t method_len)
 {
     client_stats_row_t *rows = trp_calloc(method_len, sizeof(*rows));
     client_stats_row_t *others = NULL;
-    /* Release: who reads the pointer sees zeroes. Acquire: the same for rows that another thread has made. */
+    /* Release: a reader of the pointer sees zeroed rows. Acquire: likewise for rows that another thread installed. */
     if (rows != NULL &&
         !atomic_compare_exchange_strong_explicit(&place->rows, &others, rows, memory_order_acq_rel,
                                                  memory_order_acquire)) {
@@ -163,8 +163,8 @@ static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *pl
     return rows;
 }
 
-/* This thread's place, or the shared one. A thread that ends leaves its place to the next one that gets its memory, and
- * with that its mark. */
+/* This thread's stripe, or the shared one. When a thread ends, the next thread that reuses its thread-local memory
+ * inherits the stripe. */
 static client_stats_place_t *client_stats_place(trp_client_stats_t *client_stats)
 {
     uintptr_t own = (uintptr_t)&trp_here;
@@ -241,7 +241,7 @@ void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
     }
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- reading --------------------------------------------------------------------------------- */
 
 static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
                              client_stats_row_t *ret_sum)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What others see of servants: figures of their methods; and whether calls are shown. */
+/* The public functions that read servants' statistics and switch call logging. */
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 
 /* ---- figures --------------------------------------------------------------------------------- */
 
-/* Of one method, over all dispatchers and all servants of the service. */
+/* Sums one method's counters over all dispatchers and all servants of the service. */
 static void served_sum(const trp_served_t *first, uint32_t method, trp_method_figures_t *ret_sum)
 {
     memset(ret_sum, 0, sizeof(*ret_sum));
@@ -51,7 +51,7 @@ static void served_show(const trp_served_t *served, troupe_method_stats_fn fn, v
     }
 }
 
-/* Whether one of the same service stands before it in the list, and so has it in its sums. */
+/* Whether an earlier entry has the same service, and so already includes this one in its sums. */
 static bool served_is_shown(const trp_served_t *first, const trp_served_t *served)
 {
     while (first != served && first->service != served->service) {
