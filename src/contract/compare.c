@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Two versions of a contract, side by side. What is on the wire counts: numbers, kinds, forms and
- * limits. Names don't, but for messages that are nobody's part, and for JSON, which is said.
+/* Compares two versions of a contract by their wire format: numbers, kinds, forms and limits. Names identify only
+ * services and top-level messages. Other renames are reported because they affect JSON.
  *
- * Messages are compared in pairs, as fields and methods refer to them; each pair once, for they may
- * refer to themselves. A queue holds those that are still to come, so that nothing here recurs.
+ * Messages are compared in pairs, as fields and methods refer to them. Each pair is compared once, because messages
+ * may be cyclic, and a queue avoids recursion.
  *
- * Of each pair the one with the higher revision is the new one. Where that says nothing, it is as with what refers
- * to them, and in the end as the caller has it. */
+ * In each pair, the higher revision is the newer. On a tie, the pair keeps the order of the pair that refers to it,
+ * and ultimately the caller's. */
 
 #include "contract/compare.h"
 
@@ -59,7 +59,7 @@ static void compare_say(trp_comparison_t *comparison, troupe_change_t change,
     comparison->on_change(comparison->context, change, where, text);
 }
 
-/* A limit of `what`; 0: there was, or is, none. */
+/* Compares two limits in the unit `what`. 0 means unlimited. */
 static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place,
                           const char *what, uint32_t before, uint32_t after)
 {
@@ -79,7 +79,7 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
     }
 }
 
-/* Whether the number was among those that must not come back. */
+/* Reports a new item whose number was reserved. */
 static void compare_reserved(trp_comparison_t *comparison, const compare_place_t *place,
                              const uint16_t *reserved, uint32_t len)
 {
@@ -110,7 +110,7 @@ static bool compare_pair_matches(const void *slot, const void *key)
 static const trp_hash_kind_t compare_kind = {sizeof(trp_compare_pair_t), sizeof(void *),
                                              compare_pair_hash, false};
 
-/* Room for twice as many pairs. */
+/* Doubles the capacity for pairs. */
 static bool compare_grow(trp_comparison_t *comparison)
 {
     size_t before = comparison->pair_capacity;
@@ -143,7 +143,7 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
     }
 }
 
-/* Each contract counts its own revisions: of a type that has moved into another one they say nothing. */
+/* Revisions are counted per contract, so they are ignored for a type that has moved to another contract. */
 static bool compare_is_reversed(const char *before, uint32_t before_revision, const char *after,
                                 uint32_t after_revision)
 {
@@ -151,7 +151,7 @@ static bool compare_is_reversed(const char *before, uint32_t before_revision, co
            strncmp(before, after, strcspn(before, ".") + 1) == 0;
 }
 
-/* Two messages, or enums, are to be compared, if that isn't done yet; the other way round if their revisions say so. */
+/* Queues a pair unless it was seen before, and swaps it if the revisions require that. */
 static void compare_queue_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                                   const troupe_layout_t *after)
 {
@@ -170,7 +170,7 @@ static void compare_queue_enums(trp_comparison_t *comparison, const troupe_layou
                                         : (trp_compare_pair_t){before, after, true});
 }
 
-/* Frees what the comparison took; its result stays. */
+/* Frees the comparison's memory, and keeps its result. */
 static void compare_end(trp_comparison_t *comparison)
 {
     trp_free(comparison->pairs);
@@ -179,7 +179,7 @@ static void compare_end(trp_comparison_t *comparison)
 
 /* ---- types ----------------------------------------------------------------------------------- */
 
-/* Whether each value of the one kind is one of the other, written alike. */
+/* Whether every encoded value of the kind `before` is also valid for `after`. */
 static bool compare_widens(troupe_value_t before, troupe_value_t after)
 {
     const trp_value_kind_t *was = &trp_value_kinds[before];
@@ -213,7 +213,7 @@ static void compare_type(trp_comparison_t *comparison, const compare_place_t *pl
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-/* A field that one version alone has. Whoever does not have it writes none. */
+/* A field that exists in only one version, so that the other never writes it. */
 static void compare_only(trp_comparison_t *comparison, const compare_place_t *place,
                          const troupe_layout_field_t *field, bool is_new)
 {
@@ -354,7 +354,7 @@ static const char *compare_flow(const troupe_method_t *method)
                                                          : "two-way";
 }
 
-/* What a method takes or gives, either of which may be nothing. */
+/* Compares two requests or two replies. Either may be NULL. */
 static void compare_body(trp_comparison_t *comparison, const compare_place_t *place,
                          const char *what, const troupe_layout_t *before,
                          const troupe_layout_t *after)
@@ -446,10 +446,9 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
     }
 }
 
-/* ---- the whole ------------------------------------------------------------------------------- */
+/* ---- contracts ------------------------------------------------------------------------------- */
 
-/* What both have is found by name: it is how services are looked up and messages are told apart
- * that are sent by themselves. */
+/* Services and top-level messages are matched by name, as they are at run time. */
 static const troupe_service_t *compare_find_service(const troupe_contract_t *contract,
                                                     const char *name)
 {

@@ -15,7 +15,7 @@
 
 /* For the tables of a service. */
 #define COMPATIBLE_MEMORY_MAX (64u * 1024u * 1024u)
-/* Of messages: for each byte of the descriptions, and for the smallest. A field of 12 bytes takes some 300. */
+/* For messages: a factor per byte of description, and a minimum. A field of 12 bytes needs about 300. */
 #define COMPATIBLE_MEMORY_FACTOR 64u
 #define COMPATIBLE_MEMORY_MIN (64u * 1024u)
 
@@ -32,7 +32,7 @@ static void compatible_keep(void *context, troupe_change_t change, const char *p
     (void)trp_text_format(reason->text, reason->size, "%s %s", place, text);
 }
 
-/* EVERSION: the change breaks; `reason` gets the first difference that does, unless it is NULL. */
+/* EVERSION: the change is breaking. `reason`, if not NULL, receives the first breaking difference. */
 static troupe_err_t compatible_change(const troupe_contract_t *before,
                                       const troupe_contract_t *after, compatible_reason_t *reason)
 {

@@ -1,13 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whether two versions go together, by their descriptions: what peers ask that meet.
+/* Checks whether two peers' versions are compatible, from their descriptions.
  *
- * Revisions say which is the newer one, also of what it refers to and has none of its own. Where none says it, either may be: the two go together if one of them is a
- * compatible change of the other.
+ * Revisions determine which version is newer, also for referenced types without a revision. If they do not, it is
+ * enough that either version is a compatible change of the other.
  *
- * For services and messages: EVERSION when they don't go together, and `reason` names what breaks or what is wrong with a
- * description; ENOMEM when that can't be told now.
+ * EVERSION: incompatible, and `reason` names the breaking change or the fault in a description. ENOMEM: no verdict.
  *
  * Thread rule: any thread. */
 
@@ -18,14 +17,14 @@
 
 #include "base/view.h"
 
-/* Of a service that this side has asked for. */
+/* For a service whose description this side has requested. */
 troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
 
-/* Of a single message, which a peer may bring unasked: it takes time and memory in proportion to the descriptions. */
+/* For a single message. A peer may send one unasked, so time and memory are proportional to the descriptions' size. */
 troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
 
-/* Whether a caller may repeat calls that its servant may have begun. False when the caller's
- * description has a method as idempotent that the servant's has not, or when one can't be read. */
+/* Whether calls that may have started can be retried. False if only the caller declares some method idempotent, or
+ * if a description cannot be loaded. */
 bool trp_compatible_may_repeat(trp_view_t caller, trp_view_t servant);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tables to descriptions: first all enums and messages that the contract needs are gathered, then
- * they are put into the structs of troupe.description, which the codec packs. */
+/* Builds a description from tables. It gathers all enums and messages that the contract uses, fills in the structs
+ * of troupe.description, and packs them. */
 
 #include <stdlib.h>
 
@@ -15,7 +15,7 @@
 
 #define DESCRIBE_MEMORY_MAX (64u * 1024u * 1024u)
 
-/* Enums or layouts, whose first member is the name; each once. */
+/* A set of enums, layouts or services. The first member of each is its name. */
 typedef struct describe_found {
     const void **items;
     uint32_t len;
@@ -23,13 +23,13 @@ typedef struct describe_found {
 
 typedef struct describer {
     troupe_memory_t memory;
-    troupe_err_t err; /* The first one. */
+    troupe_err_t err; /* The first error. */
     describe_found_t enums;
     describe_found_t messages;
-    trp_map_t seen; /* The addresses of all that was found. */
+    trp_map_t seen; /* The addresses of all gathered items. */
 } describer_t;
 
-/* Zeroed room; NULL, and the error, when there is none. */
+/* Allocates zeroed memory. On failure, returns NULL and sets `err`. */
 static void *describe_take(describer_t *describer, uint32_t len, size_t size)
 {
     void *data = NULL;
@@ -92,7 +92,7 @@ static int describe_compare(const void *a, const void *b)
     return strcmp(describe_name(*(const void *const *)a), describe_name(*(const void *const *)b));
 }
 
-/* The names ascend, and no two are the same. */
+/* Sorts by name. Duplicate names are an error. */
 static void describe_sort(describer_t *describer, describe_found_t *found)
 {
     if (found->len > 1) {
@@ -120,7 +120,7 @@ static void describe_gather(describer_t *describer, const troupe_contract_t *con
             describe_find_method(describer, &contract->services[i]->methods[j]);
         }
     }
-    /* What is found here is looked at in its turn. */
+    /* The list is a work queue: it grows during the loop. */
     for (uint32_t i = 0; i < describer->messages.len; i++) {
         const troupe_layout_t *layout = describer->messages.items[i];
         for (uint32_t j = 0; j < layout->field_len; j++) {
@@ -294,7 +294,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
     return services;
 }
 
-/* ---- the whole ------------------------------------------------------------------------------- */
+/* ---- contracts ------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity,
                                       size_t *ret_size)

@@ -29,7 +29,7 @@ static const troupe_layout_enum_t forms = {
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-/* Of the struct whose short name is OWNER at that place. */
+/* `owner` is the short name of the struct that has the field. */
 #define OWNER_OF(owner) trp_description_##owner##_t
 #define FIELD(n, label, owner, member, kind)                                                       \
     .number = (n), .name = (label), .offset = offsetof(OWNER_OF(owner), member),                   \
@@ -131,7 +131,7 @@ static const troupe_layout_field_t service_fields[] = {
 };
 static const troupe_layout_t service_layout = LAYOUT(service);
 
-/* ---- the whole ------------------------------------------------------------------------------- */
+/* ---- the description ------------------------------------------------------------------------------- */
 
 typedef trp_description_t trp_description_whole_t;
 static const trp_description_t description_defaults;

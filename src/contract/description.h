@@ -21,8 +21,7 @@
  *     message service { 1 name: text(100); 2 methods: [method]; 3 reserved: [u16]; 4 revision: u16?; }
  *     message description { 1 name: text(100); 2 enums: [choices]; 3 messages: [layout]; 4 services: [service]; }
  *
- * It is canonical: enums, messages and services are in the order of their names, all else in that
- * of its numbers.
+ * It is canonical: enums, messages and services are in the order of their names, all else by number.
  *
  * Thread rule: immutable tables. */
 
@@ -36,7 +35,7 @@
 #define TRP_DESCRIPTION_NAME_SIZE_MAX 100u
 #define TRP_DESCRIPTION_ERRORS_MAX 64u
 
-/* A list in a struct, as the codec wants it. */
+/* The members of a list field, as the codec expects them. */
 #define TRP_DESCRIPTION_LIST(type, name)                                                           \
     const type *name;                                                                              \
     uint32_t name##_len
@@ -45,7 +44,7 @@ typedef struct trp_description_type {
     troupe_value_t kind;
     bool has_size_max;
     uint32_t size_max;
-    bool has_name; /* Of the enum or message. */
+    bool has_name; /* The enum's or message's name. */
     troupe_text_t name;
 } trp_description_type_t;
 
@@ -57,7 +56,7 @@ typedef struct trp_description_field {
     const trp_description_type_t *key;
     bool has_len_max;
     uint32_t len_max;
-    /* The default, in the one of these that its kind needs; an enum's number is unsigned, and so is a bool. */
+    /* The default, in the member that matches the field's kind. Enums and bools use `unsigned_value`. */
     bool has_unsigned_value;
     uint64_t unsigned_value;
     bool has_signed_value;

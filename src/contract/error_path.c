@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Problems in words. */
-
 #include "contract/error_path.h"
 
 #include <stdarg.h>

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is wrong with a message, in words. The reason is said where it is found; the path to it is
- * put in front on the way back, so that nothing is kept about the path of a message that is good:
+/* Error texts for invalid messages. The reason is set where the error is found. The path is
+ * prepended while the calls return, so a valid message pays nothing for it:
  *
  *     ": 120 bytes, at most 100" -> "text: ..." -> "[3].text: ..." -> "history[3].text: ..."
  *
- * Thread rule: pure, on the caller's memory. A problem may be NULL everywhere: nobody asked. */
+ * Thread rule: pure, on the caller's memory. `problem` may always be NULL. */
 
 #ifndef TROUPE_CONTRACT_ERROR_PATH_H
 #define TROUPE_CONTRACT_ERROR_PATH_H
@@ -24,14 +24,14 @@ static inline void trp_problem_clear(troupe_problem_t *problem)
     }
 }
 
-/* Says the reason. Returns false, for functions that say whether something is good. */
+/* Sets the reason. Returns false, so that a check can return this call. */
 bool trp_problem_say(troupe_problem_t *problem, const char *format, ...) TRP_PRINTF(2, 3) TRP_COLD;
 
-/* Puts the name of a field, or the place in a list, in front. */
+/* Prepend a field name or a list index. */
 void trp_problem_in(troupe_problem_t *problem, const char *name) TRP_COLD;
 void trp_problem_at(troupe_problem_t *problem, uint32_t index) TRP_COLD;
 
-/* Nothing more comes in front. */
+/* Finishes the text: removes the leading ": " if the path is empty. */
 void trp_problem_end(troupe_problem_t *problem) TRP_COLD;
 
 #endif

@@ -11,8 +11,8 @@
 #include "contract/msgpack_write.h"
 #include "contract/value.h"
 
-#define FAST_PATH_NUMBER_MAX 0x7fu  /* Of a field: it is one byte. */
-#define FAST_PATH_TEXT_SIZE_MAX 31u /* It is counted in its head. */
+#define FAST_PATH_NUMBER_MAX 0x7fu  /* The largest one-byte field number. */
+#define FAST_PATH_TEXT_SIZE_MAX 31u /* The longest fixstr. */
 #define FAST_PATH_FIELD_SIZE_MAX (2 + (ptrdiff_t)FAST_PATH_TEXT_SIZE_MAX)
 #define FAST_PATH_F64_SIZE 9u
 #define FAST_PATH_REF_SIZE (2 + sizeof(troupe_ref_t))
@@ -25,14 +25,14 @@ static TRP_ALWAYS_INLINE bool fast_path_is_text(const troupe_layout_type_t *type
            trp_utf8_is_ascii(text.data, text.size);
 }
 
-/* Of an enum that is numbered 1, 2, 3. */
+/* Recognizes only the values of an enum that is numbered 1, 2, 3... */
 static TRP_ALWAYS_INLINE bool fast_path_is_choice(const troupe_layout_enum_t *choices,
                                                   uint32_t number)
 {
     return number - 1 < choices->choice_len && choices->choices[number - 1].number == number;
 }
 
-/* ---- packing: each returns the size that it wrote, 0 for what is not quick --------------------- */
+/* ---- packing: each returns the size that it wrote, or 0 for the slow path --------------------- */
 
 static TRP_ALWAYS_INLINE uint64_t fast_path_load_u64(const char *from)
 {
@@ -120,7 +120,7 @@ TRP_NOINLINE const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout
 
 /* ---- unpacking: each has `left` bytes, one at least, and returns how many it took, or 0 -------- */
 
-/* One that lies between `min`, which is not above 0, and `max`, into four or eight bytes. */
+/* Reads an integer in [`min`, `max`] into four or eight bytes. `min` must not be positive. */
 static TRP_ALWAYS_INLINE size_t fast_path_unpack_integer(const uint8_t *at, size_t left,
                                                          int64_t min, uint64_t max, char *to)
 {
@@ -151,8 +151,7 @@ static TRP_ALWAYS_INLINE size_t fast_path_unpack_f64(const uint8_t *at, size_t l
 static TRP_ALWAYS_INLINE size_t fast_path_unpack_text(const uint8_t *at, size_t left,
                                                       const troupe_layout_type_t *type, char *to)
 {
-    const troupe_text_t text = {(const char *)at + 1,
-                                at[0] ^ 0xa0u}; /* Too long for other heads. */
+    const troupe_text_t text = {(const char *)at + 1, at[0] ^ 0xa0u}; /* Over 31 unless a fixstr. */
     if (text.size >= left || !fast_path_is_text(type, text)) {
         return 0;
     }

@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The short way for the fields that most messages consist of: numbers, references and short ASCII texts,
- * numbered below 128, in the order of their layout. Both loops call nothing and report nothing, and so keep
- * all in registers. They stop at the first field that is anything else, or wrong: pack.c and unpack.c, which
- * know every case, take that one.
+/* The fast path for common fields: numbers, references and short ASCII texts, numbered below 128 and in layout
+ * order. Both loops make no calls and report no errors, so their state stays in registers. They stop at the first
+ * other or invalid field, and leave it to pack.c or unpack.c.
  *
  * Thread rule: pure functions. */
 
@@ -15,14 +14,14 @@
 
 #include <troupe/layout.h>
 
-/* Writes fields from `field` on, before `last`, to `*at`, which is moved. Returns the first that is not
- * written; bytes between `*at` and `end` may have been changed. */
+/* Writes the fields in [`field`, `last`) and advances `*at`. Returns the first field not written. Bytes between
+ * `*at` and `end` may have been overwritten. */
 const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,
                                                 const troupe_layout_field_t *last,
                                                 const char *message, uint8_t **at,
                                                 const uint8_t *end);
 
-/* Reads them likewise. Of the first that is not read nothing is changed in the message. */
+/* Reads fields likewise. The member of the returned field is left unchanged. */
 const troupe_layout_field_t *trp_fast_path_unpack(const troupe_layout_field_t *field,
                                                   const troupe_layout_field_t *last, char *message,
                                                   const uint8_t **at, const uint8_t *end);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Images are made by one walk, which counts what it has no room for; without any room it only counts. */
+/* One walk both measures and copies an image. Whatever does not fit in the buffer is only counted. */
 
 #include "contract/flat_copy.h"
 
@@ -17,25 +17,24 @@
 #include "contract/error_path.h"
 #include "contract/value.h"
 
-/* More than these take when they are packed, texts aside: the head of a message; a field's number with the largest value
- * or head; a value alone. */
+/* Upper bounds of packed sizes, without the bytes of texts: a message's head, a field with its number, and a value. */
 #define PACKED_MESSAGE_MAX 5u
 #define PACKED_FIELD_MAX 21u
 #define PACKED_VALUE_MAX 18u
 
 typedef struct image {
-    char *room; /* NULL: it is only counted. */
+    char *room; /* NULL: only measure. */
     size_t capacity;
     size_t size;
-    uint64_t packed_max; /* It is no larger when it is packed. */
-    uint32_t depth;      /* Messages that are open. */
-    bool is_checked;     /* It may be anything, and is to be what its layout allows. */
+    uint64_t packed_max; /* An upper bound of the packed size. */
+    uint32_t depth;
+    bool is_checked; /* Validate the message against its layout. */
     bool is_wrong;
 } flat_t;
 
 static void flat_message(flat_t *image, const troupe_layout_t *layout, const char *from, char *to);
 
-/* Copies a piece behind the others; returns where it is, NULL when it is only counted. */
+/* Appends a piece and returns its address, or NULL if it was only counted. */
 static char *flat_put(flat_t *image, const void *data, size_t size, size_t align)
 {
     size_t at = (image->size + align - 1) / align * align;
@@ -58,7 +57,7 @@ static bool text_is_good(const troupe_layout_type_t *type, troupe_text_t text)
            (type->value == TROUPE_VALUE_BYTES || trp_utf8_check(text.data, text.size));
 }
 
-/* What has no limits but those of C's own type is always good. */
+/* Numbers and bools are always valid. */
 static bool value_is_good(const troupe_layout_type_t *type, const char *from)
 {
     troupe_ref_t ref;
@@ -76,7 +75,7 @@ static bool value_is_good(const troupe_layout_type_t *type, const char *from)
     }
 }
 
-/* What a value points to; the value itself has been copied to `to` as it is. */
+/* Copies the data that a value points to. The value itself is already at `to`. */
 static void flat_value(flat_t *image, const troupe_layout_type_t *type, const char *from, char *to)
 {
     if (type->value == TROUPE_VALUE_MESSAGE) {
@@ -145,7 +144,7 @@ static void flat_pointed(flat_t *image, const troupe_layout_field_t *field, cons
     flat_message(image, layout, from, to);
 }
 
-/* What isn't there may be anything, a pointer to what has gone above all. */
+/* Zeroes an absent field, which may hold garbage such as a dangling pointer. */
 static void flat_absent(const troupe_layout_field_t *field, char *copy)
 {
     bool is_pointer = field->form != TROUPE_FORM_OPTIONAL;
@@ -218,16 +217,16 @@ bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message
         return false;
     }
     *ret_size = image.size;
-    /* The limit is one of packed bytes: what can't reach it isn't packed to see. */
+    /* The limit applies to the packed size, which is computed only if its upper bound exceeds the limit. */
     return layout->size_max == 0 || image.packed_max <= layout->size_max ||
            troupe_layout_check(layout, message, NULL) == TROUPE_OK;
 }
 
 /* ---- copies ---------------------------------------------------------------------------------- */
 
-/* What lies in front of a copy, so that it can be weighed without walking through it again. */
+/* Precedes a copy, so that troupe_layout_weigh needs no walk. */
 typedef struct copy_head {
-    _Alignas(max_align_t) size_t size; /* Of the whole block. */
+    _Alignas(max_align_t) size_t size; /* Including this head. */
 } copy_head_t;
 
 troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *message, void **ret_copy)
@@ -249,7 +248,7 @@ troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *messa
     return TROUPE_OK;
 }
 
-/* A message that is read on the stack, if it is not too large for that. */
+/* Messages up to this size are unpacked on the stack. */
 #define FLAT_READ_SIZE 1024u
 
 troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void *data, size_t size,
@@ -261,7 +260,7 @@ troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void
     if (layout == NULL || ret_copy == NULL) {
         return TROUPE_EINVAL;
     }
-    /* The struct itself is no matter of the sender's. */
+    /* The sender does not control the struct's size, so it does not count towards the limit. */
     size_t allowed = size_max > SIZE_MAX - layout->size ? SIZE_MAX : size_max + layout->size;
     troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), allowed);
     troupe_err_t err = troupe_memory_take(&memory, layout->size, &message);
@@ -291,7 +290,7 @@ size_t troupe_layout_weigh(const void *copy)
 
 static void flat_relocate_message(const troupe_layout_t *layout, char *message, uint64_t by);
 
-/* Returns where it points to now. */
+/* Returns the new address. */
 static char *flat_relocate_pointer(char *at, uint64_t by)
 {
     uint64_t address = trp_value_u64(at) + by;
@@ -340,7 +339,7 @@ static void flat_relocate_field(const troupe_layout_field_t *field, char *messag
     }
 }
 
-/* As deep as the image was made: within TROUPE_LAYOUT_DEPTH_MAX. */
+/* The recursion is bounded, because no image is deeper than TROUPE_LAYOUT_DEPTH_MAX. */
 static void flat_relocate_message(const troupe_layout_t *layout, char *message, uint64_t by)
 {
     const troupe_layout_field_t *end = trp_layout_end(layout);

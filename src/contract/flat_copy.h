@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Images: a message with all that it points to, in one piece of memory.
+/* An image is a flat copy of a message and all that it points to, in one block.
  *
  *     | struct | elements | text | text | struct | text | ...
  *
- * It may be copied elsewhere as bytes; whoever reads it there puts its pointers right. Texts without a byte lie
- * in no image.
+ * An image may be copied as bytes, and is then relocated before use. Empty texts point outside it.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -17,21 +16,20 @@
 
 #include <troupe/layout.h>
 
-#define TRP_FLAT_ALIGN                                                                             \
-    8u /* Of images, and of structs and elements in them: no member needs more. */
+#define TRP_FLAT_ALIGN 8u /* Sufficient for every member of an image. */
 
 /* Bytes of the message's image; 0: it has more levels than TROUPE_LAYOUT_DEPTH_MAX. */
 size_t trp_layout_image_size(const troupe_layout_t *layout, const void *message);
 
-/* Makes the image in `room`, which is aligned and has that size. The message is then at its beginning. */
+/* Writes the image to `buffer`, which must be aligned and large enough. The struct comes first. */
 void trp_layout_image(const troupe_layout_t *layout, const void *message, void *room);
 
-/* The same for a message that may be anything, in room that may be too small: false, if another node would refuse the
- * message, packed; else its size, and if that is within the capacity, the image. */
+/* As above, for an unvalidated message. False: a peer would refuse the packed message. Otherwise sets the image's
+ * size, and the image is valid if that fits in `capacity`. */
 bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *room,
                               size_t capacity, size_t *ret_size);
 
-/* Puts the pointers of an image right that has come to `image` from another place, where it began at that address. */
+/* Relocates the pointers of an image that was copied from the address `from`. */
 void trp_layout_image_moved(const troupe_layout_t *layout, void *image, uint64_t from);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The C library's conversions, which are exact, within the C locale. That takes no memory. */
+/* Uses the C library's exact conversions in the C locale, which needs no allocation. */
 
 #include "contract/float_text.h"
 
@@ -12,7 +12,7 @@
 
 #include "base/json.h"
 
-/* Digits that always suffice, and that often do. */
+/* The digits that always suffice, and how many fewer are tried first. */
 #define FLOAT_TEXT_SINGLE_DIGITS 9
 #define FLOAT_TEXT_DOUBLE_DIGITS 17
 #define FLOAT_TEXT_DIGITS_SPARED 3

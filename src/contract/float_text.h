@@ -11,13 +11,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define TRP_FLOAT_TEXT_SIZE 32u /* Bytes that any of them needs, with the terminating zero. */
+#define TRP_FLOAT_TEXT_SIZE 32u /* The longest text, including the NUL. */
 
-/* The fewest digits that are read as the same number; `is_single`: as the same float. Returns the
- * size. */
+/* Writes the fewest digits that parse to the same double, or float if `is_single`. Returns the size. */
 size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE]);
 
-/* Reads a number as JSON has it. False: it is none, or has too many digits. */
+/* Parses a JSON number. False: it is invalid or too long. */
 bool trp_float_text_parse(const char *text, size_t size, double *ret_value);
 
 #endif

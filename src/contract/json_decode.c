@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages from JSON, by their layout and without a tree between: integers keep all their digits,
- * texts without escapes stay where they are, and what is wrong is said with its place.
+/* Decodes JSON directly into a struct, without a tree. Integers keep all their digits, and texts without escapes are
+ * not copied.
  *
- * Functions return false when the message is not good; `err` and the problem say why. */
+ * Functions return false for an invalid message, and `err` and the problem say why. */
 
 #include <math.h>
 
@@ -18,15 +18,15 @@
 #include "contract/float_text.h"
 #include "contract/value.h"
 
-/* What is shown of a name or a value that is wrong. */
+/* The longest excerpt in an error text. */
 #define DECODE_SHOWN_SIZE 48u
-/* Names of members with escapes are read up to this size; no field has a longer one. */
+/* The buffer for unescaping a member's name. No field's name is longer. */
 #define DECODE_NAME_SIZE 512u
 
 typedef struct decoder {
     trp_json_reader_t json;
-    troupe_memory_t *memory; /* NULL: there is none. */
-    uint32_t depth;          /* Messages that are open. */
+    troupe_memory_t *memory; /* May be NULL. */
+    uint32_t depth;
     troupe_err_t err;
     troupe_problem_t *problem;
     bool has_stranger; /* The problem names an unknown member or value of an enum. */
@@ -34,10 +34,9 @@ typedef struct decoder {
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
 
-/* ---- trouble and memory ---------------------------------------------------------------------- */
+/* ---- errors and memory ---------------------------------------------------------------------- */
 
-/* The value that begins at `at`, and is shown up to the next comma or bracket, is not what it must
- * be. */
+/* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. */
 static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted)
 {
     char shown[DECODE_SHOWN_SIZE];
@@ -60,7 +59,7 @@ static void *decode_take(decoder_t *decoder, uint64_t size)
 
 /* ---- texts ----------------------------------------------------------------------------------- */
 
-/* A string as it is meant: where it stands, or in memory when it has escapes. */
+/* Reads a string. It points into the input, or into the arena if it has escapes. */
 static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 {
     const char *from = decoder->json.at;
@@ -117,7 +116,7 @@ static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, c
     return decode_check_size(decoder, type, bytes.size);
 }
 
-/* A short string, zero-terminated; false: it is none, or does not fit. */
+/* Reads a string into `out`, with a NUL. False: the value is not a string, or does not fit. */
 static bool decode_short(decoder_t *decoder, char *out, size_t capacity)
 {
     trp_json_string_t string;
@@ -141,7 +140,7 @@ static bool decode_ref(decoder_t *decoder, char *to)
     return true;
 }
 
-/* A value that only newer peers know is read as none. Like an unknown member, it is named in the problem. */
+/* An unknown value is read as 0. Like an unknown member, it is named in the problem. */
 static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     const char *from = decoder->json.at;
@@ -164,7 +163,7 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-/* The exponent behind "e". One beyond 1,000 is as good as 1,000, since a number has fewer digits. */
+/* Parses the exponent after "e". It saturates beyond 1,000, since no number has that many digits. */
 static int32_t decode_exponent(const char *at, const char *end)
 {
     const bool is_negative = *at == '-';
@@ -181,7 +180,8 @@ static bool decode_append_digit(uint64_t *amount, uint64_t digit)
            !__builtin_add_overflow(*amount, digit, amount);
 }
 
-/* A whole number in any form, such as 1200.0 or 1e+15, read exactly. False: it is none, or has more than 64 bits. */
+/* A whole number in any form, such as 1200.0 or 1e+15, read exactly. False: it is not whole, or has more than 64
+ * bits. */
 static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_negative)
 {
     if (!trp_json_is_number(text.data, text.size)) {
@@ -191,7 +191,7 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
     *ret_amount = 0;
     const char *at = text.data + (*ret_negative ? 1 : 0);
     const char *end = text.data + text.size;
-    const char *last = at; /* Behind the digits. */
+    const char *last = at; /* One past the mantissa. */
     const char *point = NULL;
     for (; last < end && *last != 'e' && *last != 'E'; last++) {
         point = *last == '.' ? last : point;
@@ -212,7 +212,7 @@ static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_ne
     return true;
 }
 
-/* Integers may be texts: those of JavaScript beyond 2^53, and all keys. */
+/* An integer may be quoted, as map keys and JavaScript's values beyond 2^53 are. */
 static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
 {
     const trp_value_kind_t *kind = &trp_value_kinds[value];
@@ -238,7 +238,6 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
     return true;
 }
 
-/* What JSON has no numbers for. */
 static bool decode_special(decoder_t *decoder, double *ret_real)
 {
     static const char *const names[] = {"\"NaN\"", "\"Infinity\"", "\"-Infinity\""};
@@ -307,7 +306,7 @@ static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, c
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-/* Elements up to the bracket that closes them, which are passed only to be counted. */
+/* Looks ahead to count the elements before the closing bracket. */
 static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_len)
 {
     trp_json_reader_t ahead = decoder->json;
@@ -386,7 +385,7 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-/* The first member that the layout does not have is named, once. */
+/* Names the first unknown member in the problem. */
 static void decode_stranger(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name)
 {
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
@@ -405,7 +404,7 @@ static void decode_stranger(decoder_t *decoder, const troupe_layout_t *layout, t
     decoder->has_stranger = true;
 }
 
-/* A member behind its name. `seen` has a bit for each field. */
+/* Decodes the value of the member `name`. `seen` has a bit for each field. */
 static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name,
                           uint64_t *seen, char *message)
 {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages as text. JSON for programs is complete; a line for people is short: names without
- * quotes, long values and lists cut off. One walk does both.
+/* One walk prints a message either as JSON or as a short line for logs. The short form has
+ * unquoted names, and truncates long values and lists.
  *
  *     {"id":7,"owner":"Ann","note":"AAEC","history":[{"at_ms":1}]}
  *     bank.account{id: 7, owner: "Ann", note: <00 01 02>, history: [{at_ms: 1}]} */
@@ -17,20 +17,20 @@
 #include "contract/float_text.h"
 #include "contract/value.h"
 
-/* What people are shown of a text, of bytes, of a list or a map. */
+/* Limits of the short form. */
 #define ENCODE_TEXT_SIZE_MAX 64u
 #define ENCODE_BYTES_SIZE_MAX 16u
 #define ENCODE_ELEMENTS_MAX 8u
 
 #define ENCODE_STYLE (TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS | TRP_JSON_ESCAPE_DEL)
 
-/* JavaScript's numbers tell integers apart up to here. Larger ones are texts. */
+/* JavaScript's largest safe integer. Larger ones are quoted. */
 #define ENCODE_INTEGER_MAX (((uint64_t)1 << 53) - 1)
 
 typedef struct say {
     char *out;
     size_t capacity;
-    size_t size; /* Of the whole text, also of what found no room. */
+    size_t size; /* Includes the bytes that did not fit. */
     uint32_t depth;
     bool is_json;
 } encode_t;
@@ -64,7 +64,7 @@ static void encode_text(encode_t *say, troupe_text_t text)
     bool is_cut = !say->is_json && text.size > ENCODE_TEXT_SIZE_MAX;
     size_t size = is_cut ? ENCODE_TEXT_SIZE_MAX : text.size;
     while (is_cut && size > 0 && (text.data[size] & 0xc0) == 0x80) {
-        size -= 1; /* Not within a character. */
+        size -= 1; /* Do not split a UTF-8 character. */
     }
     for (size_t i = 0; i < size; i++) {
         encode_put(say, escaped, trp_json_escape(escaped, text.data[i], ENCODE_STYLE));
@@ -187,7 +187,7 @@ static void encode_elements(encode_t *say, const troupe_layout_field_t *field, c
     uint32_t shown = say->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
     char text[32];
-    shown = element != NULL ? shown : 0; /* Of a message that is wrong. */
+    shown = element != NULL ? shown : 0; /* The short form may get an invalid message. */
     encode_words(say, is_map ? "{" : "[");
     for (uint32_t i = 0; i < shown; i++, element += field->element_size) {
         encode_words(say, i == 0 ? "" : say->is_json ? "," : ", ");
@@ -226,7 +226,7 @@ static void encode_message(encode_t *say, const troupe_layout_t *layout, const c
 {
     const char *between = "";
     if (say->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        encode_words(say, "..."); /* For people alone: JSON was checked. */
+        encode_words(say, "..."); /* Short form only: JSON input is validated. */
         return;
     }
     say->depth += 1;

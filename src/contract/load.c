@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Descriptions to tables, which work like generated ones. A description may come from a peer: the
- * codec has checked its limits, and all that the tables promise is checked here.
+/* Builds tables that work like generated ones from a description, which may come from a peer. The codec has checked
+ * its limits, and this file checks every invariant of the tables.
  *
- * Functions return false, or NULL, when the description is not good; the loader's `err` and problem
- * say why. */
+ * Functions return false or NULL for an invalid description, and the loader's `err` and problem say why. */
 
 #include "contract/load.h"
 
@@ -21,18 +20,18 @@
 typedef enum loader_state { LOADER_NEW = 0, LOADER_ON_ITS_WAY, LOADER_DONE } loader_state_t;
 
 typedef struct loader {
-    troupe_memory_t *memory; /* Holds all that is made. */
+    troupe_memory_t *memory; /* The arena for the tables. */
     const trp_description_t *from;
-    troupe_layout_enum_t *enums; /* As many as the description has, in the same order. */
+    troupe_layout_enum_t *enums; /* In the description's order. */
     troupe_layout_t *messages;
-    troupe_layout_field_t **fields; /* Those of the messages, to be written. */
-    loader_state_t *states;         /* Of the messages. */
-    uint32_t depth;                 /* Messages that are on their way. */
+    troupe_layout_field_t **fields; /* Each message's fields, writable. */
+    loader_state_t *states;         /* One per message. */
+    uint32_t depth;                 /* Messages in progress. */
     troupe_err_t err;
     troupe_problem_t *problem;
 } loader_t;
 
-/* Zeroed room. */
+/* Allocates zeroed memory. */
 static void *load_take(loader_t *loader, size_t len, size_t size)
 {
     void *data = NULL;
@@ -56,8 +55,7 @@ static const char *load_text(loader_t *loader, troupe_text_t text)
     return copy;
 }
 
-/* The same of a name, which may get into logs, C and JSON: letters, digits,
- * underscores and dots. */
+/* Copies a name. It may appear in logs, C and JSON, so only letters, digits, underscores and dots are allowed. */
 static const char *load_name(loader_t *loader, troupe_text_t name)
 {
     static const char allowed[] =
@@ -75,9 +73,8 @@ static bool load_is_named(const void *slot, const void *name)
     return strcmp(*(const char *const *)slot, name) == 0;
 }
 
-/* Whether no two of `len` structs of `size` bytes have the same name, which is `name_at` bytes into
- * each: JSON could not tell them apart.
- * The table's seed is an address, which peers don't know: they can't choose names that collide. */
+/* Checks that `len` structs of `size` bytes have distinct names at offset `name_at`, as JSON requires. The hash seed
+ * is an address, so a peer cannot choose names that collide. */
 static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size,
                         size_t name_at)
 {
@@ -96,7 +93,7 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
     return names.slots != NULL;
 }
 
-/* Whether a number comes behind the last one, which it then is. */
+/* Checks that `number` exceeds `*last`, and updates `*last`. */
 static bool load_ascends(const loader_t *loader, uint32_t number, uint32_t *last)
 {
     if (number <= *last) {
@@ -123,7 +120,6 @@ static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len,
     return reserved != NULL;
 }
 
-/* Compares a text with a name. */
 static int load_compare(troupe_text_t text, const char *name)
 {
     size_t size = strlen(name);
@@ -131,7 +127,7 @@ static int load_compare(troupe_text_t text, const char *name)
     return order != 0 ? order : (text.size > size) - (text.size < size);
 }
 
-/* The place of a name in a row of structs that begin with theirs, in order; UINT32_MAX: none. */
+/* Binary search in an array of structs that begin with their name. UINT32_MAX: not found. */
 static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_text_t name)
 {
     uint32_t low = 0;
@@ -165,14 +161,11 @@ static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe
 
 /* ---- layouts --------------------------------------------------------------------------------- */
 
-/* Messages of a description to layouts. Their structs have the members that generated ones have,
- * each at a place that suits all kinds.
- *
- * Messages that are held by value make their holder larger, so they are laid out first; one that is
- * met while it is on its way holds itself. */
+/* A loaded struct has the same members as a generated one, each aligned to LOAD_ALIGN. A message nested by value is
+ * laid out before its parent, so reaching one that is in progress means that it contains itself. */
 
 #define LOAD_ALIGN 8u
-/* Messages by value within messages by value could multiply without end. */
+/* Nesting by value could make a struct grow exponentially. */
 #define LOAD_STRUCT_SIZE_MAX (64u * 1024u)
 
 /* ---- types ----------------------------------------------------------------------------------- */
@@ -196,7 +189,7 @@ static bool load_type(loader_t *loader, const trp_description_type_t *from,
            trp_problem_say(loader->problem, "a type that is not described");
 }
 
-/* Bytes of a value in a struct. A message is laid out first, if it isn't yet. */
+/* The size of a value in a struct. Lays out a message first if necessary. */
 static bool load_size(loader_t *loader, const troupe_layout_type_t *type, uint32_t *ret_size)
 {
     uint32_t size = trp_value_kinds[type->value].size;
@@ -212,7 +205,7 @@ static bool load_size(loader_t *loader, const troupe_layout_type_t *type, uint32
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-/* Where a member of that size comes to lie. */
+/* Appends a member to the struct, and returns its offset. */
 static uint32_t load_place(troupe_layout_t *layout, uint32_t size)
 {
     uint32_t offset = layout->size;
@@ -237,7 +230,7 @@ static bool load_key(loader_t *loader, const trp_description_field_t *from,
                            trp_value_kinds[key->value].name);
 }
 
-/* Members of the struct. What a field points to is laid out later: it may be the message itself. */
+/* Assigns the field's offsets. The target of a pointer is laid out later, because it may be this message. */
 static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layout_field_t *field)
 {
     uint32_t size = 0;
@@ -388,7 +381,7 @@ static bool load_message(loader_t *loader, uint32_t index)
     return true;
 }
 
-/* Sizes of elements, once all messages have theirs. */
+/* Sets the element sizes, once all messages are laid out. */
 static void load_elements(troupe_layout_field_t *fields, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i++) {
@@ -407,7 +400,7 @@ static void load_elements(troupe_layout_field_t *fields, uint32_t len)
     }
 }
 
-/* Fills all messages, which have their names. */
+/* Lays out all messages. Their names must be set. */
 static bool load_layouts(loader_t *loader)
 {
     for (uint32_t i = 0; i < loader->from->messages_len; i++) {
@@ -423,12 +416,12 @@ static bool load_layouts(loader_t *loader)
 
 /* ---- contracts ------------------------------------------------------------------------------- */
 
-/* Memory for the tables, and for what is read meanwhile. */
+/* The limit for the tables, and for the unpacked description. */
 #define LOAD_MEMORY_MAX (64u * 1024u * 1024u)
 
 typedef struct load_contract {
     troupe_contract_t contract;
-    troupe_memory_t memory; /* Holds all but this. */
+    troupe_memory_t memory; /* Holds the tables. */
 } load_contract_t;
 
 /* ---- enums ----------------------------------------------------------------------------------- */
@@ -455,7 +448,7 @@ static bool load_enum(loader_t *loader, const trp_description_choices_t *from,
                          &to->reserved_len);
 }
 
-/* Gives a row its names first, so that all can be found, and checks their order. */
+/* Copies an array's names and checks their order. This comes first, so that items can refer to one another. */
 static bool load_names(loader_t *loader, const void *from, size_t from_size, uint32_t len, void *to,
                        size_t to_size)
 {
@@ -518,7 +511,7 @@ static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 
 /* ---- services -------------------------------------------------------------------------------- */
 
-/* A message that a method names; none when it has none. */
+/* Resolves a method's message by name. Sets NULL if `has_name` is false. */
 static bool load_named(loader_t *loader, bool has_name, troupe_text_t name,
                        const troupe_layout_t **ret_message)
 {
@@ -600,9 +593,9 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
     return true;
 }
 
-/* ---- the whole ------------------------------------------------------------------------------- */
+/* ---- loading ------------------------------------------------------------------------------- */
 
-/* Unpacks into memory of its own, which ends with the call. */
+/* Unpacks the description into a temporary arena, and builds the tables. */
 static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded,
                               troupe_problem_t *problem)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Descriptions of contracts to tables.
+/* Builds a contract's tables from its description.
  *
  * Thread rule: any thread. */
 
@@ -12,8 +12,8 @@
 
 #include "base/view.h"
 
-/* troupe_contract_load with a bound of its own, for what is read as well as for the tables: messages that are held by
- * value make a small description large. ETOOBIG: it takes more. */
+/* troupe_contract_load with a memory limit, which applies to the unpacked description and to the tables. Messages
+ * nested by value can make a small description expand. ETOOBIG: the limit is exceeded. */
 troupe_err_t trp_contract_load(trp_view_t description, size_t memory_max,
                                troupe_contract_t **ret_contract, troupe_problem_t *problem);
 

@@ -1,11 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The parts of the reader that are no one-liners. */
-
 #include "contract/msgpack_read.h"
 
-/* Up to here each integer is a double. */
+/* A double holds every integer up to this exactly. */
 #define MSGPACK_REAL_MAX (UINT64_C(1) << 53)
 
 /* ---- numbers --------------------------------------------------------------------------------- */
@@ -22,14 +20,14 @@ const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
     if (left == 0 || left > sizeof(uint64_t)) {
         return NULL;
     }
-    /* As if there were more behind it. */
+    /* Pads the input, so that the fast path can load eight bytes. */
     uint8_t padded[1 + sizeof(uint64_t)] = {0};
     memcpy(padded, at, left);
     const uint8_t *next = trp_msgpack_read_integer(padded, padded + sizeof(padded), ret_integer);
     return next != NULL && (size_t)(next - padded) <= left ? at + (next - padded) : NULL;
 }
 
-/* An integer as a double, if it is one. */
+/* Reads an integer as a double, unless it could lose precision. */
 static const uint8_t *msgpack_read_whole(const uint8_t *at, const uint8_t *end, double *ret_value)
 {
     trp_msgpack_integer_t integer;
@@ -62,7 +60,7 @@ const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, doub
 
 /* ---- heads ----------------------------------------------------------------------------------- */
 
-/* The big-endian number of `width` bytes behind the head. */
+/* Reads the big-endian number of `width` bytes after the type byte. */
 static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end, size_t width,
                                           uint64_t *ret_number)
 {
@@ -77,8 +75,7 @@ static const uint8_t *msgpack_read_behind(const uint8_t *at, const uint8_t *end,
     return at + 1 + width;
 }
 
-/* Elements of a head that counts up to 15 itself, in two bytes behind `head16`, in four behind the
- * next. */
+/* Reads a count: from the low bits of `fix`, from two bytes after `head16`, or from four after `head16` + 1. */
 static const uint8_t *msgpack_read_len(const uint8_t *at, const uint8_t *end, uint8_t fix,
                                        uint8_t head16, uint64_t *ret_len)
 {
@@ -111,8 +108,7 @@ const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint
     return next != NULL && len <= (size_t)(end - next) ? next : NULL;
 }
 
-/* Bytes whose size has one byte behind `head8`, two behind the next head, four behind that after
- * it. */
+/* Reads a sized block. The size has 1, 2 or 4 bytes for the types `head8`, `head8` + 1 and `head8` + 2. */
 static const uint8_t *msgpack_read_block(const uint8_t *at, const uint8_t *end, uint8_t head8,
                                          size_t *ret_size)
 {
@@ -140,11 +136,11 @@ const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end,
 
 /* ---- any value ------------------------------------------------------------------------------- */
 
-/* What is behind the heads from 0xc0 to 0xdf. */
+/* The format of each type from 0xc0 to 0xdf. */
 typedef struct msgpack_form {
     uint8_t width;    /* Bytes of a count; 0: it has none. */
-    uint8_t size;     /* Bytes behind that, besides those that it counts. */
-    const char *what; /* NULL: there is no such value. */
+    uint8_t size;     /* Fixed bytes after the count. */
+    const char *what; /* NULL: an invalid type. */
 } msgpack_form_t;
 
 static const msgpack_form_t msgpack_forms[32] = {
@@ -162,7 +158,7 @@ static const msgpack_form_t msgpack_forms[32] = {
 #define MSGPACK_LIST16 0xdc
 #define MSGPACK_MAP16 0xde
 
-/* Passes a value with a head from 0xc0 to 0xdf, but for its children. */
+/* Skips a value of type 0xc0 to 0xdf, except for its children. */
 static const uint8_t *msgpack_skip_wide(const uint8_t *at, const uint8_t *end,
                                         uint64_t *ret_children)
 {

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* MessagePack, read in place. Each function reads one value at `at`, or the head of one, and
- * returns where the next one begins; NULL: there is none of that kind, or it goes on beyond `end`.
- * Any form of a value will do, not the shortest alone: other libraries write others.
+/* Reads MessagePack in place. Each function reads one value or head at `at`, and returns the next position. NULL:
+ * the value has another type, or extends past `end`. Every encoding is accepted, because other libraries do not
+ * always write the shortest.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -18,15 +18,15 @@
 #define TRP_MSGPACK_NIL 0xc0
 
 typedef struct trp_msgpack_integer {
-    uint64_t bits; /* Of a negative one in two's complement. */
+    uint64_t bits; /* Two's complement if negative. */
     bool is_negative;
 } trp_msgpack_integer_t;
 
-/* Near the end of the input, and what is no integer. */
+/* The slow path: negative fixints, values near the end of the input, and other types. */
 const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
                                      trp_msgpack_integer_t *ret_integer);
 
-/* All others, of `left` bytes, which is one at least. Returns how many it took; 0: it is a rare one. */
+/* The fast path; `left` is at least 1. Returns the bytes consumed, or 0 if the slow path is needed. */
 static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_t left,
                                                         trp_msgpack_integer_t *ret_integer)
 {
@@ -37,8 +37,8 @@ static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_
     if (TRP_UNLIKELY(left <= sizeof(uint64_t) || at[0] < 0xcc || at[0] > 0xd3)) {
         return 0;
     }
-    /* Unsigned ones from 0xcc, signed ones from 0xd0 on; 1, 2, 4 and 8 bytes behind the head. They are taken off
-     * the front of eight, without a branch for each width. */
+    /* Unsigned types start at 0xcc and signed ones at 0xd0, with 1, 2, 4 or 8 bytes. Loading eight bytes and
+     * shifting avoids a branch for each width. */
     unsigned width = 1u << (at[0] & 3);
     unsigned shift = 64 - 8 * width;
     uint64_t bits = trp_load_be64(at + 1);
@@ -73,13 +73,13 @@ static inline bool trp_msgpack_is_nil(const uint8_t *at, const uint8_t *end)
     return at < end && *at == TRP_MSGPACK_NIL;
 }
 
-/* Of maps and lists the head alone; they have no more elements than there are bytes behind it. */
+/* Read only the head. They refuse a count that exceeds the remaining bytes. */
 const uint8_t *trp_msgpack_read_map(const uint8_t *at, const uint8_t *end, uint32_t *ret_len);
 const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint32_t *ret_len);
 
-/* The bytes lie before what is returned. */
+/* The data ends at the returned position. */
 const uint8_t *trp_msgpack_read_bytes(const uint8_t *at, const uint8_t *end, size_t *ret_size);
-/* Longer ones than fit into the head. */
+/* str8, str16 and str32. */
 const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end, size_t *ret_size);
 
 static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint8_t *end,
@@ -92,10 +92,10 @@ static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint
     return trp_msgpack_read_long_text(at, end, ret_size);
 }
 
-/* Passes any value, with all that is in it. Takes neither memory nor stack for levels. */
+/* Skips any value, with its children, in constant memory. */
 const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end);
 
-/* What is there, for people: "text", "nothing"... */
+/* Names the type at `at` for an error text: "text", "nothing"... */
 const char *trp_msgpack_what(const uint8_t *at, const uint8_t *end);
 
 #endif

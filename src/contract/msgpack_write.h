@@ -1,13 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* MessagePack, written in the shortest forms into memory of the caller's. The place to write at
- * travels through all functions as an argument and comes back as the result, so that it stays in a
+/* Writes MessagePack in its shortest encodings. Each function takes and returns the cursor, so that it stays in a
  * register.
  *
- * The memory may be too small: then bytes are counted on. What has a bounded size (heads, numbers)
- * is written where trp_msgpack_room says, and trp_msgpack_done takes it over: usually it stands in
- * its place already.
+ * Bytes that do not fit in the buffer are only counted. Heads and numbers are written to the address from
+ * trp_msgpack_reserve, which is normally the cursor itself, and then passed to trp_msgpack_commit.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -19,16 +17,16 @@
 #include "base/attr.h"
 #include "base/bytes.h"
 
-/* What a head, or a number, may overwrite, however short it turns out to be. */
+/* Bytes that a head or a number may overwrite, whatever its encoded size. */
 #define TRP_MSGPACK_HEAD_SIZE_MAX 9u
 
 typedef struct trp_msgpack_writer {
     uint8_t *end;
-    size_t over; /* Bytes that found no room. */
+    size_t over; /* Bytes that did not fit. */
     uint8_t spare[2 * TRP_MSGPACK_HEAD_SIZE_MAX];
 } trp_msgpack_writer_t;
 
-/* Bytes of any number. From the first that has no room on they are only counted. */
+/* Appends raw bytes. After one write does not fit, all later ones are only counted. */
 static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at, const void *data,
                                        size_t size)
 {
@@ -43,23 +41,23 @@ static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at
     return at + size;
 }
 
-/* Where a field's number and one head may be written. */
+/* Returns space for a field's number and one head. */
 static inline uint8_t *trp_msgpack_room(trp_msgpack_writer_t *writer, uint8_t *at)
 {
     return TRP_LIKELY((size_t)(writer->end - at) >= sizeof(writer->spare)) ? at : writer->spare;
 }
 
-/* So much was written there. */
+/* Commits `size` bytes of the reserved space, and returns the new cursor. */
 static inline uint8_t *trp_msgpack_done(trp_msgpack_writer_t *writer, uint8_t *at,
                                         const uint8_t *room, size_t size)
 {
     return TRP_LIKELY(room != writer->spare) ? at + size : trp_msgpack_raw(writer, at, room, size);
 }
 
-/* ---- into a room ----------------------------------------------------------------------------- */
+/* ---- writing to reserved space ----------------------------------------------------------------------------- */
 
-/* All return the size. Numbers are written without a branch for each width: as eight bytes, of
- * which those behind the number's own are overwritten by what follows. */
+/* All return the encoded size. To avoid a branch for each width, a number is stored as eight bytes, and the next
+ * value overwrites the excess. */
 static inline size_t trp_msgpack_wide(uint8_t *room, uint8_t head8, uint64_t number, unsigned width)
 {
     room[0] = (uint8_t)(head8 + width);
@@ -114,8 +112,7 @@ static inline size_t trp_msgpack_f64(uint8_t *room, uint64_t bits)
     return trp_msgpack_wide(room, 0xcb - 3, bits, 3);
 }
 
-/* Heads of maps and lists. Fewer elements than these are counted in the head, which is one byte;
- * more in two or four behind it. */
+/* Heads of maps and lists. A count below this fits in the type byte; a larger one follows in two or four bytes. */
 #define TRP_MSGPACK_SHORT_LEN 16u
 static inline size_t trp_msgpack_len(uint8_t *room, uint8_t fix, uint8_t head16, uint32_t len)
 {

@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages to MessagePack: a map of field numbers, in ascending order, to values. Checking a
- * message is packing it without any room.
+/* Packs a message as a map from ascending field numbers to values. Checking a message is packing it without a
+ * buffer.
  *
- * Functions take the place to write at and return the next one; NULL: the message is not good. */
+ * Functions take the cursor and return the new one, or NULL for an invalid message. */
 
 #include <troupe/contract.h>
 #include <troupe/ref.h>
@@ -17,7 +17,7 @@
 
 typedef struct packer {
     trp_msgpack_writer_t writer;
-    uint32_t depth; /* Messages that are open. */
+    uint32_t depth;
     troupe_problem_t *problem;
 } packer_t;
 
@@ -29,7 +29,7 @@ static const pack_fn pack_values[TROUPE_VALUE_MESSAGE + 1];
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
-/* Numbers can't be wrong. `bits` is what trp_msgpack_##form takes. */
+/* Numbers need no check. `number_t` is passed to trp_msgpack_##form. */
 #define PACK_DEFINE_NUMBER(name, number_t, form)                                                   \
     static uint8_t *pack_##name(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,   \
                                 const char *from)                                                  \
@@ -53,7 +53,7 @@ PACK_DEFINE_NUMBER(i64, int64_t, signed)
 PACK_DEFINE_NUMBER(f32, uint32_t, f32)
 PACK_DEFINE_NUMBER(f64, uint64_t, f64)
 
-/* What texts and bytes both must be. */
+/* The checks that texts and bytes share. */
 static bool pack_check_size(const packer_t *packer, const troupe_layout_type_t *type,
                             const void *data, size_t size)
 {
@@ -182,7 +182,6 @@ static inline uint8_t *pack_field(packer_t *packer, uint8_t *at, const troupe_la
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-/* The head of a map; its length stands in the first byte while that is enough. */
 static uint8_t *pack_map_head(packer_t *packer, uint8_t *at, uint32_t len)
 {
     uint8_t *room = trp_msgpack_room(&packer->writer, at);
@@ -198,7 +197,7 @@ static uint32_t pack_count(const troupe_layout_t *layout, const char *message)
     return len;
 }
 
-/* Writes all fields that are there; how many, to `ret_len`. */
+/* Writes the fields that are present, and counts them in `ret_len`. */
 static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t *layout,
                             const char *message, uint32_t *ret_len)
 {
@@ -236,8 +235,7 @@ static uint8_t *pack_message(packer_t *packer, uint8_t *at, const troupe_layout_
         return NULL;
     }
     packer->depth += 1;
-    /* A short map's head is one byte whatever is there, and is put right afterwards; the fields of a
-     * long one are counted first. */
+    /* A short map's head is always one byte, so its count is patched afterwards. A long map is counted first. */
     uint8_t *head = at;
     uint8_t *next = pack_map_head(packer, at, is_short ? 0 : pack_count(layout, message));
     at = pack_fields(packer, next, layout, message, &len);

@@ -19,9 +19,9 @@
 
 typedef struct source {
     const trp_description_t *description;
-    troupe_text_t contract; /* Whose declarations are being written. */
+    troupe_text_t contract; /* The contract being printed. */
     trp_buf_t *out;
-    troupe_err_t error; /* The first one. */
+    troupe_err_t error; /* The first error. */
 } idl_t;
 
 /* ---- words ----------------------------------------------------------------------------------- */
@@ -46,7 +46,7 @@ static void put_number(idl_t *source, const char *before, uint64_t number, const
     }
 }
 
-/* The contract in "bank.account". */
+/* Returns "bank" for "bank.account". */
 static troupe_text_t contract_of(troupe_text_t name)
 {
     const char *dot = name.size > 0 ? memchr(name.data, '.', name.size) : NULL;
@@ -58,7 +58,7 @@ static bool is_own(const idl_t *source, troupe_text_t name)
     return troupe_text_equal(contract_of(name), source->contract);
 }
 
-/* A contract calls its own declarations without its name. */
+/* The current contract's own names are printed without their prefix. */
 static void put_name(idl_t *source, troupe_text_t name)
 {
     if (is_own(source, name)) {
@@ -142,7 +142,7 @@ static void put_string(idl_t *source, troupe_text_t text)
     put(source, "\"");
 }
 
-/* The name that a value of an enum has. */
+/* Prints the name of an enum's value. */
 static void put_choice(idl_t *source, troupe_text_t name, uint64_t number)
 {
     const trp_description_t *description = source->description;
@@ -288,7 +288,7 @@ static troupe_text_t declaration_name(const trp_description_t *description, uint
                                       : description->messages[i - description->enums_len].name;
 }
 
-/* Of the contracts that have declarations here, the one that comes behind `last`; empty: there is none. */
+/* The next contract after `last`, by name, that has declarations in the description; empty at the end. */
 static troupe_text_t contract_next(const trp_description_t *description, troupe_text_t last)
 {
     troupe_text_t next = {NULL, 0};
@@ -316,7 +316,7 @@ static void write_imports(idl_t *source)
     }
 }
 
-/* Each of the contract's declarations has it. */
+/* Every declaration carries its contract's revision, so the first one suffices. */
 static uint16_t contract_revision(const idl_t *source)
 {
     const trp_description_t *description = source->description;

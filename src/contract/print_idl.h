@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Descriptions in the language of contracts (docs/guide/contracts.md), for people who look at a service. What it writes is
- * a contract of the same hash; declarations that were imported follow as further contracts.
+/* Prints a description in the contract language (docs/guide/contracts.md). The output compiles to the same hash.
+ * Imported declarations follow as further contracts.
  *
  * Thread rule: a pure function. */
 

@@ -10,7 +10,7 @@
 /* A number and its value. */
 typedef struct unknown_field {
     uint64_t number;
-    trp_view_t bytes; /* Of both. */
+    trp_view_t bytes; /* The encoded number and value. */
     trp_view_t value;
 } unknown_field_t;
 
@@ -42,7 +42,7 @@ static bool unknown_take_field(trp_view_t *in, unknown_field_t *ret_field)
     return true;
 }
 
-/* What follows the head of a map or a list; empty if the value is none. */
+/* The bytes after the head of a map or a list; empty for another type. */
 static trp_view_t unknown_items(trp_view_t value, bool is_map, uint32_t *ret_len)
 {
     const uint8_t *end = value.data + value.size;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a packed message has that its layout does not know, as when a newer program has written it. A reserved number
+/* Finds the fields of a packed message that its layout lacks, as from a newer program. A reserved number
  * counts as known: its field was removed on purpose.
  *
  * Thread rule: pure functions. */

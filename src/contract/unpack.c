@@ -1,12 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages from MessagePack. Fields and the layout's table are both in ascending order, so that
- * they are walked side by side: what is missing, unknown or there twice shows at once, and no field
- * is searched.
+/* Unpacks MessagePack. The input and the layout are both sorted by field number and are walked together, which finds
+ * missing, unknown and repeated fields without a search.
  *
- * Functions take the place to read at and return the next one; NULL: the unpacker's `err` says
- * why. */
+ * Functions take the cursor and return the new one, or NULL with the reason in the unpacker's `err`. */
 
 #include <math.h>
 
@@ -21,9 +19,9 @@
 
 typedef struct unpacker {
     const uint8_t *end;
-    troupe_memory_t *memory; /* NULL: there is none. */
-    uint32_t depth;          /* Messages that are open. */
-    troupe_err_t err;        /* Of what returns NULL. */
+    troupe_memory_t *memory; /* May be NULL. */
+    uint32_t depth;
+    troupe_err_t err; /* Valid after a function has returned NULL. */
     troupe_problem_t *problem;
 } unpacker_t;
 
@@ -33,9 +31,9 @@ typedef const uint8_t *(*unpack_fn)(unpacker_t *unpacker, const uint8_t *at,
 
 static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1];
 
-/* ---- trouble --------------------------------------------------------------------------------- */
+/* ---- errors --------------------------------------------------------------------------------- */
 
-/* The value is not of the kind that it must be, or ends too soon. */
+/* Reports a value that has the wrong type or is truncated. */
 static TRP_COLD const uint8_t *unpack_wrong(const unpacker_t *unpacker, const uint8_t *at,
                                             const char *wanted)
 {
@@ -91,7 +89,7 @@ static TRP_COLD const uint8_t *unpack_whole_real(const uint8_t *at, const uint8_
         return next;                                                                               \
     }
 
-/* Whether the narrow number is still the one that was there. */
+/* Whether narrowing has preserved the value. */
 #define UNPACK_FITS_UNSIGNED (number == integer.bits && !integer.is_negative)
 #define UNPACK_FITS_SIGNED                                                                         \
     ((uint64_t)(int64_t)number == integer.bits && (number < 0) == integer.is_negative)
@@ -205,7 +203,7 @@ static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-/* A value that only newer peers know is read as none. */
+/* An unknown value, as from a newer peer, is read as 0. */
 static const uint8_t *unpack_enum(unpacker_t *unpacker, const uint8_t *at,
                                   const troupe_layout_type_t *type, char *to)
 {
@@ -262,7 +260,7 @@ static const uint8_t *unpack_elements(unpacker_t *unpacker, const uint8_t *at,
     return next;
 }
 
-/* A message that may be absent lies in memory of its own. */
+/* An optional message is allocated in the arena. */
 static const uint8_t *unpack_pointed(unpacker_t *unpacker, const uint8_t *at,
                                      const troupe_layout_field_t *field, char *message)
 {
@@ -295,14 +293,13 @@ static const uint8_t *unpack_field(unpacker_t *unpacker, const uint8_t *at,
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-/* Where the walk over a message is. */
 typedef struct unpack_walk {
-    const troupe_layout_field_t *field; /* The next one of the layout. */
+    const troupe_layout_field_t *field; /* The layout's next field. */
     const troupe_layout_field_t *end;
-    uint64_t number; /* The last one of the message. */
+    uint64_t number; /* The last field number read. */
 } unpack_walk_t;
 
-/* Passes fields of the layout below that number, which the message does not have. */
+/* Skips the layout's fields below `number`, which the message lacks. False: one is required. */
 static bool unpack_pass(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_t number)
 {
     for (; walk->field < walk->end && walk->field->number < number; walk->field++) {
@@ -314,8 +311,7 @@ static bool unpack_pass(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_
     return true;
 }
 
-/* The number of a field that is not simply the next one of the layout; the walk goes to it, or past
- * it. */
+/* Reads a field number, and advances the walk to the first layout field that is not below it. */
 static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *at,
                                     unpack_walk_t *walk)
 {
@@ -333,7 +329,7 @@ static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *a
     return unpack_pass(unpacker, walk, number.bits) ? next : NULL;
 }
 
-/* One number and its value, whichever comes. */
+/* The slow path: reads one field, known or not. */
 static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk,
                                  char *message)
 {
@@ -354,7 +350,7 @@ static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack
     return at;
 }
 
-/* Up to `len` fields that come as the layout has them, one behind the other: most do. */
+/* The fast path: reads up to `*len` fields that arrive in layout order. */
 static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const uint8_t *at,
                                              unpack_walk_t *walk, uint32_t *len, char *message)
 {

@@ -12,7 +12,7 @@
 #include "base/array.h"
 #include "contract/error_path.h"
 
-/* What the generated code and the loader of descriptions rely on. */
+/* Generated code and load.c rely on these sizes. */
 _Static_assert(sizeof(bool) == 1, "a bool is a byte");
 _Static_assert(sizeof(enum troupe_form) == 4, "an enum has four bytes");
 
@@ -60,7 +60,7 @@ bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_pr
 
 const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices, uint64_t number)
 {
-    /* Most are numbered 1, 2, 3. */
+    /* Most enums are numbered 1, 2, 3... */
     if (number - 1 < choices->choice_len && choices->choices[number - 1].number == number) {
         return &choices->choices[number - 1];
     }

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Members of messages in memory. They are read and written as bytes of a fixed size, which compile
- * to one move: the member itself may be any enum or any pointer, and must not be touched through
- * another type.
+/* Access to the members of a message's struct. A member may have any enum or pointer type, so strict aliasing
+ * requires memcpy, which compiles to one move.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -17,7 +16,7 @@
 
 #include "base/buf.h"
 
-/* What a kind of value can hold. Of what is no integer `size` alone is set; 0 for messages. */
+/* The size and range of a kind of value. Only integers have a range, and the size of a message is 0. */
 typedef struct trp_value_kind {
     const char *name; /* As in the contract language. */
     uint8_t size;     /* In memory. */
@@ -27,7 +26,7 @@ typedef struct trp_value_kind {
 
 extern const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1];
 
-/* Behind the last field. A message without fields has no array of them, and nothing may be added to NULL. */
+/* One past the last field. Without fields the array is NULL, and arithmetic on NULL is undefined. */
 static inline const troupe_layout_field_t *trp_layout_end(const troupe_layout_t *layout)
 {
     return layout->field_len != 0 ? layout->fields + layout->field_len : layout->fields;
@@ -49,7 +48,7 @@ static inline bool trp_value_is_free(troupe_value_t value)
     return value <= TROUPE_VALUE_F64;
 }
 
-/* Whether there may be more to it than lies in the struct. */
+/* Whether the value may point to memory outside the struct. */
 static inline bool trp_value_points(troupe_value_t value)
 {
     return value == TROUPE_VALUE_TEXT || value == TROUPE_VALUE_BYTES ||
@@ -137,7 +136,7 @@ static inline uint32_t trp_field_len(const troupe_layout_field_t *field, const c
     return trp_value_u32(message + field->side_offset);
 }
 
-/* Whether there is anything to write. */
+/* Whether the field is present, and so is encoded. */
 static inline bool trp_field_is_there(const troupe_layout_field_t *field, const char *message)
 {
     switch (field->form) {
@@ -153,7 +152,7 @@ static inline bool trp_field_is_there(const troupe_layout_field_t *field, const 
     }
 }
 
-/* Where the value of a plain or an optional field lies. */
+/* The address of a plain or optional field's value. */
 static inline const char *trp_field_at(const troupe_layout_field_t *field, const char *message)
 {
     const char *at = message + field->offset;
@@ -169,11 +168,11 @@ static inline void trp_field_set_elements(const troupe_layout_field_t *field, ch
     memcpy(message + field->side_offset, &len, sizeof(len));
 }
 
-/* False, and the problem: the field is missing and must be there; or it has too many elements. */
+/* These checks return false and set the problem if a missing field is required, a list is too long, or a packed
+ * message is too large. */
 bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem);
 bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len,
                          troupe_problem_t *problem);
-/* The same: a packed message is larger than it may be. */
 bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_problem_t *problem);
 
 /* ---- names ----------------------------------------------------------------------------------- */
