@@ -21,10 +21,9 @@
 #include "hub/root_actor.h"
 #include "net/gateway/websocket/websocket_handshake.h"
 
-#define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
+#define HUB_READY_MS 30000u /* Much longer than it takes to remove a silent member. */
 
-/* What a message can grow to as it is translated: a byte of MessagePack may be "false," or
- * "\u0001". */
+/* The largest growth in transcoding: one byte of MessagePack may become "false," or "\u0001". */
 #define HUB_GROWTH_MAX 6u
 
 /* ---- memory ---------------------------------------------------------------------------------- */
@@ -36,7 +35,7 @@ static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher
     shard->d = d;
     (void)pthread_mutex_init(&shard->mutex, NULL);
     trp_table_init(&shard->target_sets, seed,
-                   UINT32_MAX); /* Connections are bounded, and their groups. */
+                   UINT32_MAX); /* Bounded by the connections and their groups. */
     trp_list_init(&shard->debtors);
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
         trp_buf_init(&shard->buffers[i], HUB_GROWTH_MAX * (hub->options.limits.message_size_max +
@@ -86,8 +85,7 @@ static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub
     }
 }
 
-/* It is the node's from the start: whatever fails later, actors that have begun may still use
- * it. */
+/* The node owns the hub from the start, because actors may still use it after a later step fails. */
 static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_t *options,
                                troupe_hub_t **ret_hub)
 {
@@ -156,7 +154,7 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
     };
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
     options.version = 1;
-    options.size_max = TROUPE_BULK_SIZE_MAX; /* Hubs with any limits share them. */
+    options.size_max = TROUPE_BULK_SIZE_MAX; /* Hubs with different limits share the types. */
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; err == TROUPE_OK && i < TRP_HUB_MAIL_LEN; i++) {
         options.name = names[i];
@@ -165,7 +163,7 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
     return err;
 }
 
-/* With a backplane the topic is this node's alone, be it in a cluster or not. */
+/* With a backplane the topic is private to this node, even in a cluster. */
 static troupe_err_t hub_open_topic(troupe_hub_t *hub)
 {
     char *name = hub->topic_name;
@@ -271,12 +269,10 @@ troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info
 
 /* ---- listening ------------------------------------------------------------------------------- */
 
-/* A listener of the gateway whose sessions are a hub's connections. */
-
 #define LISTEN_PING_MS 30000u
 
-/* The program's routes, guarded if there is an authenticator. A listener may restart, so they are
- * the node's. */
+/* A copy of the program's routes, guarded if there is an authenticator. The node owns it, since a listener may
+ * restart. */
 typedef struct paths {
     trp_node_cleanup_t ward;
     troupe_websocket_route_t routes[];
@@ -357,8 +353,6 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
 
 /* ---- looking up connections ------------------------------------------------------------------ */
 
-/* This node's connections, as any thread finds them. */
-
 #define REFRESH_MS 5000u /* How long a plain thread waits for a dispatcher that is behind. */
 
 typedef struct found {
@@ -400,7 +394,7 @@ troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *targe
     return TROUPE_OK;
 }
 
-/* With room for all, which is the caller's to free. */
+/* Grows `found->refs` until all matches fit. The caller frees it. */
 static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target,
                                    found_t *found)
 {
@@ -433,7 +427,7 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
         err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session},
                              &found);
     }
-    /* One that can't be told must not leave the others in groups that were taken from them. */
+    /* Continues after a failed send, so that the other connections still leave the revoked groups. */
     for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
         troupe_err_t told = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
                                              hub->types[TRP_HUB_MAIL_REFRESH], packed.data,

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Memory for what clients have sent and the hub has to keep. It counts towards the node's ceiling,
- * as it did while it was a message. Thread rule: any. */
+/* Allocates memory for client input that the hub must keep. It counts towards the node's ceiling, like the message
+ * that it came in. Thread rule: any. */
 
 #ifndef TROUPE_HUB_MEMORY_ACCOUNT_H
 #define TROUPE_HUB_MEMORY_ACCOUNT_H

@@ -11,7 +11,7 @@
 
 #define OPTIONS_NAME_SIZE_MAX 64u
 #define OPTIONS_NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
-#define OPTIONS_ENVELOPE_SIZE_MIN 1024u /* What hubs tell each other must fit. */
+#define OPTIONS_ENVELOPE_SIZE_MIN 1024u /* Gap notices and sync messages must fit. */
 #define OPTIONS_STATE_SIZE_MAX 4096u
 #define OPTIONS_MESSAGE_SIZE_MAX (16u * 1024u * 1024u)
 
@@ -48,14 +48,14 @@ static void options_complete(troupe_hub_options_t *options)
     options->limits = limits_complete(&options->limits);
 }
 
-/* ---- complaints ------------------------------------------------------------------------------ */
+/* ---- validation ------------------------------------------------------------------------------ */
 
 static bool is_array(const void *items, size_t len)
 {
     return items != NULL || len == 0;
 }
 
-/* Whether the two make a name with `glue` between them. */
+/* Whether `first`, `glue` and `second` together form a valid name. */
 static bool make_name(const char *first, const char *glue, const char *second)
 {
     return trp_hub_is_name(troupe_text_from(first)) && trp_hub_is_name(troupe_text_from(second)) &&

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a program says of its hub is checked, all of it at the start, and gets its defaults. Thread
- * rule: pure. */
+/* Validates a hub's options, and fills in their defaults. Thread rule: pure. */
 
 #ifndef TROUPE_HUB_OPTIONS_H
 #define TROUPE_HUB_OPTIONS_H
@@ -17,7 +16,7 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *wishes,
                                       troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem);
 
-/* The rule of that group; one that gives nothing if none matches. */
+/* The first rule that matches the group, or an empty rule. */
 const troupe_hub_group_rule_t *trp_hub_options_rule(const troupe_hub_options_t *options,
                                                     troupe_text_t group);
 

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The root actor: the hub's one actor of a node, and the parent of its others. It broadcasts for plain
- * threads, and collects receipts. Its args are a pointer to the hub. */
+/* The root actor is the parent of a hub's other actors on a node. It broadcasts for plain threads, and collects
+ * receipts. Its args are a pointer to the hub. */
 
 #ifndef TROUPE_HUB_ROOT_ACTOR_H
 #define TROUPE_HUB_ROOT_ACTOR_H

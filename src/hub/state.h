@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A hub, and its shards: what it has on each dispatcher. docs/internals/hub.md draws the picture.
+/* The state of a hub, and of its shard on each dispatcher. See docs/internals/hub.md.
  *
- * Thread rule: a hub is immutable once it is open, but for the atomics; a shard belongs to its
- * dispatcher. */
+ * Thread rule: an open hub is immutable except for its atomics; a shard belongs to its dispatcher. */
 
 #ifndef TROUPE_HUB_STATE_H
 #define TROUPE_HUB_STATE_H
@@ -45,28 +44,28 @@ typedef enum trp_hub_mail {
     TRP_HUB_MAIL_OVERDUE,
     TRP_HUB_MAIL_WATCH, /* To the sync actor, as the next. */
     TRP_HUB_MAIL_UNWATCH,
-    TRP_HUB_MAIL_PRESENCE, /* From it to watchers. */
+    TRP_HUB_MAIL_PRESENCE, /* From the sync actor to watchers. */
     TRP_HUB_MAIL_RECEIPT,  /* To the program. */
     TRP_HUB_MAIL_RESUME,   /* Between a connection and its shard actor: history/resume.h. */
-    TRP_HUB_MAIL_WAKE,     /* To connections, as the next two: look at what waits. */
+    TRP_HUB_MAIL_WAKE,     /* To connections, as the next two: check the queue. */
     TRP_HUB_MAIL_REFRESH,
-    TRP_HUB_MAIL_TEXT, /* What the client of a sink says. */
+    TRP_HUB_MAIL_TEXT, /* Client input for a connection with a sink. */
     TRP_HUB_MAIL_LEN
 } trp_hub_mail_t;
 
-/* A shard's buffers, which are kept so that nothing is allocated for a message. */
+/* A shard's reusable buffers, so that a message needs no allocation. */
 typedef enum trp_hub_buffer {
     TRP_HUB_BUFFER_REQUEST, /* As JSON, while it is handled. */
-    TRP_HUB_BUFFER_DATA,    /* This one and the next three hold nothing between two calls. */
+    TRP_HUB_BUFFER_DATA,    /* This and the next three are scratch space within one call. */
     TRP_HUB_BUFFER_CAST,
     TRP_HUB_BUFFER_JOINED,
     TRP_HUB_BUFFER_PACKED,
-    TRP_HUB_BUFFER_TARGET, /* Of the round, and its frames: broadcast/fanout.h. */
+    TRP_HUB_BUFFER_TARGET, /* The round's target and its frames: broadcast/fanout.h. */
     TRP_HUB_BUFFER_ROUND,
     TRP_HUB_BUFFER_LEN
 } trp_hub_buffer_t;
 
-/* Who walks over target sets: see broadcast/target_index.h. */
+/* The kind of thread that walks target sets: see broadcast/target_index.h. */
 typedef enum trp_hub_walker { TRP_HUB_OWNER, TRP_HUB_VISITOR, TRP_HUB_WALKER_LEN } trp_hub_walker_t;
 
 typedef struct trp_hub_shard {
@@ -94,24 +93,24 @@ struct troupe_hub {
     troupe_hub_options_t options; /* With their defaults. */
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];
     trp_hub_routes_t routes;
-    struct trp_presence *presence; /* NULL: no group has it here. */
-    troupe_behavior_t behavior;    /* Of its connections. */
+    struct trp_presence *presence; /* NULL: no group has presence. */
+    troupe_behavior_t behavior;    /* The connections' behavior. */
     troupe_type_t types[TRP_HUB_MAIL_LEN];
     char topic_name[TRP_HUB_TOPIC_SIZE];
     troupe_topic_t topic;
-    struct trp_bridge *bridge; /* To its backplane; NULL: that is the cluster. */
+    struct trp_bridge *bridge; /* NULL: no backplane; casts travel over the cluster. */
     troupe_port_t *port;
     troupe_ref_t root_actor;
     uint32_t shard_actors_len;
     _Atomic uint32_t unready; /* Actors that the opener still waits for. */
     _Atomic bool is_open;     /* troupe_hub_open has succeeded. */
     trp_latch_t ready;
-    _Atomic uint64_t tokens; /* Of receipts. */
+    _Atomic uint64_t tokens; /* The last receipt token. */
     uint32_t shards_len;
     trp_hub_shard_t shards[]; /* By dispatcher. */
 };
 
-/* The node's open hubs, one after the other: the first if `hub` is NULL. NULL: there are no more. Any thread. */
+/* Iterates over the node's open hubs. Pass NULL for the first; returns NULL after the last. Any thread. */
 const troupe_hub_t *trp_hub_next(trp_runtime_t *runtime, const troupe_hub_t *hub);
 
 static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
@@ -130,7 +129,7 @@ static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message
     return message->type.id == hub->types[mail].id;
 }
 
-/* One of `unready` is ready. */
+/* Each actor counted in `unready` calls this once. */
 static inline void trp_hub_note_ready(troupe_hub_t *hub)
 {
     if (atomic_fetch_sub(&hub->unready, 1) == 1 && trp_latch_set(&hub->ready)) {
@@ -138,7 +137,7 @@ static inline void trp_hub_note_ready(troupe_hub_t *hub)
     }
 }
 
-/* Emptied. */
+/* Returns the buffer, emptied. */
 static inline trp_buf_t *trp_hub_buffer(trp_hub_shard_t *shard, trp_hub_buffer_t buffer)
 {
     trp_buf_clear(&shard->buffers[buffer]);
@@ -153,13 +152,13 @@ static inline void trp_hub_count(trp_hub_shard_t *shard, unsigned counter, uint6
                           memory_order_relaxed);
 }
 
-/* Once a second for each shard, as clients can cause most of what there is to tell. */
+/* Limited to once a second for each shard, because clients can trigger most of these events. */
 #define TRP_HUB_LOG(shard, level, event, format, ...)                                              \
     TRP_LOG_LIMITED((shard)->hub->runtime->log, &(shard)->log_limit, (shard)->d->now,              \
                     TROUPE_LOG_HUB, level, event, "hub=%s " format, (shard)->hub->options.name,    \
                     __VA_ARGS__)
 
-/* Counts and tells of a broadcast that ends here. */
+/* Counts and logs a dropped broadcast. */
 static inline void trp_hub_drop(trp_hub_shard_t *shard, troupe_err_t reason)
 {
     trp_hub_count(shard, TRP_HUB_DROPPED, 1);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Probes: connections whose sink keeps what they are sent for a test's thread. */
+/* A probe is a connection whose sink queues its output for a test's thread. */
 
 #include <troupe/hub_kit.h>
 
@@ -18,7 +18,7 @@
 typedef struct letter {
     trp_node_link_t link;
     size_t size;
-    const char *id; /* As it stands in the text. */
+    const char *id; /* Raw JSON. */
     troupe_hub_heard_t heard;
     char room[];
 } letter_t;
@@ -28,9 +28,9 @@ struct troupe_hub_probe {
     troupe_hub_t *hub;
     troupe_ref_t connection;
     uint64_t calls;
-    letter_t *taken; /* The last, which the test still reads. */
+    letter_t *taken; /* The message that the test is still reading. */
     trp_latch_t news;
-    pthread_mutex_t mutex; /* Of the rest. */
+    pthread_mutex_t mutex; /* Guards the rest. */
     trp_list_t letters;
     size_t size;
     bool is_cut;
@@ -39,7 +39,7 @@ struct troupe_hub_probe {
 
 /* ---- on the connection's dispatcher ---------------------------------------------------------- */
 
-/* The room is zeroed. */
+/* The memory is zeroed, so skipping a byte terminates the string. */
 static const char *string_keep(troupe_text_t text, char **room)
 {
     const char *string = trp_hub_text_keep(text, room).data;
@@ -102,7 +102,7 @@ static void probe_on_end(trp_hub_sink_t *sink)
 
 /* ---- on the test's thread -------------------------------------------------------------------- */
 
-/* Takes the oldest letter with that id, or with any. EAGAIN; ESTOPPED. */
+/* Takes the oldest message with that id, or with any id if NULL. EAGAIN; ESTOPPED. */
 static troupe_err_t probe_take(troupe_hub_probe_t *probe, const char *id)
 {
     TRP_LIST_FOREACH (at, &probe->letters) {

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of a bridge, and its counters. */
-
 #include "hub/backplane/bridge.h"
 
 #include "base/sized.h"
@@ -14,7 +12,7 @@
 #define BRIDGE_DELIVERIES_MAX 16u
 #define BRIDGE_QUEUE_LEN_MAX 256u
 #define BRIDGE_QUEUE_WAIT_MS 100u
-/* For the first attempt, so that a hub whose broker is there does not begin with a gap. */
+/* How long opening waits for the first connect, so that a hub with a working broker does not start with a gap. */
 #define BRIDGE_START_NS (2 * TRP_NS_PER_S)
 
 static troupe_backplane_policy_t policy_complete(troupe_backplane_policy_t policy)
@@ -67,7 +65,7 @@ void trp_bridge_destroy(troupe_hub_t *hub)
     trp_free(bridge);
 }
 
-/* A node may stop while its hub is being opened: then the start is the second of the two steps. */
+/* Stops the backplane once both STARTED and ENDED are set. ENDED comes first if the node stops while the hub opens. */
 static void bridge_step(trp_bridge_t *bridge, uint32_t step)
 {
     const uint32_t both = TRP_BRIDGE_STARTED | TRP_BRIDGE_ENDED;
@@ -99,7 +97,7 @@ void trp_bridge_stop(troupe_hub_t *hub)
 {
     trp_bridge_t *bridge = hub->bridge;
     if (bridge != NULL) {
-        atomic_store(&bridge->is_woken, true); /* For good: the inbound actor is gone. */
+        atomic_store(&bridge->is_woken, true); /* Never cleared: the inbound actor is gone. */
         trp_bridge_queue_close(&bridge->queue);
         bridge_step(bridge, TRP_BRIDGE_ENDED);
     }

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Envelopes of backplanes, written and read. */
-
 #include "hub/backplane/bridge_envelope.h"
 
 #include <inttypes.h>
@@ -26,7 +24,7 @@ bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* After an error it writes no more. */
+/* The first error stops all further writes. */
 typedef struct writer {
     trp_buf_t *out;
     troupe_err_t err;
@@ -108,7 +106,7 @@ troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_
 
 enum { KEY_TARGET, KEY_ID, KEY_GROUPS, KEY_SINGLE, KEY_EXCEPT, KEY_ACTION, KEY_DATA, KEY_LEN };
 
-/* Serializers of other languages write what is not set as null. */
+/* Other languages' serializers write unset members as null. */
 static bool is_absent(troupe_text_t value)
 {
     return value.size == 0 || troupe_text_equal(value, TRP_HUB_TEXT("null"));

@@ -6,7 +6,7 @@
  *     {"origin":"9f3c2a7be01d4c55","target":3,"targetId":"room:7","action":"chat:said","data":1}
  *     '----------- head -----------'
  *
- * The origin comes first, so that a hub knows its echo without parsing it. Thread rule: pure. */
+ * The origin comes first, so that a hub recognizes its own echo without parsing it. Thread rule: pure. */
 
 #ifndef TROUPE_HUB_BACKPLANE_BRIDGE_ENVELOPE_H
 #define TROUPE_HUB_BACKPLANE_BRIDGE_ENVELOPE_H
@@ -19,23 +19,21 @@ typedef struct trp_bridge_head {
     char text[TRP_BRIDGE_HEAD_SIZE + 1];
 } trp_bridge_head_t;
 
-/* Where the names of an envelope lie once their escapes are undone. */
+/* Storage for the unescaped names of an envelope. */
 typedef struct trp_bridge_names {
     trp_hub_names_t groups;
-    char *end; /* Of what is used of `room`. */
+    char *end; /* The end of the used part of `buffer`. */
     char room[TRP_HUB_CAST_OVERHEAD];
 } trp_bridge_names_t;
 
 trp_bridge_head_t trp_bridge_head_of(uint64_t origin);
 bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head);
 
-/* Puts that of a good cast in the place of what `out` holds. ETOOBIG, ENOMEM.
- * `is_numbered`: the cast goes into a group's history. */
+/* Replaces `out` with the envelope of a valid cast. `is_numbered`: the cast goes into a history. ETOOBIG, ENOMEM. */
 troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
                                        bool is_numbered, trp_buf_t *out);
 
-/* Reads any bytes. Returns what is wrong with them, or NULL: then the cast is good, and lies in
- * them and in `names`. */
+/* Parses untrusted bytes. Returns an error text, or NULL with a valid cast that points into `envelope` and `names`. */
 const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
                                      trp_hub_cast_t *ret_cast);
 

@@ -46,7 +46,7 @@ static void host_queue(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
     }
 }
 
-/* A sync message goes to no client, and may be larger than those take. */
+/* A sync message goes to no client, so `message_size_max` does not apply. */
 static bool host_is_sync_message(const trp_hub_cast_t *cast)
 {
     const troupe_text_t name = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME);
@@ -85,7 +85,7 @@ static void host_on_received(troupe_backplane_host_t *host, const void *bytes, s
 
 /* ---- the connection -------------------------------------------------------------------------- */
 
-/* False: that was said last time, too. */
+/* False: the state has not changed. */
 static bool host_change(trp_bridge_t *bridge, bool is_connected)
 {
     uint64_t phase = atomic_load(&bridge->phase);
@@ -104,7 +104,7 @@ static void host_announce(trp_bridge_t *bridge)
     trp_latch_open(&bridge->tried);
 }
 
-/* It may hold a broker's words. */
+/* The text may come from the broker. */
 static const char *host_escape(const char *why, char room[HOST_WHY_SIZE])
 {
     return trp_text_escape(room, HOST_WHY_SIZE, why, troupe_text_from(why).size);

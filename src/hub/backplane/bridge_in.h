@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a backplane calls. Envelopes are read on its thread, so that dispatchers spend nothing on
- * what is dropped.
+/* The callbacks that a backplane calls. Envelopes are parsed on its thread, so dropped ones cost dispatchers
+ * nothing.
  *
  * Thread rule: as <troupe/backplane.h> says. */
 
@@ -11,7 +11,7 @@
 
 #include "hub/backplane/bridge_state.h"
 
-/* Fills `host` of a bridge that has its hub and policy. */
+/* Fills in `bridge->host`. The hub and the policy must be set. */
 void trp_bridge_in_init(trp_bridge_t *bridge);
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From casts to the backplane's `publish`. */
-
 #include "hub/backplane/bridge_out.h"
 
 #include "hub/broadcast/publish.h"
@@ -19,7 +17,7 @@ static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, 
     return err;
 }
 
-/* Sync messages of presence are numbered, and mend their own holes: they are not `is_missed`. */
+/* `is_missed`: a failure needs a gap notice. Sync messages need none, because presence repairs its own losses. */
 static void out_publish(trp_bridge_t *bridge, const trp_buf_t *envelope, bool is_missed)
 {
     troupe_backplane_t *backplane = bridge->backplane;

@@ -57,9 +57,9 @@ static bool queue_is_crowded(void *context)
     return atomic_load(&queue->is_crowded);
 }
 
-/* One read of a socket can bring more than the queue holds, which says nothing against the node.
- * But the reader waits only once for one that is stuck: it has pings to send, and the broker would
- * throw it out. Under the lock, which is let go meanwhile. */
+/* One read can bring more than the queue holds even on a healthy node, so the reader waits. It waits only once for a
+ * stuck queue, because it must send pings or the broker disconnects it. Called under the lock, which it releases
+ * while waiting. */
 static void queue_wait(trp_bridge_queue_t *queue)
 {
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(queue->policy->queue_wait_ms);

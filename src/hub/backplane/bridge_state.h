@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bridge: all that a hub does for its backplane, whichever that is.
+/* The bridge connects a hub to any kind of backplane.
  *
  *     any actor --trp_hub_send--+--> bridge_out ---------------------------publish--> backplane
  *                               v                                                         |
  *                           shard actors <-- inbound actor <-- bridge_queue <-- bridge_in <---'
  *
- * Thread rule: immutable once the backplane is started, but for the queue and the atomics. These
- * are all sequentially consistent: who changes one and then finds `is_woken` set relies on the
- * inbound actor, which clears that before it looks. */
+ * Thread rule: immutable once the backplane is started, except for the queue and the atomics. These
+ * are all sequentially consistent: a thread that changes one and then finds `is_woken` set relies on the
+ * inbound actor, which clears that flag before it reads the others. */
 
 #ifndef TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H
 #define TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H
@@ -17,12 +17,12 @@
 #include "hub/backplane/bridge_envelope.h"
 #include "hub/backplane/bridge_queue.h"
 
-/* To clients: you may have missed something. Between nodes: I could not publish something. */
+/* Tells clients that they may have missed broadcasts, or other nodes that this one failed to publish some. */
 #define TRP_BRIDGE_GAP "@gap"
 
 /* Bits of `life`. */
-#define TRP_BRIDGE_STARTED 1u /* The backplane runs, and is the hub's. */
-#define TRP_BRIDGE_OPEN 2u    /* The program has the hub: from now on something can be missed. */
+#define TRP_BRIDGE_STARTED 1u /* The backplane runs, and the hub owns it. */
+#define TRP_BRIDGE_OPEN 2u    /* The hub is open, so an outage now causes a gap. */
 #define TRP_BRIDGE_ENDED 4u
 
 typedef struct trp_bridge {
@@ -33,15 +33,15 @@ typedef struct trp_bridge {
     trp_bridge_head_t head;
     troupe_ref_t inbound_actor;
     trp_bridge_queue_t queue;
-    trp_latch_t tried; /* The backplane has said how its first attempt went. */
+    trp_latch_t tried; /* Opens when the first attempt to connect has ended. */
     trp_log_limit_t drop_log_limit;
     trp_log_limit_t loss_log_limit;
     _Atomic uint32_t life;
-    /* How often it has become connected or disconnected, times two, and one more if it is
-     * connected: from one word the inbound actor can tell all the events that it has not told. */
+    /* Twice the number of connects and disconnects, plus one while connected. From this one word, the inbound actor
+     * derives all the events that it has not reported yet. */
     _Atomic uint64_t phase;
-    _Atomic bool is_woken;    /* The inbound actor is about to look. */
-    _Atomic bool owes_notice; /* To the other nodes, of something that was unsent or lost. */
+    _Atomic bool is_woken;    /* A wake-up of the inbound actor is pending. */
+    _Atomic bool owes_notice; /* A gap notice to the other nodes is due. */
     _Atomic uint64_t outages; /* From here on as in troupe_backplane_info_t. */
     _Atomic uint64_t gaps;
     _Atomic uint64_t published;

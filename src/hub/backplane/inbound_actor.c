@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whatever the inbound actor is told, it looks at everything; so what fails for want of memory is simply
- * left for the next tick. */
+/* The inbound actor checks all its work after every message, so a step that lacks memory is retried at the next
+ * tick. */
 
 #include "hub/backplane/inbound_actor.h"
 
@@ -13,8 +13,8 @@
 #include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"
 
-/* A gap makes clients fetch their state, which a node that drops can least afford: but for the end
- * of an outage there is one for each tick at most, and one notice. */
+/* A gap makes clients reload their state, which adds load to a node that is already dropping. So each tick allows
+ * one gap and one notice, except at the end of an outage. */
 #define INBOUND_ACTOR_TICK_MS 500u
 #define INBOUND_ACTOR_TICK_KEY 1u
 
@@ -22,10 +22,10 @@ typedef struct inbound_actor {
     troupe_actor_t *self;
     troupe_hub_t *hub;
     trp_bridge_t *bridge;
-    uint64_t changes;  /* Of the connection, that were told. */
-    uint32_t gap;      /* The causes of one that is yet to be told. */
+    uint64_t changes;  /* Connects and disconnects reported so far. */
+    uint32_t gap;      /* The causes of an unreported gap. */
     bool has_told_gap; /* Since the last tick. */
-    uint64_t spread;   /* Casts so far; the next two count the same. */
+    uint64_t spread;   /* This and the next two are running counts of casts. */
     uint64_t fenced;
     uint64_t delivered;
 } inbound_actor_t;
@@ -42,7 +42,7 @@ static void inbound_actor_tell(const inbound_actor_t *inbound_actor,
     }
 }
 
-/* They alternate, and the last one is known. */
+/* Connects and disconnects alternate, so the current state determines all earlier ones. */
 static void inbound_actor_tell_changes(inbound_actor_t *inbound_actor)
 {
     const uint64_t phase = atomic_load(&inbound_actor->bridge->phase);
@@ -125,7 +125,7 @@ static void inbound_actor_fence(inbound_actor_t *inbound_actor)
     }
 }
 
-/* One that is overdue frees no places, or the mailbox of a stuck shard actor would grow for ever. */
+/* A receipt that timed out frees no capacity. Otherwise a stuck shard actor's mailbox would grow without bound. */
 static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor,
                                      const troupe_hub_receipt_t *receipt)
 {
@@ -142,8 +142,7 @@ static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor,
 static void inbound_actor_on_tick(inbound_actor_t *inbound_actor)
 {
     inbound_actor->has_told_gap = false;
-    inbound_actor->fenced =
-        inbound_actor->delivered; /* A fence or its receipt may have been shed. */
+    inbound_actor->fenced = inbound_actor->delivered; /* A fence or its receipt may be lost. */
     trp_bridge_send_notice(inbound_actor->bridge);
 }
 

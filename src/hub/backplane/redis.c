@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The Redis backplane: its options, and the thread that holds one session with the server after another. Of the hub
- * it knows no more than <troupe/backplane.h> says. */
+/* The Redis backplane: its options, and the thread that runs one session after another. It uses the hub only through
+ * <troupe/backplane.h>. */
 
 #include <troupe/redis.h>
 
@@ -19,10 +19,10 @@
 #define REDIS_TIMEOUT_MS 5000u
 #define REDIS_BACKOFF_MIN_MS 100u
 #define REDIS_BACKOFF_MAX_MS 5000u
-#define REDIS_BACKOFF_JITTER 0.5 /* All nodes lose the server at once; they come back apart. */
+#define REDIS_BACKOFF_JITTER 0.5 /* Spreads the reconnects of all nodes. */
 #define REDIS_OUTBOX_SIZE_MAX (8u << 20)
-/* A shorter session does not reset the back-off: a server that throws a slow subscriber out would be
- * called again at once, for ever. */
+/* A shorter session does not reset the backoff. Otherwise a subscriber that the server disconnects as too slow would
+ * reconnect in a tight loop. */
 #define REDIS_STEADY_NS TRP_NS_PER_S
 
 typedef struct redis {
@@ -35,7 +35,7 @@ typedef struct redis {
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-/* Tries the addresses of the name until one has let it in. */
+/* Tries each address until a session connects. */
 static bool redis_run_any(redis_t *redis, const trp_resolve_t *target, bool takes_replica)
 {
     for (uint32_t i = 0; i < target->len; i++) {
@@ -50,8 +50,8 @@ static bool redis_run_any(redis_t *redis, const trp_resolve_t *target, bool take
     return false;
 }
 
-/* A replica carries pub/sub among its own clients, so it is used if the name has no primary. What Sentinels name
- * must be one. */
+/* A replica relays pub/sub among its own clients, so it is used if the name has no primary. A server named by
+ * Sentinels must be a primary. */
 static void redis_attempt(redis_t *redis)
 {
     trp_redis_client_t *client = &redis->client;
@@ -150,7 +150,7 @@ static void redis_destroy(troupe_backplane_t *backplane)
     trp_free(redis);
 }
 
-/* ---- making one ------------------------------------------------------------------------------ */
+/* ---- creation ------------------------------------------------------------------------------ */
 
 static bool options_are_good(const troupe_redis_options_t *options)
 {

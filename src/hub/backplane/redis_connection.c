@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The socket of a connection, and all that is asked of hiredis. */
+/* A connection's socket, and all uses of hiredis. */
 
 #include "hub/backplane/redis_connection.h"
 
@@ -15,13 +15,12 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-/* hiredis moves what it has not yet read to the front again and again, so it is fed little. */
+/* hiredis repeatedly moves unparsed input to the front of its buffer, so it is fed small pieces. */
 #define CONNECTION_READ_SIZE 16384u
-/* A turn reads more than it writes: all that is published comes back, and would pile up in the
- * server. */
+/* A turn reads more than it writes, because every published message comes back and would pile up in the server. */
 #define CONNECTION_READS_MAX 8u
 #define CONNECTION_WRITE_SIZE_MAX 65536u
-#define CONNECTION_KEEP_SIZE_MAX 262144u /* A larger buffer, which a burst has made, is not kept. */
+#define CONNECTION_KEEP_SIZE_MAX 262144u /* A larger buffer is freed after a burst. */
 #define CONNECTION_ARRAY_LEN_MAX 64
 #define CONNECTION_DEPTH_MAX 4 /* HELLO lists modules, each with a list of its arguments. */
 
@@ -104,8 +103,7 @@ static bool connection_create_reader(trp_redis_connection_t *connection)
 bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_redis_server_t *server,
                                const trp_sockaddr_t *place, const _Atomic bool *is_over)
 {
-    trp_buf_init(&connection->output,
-                 SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
+    trp_buf_init(&connection->output, SIZE_MAX); /* The outbox bounds its size. */
     if (!connection_create_reader(connection)) {
         return trp_redis_connection_fail(connection, troupe_err_text(TROUPE_ENOMEM));
     }
@@ -128,7 +126,7 @@ void trp_redis_connection_close(trp_redis_connection_t *connection)
         return;
     }
     if (connection->socket.fd >= 0) {
-        /* A reset: the kernel must not go on sending what was given up, behind what is newer. */
+        /* Reset the connection, so that the kernel does not send abandoned commands after newer ones. */
         const struct linger none = {.l_onoff = 1, .l_linger = 0};
         (void)setsockopt(connection->socket.fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
     }
@@ -167,7 +165,7 @@ static bool reply_says(const redisReply *reply, const char *word)
     return reply->str != NULL && strcmp(reply->str, word) == 0;
 }
 
-/* What a subscriber is sent: the kind, the channel, and one more. */
+/* A subscriber's push has three elements: the kind, the channel and a value. */
 static bool reply_is_push(const redisReply *reply, const char *kind)
 {
     return reply->type == REDIS_REPLY_ARRAY && reply->elements == 3 &&
@@ -214,7 +212,7 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char room[TROUPE_CONN
         return (trp_redis_reply_t){TRP_REDIS_MESSAGE, body->str, body->len};
     }
     if (reply->type == REDIS_REPLY_ERROR) {
-        /* Behind the comma of "unknown command" stand its arguments: a password, a broadcast. */
+        /* After the comma, "unknown command" repeats the arguments, which may be a password or a broadcast. */
         size_t size = strcspn(reply->str, ",");
         reply->str[size] = '\0';
         return (trp_redis_reply_t){TRP_REDIS_ERROR, reply->str, size};
@@ -302,7 +300,7 @@ static bool connection_write(trp_redis_connection_t *connection)
     size_t size = 0;
     if (trp_client_socket_write(&connection->socket, share, trp_view_make(NULL, 0), &size) !=
         TROUPE_OK) {
-        /* What the server said last may be the reason. */
+        /* The server's last reply may give the reason. */
         return connection_read(connection) && connection_lose(connection);
     }
     connection->written += size;
@@ -312,8 +310,7 @@ static bool connection_write(trp_redis_connection_t *connection)
     return true;
 }
 
-/* The second half of the time begins with the ping, so that a pause of our own process is not
- * taken for the server's. */
+/* The second half of the timeout starts at the ping, so that a pause of this process is not blamed on the server. */
 static bool connection_on_silence(trp_redis_connection_t *connection)
 {
     if (connection->is_pinged) {

@@ -13,7 +13,7 @@
 #define DISCOVERY_REDIS_PORT 6379u
 #define DISCOVERY_SENTINEL_PORT 26379u
 #define DISCOVERY_REPLY_SIZE_MAX 65536u
-#define DISCOVERY_SLICE_MS 50          /* A query looks at `is_over` so often. */
+#define DISCOVERY_SLICE_MS 50          /* How often a query checks `is_over`. */
 #define DISCOVERY_TIMEOUT_MS_MAX 2000u /* A dead Sentinel must not delay the next one for long. */
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -96,7 +96,7 @@ typedef struct query {
     trp_redis_connection_t connection;
     uint32_t replies_due;
     bool is_answered;                       /* By a reply of the wanted kind. */
-    char text[TROUPE_CONNECT_ADDRESS_SIZE]; /* Of that reply, or why there is none. */
+    char text[TROUPE_CONNECT_ADDRESS_SIZE]; /* That reply's text, or the error. */
 } query_t;
 
 static bool discovery_resolve(const trp_redis_server_t *server, const _Atomic bool *is_over,

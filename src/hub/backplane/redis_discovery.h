@@ -26,7 +26,7 @@ typedef struct trp_redis_discovery {
     trp_tls_client_config_t tls;
 } trp_redis_discovery_t;
 
-/* On zeroed memory; the options have their defaults. Call fini also after an error, which is one of
+/* `discovery` must be zeroed, and the options' defaults filled in. Call fini even after an error. The errors of
  * troupe_redis_create. */
 troupe_err_t trp_redis_discovery_init(trp_redis_discovery_t *discovery,
                                       const troupe_redis_options_t *options);

@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* PUBLISH commands on their way to the thread that talks to Redis. The thread takes all at once, and leaves its empty
- * buffer in their place. What gathers while it writes is the next batch.
+/* The queue of PUBLISH commands for the Redis thread. That thread takes them all by swapping in an empty buffer, so
+ * the commands that arrive during a write form the next batch.
  *
- * Thread rule: any thread puts and rings; one does the rest. */
+ * Thread rule: any thread puts and wakes; the Redis thread does the rest. */
 
 #ifndef TROUPE_HUB_BACKPLANE_REDIS_OUTBOX_H
 #define TROUPE_HUB_BACKPLANE_REDIS_OUTBOX_H
@@ -14,7 +14,7 @@
 #include "base/buf.h"
 
 typedef struct trp_redis_outbox {
-    int bell; /* An eventfd: readable when the thread has something to look at. */
+    int bell; /* An eventfd that wakes the Redis thread. */
     size_t size_max;
     pthread_mutex_t mutex; /* Guards the rest. */
     bool is_open;
@@ -22,7 +22,7 @@ typedef struct trp_redis_outbox {
     uint64_t len;
 } trp_redis_outbox_t;
 
-/* It is closed at first. ESYSTEM. */
+/* The outbox starts closed. ESYSTEM. */
 troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max);
 void trp_redis_outbox_fini(trp_redis_outbox_t *outbox);
 
@@ -37,7 +37,7 @@ troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channe
 uint64_t trp_redis_outbox_take(trp_redis_outbox_t *outbox, trp_buf_t *empty);
 
 void trp_redis_outbox_ring(const trp_redis_outbox_t *outbox);
-/* Call it before looking: what is put later rings again. */
+/* Resets the eventfd. Call before checking for work, so that no wake-up is lost. */
 void trp_redis_outbox_hush(const trp_redis_outbox_t *outbox);
 
 #endif

@@ -15,7 +15,7 @@
 typedef struct trp_redis_server {
     char name[TROUPE_CONNECT_ADDRESS_SIZE]; /* "host:port", without secrets. */
     trp_resolve_t target;                   /* Parsed, and not looked up. */
-    char *user;                             /* Owned, as the next. May be NULL. */
+    char *user;                             /* This and `password` are owned, and may be NULL. */
     char *password;
     bool wants_tls;
     trp_tls_client_t *tls; /* NULL: not encrypted. */
@@ -25,11 +25,11 @@ typedef struct trp_redis_server {
  * `text`. EINVAL; ENOMEM. */
 troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint16_t default_port);
 
-/* Replaces those of the two that are not NULL. EINVAL: there is a user without a password; ENOMEM. */
+/* Sets the user and the password, each unless NULL. EINVAL: there is a user without a password; ENOMEM. */
 troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user,
                                         const char *password);
 
-/* Makes `tls` anew, for the present host. The errors of trp_tls_client_create. */
+/* Recreates `tls` for the current host. The errors of trp_tls_client_create. */
 troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server,
                                       const trp_tls_client_config_t *config,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);

@@ -12,18 +12,18 @@
 
 /* A message that is too large by up to this is read and dropped; a larger one ends the session. */
 #define SESSION_OVERSIZE_MAX (8u << 20)
-#define SESSION_LINGER_NS (250 * TRP_NS_PER_MS) /* For what is unconfirmed at the stop. */
-#define SESSION_CHECK_NS TRP_NS_PER_S /* Between two looks at the role, or for another primary. */
+#define SESSION_LINGER_NS (250 * TRP_NS_PER_MS) /* Time for confirmations at a stop. */
+#define SESSION_CHECK_NS TRP_NS_PER_S           /* Interval of role and primary checks. */
 
 enum { SESSION_PUBLISHER, SESSION_SUBSCRIBER, SESSION_CONNECTIONS_MAX };
 
-/* A thread that looks for a better server, because that blocks. It has the client's discovery until it is joined. */
+/* Looks for a new primary on its own thread, because that blocks. It owns the client's discovery until it is joined. */
 typedef struct redis_watch {
     pthread_t thread;
     bool is_running;
     trp_latch_t end;
     _Atomic bool is_over;
-    _Atomic bool has_news; /* The bell is rung behind it. */
+    _Atomic bool has_news; /* Set before the session's thread is woken. */
 } redis_watch_t;
 
 typedef struct redis_session {
@@ -33,7 +33,7 @@ typedef struct redis_session {
     bool is_ready[SESSION_CONNECTIONS_MAX]; /* The server has answered the greeting. */
     bool is_connected;
     bool takes_replica;
-    bool is_replica; /* From the start. */
+    bool is_replica; /* The server was a replica when the session began. */
     bool awaits_auth;
     bool awaits_role;
     uint64_t before_role; /* Replies to PUBLISH that come before the awaited one to HELLO. */
@@ -164,7 +164,7 @@ static bool publisher_on_role(redis_session_t *session, const trp_redis_reply_t 
     return true;
 }
 
-/* A server that refuses to publish is not left: the node can still hear the others. */
+/* A refused PUBLISH does not end the session, because the node can still receive. */
 static bool publisher_on_reply(trp_redis_connection_t *connection, const trp_redis_reply_t *reply)
 {
     redis_session_t *session =
@@ -244,13 +244,13 @@ static void session_close(redis_session_t *session)
         trp_redis_connection_close(&session->connections[i]);
     }
     (void)trp_text_copy(client->why, sizeof(client->why), why);
-    /* A primary that Sentinels have replaced may not know it, so its own word clears no doubt. */
+    /* A primary may not know that Sentinels have replaced it, so its reported role proves nothing. */
     client->has_doubt =
         session->unchecked > 0 || (session->has_published && client->discovery.master != NULL);
 }
 
-/* Takes the next batch, if the last is written. False: it stops, and need not wait any longer. The
- * flag is read first, so that all that was published before the stop is seen. */
+/* Takes the next batch once the last is written. False: the backplane is stopping, and has nothing to wait for. The
+ * flag is read first, so that everything published before the stop is seen. */
 static bool session_refill(redis_session_t *session)
 {
     trp_redis_client_t *client = session->client;

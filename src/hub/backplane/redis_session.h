@@ -6,7 +6,7 @@
  *     outbox --> publisher:  AUTH, HELLO, PUBLISH, PUBLISH, HELLO ...   each PUBLISH confirmed by a number
  *     hub    <-- subscriber: AUTH, SUBSCRIBE                            then messages
  *
- * It takes two connections, as one that has subscribed may not publish. They stand and fall together, and nothing is
+ * A subscribed connection may not publish, so there are two. They are opened and closed together, and nothing is
  * carried over to the next session. So no state is half connected, and no late reply is taken for a new one.
  *
  * HELLO tells the server's role. Unlike PING and ROLE, it is answered in every state and needs no permission.
@@ -19,17 +19,17 @@
 #include "hub/backplane/redis_discovery.h"
 #include "hub/backplane/redis_outbox.h"
 
-/* What outlives the sessions. */
+/* The state that outlives sessions. */
 typedef struct trp_redis_client {
     char *channel; /* Owned. */
     uint32_t timeout_ms;
     troupe_backplane_host_t *host;
     trp_redis_discovery_t discovery;
     trp_redis_outbox_t outbox;
-    _Atomic bool is_stopping;     /* The bell is rung behind it. */
-    char why[TRP_REDIS_WHY_SIZE]; /* The last attempt has ended. */
-    uint64_t unconfirmed;         /* Taken from the outbox, or left in it by the last session. */
-    bool has_doubt; /* The last session's server may have lost its role before it was left. */
+    _Atomic bool is_stopping;     /* Set before the thread is woken. */
+    char why[TRP_REDIS_WHY_SIZE]; /* Why the last attempt ended. */
+    uint64_t unconfirmed;         /* PUBLISH commands that were sent or dropped without a reply. */
+    bool has_doubt;               /* The last server may have stopped being primary while in use. */
 } trp_redis_client_t;
 
 static inline bool trp_redis_is_stopping(const trp_redis_client_t *client)
@@ -38,7 +38,7 @@ static inline bool trp_redis_is_stopping(const trp_redis_client_t *client)
     return atomic_load_explicit(&client->is_stopping, memory_order_acquire);
 }
 
-/* Returns when the session has ended: whether the host was told `connected`. Of the end it was not told. */
+/* Runs a session to its end. Returns whether the host's `connected` was called. The caller reports the disconnect. */
 bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place,
                            bool takes_replica);
 

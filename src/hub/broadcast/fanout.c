@@ -12,9 +12,8 @@
 
 #define ROUND_SIZE ((size_t)TRP_POOL_BLOCK_MAX - sizeof(trp_body_t))
 
-/* A short round is copied behind what a socket has to write anyway, rather than be a piece or a
- * record of its own. That takes 16 KiB a socket until the end of the turn, which so many recipients
- * of a round may have. */
+/* A short round is copied into a socket's pending output, so that it needs no separate iovec or TLS record. That
+ * holds 16 KiB per socket until the turn ends, so the number of such copies is limited. */
 #define ROUND_COPIES_MAX 256u
 
 typedef struct delivery {
@@ -23,7 +22,7 @@ typedef struct delivery {
     uint32_t len;
     bool is_last; /* Nothing more is expected: sockets write at once. */
     trp_body_t *forms[TRP_HUB_FORM_LEN];
-    uint32_t tried; /* Bits: of `forms`. */
+    uint32_t tried; /* A bit for each entry of `forms` that was attempted. */
     uint64_t taken;
     uint64_t missed;
 } delivery_t;
@@ -51,7 +50,7 @@ static troupe_err_t frame_reform(const trp_hub_connection_t *model, trp_view_t p
     return trp_hub_json_append(out, views, TRP_ARRAY_LEN(views));
 }
 
-/* The frames as that connection wants them; empty: no memory. */
+/* Re-encodes the frames for connections like `model`. Empty: no memory. */
 static trp_view_t frames_reform(const trp_hub_connection_t *model, trp_view_t frames)
 {
     trp_buf_t *out = trp_hub_buffer(model->shard, TRP_HUB_BUFFER_JOINED);
@@ -75,7 +74,7 @@ static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_
         return;
     }
     memcpy(body->data, frames.data, frames.size);
-    (void)trp_body_enter_output(body); /* Here, so that it is not counted anew for each socket. */
+    (void)trp_body_enter_output(body); /* Counted once here, not for each socket. */
     trp_output_memory_check(&trp_gateway_shard_of(delivery->shard->d)->memory);
 }
 
@@ -161,7 +160,7 @@ static void round_on_turn(trp_gateway_outbox_t *outbox)
     (void)round_seal(TRP_CONTAINER_OF(outbox, trp_hub_shard_t, round), true);
 }
 
-/* Sees to it that the round is one of this target, with room for so many bytes if any has. */
+/* Sends the current round first if it has another target, or no space for `size` more bytes. */
 static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_target_t *target,
                                   size_t size)
 {
@@ -223,7 +222,7 @@ uint64_t trp_hub_fanout_settle(trp_hub_shard_t *shard)
 
 /* ---- write deadlines ------------------------------------------------------------------------- */
 
-#define DEADLINE_LOOKS 20u /* Within `broadcast_ms`. */
+#define DEADLINE_LOOKS 20u /* Per `broadcast_ms`. */
 
 static uint64_t shard_patience_ns(const trp_hub_shard_t *shard)
 {
@@ -238,7 +237,7 @@ static bool debt_is_paid(const trp_hub_connection_t *connection, const trp_hub_d
 static void debtor_judge(trp_hub_connection_t *connection, uint64_t now)
 {
     if (connection->oldest_debt.due_ns <= now) {
-        trp_writer_flush(connection->socket); /* It may be this dispatcher that was late. */
+        trp_writer_flush(connection->socket); /* The delay may be this dispatcher's fault. */
     }
     if (debt_is_paid(connection, &connection->newest_debt)) {
         trp_list_remove(&connection->debtor);
@@ -269,7 +268,7 @@ static void shard_dun(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* Its socket has to take all that waits now within `broadcast_ms`. */
+/* The socket must write all its current output within `broadcast_ms`. */
 static void deadline_set(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;

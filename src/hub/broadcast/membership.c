@@ -20,7 +20,7 @@ static troupe_err_t membership_claim(trp_hub_connection_t *connection,
 {
     trp_hub_membership_t *membership = membership_of(connection, kind, name);
     if (membership == NULL) {
-        (void)trp_hub_fanout_settle(connection->shard); /* That came before it. */
+        (void)trp_hub_fanout_settle(connection->shard); /* The round predates the join. */
         membership = trp_hub_membership_add(connection, kind, name);
     }
     if (membership == NULL) {
@@ -42,11 +42,11 @@ static void membership_give_up(trp_hub_connection_t *connection, trp_hub_members
     if (trp_hub_target_set_kind(membership->target_set) == TROUPE_HUB_GROUP) {
         trp_presence_exit(connection, trp_hub_target_set_name(membership->target_set));
     }
-    (void)trp_hub_fanout_settle(connection->shard); /* That came while it was there. */
+    (void)trp_hub_fanout_settle(connection->shard); /* The round predates the leave. */
     trp_hub_membership_remove(connection, membership);
 }
 
-/* Gives up those that nothing claims. */
+/* Removes the memberships that have no claim left. */
 static void memberships_sweep(trp_hub_connection_t *connection)
 {
     for (uint32_t i = connection->memberships_len; i-- > 0;) {
@@ -89,7 +89,7 @@ static troupe_err_t memberships_claim_session(trp_hub_connection_t *connection,
     return err;
 }
 
-/* In the groups that it has kept, too: its user may be another. */
+/* Updates presence in all groups, even the retained ones, because the user may have changed. */
 static troupe_err_t memberships_announce(trp_hub_connection_t *connection)
 {
     troupe_err_t err = TROUPE_OK;
@@ -106,7 +106,7 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
                                          trp_hub_identity_t *identity)
 {
     trp_hub_identity_t *before = connection->identity;
-    /* What it was allowed to join as one session it may not be as another. */
+    /* A new session may not be allowed in the groups that the old one joined. */
     const bool is_another = trp_hub_identity_ends(identity, trp_hub_identity_session(before));
     memberships_disclaim(connection,
                          is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);

@@ -22,11 +22,11 @@ troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_h
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
-/* Mail of a shard actor from which on senders wait, until half of it is left. */
+/* Senders are parked when the shard actor's mailbox reaches a limit, and released at half of it. */
 #define BACKPRESSURE_MAIL_LEN 2048u
 #define BACKPRESSURE_MAIL_SIZE ((size_t)4 * 1024 * 1024)
 
-#define BACKPRESSURE_CREDIT_NS (2 * TRP_NS_PER_S) /* Tolls that a client may owe. */
+#define BACKPRESSURE_CREDIT_NS (2 * TRP_NS_PER_S) /* A client's burst allowance. */
 
 void trp_hub_pace_sender(trp_hub_shard_t *shard)
 {
@@ -40,7 +40,7 @@ void trp_hub_pace_sender(trp_hub_shard_t *shard)
 void trp_hub_pace_shard_actor(trp_hub_shard_t *shard)
 {
     const troupe_actor_t *shard_actor = shard->shard_actor_cell;
-    /* What it sends is little, and one slow link must not hold up all connections here. */
+    /* The shard actor sends little, and one slow link must not stall all its connections. */
     trp_parking_cancel(shard->d);
     if (shard->senders.len > 0 && shard_actor->mail_len < BACKPRESSURE_MAIL_LEN / 2 &&
         shard_actor->mail_size < BACKPRESSURE_MAIL_SIZE / 2) {

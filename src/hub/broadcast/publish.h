@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From a cast to the shard actors, by the hub's topic: those of all nodes, or with a backplane those of
- * this one.
+/* Publishes casts to the hub's topic. It reaches the shard actors of all nodes, or with a backplane only local ones.
  *
  * Thread rule: in the callbacks of `self`. */
 
@@ -13,26 +12,24 @@
 #include "hub/connection/connection.h"
 #include "hub/state.h"
 
-/* The cast is good. Errors of troupe_publish. */
+/* The cast must be valid. Errors of troupe_publish. */
 troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
-/* Who can make work faster than it is done has to wait.
+/* Senders on other dispatchers are parked by their channels. Senders on the shard actor's own dispatcher have no
+ * channel, and together get many turns for each of its turns, so they are parked here. A shard actor is never
+ * parked, so waiting cannot form a cycle.
  *
- * Senders on other dispatchers are parked by their channels. Those beside a shard actor have none, and
- * many of them have many turns for its one: they are parked here. A shard actor is never parked, so
- * nobody waits in a target set.
- *
- * A client pays a *toll* in time for short requests that cost much, such as those of presence. Its
- * further requests wait when it owes too much.
+ * A client is charged time for short requests that are expensive, such as those of presence. When its credit is used
+ * up, its further requests wait.
  *
  * Thread rule: in a callback on the shard's dispatcher. */
 
-/* The calling actor has sent a cast. */
+/* Call for each cast sent. Parks the calling actor if the shard actor is behind. */
 void trp_hub_pace_sender(trp_hub_shard_t *shard);
 
-/* The shard actor has handled a message. */
+/* Call after each message of the shard actor. Releases the senders once it has caught up. */
 void trp_hub_pace_shard_actor(trp_hub_shard_t *shard);
 
 void trp_hub_pace_toll(trp_hub_connection_t *connection, uint64_t toll_ns);

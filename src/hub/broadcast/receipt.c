@@ -6,27 +6,27 @@
 #include <troupe/timer.h>
 
 #define RECEIPT_MS 5000u
-#define RECEIPTS_MAX 65536u /* That a node waits for. */
+#define RECEIPTS_MAX 65536u /* Pending receipts per node. */
 #define NODE_SHARES (UINT64_C(1) << 32)
-#define CANCELLED UINT64_MAX /* As the shares of an expectation. */
+#define CANCELLED UINT64_MAX /* The `shares` of a cancelled expectation. */
 
-/* All three kinds of messages; little-endian on their way. */
+/* The body of EXPECT, REPORT and OVERDUE; little-endian on the wire. */
 typedef struct note {
     uint64_t token;
     uint64_t shares;
-    uint64_t value; /* Of an expectation the tag, of a report the connections. */
+    uint64_t value; /* EXPECT: the tag. REPORT: the number of connections. */
 } note_t;
 
 typedef struct tally {
     trp_table_entry_t entry;
     uint64_t token;
-    troupe_ref_t asker; /* None: nobody has expected it yet. */
-    uint64_t expected;  /* Shares, as the next. */
+    troupe_ref_t asker; /* None until EXPECT arrives. */
+    uint64_t expected;  /* This and the next count shares. */
     uint64_t reported;
     troupe_hub_receipt_t receipt;
 } tally_t;
 
-/* Either way. */
+/* Converts to or from little-endian. */
 static note_t note_swap(note_t note)
 {
     return (note_t){TRP_BYTES_LE64(note.token), TRP_BYTES_LE64(note.shares),
@@ -52,7 +52,7 @@ troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uin
                             : err;
 }
 
-/* Should either of these not be sent, the receipt says ETIMEOUT. */
+/* If a cancel or a report cannot be sent, the receipt has ETIMEOUT. */
 void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub,
                             const trp_hub_order_t *order)
 {
@@ -110,7 +110,7 @@ static void tally_end(troupe_actor_t *self, trp_hub_receipts_t *receipts, tally_
     tally_destroy(receipts, tally);
 }
 
-/* Finds or begins it. NULL: there is no room. */
+/* Finds or creates the tally. NULL: the table is full, or there is no memory. */
 static tally_t *tally_open(troupe_actor_t *self, trp_hub_receipts_t *receipts, uint64_t token)
 {
     trp_table_entry_t *entry = trp_table_find(&receipts->tallies, &token, sizeof(token));
@@ -132,7 +132,7 @@ static tally_t *tally_open(troupe_actor_t *self, trp_hub_receipts_t *receipts, u
     return tally;
 }
 
-/* EAGAIN: more is to come; else how it ends. */
+/* Applies a note. Returns the receipt's result, or EAGAIN if more notes are expected. */
 static troupe_err_t tally_note(const troupe_hub_t *hub, tally_t *tally,
                                const troupe_message_t *message, const note_t *note)
 {

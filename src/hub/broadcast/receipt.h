@@ -17,16 +17,16 @@
 #include "hub/codec/broadcast_message.h"
 #include "hub/state.h"
 
-/* `self` will get a receipt with that tag for the cast that carries this order. Errors of
+/* Registers a confirmed cast, which must carry `ret_receipt_to`. `self` will get a receipt with `tag`. Errors of
  * troupe_tell. */
 troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uint64_t tag,
                                     trp_hub_order_t *ret_order);
 
-/* It will not, as the cast was not sent. */
+/* Cancels the receipt of a cast that was not sent. */
 void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub,
                             const trp_hub_order_t *order);
 
-/* A shard actor has delivered to so many. */
+/* Reports how many connections a shard actor has delivered to. */
 void trp_hub_receipt_report(troupe_actor_t *self, const troupe_hub_t *hub,
                             const trp_hub_order_t *order, uint64_t connections);
 

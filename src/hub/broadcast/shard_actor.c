@@ -17,7 +17,7 @@ typedef struct shard_actor {
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
     trp_hub_replays_t replays;
-    bool is_overrun; /* Its mailbox is in an episode of being full. */
+    bool is_overrun; /* The mailbox has overflowed, and has not recovered yet. */
 } shard_actor_t;
 
 static troupe_err_t shard_actor_init(troupe_actor_t *self, void *state, const void *args)
@@ -28,7 +28,7 @@ static troupe_err_t shard_actor_init(troupe_actor_t *self, void *state, const vo
     trp_hub_replays_init(&shard_actor->replays, self, shard_actor->hub);
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     options.cluster = true;
-    /* The acknowledgement of the second says that the first is in effect too. */
+    /* The second subscription's acknowledgement also covers the first. */
     troupe_err_t err = trp_hub_numbered_subscribe(self, shard_actor->hub);
     if (err == TROUPE_OK) {
         err = troupe_subscribe(self, shard_actor->hub->topic, &options);
@@ -37,7 +37,7 @@ static troupe_err_t shard_actor_init(troupe_actor_t *self, void *state, const vo
     return err;
 }
 
-/* `position` is NULL unless it is an entry of a history. */
+/* `position` is NULL unless the cast is a history entry. */
 static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard_actor,
                                 trp_view_t packed, const troupe_history_position_t *position)
 {
@@ -73,8 +73,8 @@ static void shard_actor_on_note(troupe_actor_t *self, shard_actor_t *shard_actor
     }
 }
 
-/* Nobody knows whom the casts were for that its mailbox has dropped. So all are told, when that
- * begins and when it is over. */
+/* The targets of casts that the mailbox dropped are unknown. So all clients get `@gap`, when the overflow starts and
+ * again when it ends. */
 static void shard_actor_tell_overrun(const troupe_actor_t *self, shard_actor_t *shard_actor)
 {
     static const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap")};
@@ -119,7 +119,7 @@ static void connection_dismiss(trp_hub_connection_t *connection, void *shard_act
     troupe_poison(shard_actor, troupe_self(connection->self));
 }
 
-/* Its connections would hear nothing any more, and not know it. */
+/* Closes the shard's connections, which would otherwise silently stop receiving broadcasts. */
 static void shard_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;

@@ -4,7 +4,7 @@
 #include "hub/broadcast/target_index.h"
 
 #define KEY_SIZE_MAX (1u + TROUPE_HUB_NAME_SIZE_MAX)
-#define WALK_AHEAD 8u /* Members that are fetched before their turn. */
+#define WALK_AHEAD 8u /* The prefetch distance. */
 
 /* ---- target sets --------------------------------------------------------------------------------- */
 
@@ -42,7 +42,7 @@ static trp_hub_target_set_t *target_set_create(trp_hub_shard_t *shard,
     return target_set;
 }
 
-/* NULL: it has taken no memory for its members. */
+/* The allocated array; NULL if the set uses `only`. */
 static trp_hub_connection_t **target_set_array(const trp_hub_target_set_t *target_set)
 {
     return target_set->members != &target_set->only ? target_set->members : NULL;
@@ -139,8 +139,7 @@ void trp_hub_membership_remove(trp_hub_connection_t *connection, trp_hub_members
 
 /* ---- walks ----------------------------------------------------------------------------------- */
 
-/* Each walk has a number, which it leaves with whom it has met. Those who are excepted are met
- * first, and not visited. */
+/* A walk stamps each connection with its number, and skips those already stamped. Excluded ones are stamped first. */
 typedef struct walk {
     const trp_hub_shard_t *shard;
     trp_hub_walker_t walker;

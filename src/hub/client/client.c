@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A client: its options, the three ways to call, and its supervisor, the actor that is the parent of its connectors
- * and whose end is the client's. */
+/* A client's options, its three ways to call, and its supervisor. That actor is the parent of the connectors, and
+ * the client ends when it stops. */
 
 #include <troupe/hub_client.h>
 #include <troupe/inbox.h>
@@ -26,8 +26,8 @@
 #define CLIENT_WAIT_MS 30000u
 #define CLIENT_ANSWER_MS 300000u
 #define CLIENT_HEARTBEAT_MS 30000u
-#define CLIENT_UNSENT_LARGEST_MAX 12u /* What may wait for the socket, in the largest messages. */
-/* Without memory the supervisor can't be told to end, so who waits for that tells it again. */
+#define CLIENT_UNSENT_LARGEST_MAX 12u /* The output limit, in maximum-size messages. */
+/* The stop message can fail for lack of memory, so a closing thread repeats it at this interval. */
 #define CLIENT_DISPOSE_AGAIN_NS TRP_NS_PER_S
 
 #define HTTP_UNAUTHORIZED 401u
@@ -67,7 +67,7 @@ static troupe_err_t supervisor_signal(troupe_actor_t *self, void *state,
         return TROUPE_OK;
     }
     client->connector = troupe_ref_none();
-    /* Relaxed: it was set before connectors were told to end. */
+    /* Relaxed: the flag was set before the connectors were told to stop. */
     if (atomic_load_explicit(&client->connect.config.gateway->drain_gate.is_closed,
                              memory_order_relaxed)) {
         trp_hubc_halt(client, TROUPE_ESTOPPED, "the node stops");
@@ -101,7 +101,7 @@ static const troupe_behavior_t supervisor_behavior = {
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-/* Other statuses are what proxies say while the hub restarts. */
+/* Other statuses are retried, because proxies return them while the hub restarts. */
 static void client_on_refusal(void *context, uint32_t status)
 {
     if (status == HTTP_UNAUTHORIZED) {
@@ -146,7 +146,7 @@ static troupe_session_options_t client_session(const troupe_hub_client_t *client
     troupe_session_options_t session = TROUPE_SESSION_OPTIONS_INIT;
     session.behavior = &trp_hubc_session_behavior;
     session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
-    /* The hub's bound is of JSON without a position; in MessagePack "0.1," has 9 bytes. */
+    /* The hub's limit applies to JSON without a position. The 4 bytes "0.1," take 9 in MessagePack. */
     session.framing.frame_size_max =
         (size_t)client->options.message_size_max / 4 * 9 + 2 * (size_t)TRP_HUB_NAME_ROOM;
     if (wish->message_size_max > CLIENT_MESSAGE_SIZE_MAX) {
@@ -181,7 +181,7 @@ static troupe_err_t client_configure_connector(troupe_hub_client_t *client,
     return err;
 }
 
-/* NULL: they are all right, as far as they are not the connector's. */
+/* Returns what is wrong with the options, or NULL. The connector checks its own. */
 static const char *client_complain(const troupe_hub_client_options_t *wish, trp_hubc_url_t *ret_url)
 {
     if (wish->url == NULL || !trp_hubc_url_parse(wish->url, ret_url)) {
@@ -293,11 +293,7 @@ troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client, troupe_hub_clien
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
-/* ---- the three ways to call ------------------------------------------------------------------ */
-
-/* The three ways to call: with a callback, waiting, and as an actor. */
-
-/* ---- to the client's dispatcher -------------------------------------------------------------- */
+/* ---- posting calls -------------------------------------------------------------- */
 
 typedef struct order {
     trp_hubc_call_t *call;
@@ -401,8 +397,8 @@ troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hu
 
 /* ---- actors ---------------------------------------------------------------------------------- */
 
-/* Shared by the call and an ask of the actor, of which either may end first. The reply stays here,
- * and the ask is only ended: that takes a system message, which no ceiling refuses. */
+/* Shared by the call and the actor's ask; either may end first. The reply is stored here, and the ask is ended by a
+ * system message, which the memory ceiling never refuses. */
 typedef struct asker {
     client_waiter_t waiter;
     _Atomic uint32_t refs;
@@ -440,7 +436,7 @@ static troupe_err_t asker_on_end(troupe_actor_t *self, void *state, const troupe
     if (!trp_latch_is_set(&asker->waiter.done)) {
         trp_hubc_reply_init(&overdue, end->error, "an actor waits for a day at most");
         overdue.phase = TROUPE_HUB_PHASE_ANSWER;
-        overdue.was_sent = true; /* For all that is known here. */
+        overdue.was_sent = true; /* Unknown here, so assume the worst. */
         reply = &overdue;
     }
     troupe_err_t err = asker->on_reply(self, state, reply, asker->context);

@@ -11,7 +11,7 @@
 
 /* Beyond `pending_max`: a client that is full of requests can still log out, or disconnect. */
 #define CALL_SPARE_LEN 16u
-/* What a reply may take, in messages of the largest size: structs are larger than their JSON. */
+/* A reply's memory limit, in maximum-size messages: structs are larger than their JSON. */
 #define REPLY_LARGEST_MAX 16u
 
 /* ---- making ---------------------------------------------------------------------------------- */
@@ -32,7 +32,7 @@ bool trp_hubc_is_token(const char *token)
     return call_is_text(token, TROUPE_HUB_TOKEN_SIZE);
 }
 
-/* Whether it has what its kind needs. */
+/* Checks the fields that the call's kind requires. */
 static bool call_check(const troupe_hub_call_t *wish, const char **ret_subject)
 {
     switch (wish->kind) {
@@ -57,7 +57,7 @@ static bool call_check(const troupe_hub_call_t *wish, const char **ret_subject)
     return false;
 }
 
-/* A message is packed where it is to stay. */
+/* A struct is encoded directly into `call->data`, so only raw JSON needs a copy. */
 static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_t *data)
 {
     troupe_text_t json = {NULL, 0};
@@ -155,7 +155,7 @@ static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, co
     return err;
 }
 
-/* As for the hub, no data is a message without fields. */
+/* As in the hub, absent data means a message without fields. */
 static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
                                  troupe_problem_t *problem)
 {
@@ -216,7 +216,7 @@ void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
     const trp_hubc_taker_t taker = call->taker;
     troupe_hub_reply_t reply;
     reply_make(call, outcome, &reply);
-    trp_hubc_call_destroy(&call); /* First, so that its place is free for the taker's next. */
+    trp_hubc_call_destroy(&call); /* First, so that the receiver can make another call. */
     if (taker.borrow != NULL) {
         taker.borrow(taker.context, &reply);
     }

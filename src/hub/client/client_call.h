@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A call of a client: checked and copied by who makes it, and ended by one reply.
+/* A client's call. The calling thread validates and copies it, and exactly one reply ends it.
  *
- * Thread rule: its maker's until it is posted, then the client's dispatcher's. */
+ * Thread rule: the calling thread until it is posted, then the client's dispatcher. */
 
 #ifndef TROUPE_HUB_CLIENT_CLIENT_CALL_H
 #define TROUPE_HUB_CLIENT_CLIENT_CALL_H
@@ -11,10 +11,10 @@
 #include "base/buf.h"
 #include "hub/client/client_state.h"
 
-/* Who gets the reply. With neither function the call is the client's own. */
+/* The receiver of the reply. If both functions are NULL, the client made the call itself. */
 typedef struct trp_hubc_taker {
     troupe_hub_reply_fn borrow;
-    /* Takes the reply's memory over. `d` is NULL when the dispatchers have ended. */
+    /* Takes ownership of the reply's memory. `d` is NULL when the dispatchers have ended. */
     void (*keep)(trp_dispatcher_t *d, void *context, const troupe_hub_reply_t *reply);
     void *context;
 } trp_hubc_taker_t;
@@ -30,11 +30,11 @@ struct trp_hubc_call {
     uint32_t last;
     uint32_t wait_ms;
     uint32_t answer_ms;
-    uint32_t retries; /* That are left. */
+    uint32_t retries; /* Remaining retries. */
     bool was_sent;
-    bool is_overruled; /* A later LOGOUT or LEAVE has ended first, and is not to be undone. */
+    bool is_overruled;        /* A later LOGOUT or LEAVE has ended first, and must not be undone. */
     troupe_hub_phase_t phase; /* WAIT: it is in the list `waiting`; ANSWER: in the table `sent`. */
-    trp_alarm_t alarm;        /* The end of the phase. */
+    trp_alarm_t alarm;        /* The phase's timeout. */
     trp_node_link_t link;
     uint64_t turn;
     trp_table_entry_t entry;
@@ -44,7 +44,7 @@ struct trp_hubc_call {
 /* How a call has ended. Borrowed. */
 typedef struct trp_hubc_outcome {
     troupe_err_t error;
-    const char *text; /* ERAISED: the code; else the error in words, or NULL. */
+    const char *text; /* ERAISED: the code; otherwise the error text, or NULL. */
     troupe_text_t data;
 } trp_hubc_outcome_t;
 
@@ -64,11 +64,11 @@ bool trp_hubc_is_token(const char *token);
 /* EINVAL, EBODY, ETOOBIG, ENOMEM. */
 troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
                                   trp_hubc_call_t **ret_call);
-/* Makes it one of the program's, which is pending and refers to the client. EFULL, ESTOPPED. */
+/* Counts a call of the program as pending, and takes a reference to the client. EFULL, ESTOPPED. */
 troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *taker);
-/* Without a reply. */
+/* Destroys the call without a reply. */
 void trp_hubc_call_destroy(trp_hubc_call_t **call);
-/* Gives the taker its reply, and destroys the call. */
+/* Passes the reply to the receiver, and destroys the call. */
 void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
                          const trp_hubc_outcome_t *outcome);
 

@@ -98,8 +98,8 @@ static void driver_expire_waiting(trp_hubc_call_t *call)
     trp_hubc_pending_end(call, &(trp_hubc_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
 }
 
-/* The late answer of a command would be taken for that of the next; and without the answers to its
- * own calls the client is not what the program takes it for. */
+/* Some timeouts drop the socket. A command's late answer would be mistaken for the next command's. And if one of the
+ * client's own calls is unanswered, its session or groups are not what the program expects. */
 static void driver_expire_sent(trp_hubc_call_t *call)
 {
     troupe_hub_client_t *client = call->client;
@@ -128,7 +128,7 @@ static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- sending: each returns whether more may follow ------------------------------------------- */
 
-/* A socket that is ending (ESTOPPED) is left to it: answers may still wait to be read. */
+/* A socket that is ending (ESTOPPED) is not dropped here, because it may still have answers to read. */
 static bool driver_send(trp_hubc_call_t *call)
 {
     bool is_local = call->kind == TROUPE_HUB_CALL_CONNECT;
@@ -163,8 +163,8 @@ static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t 
     return false;
 }
 
-/* A command whose turn it is goes first of all: the token that it replaces may have expired, and
- * groups would have to be joined twice. */
+/* A command at the head of the queue goes before the client's own calls. The token that it replaces may have
+ * expired, and groups would have to be joined twice. */
 static bool driver_send_next(troupe_hub_client_t *client)
 {
     trp_hubc_call_t *first = trp_hubc_pending_first(client);

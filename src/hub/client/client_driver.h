@@ -15,16 +15,16 @@
 
 #include "hub/client/client_call.h"
 
-/* Takes over a call of the program's. */
+/* Takes ownership of a call from the program. */
 void trp_hubc_take(trp_hubc_call_t *call);
 
 /* Sends what can be sent now. */
 void trp_hubc_pump(troupe_hub_client_t *client);
 
-/* The socket is lost, or of no more use; the connector makes another. */
+/* Gives up a lost or unusable socket. The connector then opens another. */
 void trp_hubc_drop(troupe_hub_client_t *client, const char *text);
 
-/* It is DISCONNECTED, or with ESTOPPED DISPOSED, and all calls end for that reason. */
+/* Ends all calls with `reason`. The state becomes DISPOSED for ESTOPPED, and DISCONNECTED otherwise. */
 void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text);
 
 #endif

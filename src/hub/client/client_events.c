@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A full queue neither stops the reading, which would hold up the answers that its taker may be
- * waiting for, nor ends the connection: a program that only calls need not take events at all. What
- * finds no room is counted, and the count is handed out in its place. */
+/* A full queue does not stop reading, because the consumer may be waiting for an answer. Nor does it close the
+ * socket, because a program that only makes calls need not take events. Dropped events are counted, and an OVERFLOW
+ * event takes their place. */
 
 #include "hub/client/client_events.h"
 
@@ -93,9 +93,10 @@ static troupe_err_t queue_pop(trp_hubc_queue_t *queue, troupe_hub_event_t **ret_
     return TROUPE_OK;
 }
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* ---- emitting --------------------------------------------------------------------------------- */
 
-/* A state changes in one step with its event: who finds DISPOSED and no event has had all. */
+/* The state and its event change under one lock, so a thread that sees DISPOSED and an empty queue has missed
+ * nothing. */
 void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
     trp_hubc_lock(client);

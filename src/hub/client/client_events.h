@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A client's events, on their way to its callback or through its queue.
+/* Delivers a client's events to its callback or its queue.
  *
  * Thread rule: the client's dispatcher. */
 
@@ -18,7 +18,7 @@ static inline troupe_hub_event_t trp_hubc_event_make(troupe_hub_event_kind_t kin
 
 void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event);
 
-/* If that is a change it is told, with the client's `reason`. */
+/* If the state changes, emits an event with the client's `reason`. */
 void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state);
 
 #endif

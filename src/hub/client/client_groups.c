@@ -134,7 +134,8 @@ void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
 {
     TRP_ASSERT(group->call != NULL);
     group->call = NULL;
-    if (answer == NULL) { /* What the program has not joined is caught up with when it is heard. */
+    /* A group that the program did not join catches up at its next broadcast. */
+    if (answer == NULL) {
         group->is_due = group->is_joined;
     } else {
         if (!trp_hubc_is_position(&group->position)) {
@@ -161,7 +162,7 @@ bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
                          const troupe_hub_event_t *event)
 {
     bool is_gap = event->kind == TROUPE_HUB_EVENT_GAP;
-    /* A gap too may be of what has come live meanwhile, unless the hub could not count it. */
+    /* A gap is also a duplicate if its entries have arrived live meanwhile, unless the hub could not count them. */
     if (group_has_reached(group, &event->position) && (!is_gap || event->missed > 0)) {
         return false;
     }

@@ -26,7 +26,7 @@ static bool pending_changes_group(const trp_hubc_call_t *call)
     return call->kind == TROUPE_HUB_CALL_JOIN || call->kind == TROUPE_HUB_CALL_LEAVE;
 }
 
-/* The one that it joins or leaves; NULL: none, or none that is known. */
+/* The group that the call joins or leaves. NULL for another kind of call, or an unknown group. */
 static trp_hubc_group_t *pending_group(const trp_hubc_call_t *call)
 {
     return pending_changes_group(call) ? trp_hubc_groups_find(&call->client->groups, call->subject)
@@ -43,7 +43,7 @@ trp_hubc_call_t *trp_hubc_pending_find(const troupe_hub_client_t *client, const 
 {
     trp_table_entry_t *entry = trp_table_find(&client->sent, id, strlen(id));
     trp_hubc_call_t *call = entry != NULL ? pending_of_entry(entry) : NULL;
-    return call != client->socket.command ? call : NULL; /* The id of that was never sent. */
+    return call != client->socket.command ? call : NULL; /* A command's id is never sent. */
 }
 
 bool trp_hubc_pending_is_blocked(const trp_hubc_call_t *call)
@@ -135,9 +135,9 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
     return TROUPE_OK;
 }
 
-/* ---- what an end means ----------------------------------------------------------------------- */
+/* ---- effects of results ----------------------------------------------------------------------- */
 
-/* When its own `auth:` is refused the token stays: it never becomes anonymous unasked. */
+/* If the client's automatic `auth:` is refused, the token is kept, so that it never becomes anonymous by itself. */
 static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error)
 {
     troupe_hub_client_t *client = call->client;
@@ -151,7 +151,7 @@ static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error
     }
 }
 
-/* Of a group that the program has not joined, the client only wanted what it had missed. */
+/* Reports a refused `@join`. If the program has not joined the group, it was only a catch-up, so the event is a gap. */
 static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_group_t *group,
                                  const char *code)
 {
@@ -190,7 +190,7 @@ static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other
     other->is_overruled |= is_opposite && other->turn < call->turn;
 }
 
-/* A LOGOUT or LEAVE holds however it ends, even if that is before the calls ahead of it. */
+/* A LOGOUT or LEAVE takes effect whatever its result, even if it ends before earlier calls. */
 static void pending_overrule_earlier(const trp_hubc_call_t *call)
 {
     TRP_TABLE_FOREACH (entry, &call->client->sent) {
@@ -201,7 +201,7 @@ static void pending_overrule_earlier(const trp_hubc_call_t *call)
     }
 }
 
-/* An attempt is over. */
+/* Ends an attempt, and applies its result to the token and the groups. */
 static void pending_settle(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
 {
     trp_hubc_group_t *group = pending_group(call);

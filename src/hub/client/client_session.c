@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A session that the client has let go of lives on for a moment, perhaps beside the next one: each
- * callback first looks whether it is still the client's. */
+/* A dropped session lives on briefly, possibly beside its successor. So each callback first checks that its session
+ * is still the current one. */
 
 #include "hub/client/client_session.h"
 
@@ -88,7 +88,7 @@ static troupe_err_t renewal_begin(troupe_hub_client_t *client)
     return err;
 }
 
-/* Not if the program is about to say who it is. */
+/* No renewal is needed if the program's next call is a login or a logout. */
 static bool renewal_is_needed(troupe_hub_client_t *client)
 {
     const trp_hubc_call_t *first = trp_hubc_pending_first(client);
@@ -96,7 +96,7 @@ static bool renewal_is_needed(troupe_hub_client_t *client)
            (first == NULL || !trp_hubc_call_is_command(first));
 }
 
-/* ---- hearing --------------------------------------------------------------------------------- */
+/* ---- receiving --------------------------------------------------------------------------------- */
 
 static troupe_err_t hear_command(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
 {
@@ -190,7 +190,8 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     }
     TRP_ASSERT(client->socket.session == NULL);
     client->socket.session = self;
-    client->socket.is_msgpack = session_websocket(self).subprotocol.size > 0; /* One is offered. */
+    /* Only one is offered. */
+    client->socket.is_msgpack = session_websocket(self).subprotocol.size > 0;
     trp_hubc_groups_rejoin(&client->groups);
     troupe_err_t err = renewal_is_needed(client) ? renewal_begin(client) : TROUPE_OK;
     if (err != TROUPE_OK) {
@@ -200,7 +201,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     return TROUPE_OK;
 }
 
-/* What is no hub would be none the next time either. */
+/* Halts instead of reconnecting, because a server that breaks the protocol would do so again. */
 static troupe_err_t session_refuse(troupe_hub_client_t *client, uint32_t code, const char *text)
 {
     troupe_err_t err = troupe_websocket_close(client->socket.session, code, NULL);
@@ -264,7 +265,7 @@ static void session_report_end(troupe_actor_t *self, troupe_hub_client_t *client
     }
 }
 
-/* When the supervisor stops, it is for that to tell. */
+/* If the supervisor is stopping, it reports the end itself. */
 static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;

@@ -17,7 +17,8 @@ troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_c
     client->refs = 1;
     trp_list_init(&client->queue.events);
     trp_list_init(&client->waiting);
-    trp_table_init(&client->sent, runtime->uid, SIZE_MAX); /* Calls and groups have the bounds. */
+    /* Bounded by the limits of calls and groups. */
+    trp_table_init(&client->sent, runtime->uid, SIZE_MAX);
     trp_hubc_groups_init(&client->groups, runtime->uid);
     *ret_client = client;
     return TROUPE_OK;
@@ -48,7 +49,8 @@ void trp_hubc_unref(troupe_hub_client_t *client)
 {
     trp_hubc_lock(client);
     uint32_t refs = --client->refs;
-    if (refs == 1) { /* Under the lock, for who waits in troupe_hub_client_close frees it. */
+    /* Under the lock, because the woken troupe_hub_client_close frees the client. */
+    if (refs == 1) {
         (void)pthread_cond_broadcast(&client->room.changed);
     }
     trp_hubc_unlock(client);

@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a client of a hub ("hubc" in the names of its parts) is made of.
+/* The state of a hub client ("hubc" in identifiers).
  *
  *     any thread --- a call, as a task ---> the client's dispatcher: waiting -> sent -> reply
  *                <-- events, by the queue --      supervisor -> connector -> session
  *
  * The three are actors, parent and child. They and the tasks run on one dispatcher, so all but a
- * few words need no lock, and a call reaches the socket without passing a mailbox. The program's
+ * few fields need no lock, and a call reaches the socket without passing a mailbox. The program's
  * callbacks can only post further tasks: nothing changes under the code that calls them.
  *
  * Thread rule: see the fields; the functions, any thread. */
@@ -25,12 +25,12 @@
 
 typedef struct trp_hubc_call trp_hubc_call_t;
 
-/* The connection of the moment; zeroed when there is none. */
+/* The current socket; zeroed when there is none. */
 typedef struct trp_hubc_socket {
     troupe_actor_t *session;
-    trp_hubc_call_t *command; /* Under way. Its answer has no id, so nothing is sent meanwhile. */
+    trp_hubc_call_t *command; /* In flight. Its answer has no id, so nothing else is sent. */
     bool is_msgpack;
-    bool is_renewing; /* The token. */
+    bool is_renewing; /* `renew_token` is running. */
     bool is_greeted;  /* A command was answered. */
 } trp_hubc_socket_t;
 
@@ -38,32 +38,32 @@ typedef struct trp_hubc_queue {
     trp_list_t events;
     uint32_t len;
     size_t size;
-    uint64_t lost; /* Since the last that found room. */
+    uint64_t lost; /* Events dropped since the last one queued. */
 } trp_hubc_queue_t;
 
 struct troupe_hub_client {
-    /* Unchanged once it is open. */
+    /* Immutable once the client is open. */
     trp_runtime_t *runtime;
-    troupe_ref_t ref;                    /* Of the supervisor. */
-    troupe_hub_client_options_t options; /* With defaults; of its pointers only the callbacks. */
+    troupe_ref_t ref;                    /* The supervisor. */
+    troupe_hub_client_options_t options; /* With defaults. Its strings are not kept. */
     trp_connector_args_t connect;
     char *headers;
 
-    /* Under the room's mutex. The state is written, and freely read, by the dispatcher alone. */
+    /* Under `wait.mutex`. Only the dispatcher writes `info.state`, so it may read that without the lock. */
     trp_space_wait_t room;
-    uint32_t refs; /* The program's, and one for whatever may still call it back. */
+    uint32_t refs; /* The program's, and one for each possible callback. */
     bool is_disposed;
     troupe_hub_client_info_t info;
     trp_hubc_queue_t queue;
 
-    /* The dispatcher's. */
+    /* Only the dispatcher uses these fields. */
     trp_dispatcher_t *d;
     troupe_actor_t *supervisor;
     troupe_ref_t connector; /* None: it does not connect. */
     trp_hubc_socket_t socket;
     trp_hubc_url_t url;
     char token[TROUPE_HUB_TOKEN_SIZE];
-    bool is_logged_out; /* Said on each socket, as the upgrade may bring a session. */
+    bool is_logged_out; /* Repeated on each socket: an upgrade may bring a session. */
     trp_list_t waiting; /* Calls, by their `turn`. */
     trp_table_t sent;   /* Calls, by their `id`. */
     uint64_t turns;
@@ -83,11 +83,11 @@ static inline void trp_hubc_unlock(troupe_hub_client_t *client)
     (void)pthread_mutex_unlock(&client->room.mutex);
 }
 
-/* An event in the queue, with its strings behind it. */
+/* A queued event, followed by its strings. */
 typedef struct trp_hubc_queued {
-    troupe_hub_event_t event; /* First: the program frees it by this. */
+    troupe_hub_event_t event; /* Must be first: the program frees this pointer. */
     trp_node_link_t link;
-    uint64_t lost; /* Just before it. */
+    uint64_t lost; /* Events dropped just before this one. */
     char strings[];
 } trp_hubc_queued_t;
 

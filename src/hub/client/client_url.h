@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* URLs of WebSocket (RFC 6455, 3), in the parts that a connector takes.
+/* Splits WebSocket URLs (RFC 6455, 3) into the parts that a connector needs.
  *
  * Thread rule: pure functions. */
 
@@ -16,10 +16,10 @@ typedef struct trp_hubc_url {
     char target[TROUPE_HUB_TOKEN_SIZE];        /* "/path?query" */
 } trp_hubc_url_t;
 
-/* False: it is none, or too long. Whether host and port are any is for the connector to say. */
+/* False: the URL is invalid or too long. The connector validates the host and the port. */
 bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url);
 
-/* False: the same, and the URL is unchanged. */
+/* False: the query is invalid or too long, and the URL is unchanged. */
 bool trp_hubc_url_set_query(trp_hubc_url_t *url, const char *query);
 
 #endif

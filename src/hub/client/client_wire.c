@@ -15,9 +15,9 @@
 /* The data of `@join`: a group, an epoch and a number, of which the last two are short. */
 #define WIRE_GROUP_ROOM ((size_t)2 * TRP_HUB_NAME_ROOM)
 
-/* ---- saying ---------------------------------------------------------------------------------- */
+/* ---- encoding ---------------------------------------------------------------------------------- */
 
-/* Not by troupe_websocket_send: this may be no callback of the session's actor. */
+/* Cannot use troupe_websocket_send, because this may run outside the session's callbacks. */
 static troupe_err_t wire_put(const troupe_hub_client_t *client, trp_ws_opcode_t opcode,
                              const trp_buf_t *message)
 {
@@ -105,7 +105,7 @@ troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call)
     return is_packed ? wire_put_packed(client, &text) : wire_put(client, TRP_WS_TEXT, &text);
 }
 
-/* ---- hearing --------------------------------------------------------------------------------- */
+/* ---- decoding --------------------------------------------------------------------------------- */
 
 enum {
     MEMBER_ID,
@@ -120,7 +120,7 @@ enum {
     MEMBER_LEN
 };
 
-/* Of an envelope, or of the data of the hub's own. */
+/* Parses an envelope, or the data of a built-in action. */
 static bool wire_read_members(troupe_text_t object, troupe_text_t ret_members[MEMBER_LEN])
 {
     static const troupe_text_t names[MEMBER_LEN] = {
@@ -131,7 +131,7 @@ static bool wire_read_members(troupe_text_t object, troupe_text_t ret_members[ME
     return trp_hub_json_members(object, names, MEMBER_LEN, ret_members);
 }
 
-/* False: it is no name that a string of C with so much room can hold. */
+/* Unescapes a name into a C string. False: it is invalid, or does not fit. */
 static bool wire_read_name(troupe_text_t value, char *out, size_t capacity)
 {
     char room[TRP_HUB_NAME_ROOM];
@@ -199,7 +199,7 @@ static bool wire_read_envelope(troupe_text_t text, trp_hubc_heard_t *heard)
     if (!wire_read_members(text, members)) {
         return false;
     }
-    /* With the empty id the hub answers what it could not read. */
+    /* The hub answers an unreadable request with the empty id. */
     if (!wire_read_name(members[MEMBER_ID], heard->id, sizeof(heard->id)) &&
         !troupe_text_equal(members[MEMBER_ID], TRP_HUB_TEXT("\"\""))) {
         return false;

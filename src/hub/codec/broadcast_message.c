@@ -18,7 +18,7 @@ bool trp_hub_groups_check(const troupe_text_t *groups, size_t len)
     return is_good;
 }
 
-/* The names that it goes by. */
+/* The target's names: its groups, its id, or none. */
 static size_t target_names(const troupe_hub_target_t *target, const troupe_text_t **ret_names)
 {
     const bool is_union = target->kind == TROUPE_HUB_GROUPS;
@@ -31,7 +31,7 @@ static bool is_name_or_none(troupe_text_t text)
     return text.size == 0 || trp_hub_is_name(text);
 }
 
-/* A name for everybody is a kind that was forgotten: it must not go to all. */
+/* A name with TROUPE_HUB_ALL means that the program forgot to set the kind, so it must not reach all clients. */
 bool trp_hub_target_check(const troupe_hub_target_t *target)
 {
     const troupe_text_t *names = NULL;
@@ -57,7 +57,7 @@ static size_t target_size(const troupe_hub_target_t *target)
     return size;
 }
 
-/* Room for all was made before. */
+/* The space must have been reserved. */
 static uint8_t *put(trp_buf_t *out, size_t size)
 {
     out->size += size;

@@ -3,7 +3,7 @@
 
 /* A cast: a broadcast as it travels between dispatchers and nodes.
  *
- *     u8 has_order | [order 24] | target | name action | data, to the end
+ *     u8 has_receipt | [receipt_to 24] | target | name action | data, to the end
  *     target:  u8 kind | name except_connection | name except_session | u16 len | len names,
  *              which are the id or the groups
  *     name:    u8 size | bytes
@@ -17,13 +17,13 @@
 
 #include "hub/codec/json.h"
 
-/* Whom shard actors tell how many got it: see broadcast/receipt.h. */
+/* Where shard actors report their deliveries: see broadcast/receipt.h. */
 typedef struct trp_hub_order {
-    troupe_ref_t collector; /* None: nobody. */
+    troupe_ref_t collector; /* None: the cast is not confirmed. */
     uint64_t token;
 } trp_hub_order_t;
 
-/* All of it is borrowed. */
+/* All texts are borrowed. */
 typedef struct trp_hub_cast {
     troupe_hub_target_t to;
     troupe_text_t action;
@@ -31,23 +31,23 @@ typedef struct trp_hub_cast {
     trp_hub_order_t order;
 } trp_hub_cast_t;
 
-/* Where the groups of what is unpacked are listed. */
+/* Storage for the groups of an unpacked target. */
 typedef struct trp_hub_names {
     troupe_text_t items[TROUPE_HUB_GROUPS_MAX];
 } trp_hub_names_t;
 
-/* What a cast takes at most besides its data. */
+/* The largest size of a packed cast, without its data. */
 #define TRP_HUB_CAST_OVERHEAD ((size_t)(TROUPE_HUB_GROUPS_MAX + 4) * (TROUPE_HUB_NAME_SIZE_MAX + 1))
 
-/* Whether all are names, and not too many. */
+/* Whether all names are valid, and there are at most TROUPE_HUB_GROUPS_MAX. */
 bool trp_hub_groups_check(const troupe_text_t *groups, size_t len);
 bool trp_hub_target_check(const troupe_hub_target_t *target);
 
-/* These put what is good in the place of what `out` holds. ETOOBIG, ENOMEM. */
+/* These replace the contents of `out`. The input must be valid. ETOOBIG, ENOMEM. */
 troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *out);
 troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out);
 
-/* These check all that they read. False: it is none. */
+/* These validate their input. False: it is malformed. */
 bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names,
                            troupe_hub_target_t *ret_target);
 bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast);

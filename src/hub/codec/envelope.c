@@ -13,7 +13,7 @@ TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *
     return is_object;
 }
 
-/* Most need not be read: escapes only make a string shorter, and the reserved ones begin with @. */
+/* Most ids need no unescaping: that only shortens a string, and the reserved ids begin with @. */
 static bool id_is_ordinary(troupe_text_t value)
 {
     return value.size > 2 && value.size <= TROUPE_HUB_NAME_SIZE_MAX && value.data[0] == '"' &&

@@ -138,7 +138,7 @@ TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf
         }
         json = trp_hub_text(trp_buf_view(scratch));
     }
-    /* That of a message, too: with its lists it may be too deep. */
+    /* An encoded struct is checked too, because its lists may nest too deeply. */
     if (json.size > 0 && !trp_hub_json_check(json)) {
         return TROUPE_EBODY;
     }

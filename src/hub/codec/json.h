@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* JSON as the hub needs it. Values are passed on as the text that they are: checked, and never made
- * a tree.
+/* The hub's JSON helpers. Values are validated and passed on as text, never parsed into a tree.
  *
  * Thread rule: pure. */
 
@@ -15,7 +14,7 @@
 #include "base/json.h"
 
 #define TRP_HUB_DEPTH_MAX 32u /* Levels of `data`. */
-/* Room for a name in quotes, however it is escaped. */
+/* Holds a quoted name, however it is escaped. */
 #define TRP_HUB_NAME_ROOM (TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u)
 
 #define TRP_HUB_TEXT(literal) ((troupe_text_t)TROUPE_TEXT(literal))
@@ -31,7 +30,7 @@ static inline troupe_text_t trp_hub_text(trp_view_t view)
     return (troupe_text_t){(const char *)view.data, view.size};
 }
 
-/* Copies it to `*room`, which moves on. */
+/* Copies the text to `*cursor`, and advances the cursor. */
 static inline troupe_text_t trp_hub_text_keep(troupe_text_t text, char **room)
 {
     const troupe_text_t kept = {*room, text.size};
@@ -47,32 +46,31 @@ bool trp_hub_is_name(troupe_text_t text);
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* Whether any bytes are one value. */
+/* Whether untrusted bytes are exactly one JSON value. */
 bool trp_hub_json_check(troupe_text_t text);
 
-/* Finds members of an object, which is UTF-8: each value as it stands there, empty if there is
- * none. False: it is no object; those before the fault are found all the same. */
+/* Finds the raw values of the named members in a UTF-8 object; an absent one is empty. False: the object is
+ * malformed, but members before the error are still set. */
 bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len,
                           troupe_text_t *ret_values);
 
-/* What such a value means, if it is a string that is a name. That lies in the value, or in `room`.
- * Else it is empty. */
+/* Unescapes a raw string value. The result points into the value or `buffer`. Empty: not a string, or too long. */
 troupe_text_t trp_hub_json_name(troupe_text_t value, char room[TRP_HUB_NAME_ROOM]);
 
-/* False: the value is no whole number that 64 bits hold. */
+/* False: the value is not an unsigned 64-bit integer. */
 bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* A name as a string, in `room`. */
+/* Quotes a name into `buffer`. */
 trp_view_t trp_hub_json_quote_name(troupe_text_t name, char room[TRP_HUB_NAME_ROOM]);
 
-/* These append, with the errors of trp_buf_append: any UTF-8 as a string; several views. */
+/* Append a UTF-8 text as a JSON string, or several views unchanged. Errors of trp_buf_append. */
 troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text);
 troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t len);
 
-/* The program's data as checked JSON, which lies where it did, or in the place of what `scratch`
- * held. EBODY, ETOOBIG, EINVAL, ENOMEM. */
+/* Returns the program's data as validated JSON. A struct is encoded into `scratch`, replacing its contents. EBODY,
+ * ETOOBIG, EINVAL, ENOMEM. */
 troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
                              troupe_text_t *ret_json);
 

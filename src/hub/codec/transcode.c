@@ -25,7 +25,7 @@ typedef struct transcoder {
 
 static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth);
 
-/* Goes on at what a reader has returned, if that has found its kind. */
+/* Advances to `next`, unless the reader failed and returned NULL. */
 static bool unpack_took(transcoder_t *from, const uint8_t *next)
 {
     from->at = next != NULL ? next : from->at;
@@ -131,8 +131,7 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
 
 static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out);
 
-/* JSON does not say beforehand how much comes: a head is put before what was written from `begin`
- * on. */
+/* JSON has no length prefixes, so the head is inserted at `begin` after the contents are written. */
 static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
                               size_t (*write)(uint8_t *room, uint32_t count), size_t count)
 {
@@ -161,7 +160,7 @@ static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
     return pack_head(out, out->size - size, trp_msgpack_text, size);
 }
 
-/* Whole numbers stay exact as far as 64 bits go. Returns the size. */
+/* Integers that fit in 64 bits stay exact. Returns the size. */
 static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX])
 {
     uint64_t bits = 0;
@@ -175,7 +174,7 @@ static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE
         return trp_msgpack_signed(room, -(int64_t)(bits - 1) - 1);
     }
     if (!trp_float_text_parse(text.data, text.size, &real) || !isfinite(real)) {
-        room[0] = TRP_MSGPACK_NIL; /* What JavaScript makes of 1e999, too. */
+        room[0] = TRP_MSGPACK_NIL; /* As JSON.stringify does for 1e999. */
         return 1;
     }
     memcpy(&bits, &real, sizeof(bits));

@@ -38,7 +38,7 @@ static bool connection_hook(trp_hub_connection_t *connection, const char *name,
 static void authenticator_ask(trp_hub_call_t *call, troupe_text_t token)
 {
     trp_hub_connection_t *connection = call->connection;
-    /* Its answer ends the identity that it may still be looking at. */
+    /* The authenticator may still use the old identity after its answer has replaced it. */
     trp_hub_identity_t *before = trp_hub_identity_ref(connection->identity);
     call->request.action = TRP_HUB_TEXT("@auth");
     call->request.data = token;
@@ -70,10 +70,11 @@ static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *re
     const bool is_excused =
         result->failure != TROUPE_OK && connection->hub->options.admits_on_failure;
     connection->is_authenticating = false;
-    call->request.http = NULL; /* It goes with the answer. */
+    call->request.http = NULL; /* Freed when the upgrade is answered. */
     if (result->error != NULL && !is_excused) {
         trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
-        (void)!troupe_websocket_refuse(connection->self, HTTP_UNAUTHORIZED); /* Or it has gone. */
+        /* Fails if the client left. */
+        (void)!troupe_websocket_refuse(connection->self, HTTP_UNAUTHORIZED);
     } else if (troupe_websocket_accept(connection->self) == TROUPE_OK) {
         trp_hub_auth_open(connection, call->admitted);
     } else {
@@ -89,7 +90,7 @@ void trp_hub_auth_upgrade(trp_hub_connection_t *connection)
         trp_hub_auth_open(connection, NULL);
         return;
     }
-    char token[TROUPE_HTTP_HEAD_SIZE_MAX]; /* The authenticator may look at it after its answer. */
+    char token[TROUPE_HTTP_HEAD_SIZE_MAX]; /* A copy, which stays valid after the answer. */
     char *room = token;
     trp_hub_call_t call = trp_hub_call_make(connection, upgrade_finish);
     call.request.http = troupe_websocket_request(connection->self);

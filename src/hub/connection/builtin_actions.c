@@ -8,14 +8,14 @@
 #include "hub/history/resume.h"
 #include "hub/presence/presence_state.h"
 
-#define BUILTIN_DATA_SIZE_MAX 4096u /* Anybody may send these, and a deferred one is kept. */
+#define BUILTIN_DATA_SIZE_MAX 4096u /* Anonymous clients can make the hub keep this. */
 
 static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
 {
     return troupe_hub_reject(request, request->hub->errors[error], troupe_hub_no_data());
 }
 
-/* Empty: the request names none. */
+/* Empty: the request has no valid group. */
 static troupe_text_t builtin_group(const troupe_hub_request_t *request,
                                    char room[TRP_HUB_NAME_ROOM])
 {
@@ -28,7 +28,7 @@ static troupe_text_t builtin_group(const troupe_hub_request_t *request,
     return trp_hub_is_name(group) ? group : TRP_HUB_TEXT("");
 }
 
-/* Who is a member by its session alone does not stay one by asking. */
+/* Unless `may_join` allows it, a member through its session gains no claim that would outlast the session. */
 static troupe_err_t builtin_join(troupe_hub_request_t *request)
 {
     char room[TRP_HUB_NAME_ROOM];
@@ -55,8 +55,7 @@ static troupe_err_t builtin_leave(troupe_hub_request_t *request)
     if (group.size == 0) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }
-    (void)!trp_hub_membership_leave(trp_hub_connection_of(request->self),
-                                    group); /* Twice is once. */
+    (void)!trp_hub_membership_leave(trp_hub_connection_of(request->self), group); /* Idempotent. */
     return TROUPE_OK;
 }
 

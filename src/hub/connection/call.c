@@ -10,7 +10,7 @@
 typedef struct deferred {
     trp_hub_call_t call;
     trp_node_link_t link;
-    trp_hub_identity_t *identity; /* That it began with. */
+    trp_hub_identity_t *identity; /* The identity when the call began. */
     uint64_t due_ns;
     size_t size;
     char texts[]; /* Its id, and its data. */
@@ -23,8 +23,8 @@ static deferred_t *deferred_of(trp_node_link_t *link)
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-/* What waits for the place begins in a callback of its own, not within the program's call that has
- * answered. Without memory for that it begins when the connection's timer fires. */
+/* Queued requests start in a separate callback, not inside the program's call that freed their slot. If the message
+ * cannot be sent, they start when the connection's timer fires. */
 static TRP_NOINLINE void connection_wake(trp_hub_connection_t *connection)
 {
     if (!connection->is_woken) {
@@ -87,7 +87,7 @@ void trp_hub_call_run(trp_hub_call_t *call, troupe_hub_action_fn fn)
     }
 }
 
-/* ---- later ----------------------------------------------------------------------------------- */
+/* ---- deferring ----------------------------------------------------------------------------------- */
 
 static troupe_err_t call_keep(trp_hub_call_t *call)
 {

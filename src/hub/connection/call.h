@@ -13,23 +13,23 @@
 
 typedef struct trp_hub_call trp_hub_call_t;
 
-/* Tells the client. Returns why the result could not be told as it is. */
+/* Sends the result to the client. An error means that a failure was sent instead. */
 typedef troupe_err_t (*trp_hub_finish_fn)(trp_hub_call_t *call, troupe_hub_result_t *result);
 
 struct trp_hub_call {
-    troupe_hub_request_t request; /* First: the program's view of it. */
+    troupe_hub_request_t request; /* The public part. */
     trp_hub_connection_t *connection;
     trp_hub_finish_fn finish;
-    troupe_text_t id;             /* As it came; empty: the authenticator's. */
+    troupe_text_t id;             /* Raw JSON; empty for the authenticator. */
     const trp_hub_route_t *route; /* NULL: it has none. */
-    trp_hub_identity_t *admitted; /* While the authenticator's answer is given. */
-    size_t filters_len;           /* That it has reached. */
+    trp_hub_identity_t *admitted; /* Set during troupe_hub_admit. */
+    size_t filters_len;           /* Filters entered so far. */
     troupe_hub_ticket_t ticket;   /* 0: it is not deferred. */
     bool may_defer;
     bool is_answered;
 };
 
-/* Every member is named: else gcc clears it by `rep stos`, which is slow to start. */
+/* Every member is named, because gcc would otherwise clear the struct with `rep stos`, which is slow to start. */
 static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
                                                trp_hub_finish_fn finish)
 {
@@ -54,28 +54,28 @@ static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
     };
 }
 
-/* Runs the program's function, and answers for it unless it has, or will. */
+/* Runs the program's function. Answers the call if the function neither answered nor deferred it. */
 void trp_hub_call_run(trp_hub_call_t *call, troupe_hub_action_fn fn);
 
-/* The call itself or its deferred copy, whichever is to be answered. NULL: it was. */
+/* Returns the call, or its deferred copy if it has one. NULL: already answered. */
 trp_hub_call_t *trp_hub_call_open(trp_hub_call_t *call);
 
-/* These answer it. EBUSY: it was answered; else what its `finish` returns. */
+/* These answer the call, and return the result of its `finish`. EBUSY: already answered. */
 troupe_err_t trp_hub_call_end(trp_hub_call_t *call, troupe_hub_result_t *result);
 troupe_err_t trp_hub_call_fail(trp_hub_call_t *call, troupe_err_t failure);
 
-/* Logs the failure, and returns the result that says no more of it than that. */
+/* Logs the failure, and returns a generic error result that hides the cause from the client. */
 troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_t failure);
 
 /* As troupe_hub_defer and troupe_hub_resume. */
 troupe_err_t trp_hub_call_defer(trp_hub_call_t *call);
 trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_ticket_t ticket);
 
-/* Fails the deferred calls whose time is over, and frees those that are answered. Outside the
- * program's functions. Returns when the next is due; TRP_CLOCK_NEVER. */
+/* Fails expired deferred calls, and frees answered ones. Must not run inside the program's functions. Returns the
+ * next deadline, or TRP_CLOCK_NEVER. */
 uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now);
 
-/* The connection ends. */
+/* Frees all deferred calls when the connection ends. */
 void trp_hub_calls_abandon(trp_hub_connection_t *connection);
 
 #endif

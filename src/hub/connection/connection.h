@@ -9,11 +9,11 @@
 #include "hub/connection/identity.h"
 #include "hub/state.h"
 
-/* In the place of a socket. It is given the frames that the socket would be, in JSON. */
+/* Replaces a socket, and receives the same frames, in JSON. */
 typedef struct trp_hub_sink {
-    /* False: it has no room, and is cut. */
+    /* False: the sink is full, and the connection is closed. */
     bool (*take)(struct trp_hub_sink *sink, trp_view_t frames, uint32_t len);
-    void (*end)(struct trp_hub_sink *sink); /* The last that the connection does with it. */
+    void (*end)(struct trp_hub_sink *sink); /* The connection's last use of the sink. */
 } trp_hub_sink_t;
 
 /* Bits: how a client wants its envelopes. */
@@ -32,19 +32,19 @@ typedef enum trp_hub_claim {
 
 typedef struct trp_hub_membership {
     struct trp_hub_target_set *target_set;
-    uint32_t index; /* Among its members. */
+    uint32_t index; /* In the set's `members`. */
     uint32_t claims;
 } trp_hub_membership_t;
 
-/* By then the socket must have taken so many bytes. */
+/* The socket's `bytes_out` must reach `bytes` by `due_ns`. */
 typedef struct trp_hub_debt {
     uint64_t bytes;
     uint64_t due_ns;
 } trp_hub_debt_t;
 
 typedef struct trp_hub_connection {
-    /* What a broadcast looks at. */
-    trp_gateway_session_t *socket; /* One of these two. */
+    /* The fields that a broadcast reads come first. */
+    trp_gateway_session_t *socket; /* Either this or `sink` is set. */
     trp_hub_sink_t *sink;
     uint64_t walked[TRP_HUB_WALKER_LEN];
     uint8_t form;
@@ -52,7 +52,7 @@ typedef struct trp_hub_connection {
     bool is_closing; /* No more requests begin. */
     bool is_authenticating;
     bool is_woken;    /* TRP_HUB_MAIL_WAKE is on its way. */
-    bool is_outdated; /* The request that was resumed last is of a session that it has no more. */
+    bool is_outdated; /* The request resumed last belongs to a previous session. */
     trp_node_link_t debtor;
     trp_hub_debt_t oldest_debt;
     trp_hub_debt_t newest_debt;
@@ -63,7 +63,7 @@ typedef struct trp_hub_connection {
     trp_hub_identity_t *identity; /* NULL: anonymous. */
     trp_hub_membership_t *memberships;
     uint32_t memberships_len;
-    uint32_t running_len; /* Of `calls`, those that are not answered. */
+    uint32_t running_len; /* Unanswered entries of `calls`. */
     trp_list_t calls;     /* Deferred, the oldest first. */
     troupe_hub_ticket_t last_ticket;
     trp_list_t waiting; /* request_queue.c */
@@ -71,14 +71,14 @@ typedef struct trp_hub_connection {
     uint32_t commands_len;
     size_t waiting_size;
     uint64_t timer_ns;    /* When its timer fires, if that is set. */
-    uint64_t pong_end;    /* In the bytes that it is sent. */
-    uint64_t replayed_ns; /* Until when its replays have used up its pace. */
-    uint64_t rested_ns;   /* Nothing begins before: broadcast/publish.h. */
+    uint64_t pong_end;    /* The output offset at which the last pong ends. */
+    uint64_t replayed_ns; /* Replays have used up the rate limit until then. */
+    uint64_t rested_ns;   /* No request starts earlier: see broadcast/publish.h. */
     char id[TROUPE_REF_TEXT_SIZE];
     _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;
 
-/* `self` is one. */
+/* `self` must be a connection actor. */
 static inline trp_hub_connection_t *trp_hub_connection_of(troupe_actor_t *self)
 {
     return (void *)self->state;

@@ -26,8 +26,7 @@ static void connection_open_socket(trp_hub_connection_t *connection)
     trp_hub_request_queue_look(connection);
 }
 
-/* A sink is of one life of the actor: should its supervisor restart it, it ends, as a socket's
- * would. */
+/* A sink is used only once. A restarted actor stops, as it would with a socket. */
 static troupe_err_t connection_open_sink(trp_hub_connection_t *connection)
 {
     trp_hub_connection_args_t *args = trp_cell_args(connection->self);
@@ -79,7 +78,7 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
         trp_hub_output_close(connection, TROUPE_CLOSE_TOO_BIG, "too large as JSON");
     } else if (err == TROUPE_OK) {
         trp_hub_request_queue_take(connection, trp_hub_text(trp_buf_view(json)));
-    } else if (err == TROUPE_EBODY) { /* Its id may be in what came before the fault. */
+    } else if (err == TROUPE_EBODY) { /* The partial JSON may hold the request's id. */
         trp_hub_count(connection->shard, TRP_HUB_REQUESTS, 1);
         trp_hub_pipeline_refuse(connection, trp_hub_text(trp_buf_view(json)),
                                 TROUPE_HUB_INVALID_REQUEST);
@@ -88,7 +87,7 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
     }
 }
 
-/* A cast to the new groups, whose action is the session's id. */
+/* A refresh is encoded as a cast: its target holds the new groups, and its action the session's id. */
 static void connection_on_refresh(trp_hub_connection_t *connection, trp_view_t packed)
 {
     trp_hub_names_t names;

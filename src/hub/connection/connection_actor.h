@@ -11,10 +11,10 @@
 typedef struct trp_hub_connection_args {
     troupe_hub_t *hub;
     trp_hub_sink_t *sink;                /* NULL: the actor is a session of the gateway. */
-    const troupe_hub_session_t *session; /* With a sink, until its init has run; NULL: anonymous. */
+    const troupe_hub_session_t *session; /* For a sink; borrowed until init. May be NULL. */
 } trp_hub_connection_args_t;
 
-/* With so many bytes of the program's state. */
+/* `state_size` is the size of the program's state. */
 troupe_behavior_t trp_hub_connection_behavior(size_t state_size);
 
 /* ETHREAD; EINVAL: `self` is another kind of actor. */

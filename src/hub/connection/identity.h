@@ -14,14 +14,14 @@
 typedef struct trp_hub_identity {
     troupe_hub_session_t session;
     size_t refs;
-    troupe_text_t groups[]; /* And behind them all the texts. */
+    troupe_text_t groups[]; /* Followed by all the texts. */
 } trp_hub_identity_t;
 
-/* EINVAL: it is none; ENOMEM. */
+/* EINVAL: the session is invalid; ENOMEM. */
 troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
                                      trp_hub_identity_t **ret_identity);
 
-/* All three take NULL, which is nobody. */
+/* All three accept NULL, which means anonymous. */
 trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity);
 void trp_hub_identity_unref(trp_hub_identity_t **identity_p);
 
@@ -31,7 +31,7 @@ trp_hub_identity_session(const trp_hub_identity_t *identity)
     return identity != NULL ? &identity->session : NULL;
 }
 
-/* Whether a connection that has this identity is no more who it was with that session. */
+/* Whether changing to `identity` ends the session `before`. */
 static inline bool trp_hub_identity_ends(const trp_hub_identity_t *identity,
                                          const troupe_hub_session_t *before)
 {

@@ -9,7 +9,7 @@
 #include "hub/connection/output.h"
 
 #define BODY_ROOM_SIZE 2048u /* Most bodies fit on the stack. */
-#define BODY_GROWTH_MAX 16u  /* The others may take so many times `message_size_max`. */
+#define BODY_GROWTH_MAX 16u  /* The memory limit, as a multiple of `message_size_max`. */
 
 static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t index)
 {
@@ -26,7 +26,7 @@ typedef struct answer {
     char error[TRP_HUB_NAME_ROOM];
 } answer_t;
 
-/* An echo was checked when it came. */
+/* Data that echoes the request was already validated. */
 static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_data_t *data,
                                 troupe_text_t *ret_json)
 {
@@ -55,7 +55,7 @@ static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, 
     return json.size == 0 || ret_answer->pieces.size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-/* What can't be written becomes a failure, which can. `json` is its data, if that is known. */
+/* Encodes the result, or replaces it with a failure if that is impossible. `json` is its data if already encoded. */
 static troupe_err_t answer_settle(const trp_hub_call_t *call, troupe_hub_result_t *result,
                                   troupe_text_t json, answer_t *ret_answer)
 {
@@ -96,8 +96,8 @@ static unsigned result_counter(const troupe_hub_t *hub, const troupe_hub_result_
     return TRP_HUB_REJECTED;
 }
 
-/* Filters see a result that can't be written as the failure that it is, and may leave another: so
- * it is written twice. */
+/* The result is encoded twice: first so that filters see an encoding error as a failure, then because they may have
+ * changed it. */
 static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
                                                     troupe_hub_result_t *result, troupe_text_t json)
 {
@@ -191,7 +191,7 @@ static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
 
 /* ---- the envelope ---------------------------------------------------------------------------- */
 
-/* False: it is no request. The call has what is needed to say so. */
+/* False: the request is invalid. The call still has an id for the error answer. */
 static bool request_read(trp_hub_call_t *call, troupe_text_t text, char room[TRP_HUB_NAME_ROOM])
 {
     trp_hub_envelope_t envelope;

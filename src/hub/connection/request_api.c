@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What handlers call. */
+/* The public functions for handlers. */
 
 #include <troupe/hub_request.h>
 

@@ -102,7 +102,7 @@ static void queue_leave(trp_hub_connection_t *connection, waiter_t *waiter)
     trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
 }
 
-/* Whether that part of the queue is taken. */
+/* Whether at least 1/`part` of the queue's capacity is used. */
 static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
 {
     const troupe_hub_limits_t *limits = &connection->hub->options.limits;
@@ -112,8 +112,7 @@ static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
            connection->waiting_size > limits->message_size_max / part;
 }
 
-/* Begins those that can, and refuses requests whose time is over. Returns when that of the next
- * is. */
+/* Starts the entries that can start, and refuses expired requests. Returns the next deadline. */
 static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
 {
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
@@ -122,7 +121,7 @@ static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
             word_may_begin(connection, waiter->word)) {
             word_begin(connection, waiter->word, waiter->text);
         } else if (waiter->word != WORD_REQUEST) {
-            continue; /* A command has no answer that says it was not run. */
+            continue; /* Commands never expire: they have no "busy" answer. */
         } else if (waiter->due_ns > now) {
             return waiter->due_ns;
         } else {
@@ -136,7 +135,7 @@ static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
     return TRP_CLOCK_NEVER;
 }
 
-/* ---- looking --------------------------------------------------------------------------------- */
+/* ---- polling --------------------------------------------------------------------------------- */
 
 /* A timer that fires early enough is left alone. */
 static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns, uint64_t now)

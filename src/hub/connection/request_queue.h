@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bounds on a connection's work (docs/reference/wire/hub.md). What a client says begins at once, out
- * of the read buffer, if it can; else it waits in one queue, requests and commands alike.
+/* Bounds a connection's work (docs/reference/wire/hub.md). A request or command starts directly from the read buffer
+ * if it can. Otherwise it waits in one queue for both.
  *
  * Thread rule: in the connection's callbacks, outside the program's functions. */
 
@@ -11,13 +11,13 @@
 
 #include "hub/connection/connection.h"
 
-/* A command or a request, as UTF-8. */
+/* Starts or queues a command or a request, which must be UTF-8. */
 void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text);
 
-/* Begins what can, ends what is overdue, and sets the timer for the rest. */
+/* Starts the entries that can start, fails the expired ones, and sets the timer for the rest. */
 void trp_hub_request_queue_look(trp_hub_connection_t *connection);
 
-/* The connection ends. */
+/* Drops the queue and the deferred calls when the connection ends. */
 void trp_hub_request_queue_abandon(trp_hub_connection_t *connection);
 
 #endif

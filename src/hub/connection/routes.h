@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From "handler:action" to both. An open-addressed table that is at most half full, and is built
- * once: what clients ask for can't make its runs longer.
+/* Maps "handler:action" to its handler and action. The open-addressed table is built once and is at most half full,
+ * so clients cannot lengthen its probe sequences.
  *
  * Thread rule: immutable once it is built. */
 
@@ -14,7 +14,7 @@
 #include "base/hash_table.h"
 
 typedef struct trp_hub_route {
-    char *name; /* NULL: the place is free. */
+    char *name; /* NULL: an empty slot. */
     size_t name_size;
     const troupe_hub_handler_t *handler;
     const troupe_hub_action_t *action;
@@ -22,11 +22,11 @@ typedef struct trp_hub_route {
 
 typedef trp_hash_table_t trp_hub_routes_t;
 
-/* With room for so many actions. ENOMEM. */
+/* Reserves space for `len` actions. ENOMEM. */
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len);
 void trp_hub_routes_fini(trp_hub_routes_t *routes);
 
-/* Both are borrowed. An action of a handler without a name goes by its own. EEXIST; ENOMEM. */
+/* Borrows the handler and the action. If the handler has no name, the key is the action's name. EEXIST; ENOMEM. */
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
                                 const troupe_hub_action_t *action);
 

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* To a group's history, and from its entries to envelopes. */
-
 #include "hub/history/append.h"
 
 #include "base/text.h"
@@ -12,7 +10,7 @@
 #include "hub/options.h"
 #include "pubsub/history/history_cursor.h"
 
-/* Of a group's history: so little that a socket's output takes all of it, in any form. */
+/* A history's size limit: small enough for a socket's output to hold all of it in any encoding. */
 #define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)
 #define STAMP_ROOM (TRP_HUB_NAME_ROOM + 128u)
 #define GAP_ROOM 48u
@@ -21,7 +19,7 @@ static const trp_hub_cast_t skip_cast = {.action = TROUPE_TEXT("@skip")};
 
 /* ---- topics ---------------------------------------------------------------------------------- */
 
-/* The group is one token, whatever its name. */
+/* The group's name is escaped, so that it is one token of the topic. */
 troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
                                      char room[TRP_HUB_GROUP_TOPIC_SIZE])
 {
@@ -66,7 +64,7 @@ troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-/* The members that a numbered envelope has besides. */
+/* Writes the extra members of a numbered envelope. */
 static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t position,
                                  bool is_replay, char room[STAMP_ROOM])
 {
@@ -123,7 +121,7 @@ static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe
     (void)trp_hub_fanout_single(connection, &gap, stamp);
 }
 
-/* What is no cast has a number too, which the client must get past. */
+/* An invalid or excluded entry is sent as `@skip`, so that the client advances past its number. */
 static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, troupe_text_t stamp)
 {
     trp_hub_names_t names;

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Casts to groups that have a history. Each such group is a topic below the hub's, to which they
- * are appended (<troupe/history.h>). Shard actors match all of these by one pattern, for good: so
- * joining a group subscribes to nothing, and can't come too late for an entry.
+/* Casts to a group with a history are appended to the group's own topic, below the hub's (<troupe/history.h>). Each
+ * shard actor subscribes to all of these topics once, by a pattern. So a join needs no subscription, and cannot race
+ * with an entry.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -18,7 +18,7 @@
 
 #define TRP_HUB_GROUP_TOPIC_SIZE (TRP_HUB_TOPIC_SIZE + 3u * TROUPE_HUB_NAME_SIZE_MAX + 1u)
 
-/* A position as members of an object. The epoch is a string, as JavaScript has no such numbers. */
+/* A position as members of a JSON object. The epoch is a string, because JavaScript would round it. */
 #define TRP_HUB_POSITION_FORMAT "\"epoch\":\"%016" PRIx64 "\",\"seq\":%" PRIu64
 
 troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
@@ -26,19 +26,19 @@ troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t grou
 
 bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
-/* Sends such a cast, which is packed. Errors of troupe_history_append. */
+/* Appends a packed cast to the group's history. Errors of troupe_history_append. */
 troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub,
                                      troupe_text_t group, trp_view_t packed);
 
-/* For a shard actor; not acknowledged. Errors of troupe_subscribe_pattern. */
+/* Subscribes a shard actor, without an acknowledgement. Errors of troupe_subscribe_pattern. */
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub);
 
-/* As trp_hub_fanout_put, with its position; members that it excepts get `@skip`. */
+/* As trp_hub_fanout_put, but adds the position. Excluded members get `@skip`. */
 void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
                           troupe_history_position_t position);
 
-/* Sends a REPLAY of that group, behind a `@gap` if it doesn't begin at `cursor`. Returns where the
- * history stands. */
+/* Sends a replay of the group, after a `@gap` if it does not start at `cursor`. Returns the history's latest
+ * position. */
 troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
                                                   troupe_text_t group,
                                                   troupe_history_position_t cursor,

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Asking for replays in turn, and pacing them. */
-
 #include "hub/history/replays.h"
 
 #include <troupe/timer.h>
@@ -20,21 +18,21 @@
 #define REPLAYS_TICK_NS (REPLAYS_TICK_MS * TRP_NS_PER_MS)
 #define REPLAYS_PATIENCE_NS_MAX (8 * REPLAYS_TICK_NS)
 #define REPLAYS_NS_PER_BYTE 250u                  /* 4 MB a second for each client. */
-#define REPLAYS_OUTPUT_SIZE_MAX ((size_t)1 << 20) /* That may wait for a client who gets one. */
+#define REPLAYS_OUTPUT_SIZE_MAX ((size_t)1 << 20) /* More unsent output pauses a replay. */
 
 typedef struct replay {
     trp_table_entry_t entry;
     trp_node_link_t link;
     uint64_t tag;
-    uint64_t asked_ns;    /* 0: it is not among the asked. */
-    uint64_t patience_ns; /* It doubles, as a history owner that is only late answers each time. */
+    uint64_t asked_ns;    /* 0: not in the `asked` list. */
+    uint64_t patience_ns; /* Doubles on each retry, since a slow owner answers every request. */
     troupe_ref_t connection;
     trp_hub_resume_t wish;
 } replay_t;
 
 /* ---- clients --------------------------------------------------------------------------------- */
 
-/* NULL: it has ended, or waits no longer for that. */
+/* NULL: the connection or its request has ended. */
 static trp_hub_connection_t *client_find(const trp_hub_replays_t *replays, troupe_ref_t ref,
                                          troupe_hub_ticket_t ticket)
 {
@@ -118,7 +116,7 @@ static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
     replay_destroy(replays, replay);
 }
 
-/* Its client, if that can be sent it now. Else the replay is put aside, or ended. */
+/* Returns the connection if it can take the replay now. Otherwise pauses or ends the replay, and returns NULL. */
 static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *replay)
 {
     trp_hub_connection_t *connection =
@@ -135,7 +133,7 @@ static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *
     return NULL;
 }
 
-/* What can't be sent is like what gets no answer. */
+/* A failed send is retried like an unanswered request. */
 static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
 {
     char room[TRP_HUB_GROUP_TOPIC_SIZE];
@@ -156,7 +154,7 @@ static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
     const trp_hub_resume_t *wish = &replay->wish;
     trp_hub_connection_t *payer = client_find(replays, replay->connection, wish->ticket);
     trp_hub_connection_t *connection = replay_admit(replays, replay);
-    if (payer != NULL) { /* Also if it has left the group: it was fetched. */
+    if (payer != NULL) { /* Charged even if it has left the group. */
         client_charge(payer, answer->entries.size, troupe_now(replays->self));
     }
     if (connection != NULL) {
@@ -166,9 +164,9 @@ static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
     }
 }
 
-/* ---- all of a shard actor ------------------------------------------------------------------------ */
+/* ---- scheduling ------------------------------------------------------------------------ */
 
-/* One at a time for each client: the first answer may use up its pace. */
+/* Each client has one request at a time, because the first answer may use up its rate limit. */
 static bool replays_have_asked_for(trp_hub_replays_t *replays, troupe_ref_t connection)
 {
     TRP_LIST_FOREACH (at, &replays->asked) {
@@ -204,7 +202,7 @@ static troupe_err_t replays_set_timer(const trp_hub_replays_t *replays)
 void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, troupe_hub_t *hub)
 {
     *replays = (trp_hub_replays_t){.self = self, .hub = hub};
-    trp_table_init(&replays->by_tag, 0, UINT32_MAX); /* They are charged to the node's ceiling. */
+    trp_table_init(&replays->by_tag, 0, UINT32_MAX); /* Bounded by the node's memory ceiling. */
     trp_list_init(&replays->waiting);
     trp_list_init(&replays->asked);
     trp_list_init(&replays->resting);

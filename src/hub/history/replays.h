@@ -3,14 +3,13 @@
 
 /* The replays that a shard actor fetches for its connections.
  *
- *     waiting --there is room--> asked --REPLAY--> sent to the client
- *        ^   '--its client is behind--> resting
+ *     waiting --a free slot----> asked --REPLAY--> sent to the client
+ *        ^   '--its client is behind--> paused
  *        '---------each tick: these, and those that have no answer
  *
  * A short request gets a long answer, and after a restart all clients ask at once. So only a few
- * are asked for at a time, which the shard actor's mailbox has room for, and each client is paced. A
- * replay is asked for again for as long as its request is open: a history owner that has died gets a
- * successor.
+ * are requested at a time, as many as the shard actor's mailbox can hold, and each client is paced. A
+ * replay is retried while its request is open, because a history's owner is replaced if it dies.
  *
  * Thread rule: in the shard actor's callbacks. */
 
@@ -23,7 +22,7 @@
 typedef struct trp_hub_replays {
     troupe_actor_t *self;
     troupe_hub_t *hub;
-    trp_table_t by_tag; /* All. */
+    trp_table_t by_tag; /* All replays. */
     trp_list_t waiting;
     trp_list_t asked;
     trp_list_t resting;
@@ -34,14 +33,14 @@ typedef struct trp_hub_replays {
 void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, troupe_hub_t *hub);
 void trp_hub_replays_fini(trp_hub_replays_t *replays);
 
-/* A connection's wish. Without memory for it the connection is cut. */
+/* Queues a connection's replay. Without memory, the client is disconnected. */
 void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
                          const trp_hub_resume_t *wish);
 
-/* A history owner's answer. */
+/* Handles a history owner's answer. */
 void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *answer);
 
-/* For TRP_HUB_MAIL_WAKE, which a timer sends while there are any. */
+/* Handles TRP_HUB_MAIL_WAKE, which a timer sends while there are replays. */
 void trp_hub_replays_tick(trp_hub_replays_t *replays);
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a client says of its position, and what it is answered. */
-
 #include "hub/history/resume.h"
 
 #include "base/text.h"
@@ -14,7 +12,7 @@
 #define EPOCH_FOREIGN UINT64_MAX
 #define ANSWER_ROOM 64u
 
-/* To clients an epoch is any string: one that no hub has written is just another epoch. */
+/* An epoch is opaque to clients, so a string that no hub wrote counts as a different epoch, not as an error. */
 static uint64_t resume_parse_epoch(troupe_text_t text)
 {
     uint64_t epoch = 0;

@@ -2,10 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* `@join` of a group that has a history: the connection's part. It defers the request, and has its
- * shard actor fetch and send the replay (replays.h), which is so in order with the group's live
- * entries.
+ * shard actor fetch and send the replay (replays.h), which keeps it in order with the group's live entries.
  *
- *     connection --wish--> shard actor --the wish, with where the history stands--> connection
+ *     connection --resume--> shard actor --resume, with the history's position--> connection
  *
  * Thread rule: _begin and _end in the connection's callbacks; the rest is pure. */
 
@@ -19,7 +18,7 @@
 /* The body of TRP_HUB_MAIL_RESUME, which never leaves its dispatcher. */
 typedef struct trp_hub_resume {
     troupe_hub_ticket_t ticket;
-    troupe_history_position_t position; /* The client's; on the way back the history's. */
+    troupe_history_position_t position; /* The client's; in the reply, the history's. */
     uint32_t last;
     uint8_t group_size;
     char group[TROUPE_HUB_NAME_SIZE_MAX];

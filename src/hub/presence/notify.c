@@ -91,7 +91,7 @@ void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who
     }
 }
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* ---- reporting --------------------------------------------------------------------------------- */
 
 static bool watcher_wants(const watcher_t *watcher, troupe_text_t group)
 {
@@ -130,7 +130,7 @@ static troupe_err_t event_pack(trp_hub_shard_t *shard, bool is_join, const trp_s
     return err == TROUPE_OK ? trp_hub_cast_pack(&cast, packed) : err;
 }
 
-/* One by one, as the hub's topic would reach those of other nodes, too. */
+/* Sends to each shard actor directly, because the hub's topic would also reach other nodes. */
 static troupe_err_t notify_tell_shard_actors(trp_presence_notify_t *notify, bool is_join,
                                              const trp_stay_t *stay)
 {
@@ -164,7 +164,7 @@ troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presenc
 
 /* ---- formatting ------------------------------------------------------------------------------ */
 
-/* `head` has opened the object that this ends. */
+/* Appends `head`, the member's fields and the closing brace. */
 static troupe_err_t member_write(trp_buf_t *out, const char *head, trp_stay_t stay)
 {
     char id[TROUPE_REF_TEXT_SIZE];

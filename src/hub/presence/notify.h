@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The notifier tells joins and leaves on its own node: to the shard actors, for the members of the group,
- * and to the program's watchers.
+/* Reports joins and leaves on this node: to the group's members through the shard actors, and to watchers.
  *
  * Thread rule: in the callbacks of `self`, which is the sync actor. */
 
@@ -17,8 +16,8 @@ typedef struct trp_presence_notify {
     troupe_actor_t *self;
     troupe_hub_t *hub;
     trp_table_t watchers;
-    uint64_t number;            /* Of the change that is being told, from 1. */
-    uint32_t shard_actors_told; /* Of that one. */
+    uint64_t number;            /* The current change's number, from 1. */
+    uint32_t shard_actors_told; /* Progress within the current change. */
 } trp_presence_notify_t;
 
 void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *self,
@@ -30,18 +29,17 @@ void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t who,
                                troupe_text_t prefix);
 void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who);
 
-/* After an error of troupe_tell it must get the same change again, and goes on where it was. */
+/* After an error of troupe_tell, call this again with the same change. It resumes where it stopped. */
 troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change);
 
 /* ---- formatting ------------------------------------------------------------------------------ */
 
-/* The forms in which presence is told: JSON for clients (docs/reference/wire/hub.md), structs for the
- * program. Thread rule: pure. */
+/* JSON for clients (docs/reference/wire/hub.md), and structs for the program. Thread rule: pure. */
 
 #define TRP_PRESENCE_ACTION "@presence"
 
-/* Appends that of an answer, with as many members as keep `out` within `size_max`; the asker, who
- * is one, comes first in any case. Errors of trp_buf_append. */
+/* Appends the data of a `@presence` answer, with as many members as fit in `size_max`. The asker is always included,
+ * and comes first. Errors of trp_buf_append. */
 troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t *asker,
                                      size_t size_max);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the program may ask of presence. */
+/* The public functions of presence. */
 
 #include <troupe/hub_presence.h>
 

@@ -8,9 +8,9 @@
 #include "hub/options.h"
 #include "hub/presence/notify.h"
 
-#define SYNC_MESSAGE_ENVELOPE_SIZE 128u /* What a backplane's envelope adds to one, at most. */
+#define SYNC_MESSAGE_ENVELOPE_SIZE 128u /* The most that a backplane's envelope adds. */
 
-/* Tolls: a client may come and go 500 times a second, or be sent 4 MB of lists. */
+/* Rate limits for each client: 500 joins, or 4 MB of member lists, per second. */
 #define PRESENCE_ENTRY_NS (2 * TRP_NS_PER_MS)
 #define PRESENCE_BYTE_NS 250u
 
@@ -79,8 +79,8 @@ void trp_presence_unlock(const troupe_hub_t *hub)
     (void)pthread_mutex_unlock(&hub->presence->mutex);
 }
 
-/* Should the message be shed, the sync actor's next tick does as well. Relaxed: the sync actor clears the
- * flag before it takes the lock, and whoever has changed something gets here after the lock. */
+/* If the message is dropped, the sync actor's next tick does the work. Relaxed: the sync actor clears the flag
+ * before it locks, and a writer gets here after it unlocks. */
 void trp_presence_wake(troupe_actor_t *self, const troupe_hub_t *hub)
 {
     if (!atomic_exchange_explicit(&hub->presence->is_woken, true, memory_order_relaxed)) {
@@ -129,7 +129,7 @@ troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
     const size_t size_max = hub->options.limits.message_size_max;
     const size_t envelope_size = strlen("{'id':,'data':}") + call->id.size;
     const size_t room = size_max > envelope_size ? size_max - envelope_size : 0;
-    /* Not one of the shard's, which filters may use. The member that is too many needs room. */
+    /* Not a shard buffer, because filters may use those. The extra space is for the member that exceeds the limit. */
     TRP_CLEANUP(trp_buf_fini) trp_buf_t list = {.limit = room + (size_t)3 * TRP_HUB_NAME_ROOM};
     const trp_presence_entry_t *asker =
         trp_presence_table_find(&trp_presence_lock(hub)->table, &stay);
@@ -142,7 +142,8 @@ troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
 
 /* ---- other nodes ----------------------------------------------------------------------------- */
 
-/* The first shard actor reads it for all, and at once: so a backplane's bounds hold for it, too. */
+/* Only the first shard actor applies the message. It does so at once, so a backplane's flow control covers this
+ * work. */
 void trp_presence_hear(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text)
 {
     if (hub->presence == NULL || self->dispatcher->index != hub->runtime->groups[0].first) {

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A hub's presence: its replication behind a lock. Connections and a shard actor change it themselves, and
- * wake the sync actor, which tells everybody. Messages in the place of the lock could be shed, and a
- * leave that is shed would leave a ghost.
+/* A hub's presence: the replication state under a lock. Connections and a shard actor change it directly, and wake
+ * the sync actor to report the change. Messages instead of a lock could be dropped under load, and a dropped leave
+ * would keep a member listed for ever.
  *
  * Thread rule: in the callbacks of the connection, or of `self`; the lock on any thread. */
 
@@ -15,13 +15,12 @@
 
 typedef struct trp_presence {
     troupe_ref_t sync_actor; /* Immutable once there are shard actors. */
-    _Atomic bool is_woken;   /* TRP_HUB_MAIL_WAKE is on its way to it. */
+    _Atomic bool is_woken;   /* A wake-up of the sync actor is pending. */
     pthread_mutex_t mutex;
     trp_replication_t replication;
 } trp_presence_t;
 
-/* Makes `hub->presence` after the bridge, if a rule asks for it and there are connections.
- * ENOMEM. */
+/* Creates `hub->presence` if a rule needs it and the hub is not send-only. Call after trp_bridge_create. ENOMEM. */
 troupe_err_t trp_presence_create(troupe_hub_t *hub);
 void trp_presence_destroy(troupe_hub_t *hub);
 
@@ -33,15 +32,14 @@ void trp_presence_unlock(const troupe_hub_t *hub);
 
 void trp_presence_wake(troupe_actor_t *self, const troupe_hub_t *hub);
 
-/* As trp_replication_enter and _exit, for any group. */
+/* As trp_replication_enter and _exit, but they ignore groups without presence. */
 troupe_err_t trp_presence_enter(trp_hub_connection_t *connection, troupe_text_t group);
 void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t group);
 
-/* Answers `@presence` for a member of a group that has it. The answer is written and sent in one
- * callback, so that no event which is newer gets before it. */
+/* Answers a member's `@presence`. The answer is built and sent in one callback, so no newer event overtakes it. */
 troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group);
 
-/* Each shard actor gives it the data of casts that are sync messages. */
+/* Each shard actor calls this with the data of each sync message. */
 void trp_presence_hear(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text);
 
 #endif

@@ -41,7 +41,7 @@ static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_
     return connection.node == replication->own.uid ? &replication->unsent : &replication->untold;
 }
 
-/* NULL is nobody. */
+/* Accepts NULL. */
 static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *entry)
 {
     if (entry != NULL) {
@@ -57,7 +57,7 @@ static troupe_err_t replication_put(trp_replication_t *replication,
 {
     trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, stay);
     if (entry != NULL && troupe_text_equal(trp_presence_entry_stay(entry).user, stay->user)) {
-        if (origin != &replication->own) { /* Its own are listed as they are written. */
+        if (origin != &replication->own) { /* Local entries are listed when they are sent. */
             link_move(&entry->in_origin, &origin->listed);
         }
         return TROUPE_OK;
@@ -124,7 +124,7 @@ static peer_t *peer_find(const trp_replication_t *replication, uint64_t uid)
     return entry != NULL ? peer_of(entry) : NULL;
 }
 
-/* Its snapshot is wanted at once, by which it learns of this node, too. NULL: there is no room. */
+/* `want_at` is 0, so a snapshot is requested at once. That also introduces this node. NULL: full, or no memory. */
 static peer_t *peer_create(trp_replication_t *replication, const trp_sync_message_t *first)
 {
     peer_t *peer = trp_calloc(1, sizeof(*peer));
@@ -196,7 +196,7 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer,
     case TRP_SYNC_MESSAGE_JOIN:
         if (replication_put(replication, origin, &stay) != TROUPE_OK) {
             peer_doubt(peer, replication->now +
-                                 TRP_REPLICATION_BEAT_TICKS); /* There may be room by then. */
+                                 TRP_REPLICATION_BEAT_TICKS); /* There may be space by then. */
         }
         break;
     case TRP_SYNC_MESSAGE_LEAVE:
@@ -221,7 +221,7 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer,
     }
 }
 
-/* What follows a hole is newer than all that is known, so it is applied all the same. */
+/* A message after a gap is still applied, because it is newer than the known state. */
 static void peer_read(trp_replication_t *replication, peer_t *peer,
                       trp_sync_message_t *sync_message)
 {
@@ -325,8 +325,7 @@ troupe_text_t trp_replication_write(trp_replication_t *replication)
 {
     trp_sync_message_begin(&replication->draft, replication->own.uid, replication->own.seq + 1);
     write_wants(replication);
-    if (write_changes(
-            replication)) { /* A snapshot tells the present, which must not overtake them. */
+    if (write_changes(replication)) { /* A snapshot must not overtake earlier changes. */
         write_snapshot(replication);
     }
     if (replication->draft.len == 0 && replication->now < replication->beat_at) {

@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The replication: the pure core of presence. It keeps a node's presence table equal to that of the others,
- * by sync messages that may be lost, doubled or late (docs/internals/presence.md).
+ * by sync messages that may be lost, duplicated or late (docs/internals/presence.md).
  *
- *     enter, exit --> unsent --write--> untold --> the driver tells and retires them
- *     read, tick, dismiss ------------> untold
+ *     enter, exit --> unsent --write--> unreported --> the driver reports and retires them
+ *     read, tick, dismiss ------------> unreported
  *
  * Time is counted in ticks, so that a node which was held up does not find all others silent.
  *
@@ -18,20 +18,19 @@
 #include "hub/presence/table.h"
 
 #define TRP_REPLICATION_TICK_MS 100u
-#define TRP_REPLICATION_BEAT_TICKS                                                                 \
-    20u /* Between two sync messages at most, and between two wants. */
-#define TRP_REPLICATION_SILENCE_TICKS 100u /* After which a node's members have left. */
+#define TRP_REPLICATION_BEAT_TICKS 20u     /* The interval of heartbeats and of WANTs. */
+#define TRP_REPLICATION_SILENCE_TICKS 100u /* Then a silent node's members leave. */
 #define TRP_REPLICATION_REST_TICKS 5u      /* Between two snapshots. */
 #define TRP_REPLICATION_PACE 2048u         /* Members of a snapshot in one tick. */
 #define TRP_REPLICATION_PEERS_MAX 1024u
 
-/* The entries of one node. A snapshot begins by making all unlisted, and moves them back. */
+/* One node's entries. A snapshot first moves them all to `unlisted`, then back as it lists each. */
 typedef struct trp_replication_origin {
     uint64_t uid;
-    uint64_t seq; /* Of its last sync message. */
+    uint64_t seq; /* The number of its last sync message. */
     trp_list_t listed;
     trp_list_t unlisted;
-    bool is_listing; /* A snapshot is under way, and nothing of it was missed. */
+    bool is_listing; /* A snapshot is in progress, and no part of it was missed. */
 } trp_replication_origin_t;
 
 typedef struct trp_replication_options {
@@ -45,12 +44,12 @@ typedef struct trp_replication {
     trp_presence_table_t table;
     trp_replication_origin_t own;
     trp_table_t peers;
-    trp_list_t unsent; /* Changes, as the next. */
+    trp_list_t unsent; /* This and the next are queues of changes. */
     trp_list_t untold;
     uint64_t now;
     uint64_t beat_at;
     uint64_t rested_at;
-    uint32_t allowance; /* What is left of the pace. */
+    uint32_t allowance; /* Snapshot members that this tick may still send. */
     bool owes_snapshot;
     troupe_hub_presence_info_t info;
     trp_sync_message_draft_t draft;
@@ -59,17 +58,16 @@ typedef struct trp_replication {
 void trp_replication_init(trp_replication_t *replication, const trp_replication_options_t *options);
 void trp_replication_fini(trp_replication_t *replication);
 
-/* A connection of this node is in the group, with this user. Twice is once. EFULL, ENOMEM;
- * ETOOBIG: no sync message would hold the names. */
+/* Adds a local connection to a group. Idempotent. EFULL, ENOMEM; ETOOBIG: the names do not fit in a sync message. */
 troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_stay_t *stay);
 
-/* It is not, with whichever user. */
+/* Removes the connection from the group. The user is ignored. */
 void trp_replication_exit(trp_replication_t *replication, const trp_stay_t *stay);
 
-/* Takes the items of a sync message. */
+/* Applies the items of a sync message. */
 void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sync_message);
 
-/* That node is known to be gone. */
+/* Removes the members of a node that is known to be gone. */
 void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid);
 
 void trp_replication_tick(trp_replication_t *replication);
@@ -77,7 +75,7 @@ void trp_replication_tick(trp_replication_t *replication);
 /* The next sync message, valid until another is written. Empty: none is due. */
 troupe_text_t trp_replication_write(trp_replication_t *replication);
 
-/* The last one. */
+/* The final sync message, with which this node leaves. */
 troupe_text_t trp_replication_write_bye(trp_replication_t *replication);
 
 #endif

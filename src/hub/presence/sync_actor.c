@@ -14,7 +14,7 @@
 #include "hub/presence/presence_state.h"
 
 #define SYNC_ACTOR_TICK_KEY 1u
-/* What it does for one message; then others have their turn, and it can be parked. */
+/* Work limits per message, so that other actors get a turn and this one can be parked. */
 #define SYNC_ACTOR_SYNC_MESSAGES_MAX 4u
 #define SYNC_ACTOR_CHANGES_MAX 1024u
 
@@ -24,13 +24,13 @@ typedef struct sync_actor {
     trp_hub_shard_t *shard;
     trp_presence_notify_t notify;
     troupe_type_t member_event; /* Zero: it does not follow a cluster. */
-    uint64_t troubles;          /* That were logged. */
+    uint64_t troubles;          /* `expired` + `refused` at the last warning. */
 } sync_actor_t;
 
 /* ---- work ------------------------------------------------------------------------------------ */
 
-/* One that is not sent is a hole for the others, which they mend. A backplane that is away is not
- * offered it, or all their clients would be told of a gap in which they have missed nothing. */
+/* Peers detect and repair a missing sync message. None is sent while the backplane is disconnected, so that it
+ * cannot cause a gap notice for clients that have missed nothing. */
 static void sync_actor_send(const sync_actor_t *sync_actor, troupe_text_t sync_message)
 {
     if (sync_actor->hub->bridge != NULL && !trp_bridge_is_connected(sync_actor->hub->bridge)) {
@@ -47,8 +47,8 @@ static void sync_actor_send(const sync_actor_t *sync_actor, troupe_text_t sync_m
     }
 }
 
-/* This and the next return whether there may be more to do now. What they use behind the lock stays
- * as it is, since nobody else writes sync messages or retires changes. */
+/* This and the next return whether more work may remain. The data that they use after unlocking is stable, because
+ * only this actor writes sync messages and retires changes. */
 static bool sync_actor_send_next(sync_actor_t *sync_actor)
 {
     const troupe_text_t sync_message = trp_replication_write(trp_presence_lock(sync_actor->hub));
@@ -173,7 +173,7 @@ static troupe_err_t sync_actor_init(troupe_actor_t *self, void *state, const voi
     return err;
 }
 
-/* A cluster was left before this, and needs no good-bye. */
+/* Only a backplane needs a BYE. In a cluster, the node has already left. */
 static void sync_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)self;
@@ -187,7 +187,7 @@ static void sync_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     }
 }
 
-/* On the root actor's dispatcher it gets no message before that has noted who the shard actors are. */
+/* The actor shares the root actor's dispatcher, so it gets no message before the shard actors are recorded. */
 troupe_err_t trp_sync_actor_spawn(troupe_actor_t *self, troupe_hub_t *hub)
 {
     static const troupe_behavior_t behavior = {

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The sync actor: the actor that drives a hub's replication. It gives it the time, sends its sync messages, and
- * has its changes told.
+/* The sync actor drives a hub's replication: it supplies ticks, sends the sync messages, and reports the changes.
  *
  * Thread rule: in the root actor's init, before it spawns the shard actors. */
 

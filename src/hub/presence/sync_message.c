@@ -8,7 +8,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 
-#define DIGITS_MAX ((size_t)20) /* Of 64 bits. */
+#define DIGITS_MAX ((size_t)20) /* For a 64-bit number. */
 #define TAIL_SIZE sizeof("]}")
 #define HEAD_SIZE_MAX (sizeof("{'from':'','seq':,'items':[") + 2 * DIGITS_MAX)
 #define BARE_ITEM_SIZE_MAX (sizeof(",['leave','','','']") + DIGITS_MAX)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A sync message: what a node tells all others of its members (docs/internals/presence.md).
+/* A sync message reports a node's members to all other nodes (docs/internals/presence.md).
  *
  *     {"from":"<uid>","seq":7,"items":[["join","<id>","room:7","ann"],["want","<uid>","",""]]}
  *
@@ -13,24 +13,24 @@
 #include "base/json.h"
 #include "hub/codec/json.h"
 
-/* The action of its cast, and the connection that this goes to, which nobody is. */
+/* Both the action and the target of a sync message's cast. No connection has this id. */
 #define TRP_SYNC_MESSAGE_NAME "@roster"
-#define TRP_SYNC_MESSAGE_SIZE_MIN 128u /* Room for any item without names. */
+#define TRP_SYNC_MESSAGE_SIZE_MIN 128u /* Holds any item without names. */
 #define TRP_SYNC_MESSAGE_SIZE_MAX 32768u
 
 typedef enum trp_sync_message_verb {
     TRP_SYNC_MESSAGE_JOIN,
     TRP_SYNC_MESSAGE_LEAVE,
-    TRP_SYNC_MESSAGE_BEGIN, /* Of a snapshot: all members join again before its end. */
+    TRP_SYNC_MESSAGE_BEGIN, /* Starts a snapshot: all members join again before END. */
     TRP_SYNC_MESSAGE_END,
-    TRP_SYNC_MESSAGE_WANT, /* A snapshot. */
+    TRP_SYNC_MESSAGE_WANT, /* Requests a snapshot. */
     TRP_SYNC_MESSAGE_BYE,
     TRP_SYNC_MESSAGE_VERB_LEN
 } trp_sync_message_verb_t;
 
 typedef struct trp_sync_message_item {
     trp_sync_message_verb_t verb;
-    uint64_t id; /* Of the connection that joins or leaves; the uid of whom something is wanted. */
+    uint64_t id; /* JOIN, LEAVE: the connection's id. WANT: the uid of the node asked. */
     troupe_text_t group;
     troupe_text_t user;
 } trp_sync_message_item_t;
@@ -44,13 +44,13 @@ typedef struct trp_sync_message_draft {
     char text[TRP_SYNC_MESSAGE_SIZE_MAX];
 } trp_sync_message_draft_t;
 
-/* Whether an empty sync message always takes it. */
+/* Whether the item fits in any empty sync message. */
 bool trp_sync_message_fits(const trp_sync_message_draft_t *draft,
                            const trp_sync_message_item_t *item);
 
 void trp_sync_message_begin(trp_sync_message_draft_t *draft, uint64_t from, uint64_t seq);
 
-/* False: there is no room, and nothing was added. */
+/* False: the message is full, and is unchanged. */
 bool trp_sync_message_add(trp_sync_message_draft_t *draft, const trp_sync_message_item_t *item);
 
 troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft);
@@ -60,12 +60,12 @@ troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft);
 typedef struct trp_sync_message {
     uint64_t from;
     uint64_t seq;
-    trp_json_reader_t items; /* That are left, in the borrowed text. */
+    trp_json_reader_t items; /* The remaining items, in the borrowed text. */
     char group[TRP_HUB_NAME_ROOM];
     char user[TRP_HUB_NAME_ROOM];
 } trp_sync_message_t;
 
-/* Checks all of a text that is UTF-8. False: it is none. */
+/* Parses and validates a whole UTF-8 text. False: it is malformed. */
 bool trp_sync_message_parse(troupe_text_t text, trp_sync_message_t *ret_sync_message);
 
 /* The item is valid until the next is taken. False: there are no more. */

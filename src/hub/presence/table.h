@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Presence table: who is in which group, as far as this node knows.
+/* The presence table: the members of each group, as far as this node knows.
  *
  *     groups[name] -> entries, the oldest first        entries[connection, group]
  *
- * An entry has its two changes within itself, and is kept until the second was told. So leaving
+ * An entry embeds its join and its leave, and is kept until the leave is reported. So leaving
  * takes no memory and can't fail, and queues of changes need no bound of their own.
  *
  * Thread rule: pure, on the caller's memory. */
@@ -18,7 +18,7 @@
 #include "base/list.h"
 #include "base/table.h"
 
-/* That a connection is in a group. Borrowed. */
+/* A connection's membership of a group. The texts are borrowed. */
 typedef struct trp_stay {
     troupe_ref_t connection;
     troupe_text_t group;
@@ -29,7 +29,7 @@ typedef struct trp_presence_group {
     trp_table_entry_t entry;
     trp_list_t attendees;
     size_t len;
-    size_t refs; /* With those that have left, and are kept. */
+    size_t refs; /* Also counts entries whose leave is not reported yet. */
     troupe_text_t group;
     char text[];
 } trp_presence_group_t;
@@ -48,7 +48,7 @@ typedef struct trp_presence_entry {
     trp_table_entry_t entry;
     trp_presence_entry_key_t key;
     trp_node_link_t in_group;
-    trp_node_link_t in_origin; /* The caller's. */
+    trp_node_link_t in_origin; /* For the caller's use. */
     trp_presence_change_t join;
     trp_presence_change_t leave;
     uint8_t user_size;
@@ -58,10 +58,10 @@ typedef struct trp_presence_entry {
 typedef struct trp_presence_table {
     trp_table_t groups;
     trp_table_t attendees;
-    size_t room; /* For so many more. */
+    size_t room; /* How many more entries fit. */
 } trp_presence_table_t;
 
-/* It holds no memory once all have left, and all changes are retired. */
+/* There is no fini: the table holds no memory once all members have left and all changes are retired. */
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max);
 
 /* NULL: there is none. The user does not matter. */
@@ -70,15 +70,15 @@ trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table
 trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
                                               const trp_stay_t *stay);
 
-/* Enters one that is not there, and queues its join. EFULL, ENOMEM. */
+/* Adds a new entry, and queues its join. EFULL, ENOMEM. */
 troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_t *stay,
                                     trp_list_t *changes, trp_presence_entry_t **ret_entry);
 
-/* Takes it out, and queues its leave. */
+/* Removes an entry, and queues its leave. */
 void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
                                trp_list_t *changes);
 
-/* Ends the oldest change, which was told. */
+/* Removes the oldest change after it was reported. Retiring a leave frees the entry. */
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes);
 
 trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *entry);
