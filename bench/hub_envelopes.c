@@ -28,7 +28,7 @@ typedef struct serialise {
 
 static void serialise_frame(serialise_t *own)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char room[TRP_HUB_QUOTED_SIZE];
     troupe_text_t data = {NULL, 0};
     trp_hub_pieces_t pieces;
     bench_must(trp_hub_json_of(&own->news, &own->data, &data), "encode");
@@ -106,7 +106,7 @@ typedef struct parse {
 
 static bool parse_request(const trp_hub_routes_t *routes, troupe_text_t text)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char room[TRP_HUB_QUOTED_SIZE];
     trp_hub_envelope_t envelope;
     return trp_utf8_check(text.data, text.size) && trp_hub_envelope_parse(text, &envelope) &&
            trp_hub_envelope_has_id(&envelope) && envelope.data.size > 0 &&

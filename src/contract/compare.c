@@ -36,8 +36,8 @@ typedef struct compare_place {
 } compare_place_t;
 
 TRP_PRINTF(4, 5)
-static void compare_say(trp_comparison_t *comparison, troupe_change_t change,
-                        const compare_place_t *place, const char *format, ...)
+static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
+                           const compare_place_t *place, const char *format, ...)
 {
     char where[COMPARE_TEXT_SIZE];
     char text[COMPARE_TEXT_SIZE];
@@ -67,15 +67,16 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
         return;
     }
     if (before == 0 || (after != 0 && after < before)) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                    "may have only %" PRIu32 " %s, and old peers send more", after, what);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
+                       "may have only %" PRIu32 " %s, and old peers send more", after, what);
     } else if (after == 0) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "may have any number of %s; old peers refuse more than %" PRIu32, what, before);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "may have any number of %s; old peers refuse more than %" PRIu32, what,
+                       before);
     } else {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what,
-                    before);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what,
+                       before);
     }
 }
 
@@ -86,8 +87,8 @@ static void compare_reserved(trp_comparison_t *comparison, const compare_place_t
     size_t at = 0;
     TRP_ARRAY_SEARCH(at, len, reserved[at] < place->number);
     if (at < len && reserved[at] == place->number) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                    "has a number that was reserved: old peers may mean something else");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
+                       "has a number that was reserved: old peers may mean something else");
     }
 }
 
@@ -197,9 +198,10 @@ static void compare_type(trp_comparison_t *comparison, const compare_place_t *pl
     const char *is = trp_value_kinds[after->value].name;
     if (before->value != after->value) {
         bool widens = compare_widens(before->value, after->value);
-        compare_say(comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
-                    widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s",
-                    was, is);
+        compare_report(
+            comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
+            widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s", was,
+            is);
         return;
     }
     if (before->value == TROUPE_VALUE_TEXT || before->value == TROUPE_VALUE_BYTES) {
@@ -219,13 +221,13 @@ static void compare_only(trp_comparison_t *comparison, const compare_place_t *pl
 {
     bool is_needed = field->form == TROUPE_FORM_PLAIN && !field->has_default;
     if (is_needed) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                    is_new ? "is new and must be there, which old peers don't know"
-                           : "is gone, and old peers need it");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
+                       is_new ? "is new and must be there, which old peers don't know"
+                              : "is gone, and old peers need it");
     } else {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    is_new ? "is new; old peers pass it over"
-                           : "is gone; its number should be reserved");
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       is_new ? "is new; old peers pass it over"
+                              : "is gone; its number should be reserved");
     }
 }
 
@@ -237,22 +239,22 @@ static void compare_form(trp_comparison_t *comparison, const compare_place_t *pl
     bool is_needed = after->form == TROUPE_FORM_PLAIN && !after->has_default;
     bool is_many = before->form >= TROUPE_FORM_LIST || after->form >= TROUPE_FORM_LIST;
     if (before->form != after->form && is_many) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s", names[before->form],
-                    names[after->form]);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s",
+                       names[before->form], names[after->form]);
         return;
     }
     /* A plain field is always written, with or without a default: only optional ones can be missing. */
     if (was_needed && after->form == TROUPE_FORM_OPTIONAL) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                    "became optional, and old peers need it");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
+                       "became optional, and old peers need it");
     } else if (is_needed && before->form == TROUPE_FORM_OPTIONAL) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                    "was optional and must be there, which old peers don't know");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
+                       "was optional and must be there, which old peers don't know");
     } else if (before->form != after->form || before->has_default != after->has_default) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "became %s",
-                    is_needed            ? "needed"
-                    : after->has_default ? "a value with a default"
-                                         : "optional");
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "became %s",
+                       is_needed            ? "needed"
+                       : after->has_default ? "a value with a default"
+                                            : "optional");
     }
     if (before->form >= TROUPE_FORM_LIST) {
         compare_limit(comparison, place, "elements", before->len_max, after->len_max);
@@ -263,8 +265,8 @@ static void compare_name(trp_comparison_t *comparison, const compare_place_t *pl
                          const char *before)
 {
     if (strcmp(before, place->name) != 0) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "was called %s; JSON of old peers is not understood", before);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "was called %s; JSON of old peers is not understood", before);
     }
 }
 
@@ -305,8 +307,8 @@ static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t 
     compare_place_t place = {after->name, NULL, 0, NULL};
     compare_limit(comparison, &place, "packed bytes", before->size_max, after->size_max);
     if (before->error_number != after->error_number) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u",
-                    before->error_number, after->error_number);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u",
+                       before->error_number, after->error_number);
     }
 }
 
@@ -318,13 +320,14 @@ static void compare_choice(trp_comparison_t *comparison, const troupe_layout_enu
     const troupe_layout_choice_t *shown = is != NULL ? is : was;
     compare_place_t place = {after->name, "value", shown->number, shown->name};
     if (was == NULL) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                    "is new; old peers read it as none");
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                       "is new; old peers read it as none");
     } else if (is == NULL) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, &place, "is gone, and old peers send it");
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
+                       "is gone, and old peers send it");
     } else if (strcmp(was->name, is->name) != 0) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                    "was called %s; JSON of old peers is not understood", was->name);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                       "was called %s; JSON of old peers is not understood", was->name);
     }
 }
 
@@ -362,8 +365,8 @@ static void compare_body(trp_comparison_t *comparison, const compare_place_t *pl
     if (before != NULL && after != NULL) {
         compare_queue_layouts(comparison, before, after);
     } else if (before != after) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s",
-                    before == NULL ? "has a new" : "has no more", what);
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s",
+                       before == NULL ? "has a new" : "has no more", what);
     }
 }
 
@@ -376,14 +379,14 @@ static void compare_errors(trp_comparison_t *comparison, const compare_place_t *
         if (was != NULL) {
             compare_queue_layouts(comparison, was, error);
         } else {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        "raises %s; old callers see a failure without its data", error->name);
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                           "raises %s; old callers see a failure without its data", error->name);
         }
     }
     for (uint32_t i = 0; i < before->error_len; i++) {
         if (trp_method_find_error(after, before->errors[i]->error_number) == NULL) {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
-                        before->errors[i]->name);
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
+                           before->errors[i]->name);
         }
     }
 }
@@ -396,23 +399,23 @@ static void compare_method(trp_comparison_t *comparison, const compare_place_t *
     const char *is = after->permission != NULL ? after->permission : "none";
     compare_name(comparison, place, before->name);
     if ((before->flags & flow) != (after->flags & flow)) {
-        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s",
-                    compare_flow(before), compare_flow(after));
+        compare_report(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s",
+                       compare_flow(before), compare_flow(after));
     }
     if ((before->flags & TROUPE_METHOD_IDEMPOTENT) != (after->flags & TROUPE_METHOD_IDEMPOTENT)) {
         bool is_idempotent = (after->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "%s; calls between old and new are not repeated",
-                    is_idempotent ? "became idempotent" : "is idempotent no more");
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "%s; calls between old and new are not repeated",
+                       is_idempotent ? "became idempotent" : "is idempotent no more");
     }
     if (before->deadline_ms != after->deadline_ms) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "had a deadline of %u ms, and has %u ms", before->deadline_ms,
-                    after->deadline_ms);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "had a deadline of %u ms, and has %u ms", before->deadline_ms,
+                       after->deadline_ms);
     }
     if (strcmp(was, is) != 0) {
-        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                    "needed the permission %s, and needs %s", was, is);
+        compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                       "needed the permission %s, and needs %s", was, is);
     }
     compare_body(comparison, place, "request", before->request, after->request);
     compare_body(comparison, place, "reply", before->reply, after->reply);
@@ -434,19 +437,19 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
         if (has_old && has_new) {
             compare_method(comparison, &place, was, is);
         } else if (has_new) {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                        "is new; old servants don't know it");
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                           "is new; old servants don't know it");
             compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         } else {
-            compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
-                        "is gone, and old callers call it; reserve its number");
+            compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
+                           "is gone, and old callers call it; reserve its number");
         }
         old += has_old ? 1 : 0;
         new += has_new ? 1 : 0;
     }
 }
 
-/* ---- contracts ------------------------------------------------------------------------------- */
+/* ---- contracts --------------------------------------------------------------------------- */
 
 /* Services and top-level messages are matched by name, as they are at run time. */
 static const troupe_service_t *compare_find_service(const troupe_contract_t *contract,
@@ -483,14 +486,14 @@ static void compare_all_services(trp_comparison_t *comparison, const troupe_cont
         } else if (is != NULL) {
             compare_services(comparison, was, is);
         } else {
-            compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
-                        "is gone, and old callers call it");
+            compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
+                           "is gone, and old callers call it");
         }
     }
     for (uint32_t i = 0; i < after->service_len; i++) {
         compare_place_t place = {after->services[i]->name, NULL, 0, NULL};
         if (compare_find_service(before, place.owner) == NULL) {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
         }
     }
 }
@@ -505,14 +508,14 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
         if (is != NULL) {
             compare_queue_layouts(comparison, was, is);
         } else {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                        "is gone; where old peers send it by itself nobody reads it");
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                           "is gone; where old peers send it by itself nobody reads it");
         }
     }
     for (uint32_t i = 0; i < after->message_len; i++) {
         compare_place_t place = {after->messages[i]->name, NULL, 0, NULL};
         if (compare_find_message(before, place.owner) == NULL) {
-            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
         }
     }
 }

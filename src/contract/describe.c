@@ -294,7 +294,7 @@ static const trp_description_service_t *describe_services(describer_t *describer
     return services;
 }
 
-/* ---- contracts ------------------------------------------------------------------------------- */
+/* ---- contracts --------------------------------------------------------------------------- */
 
 troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out, size_t capacity,
                                       size_t *ret_size)

@@ -131,7 +131,7 @@ static const troupe_layout_field_t service_fields[] = {
 };
 static const troupe_layout_t service_layout = LAYOUT(service);
 
-/* ---- the description ------------------------------------------------------------------------------- */
+/* ---- the description --------------------------------------------------------------------- */
 
 typedef trp_description_t trp_description_whole_t;
 static const trp_description_t description_defaults;

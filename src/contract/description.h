@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The description of a contract is itself a message of a contract, troupe.description, which the
- * codec packs and unpacks like any other; so it is bounded, can be shown as JSON, and may grow by
- * the same rules.
+/* The description of a contract is itself a message of a contract, troupe.description, which the codec packs and
+ * unpacks like any other; so it is bounded, can be shown as JSON, and may grow by the same rules.
  *
  *     contract troupe;
  *     enum kind { 1 bool; 2 u8; ... 16 message; }          as troupe_value_t

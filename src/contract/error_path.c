@@ -11,7 +11,7 @@
 
 #define PROBLEM_INDEX_SIZE 16 /* "[4294967295]" */
 
-bool trp_problem_say(troupe_problem_t *problem, const char *format, ...)
+bool trp_problem_set(troupe_problem_t *problem, const char *format, ...)
 {
     if (problem == NULL) {
         return false;

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Error texts for invalid messages. The reason is set where the error is found. The path is
- * prepended while the calls return, so a valid message pays nothing for it:
+/* Error texts for invalid messages. The reason is set where the error is found. The path is prepended while the
+ * calls return, so a valid message pays nothing for it:
  *
  *     ": 120 bytes, at most 100" -> "text: ..." -> "[3].text: ..." -> "history[3].text: ..."
  *
@@ -25,7 +25,7 @@ static inline void trp_problem_clear(troupe_problem_t *problem)
 }
 
 /* Sets the reason. Returns false, so that a check can return this call. */
-bool trp_problem_say(troupe_problem_t *problem, const char *format, ...) TRP_PRINTF(2, 3) TRP_COLD;
+bool trp_problem_set(troupe_problem_t *problem, const char *format, ...) TRP_PRINTF(2, 3) TRP_COLD;
 
 /* Prepend a field name or a list index. */
 void trp_problem_in(troupe_problem_t *problem, const char *name) TRP_COLD;

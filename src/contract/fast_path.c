@@ -32,7 +32,7 @@ static TRP_ALWAYS_INLINE bool fast_path_is_choice(const troupe_layout_enum_t *ch
     return number - 1 < choices->choice_len && choices->choices[number - 1].number == number;
 }
 
-/* ---- packing: each returns the size that it wrote, or 0 for the slow path --------------------- */
+/* ---- packing: each returns the size that it wrote, or 0 for the slow path ---------------- */
 
 static TRP_ALWAYS_INLINE uint64_t fast_path_load_u64(const char *from)
 {
@@ -41,60 +41,59 @@ static TRP_ALWAYS_INLINE uint64_t fast_path_load_u64(const char *from)
     return bits;
 }
 
-static TRP_ALWAYS_INLINE size_t fast_path_pack_text(uint8_t *room, const troupe_layout_type_t *type,
+static TRP_ALWAYS_INLINE size_t fast_path_pack_text(uint8_t *out, const troupe_layout_type_t *type,
                                                     troupe_text_t text)
 {
     if (!fast_path_is_text(type, text)) {
         return 0;
     }
-    trp_copy_short(room + 1, text.data, text.size);
-    return trp_msgpack_text(room, (uint32_t)text.size) + text.size;
+    trp_copy_short(out + 1, text.data, text.size);
+    return trp_msgpack_text(out, (uint32_t)text.size) + text.size;
 }
 
-static TRP_ALWAYS_INLINE size_t fast_path_pack_ref(uint8_t *room, const char *from)
+static TRP_ALWAYS_INLINE size_t fast_path_pack_ref(uint8_t *out, const char *from)
 {
-    size_t head = trp_msgpack_bytes(room, sizeof(troupe_ref_t));
-    trp_store_le64(room + head, fast_path_load_u64(from + offsetof(troupe_ref_t, node)));
-    trp_store_le64(room + head + sizeof(uint64_t),
+    size_t head = trp_msgpack_bytes(out, sizeof(troupe_ref_t));
+    trp_store_le64(out + head, fast_path_load_u64(from + offsetof(troupe_ref_t, node)));
+    trp_store_le64(out + head + sizeof(uint64_t),
                    fast_path_load_u64(from + offsetof(troupe_ref_t, id)));
     return FAST_PATH_REF_SIZE;
 }
 
-static TRP_ALWAYS_INLINE size_t fast_path_pack_value(uint8_t *room,
-                                                     const troupe_layout_type_t *type,
+static TRP_ALWAYS_INLINE size_t fast_path_pack_value(uint8_t *out, const troupe_layout_type_t *type,
                                                      const char *from)
 {
     switch (type->value) {
     case TROUPE_VALUE_BOOL:
-        return trp_msgpack_bool(room, *from != 0);
+        return trp_msgpack_bool(out, *from != 0);
     case TROUPE_VALUE_U32:
-        return trp_msgpack_unsigned(room, trp_value_u32(from));
+        return trp_msgpack_unsigned(out, trp_value_u32(from));
     case TROUPE_VALUE_U64:
-        return trp_msgpack_unsigned(room, fast_path_load_u64(from));
+        return trp_msgpack_unsigned(out, fast_path_load_u64(from));
     case TROUPE_VALUE_I32:
-        return trp_msgpack_signed(room, (int32_t)trp_value_u32(from));
+        return trp_msgpack_signed(out, (int32_t)trp_value_u32(from));
     case TROUPE_VALUE_I64:
-        return trp_msgpack_signed(room, (int64_t)fast_path_load_u64(from));
+        return trp_msgpack_signed(out, (int64_t)fast_path_load_u64(from));
     case TROUPE_VALUE_F64:
-        return trp_msgpack_f64(room, fast_path_load_u64(from));
+        return trp_msgpack_f64(out, fast_path_load_u64(from));
     case TROUPE_VALUE_TEXT:
-        return fast_path_pack_text(room, type, trp_value_text(from));
+        return fast_path_pack_text(out, type, trp_value_text(from));
     case TROUPE_VALUE_REF:
-        return fast_path_pack_ref(room, from);
+        return fast_path_pack_ref(out, from);
     case TROUPE_VALUE_ENUM:
         return fast_path_is_choice(type->choices, trp_value_u32(from))
-                   ? trp_msgpack_unsigned(room, trp_value_u32(from))
+                   ? trp_msgpack_unsigned(out, trp_value_u32(from))
                    : 0;
     default:
         return 0;
     }
 }
 
-static TRP_ALWAYS_INLINE bool fast_path_is_there(const troupe_layout_field_t *field,
-                                                 const char *message)
+static TRP_ALWAYS_INLINE bool fast_path_is_set(const troupe_layout_field_t *field,
+                                               const char *message)
 {
     return TRP_LIKELY(field->form == TROUPE_FORM_PLAIN) ||
-           (field->form == TROUPE_FORM_OPTIONAL && trp_field_is_there(field, message));
+           (field->form == TROUPE_FORM_OPTIONAL && trp_field_is_set(field, message));
 }
 
 TRP_NOINLINE const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,
@@ -102,19 +101,19 @@ TRP_NOINLINE const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout
                                                              const char *message, uint8_t **at,
                                                              const uint8_t *end)
 {
-    uint8_t *room = *at;
-    for (; field < last && end - room >= FAST_PATH_FIELD_SIZE_MAX; field++) {
-        if (field->number > FAST_PATH_NUMBER_MAX || !fast_path_is_there(field, message)) {
+    uint8_t *out = *at;
+    for (; field < last && end - out >= FAST_PATH_FIELD_SIZE_MAX; field++) {
+        if (field->number > FAST_PATH_NUMBER_MAX || !fast_path_is_set(field, message)) {
             break;
         }
-        room[0] = (uint8_t)field->number;
-        size_t size = fast_path_pack_value(room + 1, &field->type, message + field->offset);
+        out[0] = (uint8_t)field->number;
+        size_t size = fast_path_pack_value(out + 1, &field->type, message + field->offset);
         if (TRP_UNLIKELY(size == 0)) {
             break;
         }
-        room += 1 + size;
+        out += 1 + size;
     }
-    *at = room;
+    *at = out;
     return field;
 }
 

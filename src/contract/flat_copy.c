@@ -23,7 +23,7 @@
 #define PACKED_VALUE_MAX 18u
 
 typedef struct image {
-    char *room; /* NULL: only measure. */
+    char *buffer; /* NULL: only measure. */
     size_t capacity;
     size_t size;
     uint64_t packed_max; /* An upper bound of the packed size. */
@@ -39,13 +39,13 @@ static char *flat_put(flat_t *image, const void *data, size_t size, size_t align
 {
     size_t at = (image->size + align - 1) / align * align;
     image->size = at + size;
-    if (image->room == NULL || image->size > image->capacity) {
+    if (image->buffer == NULL || image->size > image->capacity) {
         return NULL;
     }
     if (size > 0) {
-        memcpy(image->room + at, data, size);
+        memcpy(image->buffer + at, data, size);
     }
-    return image->room + at;
+    return image->buffer + at;
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -118,7 +118,7 @@ static void flat_elements(flat_t *image, const troupe_layout_field_t *field, con
     if (copy != NULL) {
         trp_field_set_elements(field, copy, to, len);
     }
-    if (field->form == TROUPE_FORM_LIST && trp_value_is_free(field->type.value)) {
+    if (field->form == TROUPE_FORM_LIST && trp_value_is_scalar(field->type.value)) {
         return;
     }
     for (uint32_t i = 0; i < len && !image->is_wrong; i++) {
@@ -155,7 +155,7 @@ static void flat_absent(const troupe_layout_field_t *field, char *copy)
 static void flat_field(flat_t *image, const troupe_layout_field_t *field, const char *message,
                        char *copy)
 {
-    if (!trp_field_is_there(field, message)) {
+    if (!trp_field_is_set(field, message)) {
         if (copy != NULL) {
             flat_absent(field, copy);
         }
@@ -179,7 +179,7 @@ static void flat_message(flat_t *image, const troupe_layout_t *layout, const cha
     image->depth += 1;
     image->packed_max += PACKED_MESSAGE_MAX + (uint64_t)layout->field_len * PACKED_FIELD_MAX;
     for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
-        if (field->form != TROUPE_FORM_PLAIN || !trp_value_is_free(field->type.value)) {
+        if (field->form != TROUPE_FORM_PLAIN || !trp_value_is_scalar(field->type.value)) {
             flat_field(image, field, from, to);
         }
     }
@@ -196,22 +196,22 @@ static void flat_whole(flat_t *image, const troupe_layout_t *layout, const void 
 
 size_t trp_layout_image_size(const troupe_layout_t *layout, const void *message)
 {
-    flat_t image = {.room = NULL};
+    flat_t image = {.buffer = NULL};
     flat_whole(&image, layout, message);
     return image.is_wrong ? 0 : image.size;
 }
 
-void trp_layout_image(const troupe_layout_t *layout, const void *message, void *room)
+void trp_layout_image(const troupe_layout_t *layout, const void *message, void *buffer)
 {
-    flat_t image = {.room = room, .capacity = SIZE_MAX};
+    flat_t image = {.buffer = buffer, .capacity = SIZE_MAX};
     flat_whole(&image, layout, message);
     TRP_ASSERT(!image.is_wrong);
 }
 
-bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *room,
+bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *buffer,
                               size_t capacity, size_t *ret_size)
 {
-    flat_t image = {.room = room, .capacity = capacity, .is_checked = true};
+    flat_t image = {.buffer = buffer, .capacity = capacity, .is_checked = true};
     flat_whole(&image, layout, message);
     if (image.is_wrong) {
         return false;
@@ -254,7 +254,7 @@ troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *messa
 troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void *data, size_t size,
                                        size_t size_max, void **ret_copy, troupe_problem_t *problem)
 {
-    _Alignas(max_align_t) char room[FLAT_READ_SIZE];
+    _Alignas(max_align_t) char buffer[FLAT_READ_SIZE];
     void *message = NULL;
     trp_problem_clear(problem);
     if (layout == NULL || ret_copy == NULL) {
@@ -262,7 +262,7 @@ troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void
     }
     /* The sender does not control the struct's size, so it does not count towards the limit. */
     size_t allowed = size_max > SIZE_MAX - layout->size ? SIZE_MAX : size_max + layout->size;
-    troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), allowed);
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(buffer, sizeof(buffer), allowed);
     troupe_err_t err = troupe_memory_take(&memory, layout->size, &message);
     if (err == TROUPE_OK) {
         err = troupe_layout_unpack(layout, data, size, &memory, message, problem);
@@ -326,7 +326,7 @@ static void flat_relocate_elements(const troupe_layout_field_t *field, char *mes
 
 static void flat_relocate_field(const troupe_layout_field_t *field, char *message, uint64_t by)
 {
-    if (!trp_field_is_there(field, message)) {
+    if (!trp_field_is_set(field, message)) {
         return;
     }
     if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {

@@ -22,11 +22,11 @@
 size_t trp_layout_image_size(const troupe_layout_t *layout, const void *message);
 
 /* Writes the image to `buffer`, which must be aligned and large enough. The struct comes first. */
-void trp_layout_image(const troupe_layout_t *layout, const void *message, void *room);
+void trp_layout_image(const troupe_layout_t *layout, const void *message, void *buffer);
 
 /* As above, for an unvalidated message. False: a peer would refuse the packed message. Otherwise sets the image's
  * size, and the image is valid if that fits in `capacity`. */
-bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *room,
+bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *buffer,
                               size_t capacity, size_t *ret_size);
 
 /* Relocates the pointers of an image that was copied from the address `from`. */

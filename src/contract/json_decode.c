@@ -29,12 +29,12 @@ typedef struct decoder {
     uint32_t depth;
     troupe_err_t err;
     troupe_problem_t *problem;
-    bool has_stranger; /* The problem names an unknown member or value of an enum. */
+    bool has_unknown; /* The problem names an unknown member or value of an enum. */
 } decoder_t;
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
 
-/* ---- errors and memory ---------------------------------------------------------------------- */
+/* ---- errors and memory ------------------------------------------------------------------- */
 
 /* Reports an unexpected value at `at`, and quotes it up to the next comma or bracket. */
 static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted)
@@ -42,13 +42,13 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
     char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
     if (trp_json_is_at_comment(decoder->json)) {
-        return trp_problem_say(decoder->problem, "a comment, which JSON does not allow");
+        return trp_problem_set(decoder->problem, "a comment, which JSON does not allow");
     }
     while (at + size < decoder->json.end && size < sizeof(shown) &&
            (size == 0 || strchr(",}]", at[size]) == NULL)) {
         size += 1;
     }
-    return trp_problem_say(decoder->problem, "no %s: %s", wanted,
+    return trp_problem_set(decoder->problem, "no %s: %s", wanted,
                            trp_text_escape(shown, sizeof(shown), at, size));
 }
 
@@ -83,7 +83,7 @@ static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type
                               size_t size)
 {
     return type->size_max == 0 || size <= type->size_max ||
-           trp_problem_say(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+           trp_problem_set(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
 }
 
 static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
@@ -153,9 +153,9 @@ static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, ch
         name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
     }
     const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
-    if (choice == NULL && !decoder->has_stranger) {
+    if (choice == NULL && !decoder->has_unknown) {
         (void)decode_wrong(decoder, from, type->choices->name);
-        decoder->has_stranger = true;
+        decoder->has_unknown = true;
     }
     trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != NULL ? choice->number : 0);
     return true;
@@ -232,7 +232,7 @@ static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
         return decode_wrong(decoder, from, kind->name);
     }
     if (is_negative ? amount > 0 - (uint64_t)kind->min : amount > kind->max) {
-        return trp_problem_say(decoder->problem, "a number beyond %s", kind->name);
+        return trp_problem_set(decoder->problem, "a number beyond %s", kind->name);
     }
     trp_value_set_integer(value, to, is_negative ? 0 - amount : amount);
     return true;
@@ -265,10 +265,10 @@ static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
     if (value == TROUPE_VALUE_F64) {
         memcpy(to, &real, sizeof(real));
         return !isinf(real) || is_special ||
-               trp_problem_say(decoder->problem, "a number beyond f64");
+               trp_problem_set(decoder->problem, "a number beyond f64");
     }
     memcpy(to, &narrow, sizeof(narrow));
-    return !isinf(narrow) || is_special || trp_problem_say(decoder->problem, "a number beyond f32");
+    return !isinf(narrow) || is_special || trp_problem_set(decoder->problem, "a number beyond f32");
 }
 
 static bool decode_bool(decoder_t *decoder, char *to)
@@ -386,11 +386,11 @@ static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field,
 /* ---- messages -------------------------------------------------------------------------------- */
 
 /* Names the first unknown member in the problem. */
-static void decode_stranger(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name)
+static void decode_unknown(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name)
 {
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
     char shown[DECODE_SHOWN_SIZE];
-    if (decoder->problem == NULL || decoder->has_stranger) {
+    if (decoder->problem == NULL || decoder->has_unknown) {
         return;
     }
     for (uint32_t i = 0; i < layout->field_len; i++) {
@@ -398,10 +398,10 @@ static void decode_stranger(decoder_t *decoder, const troupe_layout_t *layout, t
     }
     (void)trp_text_escape(shown, sizeof(shown), name.data, name.size);
     const char *near = trp_text_suggest(shown, names, layout->field_len);
-    (void)trp_problem_say(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
+    (void)trp_problem_set(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
                           near != NULL ? ": is it \"" : "", near != NULL ? near : "",
                           near != NULL ? "\"?" : "");
-    decoder->has_stranger = true;
+    decoder->has_unknown = true;
 }
 
 /* Decodes the value of the member `name`. `seen` has a bit for each field. */
@@ -410,14 +410,14 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
 {
     const troupe_layout_field_t *field = trp_layout_find_name(layout, name);
     if (field == NULL) {
-        decode_stranger(decoder, layout, name);
+        decode_unknown(decoder, layout, name);
         return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
                decode_wrong(decoder, decoder->json.at, "value");
     }
     size_t index = (size_t)(field - layout->fields);
     bool is_good = false;
     if ((seen[index / 64] >> index % 64 & 1) != 0) {
-        (void)trp_problem_say(decoder->problem, "there twice");
+        (void)trp_problem_set(decoder->problem, "there twice");
     } else if (trp_json_take_word(&decoder->json, "null")) {
         is_good = trp_field_check_missing(field, decoder->problem);
     } else {
@@ -459,7 +459,7 @@ static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, ch
     uint64_t seen[TROUPE_LAYOUT_FIELDS_MAX / 64] = {0};
     TRP_ASSERT(layout->field_len <= TROUPE_LAYOUT_FIELDS_MAX);
     if (decoder->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        return trp_problem_say(decoder->problem, "more than %u levels of messages",
+        return trp_problem_set(decoder->problem, "more than %u levels of messages",
                                TROUPE_LAYOUT_DEPTH_MAX);
     }
     if (!trp_json_take(&decoder->json, '{')) {
@@ -489,7 +489,7 @@ troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char
     }
     const char *from = size > 0 ? text : "";
     decoder_t decoder = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false};
-    bool is_good = trp_text_is_utf8(from, size) || trp_problem_say(problem, "not UTF-8");
+    bool is_good = trp_text_is_utf8(from, size) || trp_problem_set(problem, "not UTF-8");
     is_good = is_good && decode_message(&decoder, layout, ret_message);
     if (is_good && (trp_json_peek(&decoder.json) != '\0' || decoder.json.at < decoder.json.end)) {
         is_good = decode_wrong(&decoder, decoder.json.at, "end of the text");

@@ -17,7 +17,7 @@
 
 /* ---- memory, names and numbers --------------------------------------------------------------- */
 
-typedef enum loader_state { LOADER_NEW = 0, LOADER_ON_ITS_WAY, LOADER_DONE } loader_state_t;
+typedef enum loader_state { LOADER_NEW = 0, LOADER_IN_PROGRESS, LOADER_DONE } loader_state_t;
 
 typedef struct loader {
     troupe_memory_t *memory; /* The arena for the tables. */
@@ -38,7 +38,7 @@ static void *load_take(loader_t *loader, size_t len, size_t size)
     troupe_err_t err = troupe_memory_take(loader->memory, len * size, &data);
     if (err != TROUPE_OK) {
         loader->err = err;
-        (void)trp_problem_say(loader->problem, "no memory for %zu bytes", len * size);
+        (void)trp_problem_set(loader->problem, "no memory for %zu bytes", len * size);
         return NULL;
     }
     memset(data, 0, len * size);
@@ -62,7 +62,7 @@ static const char *load_name(loader_t *loader, troupe_text_t name)
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
     const char *copy = load_text(loader, name);
     if (copy != NULL && (name.size == 0 || strspn(copy, allowed) != name.size)) {
-        (void)trp_problem_say(loader->problem, "a name that is none");
+        (void)trp_problem_set(loader->problem, "a name that is none");
         return NULL;
     }
     return copy;
@@ -86,7 +86,7 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
         uint64_t hash = trp_hash_bytes(name, strlen(name), (uintptr_t)names.slots);
         const char **slot = trp_hash_table_probe(&names, &kind, hash, load_is_named, name);
         if (*slot != NULL) {
-            return trp_problem_say(loader->problem, "two are called %s", name);
+            return trp_problem_set(loader->problem, "two are called %s", name);
         }
         *slot = name;
     }
@@ -97,7 +97,7 @@ static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_
 static bool load_ascends(const loader_t *loader, uint32_t number, uint32_t *last)
 {
     if (number <= *last) {
-        return trp_problem_say(loader->problem, "number %" PRIu32 " behind %" PRIu32, number,
+        return trp_problem_set(loader->problem, "number %" PRIu32 " behind %" PRIu32, number,
                                *last);
     }
     *last = number;
@@ -178,7 +178,7 @@ static bool load_type(loader_t *loader, const trp_description_type_t *from,
     bool is_message = from->kind == TROUPE_VALUE_MESSAGE;
     *to = (troupe_layout_type_t){.value = from->kind, .size_max = from->size_max};
     if (from->kind == 0) {
-        return trp_problem_say(loader->problem, "a kind of value that only newer versions know");
+        return trp_problem_set(loader->problem, "a kind of value that only newer versions know");
     }
     if (!is_message && from->kind != TROUPE_VALUE_ENUM) {
         return true;
@@ -186,7 +186,7 @@ static bool load_type(loader_t *loader, const trp_description_type_t *from,
     to->message = is_message ? load_find_message(loader, from->name) : NULL;
     to->choices = is_message ? NULL : load_find_enum(loader, from->name);
     return to->message != NULL || to->choices != NULL ||
-           trp_problem_say(loader->problem, "a type that is not described");
+           trp_problem_set(loader->problem, "a type that is not described");
 }
 
 /* The size of a value in a struct. Lays out a message first if necessary. */
@@ -219,14 +219,14 @@ static bool load_key(loader_t *loader, const trp_description_field_t *from,
     troupe_layout_type_t *key = load_take(loader, 1, sizeof(*key));
     to->key = key;
     if (from->key == NULL) {
-        return trp_problem_say(loader->problem, "a map without a key");
+        return trp_problem_set(loader->problem, "a map without a key");
     }
     if (key == NULL || !load_type(loader, from->key, key)) {
         return false;
     }
     return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) ||
            key->value == TROUPE_VALUE_TEXT || key->value == TROUPE_VALUE_ENUM ||
-           trp_problem_say(loader->problem, "a key of the kind %s",
+           trp_problem_set(loader->problem, "a key of the kind %s",
                            trp_value_kinds[key->value].name);
 }
 
@@ -245,7 +245,7 @@ static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layou
     field->offset = load_place(layout, size);
     field->side_offset = field->form != TROUPE_FORM_PLAIN ? load_place(layout, LOAD_ALIGN) : 0;
     return layout->size <= LOAD_STRUCT_SIZE_MAX ||
-           trp_problem_say(loader->problem, "too large a message");
+           trp_problem_set(loader->problem, "too large a message");
 }
 
 static bool load_field(loader_t *loader, const trp_description_field_t *from,
@@ -258,7 +258,7 @@ static bool load_field(loader_t *loader, const trp_description_field_t *from,
         from->form == TROUPE_FORM_PLAIN &&
         (from->has_unsigned_value || from->has_signed_value || from->has_real || from->has_text);
     if (from->form == 0) {
-        return trp_problem_say(loader->problem, "a form that only newer versions know");
+        return trp_problem_set(loader->problem, "a form that only newer versions know");
     }
     return load_type(loader, &from->type, &to->type) &&
            (from->form != TROUPE_FORM_MAP || load_key(loader, from, to)) &&
@@ -279,7 +279,7 @@ static bool load_default_integer(const loader_t *loader, const trp_description_f
         fits = fits && trp_enum_find(field->type.choices, from->unsigned_value) != NULL;
     }
     if (!fits) {
-        return trp_problem_say(loader->problem, "a default that does not fit");
+        return trp_problem_set(loader->problem, "a default that does not fit");
     }
     trp_value_set_integer(field->type.value, at,
                           is_signed ? (uint64_t)from->signed_value : from->unsigned_value);
@@ -305,7 +305,7 @@ static bool load_default(loader_t *loader, const trp_description_field_t *from,
     case TROUPE_VALUE_BYTES:
     case TROUPE_VALUE_REF:
     case TROUPE_VALUE_MESSAGE:
-        return trp_problem_say(loader->problem, "a default that can't be");
+        return trp_problem_set(loader->problem, "a default that can't be");
     default:
         return load_default_integer(loader, from, field, at);
     }
@@ -363,10 +363,10 @@ static bool load_message(loader_t *loader, uint32_t index)
     if (loader->states[index] == LOADER_DONE) {
         return true;
     }
-    if (loader->states[index] == LOADER_ON_ITS_WAY || loader->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        return trp_problem_say(loader->problem, "a message that holds itself, or too many levels");
+    if (loader->states[index] == LOADER_IN_PROGRESS || loader->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        return trp_problem_set(loader->problem, "a message that holds itself, or too many levels");
     }
-    loader->states[index] = LOADER_ON_ITS_WAY;
+    loader->states[index] = LOADER_IN_PROGRESS;
     loader->depth += 1;
     to->size_max = from->size_max;
     to->error_number = from->error;
@@ -460,7 +460,7 @@ static bool load_names(loader_t *loader, const void *from, size_t from_size, uin
             return false;
         }
         if (strcmp(last, name) >= 0) {
-            return trp_problem_say(loader->problem, "%s behind %s", name, last);
+            return trp_problem_set(loader->problem, "%s behind %s", name, last);
         }
         memcpy((char *)to + (size_t)i * to_size, &name, sizeof(name));
         last = name;
@@ -517,7 +517,7 @@ static bool load_named(loader_t *loader, bool has_name, troupe_text_t name,
 {
     *ret_message = has_name ? load_find_message(loader, name) : NULL;
     return !has_name || *ret_message != NULL ||
-           trp_problem_say(loader->problem, "a message that is not described");
+           trp_problem_set(loader->problem, "a message that is not described");
 }
 
 static bool load_errors(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
@@ -593,7 +593,7 @@ static bool load_services(loader_t *loader, troupe_contract_t *contract)
     return true;
 }
 
-/* ---- loading ------------------------------------------------------------------------------- */
+/* ---- loading ----------------------------------------------------------------------------- */
 
 /* Unpacks the description into a temporary arena, and builds the tables. */
 static troupe_err_t load_from(const void *description, size_t size, load_contract_t *loaded,

@@ -206,7 +206,7 @@ const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end)
     return at;
 }
 
-const char *trp_msgpack_what(const uint8_t *at, const uint8_t *end)
+const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end)
 {
     if (at == end) {
         return "nothing";

@@ -96,6 +96,6 @@ static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint
 const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end);
 
 /* Names the type at `at` for an error text: "text", "nothing"... */
-const char *trp_msgpack_what(const uint8_t *at, const uint8_t *end);
+const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end);
 
 #endif

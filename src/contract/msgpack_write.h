@@ -42,26 +42,26 @@ static inline uint8_t *trp_msgpack_raw(trp_msgpack_writer_t *writer, uint8_t *at
 }
 
 /* Returns space for a field's number and one head. */
-static inline uint8_t *trp_msgpack_room(trp_msgpack_writer_t *writer, uint8_t *at)
+static inline uint8_t *trp_msgpack_reserve(trp_msgpack_writer_t *writer, uint8_t *at)
 {
     return TRP_LIKELY((size_t)(writer->end - at) >= sizeof(writer->spare)) ? at : writer->spare;
 }
 
 /* Commits `size` bytes of the reserved space, and returns the new cursor. */
-static inline uint8_t *trp_msgpack_done(trp_msgpack_writer_t *writer, uint8_t *at,
-                                        const uint8_t *room, size_t size)
+static inline uint8_t *trp_msgpack_commit(trp_msgpack_writer_t *writer, uint8_t *at,
+                                          const uint8_t *out, size_t size)
 {
-    return TRP_LIKELY(room != writer->spare) ? at + size : trp_msgpack_raw(writer, at, room, size);
+    return TRP_LIKELY(out != writer->spare) ? at + size : trp_msgpack_raw(writer, at, out, size);
 }
 
-/* ---- writing to reserved space ----------------------------------------------------------------------------- */
+/* ---- writing to reserved space ----------------------------------------------------------- */
 
 /* All return the encoded size. To avoid a branch for each width, a number is stored as eight bytes, and the next
  * value overwrites the excess. */
-static inline size_t trp_msgpack_wide(uint8_t *room, uint8_t head8, uint64_t number, unsigned width)
+static inline size_t trp_msgpack_wide(uint8_t *out, uint8_t head8, uint64_t number, unsigned width)
 {
-    room[0] = (uint8_t)(head8 + width);
-    trp_store_be64(room + 1, number << (64u - (8u << width)));
+    out[0] = (uint8_t)(head8 + width);
+    trp_store_be64(out + 1, number << (64u - (8u << width)));
     return 1u + (1u << width);
 }
 
@@ -72,80 +72,80 @@ static inline unsigned trp_msgpack_width(uint64_t number)
            (number > UINT32_MAX ? 1u : 0u);
 }
 
-static inline size_t trp_msgpack_unsigned(uint8_t *room, uint64_t number)
+static inline size_t trp_msgpack_unsigned(uint8_t *out, uint64_t number)
 {
     if (number < 0x80) {
-        room[0] = (uint8_t)number;
+        out[0] = (uint8_t)number;
         return 1;
     }
     unsigned width = trp_msgpack_width(number);
-    return trp_msgpack_wide(room, 0xcc, number, width);
+    return trp_msgpack_wide(out, 0xcc, number, width);
 }
 
-static inline size_t trp_msgpack_signed(uint8_t *room, int64_t number)
+static inline size_t trp_msgpack_signed(uint8_t *out, int64_t number)
 {
     if (number >= 0) {
-        return trp_msgpack_unsigned(room, (uint64_t)number);
+        return trp_msgpack_unsigned(out, (uint64_t)number);
     }
     if (number >= -32) {
-        room[0] = (uint8_t)number;
+        out[0] = (uint8_t)number;
         return 1;
     }
     unsigned width = trp_msgpack_width(2 * ~(uint64_t)number);
-    return trp_msgpack_wide(room, 0xd0, (uint64_t)number, width);
+    return trp_msgpack_wide(out, 0xd0, (uint64_t)number, width);
 }
 
-static inline size_t trp_msgpack_bool(uint8_t *room, bool value)
+static inline size_t trp_msgpack_bool(uint8_t *out, bool value)
 {
-    room[0] = value ? 0xc3 : 0xc2;
+    out[0] = value ? 0xc3 : 0xc2;
     return 1;
 }
 
 /* The bits of a float. */
-static inline size_t trp_msgpack_f32(uint8_t *room, uint32_t bits)
+static inline size_t trp_msgpack_f32(uint8_t *out, uint32_t bits)
 {
-    return trp_msgpack_wide(room, 0xca - 2, bits, 2);
+    return trp_msgpack_wide(out, 0xca - 2, bits, 2);
 }
 
-static inline size_t trp_msgpack_f64(uint8_t *room, uint64_t bits)
+static inline size_t trp_msgpack_f64(uint8_t *out, uint64_t bits)
 {
-    return trp_msgpack_wide(room, 0xcb - 3, bits, 3);
+    return trp_msgpack_wide(out, 0xcb - 3, bits, 3);
 }
 
 /* Heads of maps and lists. A count below this fits in the type byte; a larger one follows in two or four bytes. */
 #define TRP_MSGPACK_SHORT_LEN 16u
-static inline size_t trp_msgpack_len(uint8_t *room, uint8_t fix, uint8_t head16, uint32_t len)
+static inline size_t trp_msgpack_len(uint8_t *out, uint8_t fix, uint8_t head16, uint32_t len)
 {
     if (len < TRP_MSGPACK_SHORT_LEN) {
-        room[0] = (uint8_t)(fix | len);
+        out[0] = (uint8_t)(fix | len);
         return 1;
     }
-    return trp_msgpack_wide(room, (uint8_t)(head16 - 1), len, len > UINT16_MAX ? 2 : 1);
+    return trp_msgpack_wide(out, (uint8_t)(head16 - 1), len, len > UINT16_MAX ? 2 : 1);
 }
 
-static inline size_t trp_msgpack_map(uint8_t *room, uint32_t len)
+static inline size_t trp_msgpack_map(uint8_t *out, uint32_t len)
 {
-    return trp_msgpack_len(room, 0x80, 0xde, len);
+    return trp_msgpack_len(out, 0x80, 0xde, len);
 }
 
-static inline size_t trp_msgpack_list(uint8_t *room, uint32_t len)
+static inline size_t trp_msgpack_list(uint8_t *out, uint32_t len)
 {
-    return trp_msgpack_len(room, 0x90, 0xdc, len);
+    return trp_msgpack_len(out, 0x90, 0xdc, len);
 }
 
 /* Heads of texts and bytes. */
-static inline size_t trp_msgpack_bytes(uint8_t *room, uint32_t size)
+static inline size_t trp_msgpack_bytes(uint8_t *out, uint32_t size)
 {
-    return trp_msgpack_wide(room, 0xc4, size, trp_msgpack_width(size));
+    return trp_msgpack_wide(out, 0xc4, size, trp_msgpack_width(size));
 }
 
-static inline size_t trp_msgpack_text(uint8_t *room, uint32_t size)
+static inline size_t trp_msgpack_text(uint8_t *out, uint32_t size)
 {
     if (size < 32) {
-        room[0] = (uint8_t)(0xa0 | size);
+        out[0] = (uint8_t)(0xa0 | size);
         return 1;
     }
-    return trp_msgpack_wide(room, 0xd9, size, trp_msgpack_width(size));
+    return trp_msgpack_wide(out, 0xd9, size, trp_msgpack_width(size));
 }
 
 #endif

@@ -35,10 +35,10 @@ static const pack_fn pack_values[TROUPE_VALUE_MESSAGE + 1];
                                 const char *from)                                                  \
     {                                                                                              \
         number_t number;                                                                           \
-        uint8_t *room = trp_msgpack_room(&packer->writer, at);                                     \
+        uint8_t *out = trp_msgpack_reserve(&packer->writer, at);                                   \
         (void)type;                                                                                \
         memcpy(&number, from, sizeof(number));                                                     \
-        return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_##form(room, number));      \
+        return trp_msgpack_commit(&packer->writer, at, out, trp_msgpack_##form(out, number));      \
     }
 
 PACK_DEFINE_NUMBER(bool, bool, bool)
@@ -62,9 +62,9 @@ static bool pack_check_size(const packer_t *packer, const troupe_layout_type_t *
         return true;
     }
     if (size > size_max) {
-        return trp_problem_say(packer->problem, "%zu bytes, at most %zu", size, size_max);
+        return trp_problem_set(packer->problem, "%zu bytes, at most %zu", size, size_max);
     }
-    return trp_problem_say(packer->problem, "%zu bytes at NULL", size);
+    return trp_problem_set(packer->problem, "%zu bytes at NULL", size);
 }
 
 static uint8_t *pack_text(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
@@ -75,12 +75,12 @@ static uint8_t *pack_text(packer_t *packer, uint8_t *at, const troupe_layout_typ
         return NULL;
     }
     if (TRP_UNLIKELY(!trp_utf8_check(text.data, text.size))) {
-        (void)trp_problem_say(packer->problem, "not UTF-8");
+        (void)trp_problem_set(packer->problem, "not UTF-8");
         return NULL;
     }
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
-    size_t head = trp_msgpack_text(room, (uint32_t)text.size);
-    at = trp_msgpack_done(&packer->writer, at, room, head);
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
+    size_t head = trp_msgpack_text(out, (uint32_t)text.size);
+    at = trp_msgpack_commit(&packer->writer, at, out, head);
     return trp_msgpack_raw(&packer->writer, at, text.data, text.size);
 }
 
@@ -91,9 +91,9 @@ static uint8_t *pack_bytes(packer_t *packer, uint8_t *at, const troupe_layout_ty
     if (TRP_UNLIKELY(!pack_check_size(packer, type, bytes.data, bytes.size))) {
         return NULL;
     }
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
-    size_t head = trp_msgpack_bytes(room, (uint32_t)bytes.size);
-    at = trp_msgpack_done(&packer->writer, at, room, head);
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
+    size_t head = trp_msgpack_bytes(out, (uint32_t)bytes.size);
+    at = trp_msgpack_commit(&packer->writer, at, out, head);
     return trp_msgpack_raw(&packer->writer, at, bytes.data, bytes.size);
 }
 
@@ -101,14 +101,14 @@ static uint8_t *pack_ref(packer_t *packer, uint8_t *at, const troupe_layout_type
                          const char *from)
 {
     troupe_ref_t ref;
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
     (void)type;
     memcpy(&ref, from, sizeof(ref));
-    size_t head = trp_msgpack_bytes(room, sizeof(ref));
+    size_t head = trp_msgpack_bytes(out, sizeof(ref));
     _Static_assert(sizeof(ref) + 2 == sizeof(packer->writer.spare), "a room holds a reference");
-    trp_store_le64(room + head, ref.node);
-    trp_store_le64(room + head + sizeof(ref.node), ref.id);
-    return trp_msgpack_done(&packer->writer, at, room, head + sizeof(ref));
+    trp_store_le64(out + head, ref.node);
+    trp_store_le64(out + head + sizeof(ref.node), ref.id);
+    return trp_msgpack_commit(&packer->writer, at, out, head + sizeof(ref));
 }
 
 static uint8_t *pack_enum(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
@@ -116,11 +116,11 @@ static uint8_t *pack_enum(packer_t *packer, uint8_t *at, const troupe_layout_typ
 {
     uint32_t number = trp_value_u32(from);
     if (TRP_UNLIKELY(trp_enum_find(type->choices, number) == NULL)) {
-        (void)trp_problem_say(packer->problem, "%" PRIu32 " is no %s", number, type->choices->name);
+        (void)trp_problem_set(packer->problem, "%" PRIu32 " is no %s", number, type->choices->name);
         return NULL;
     }
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
-    return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_unsigned(room, number));
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
+    return trp_msgpack_commit(&packer->writer, at, out, trp_msgpack_unsigned(out, number));
 }
 
 static inline uint8_t *pack_value(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
@@ -149,13 +149,13 @@ static uint8_t *pack_elements(packer_t *packer, uint8_t *at, const troupe_layout
         return NULL;
     }
     if (element == NULL) {
-        (void)trp_problem_say(packer->problem, "%" PRIu32 " elements at NULL", len);
+        (void)trp_problem_set(packer->problem, "%" PRIu32 " elements at NULL", len);
         return NULL;
     }
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
     size_t head =
-        field->form == TROUPE_FORM_MAP ? trp_msgpack_map(room, len) : trp_msgpack_list(room, len);
-    at = trp_msgpack_done(&packer->writer, at, room, head);
+        field->form == TROUPE_FORM_MAP ? trp_msgpack_map(out, len) : trp_msgpack_list(out, len);
+    at = trp_msgpack_commit(&packer->writer, at, out, head);
     for (uint32_t i = 0; i < len; i++, element += field->element_size) {
         at = pack_element(packer, at, field, element);
         if (TRP_UNLIKELY(at == NULL)) {
@@ -169,8 +169,8 @@ static uint8_t *pack_elements(packer_t *packer, uint8_t *at, const troupe_layout
 static inline uint8_t *pack_field(packer_t *packer, uint8_t *at, const troupe_layout_field_t *field,
                                   const char *message)
 {
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
-    at = trp_msgpack_done(&packer->writer, at, room, trp_msgpack_unsigned(room, field->number));
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
+    at = trp_msgpack_commit(&packer->writer, at, out, trp_msgpack_unsigned(out, field->number));
     if (TRP_LIKELY(field->form == TROUPE_FORM_PLAIN)) {
         return pack_value(packer, at, &field->type, message + field->offset);
     }
@@ -184,15 +184,15 @@ static inline uint8_t *pack_field(packer_t *packer, uint8_t *at, const troupe_la
 
 static uint8_t *pack_map_head(packer_t *packer, uint8_t *at, uint32_t len)
 {
-    uint8_t *room = trp_msgpack_room(&packer->writer, at);
-    return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_map(room, len));
+    uint8_t *out = trp_msgpack_reserve(&packer->writer, at);
+    return trp_msgpack_commit(&packer->writer, at, out, trp_msgpack_map(out, len));
 }
 
 static uint32_t pack_count(const troupe_layout_t *layout, const char *message)
 {
     uint32_t len = 0;
     for (uint32_t i = 0; i < layout->field_len; i++) {
-        len += trp_field_is_there(&layout->fields[i], message) ? 1 : 0;
+        len += trp_field_is_set(&layout->fields[i], message) ? 1 : 0;
     }
     return len;
 }
@@ -210,7 +210,7 @@ static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t
         if (field == end) {
             break;
         }
-        if (field->form != TROUPE_FORM_PLAIN && !trp_field_is_there(field, message)) {
+        if (field->form != TROUPE_FORM_PLAIN && !trp_field_is_set(field, message)) {
             continue;
         }
         at = pack_field(packer, at, field, message);
@@ -230,7 +230,7 @@ static uint8_t *pack_message(packer_t *packer, uint8_t *at, const troupe_layout_
     bool is_short = layout->field_len < TRP_MSGPACK_SHORT_LEN;
     uint32_t len = 0;
     if (packer->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        (void)trp_problem_say(packer->problem, "more than %u levels of messages",
+        (void)trp_problem_set(packer->problem, "more than %u levels of messages",
                               TROUPE_LAYOUT_DEPTH_MAX);
         return NULL;
     }

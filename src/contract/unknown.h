@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Finds the fields of a packed message that its layout lacks, as from a newer program. A reserved number
- * counts as known: its field was removed on purpose.
+/* Finds the fields of a packed message that its layout lacks, as from a newer program. A reserved number counts as
+ * known: its field was removed on purpose.
  *
  * Thread rule: pure functions. */
 

@@ -31,20 +31,20 @@ typedef const uint8_t *(*unpack_fn)(unpacker_t *unpacker, const uint8_t *at,
 
 static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1];
 
-/* ---- errors --------------------------------------------------------------------------------- */
+/* ---- errors ------------------------------------------------------------------------------ */
 
 /* Reports a value that has the wrong type or is truncated. */
 static TRP_COLD const uint8_t *unpack_wrong(const unpacker_t *unpacker, const uint8_t *at,
                                             const char *wanted)
 {
-    (void)trp_problem_say(unpacker->problem, "no %s, but %s", wanted,
-                          trp_msgpack_what(at, unpacker->end));
+    (void)trp_problem_set(unpacker->problem, "no %s, but %s", wanted,
+                          trp_msgpack_type_name(at, unpacker->end));
     return NULL;
 }
 
 static TRP_COLD const uint8_t *unpack_beyond(const unpacker_t *unpacker, const char *kind)
 {
-    (void)trp_problem_say(unpacker->problem, "a number beyond %s", kind);
+    (void)trp_problem_set(unpacker->problem, "a number beyond %s", kind);
     return NULL;
 }
 
@@ -147,7 +147,7 @@ static bool unpack_check_size(const unpacker_t *unpacker, const troupe_layout_ty
                               size_t size)
 {
     return TRP_LIKELY(type->size_max == 0 || size <= type->size_max) ||
-           trp_problem_say(unpacker->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+           trp_problem_set(unpacker->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
 }
 
 static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at,
@@ -164,7 +164,7 @@ static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at,
         return NULL;
     }
     if (TRP_UNLIKELY(!trp_utf8_check(text.data, text.size))) {
-        (void)trp_problem_say(unpacker->problem, "not UTF-8");
+        (void)trp_problem_set(unpacker->problem, "not UTF-8");
         return NULL;
     }
     return next;
@@ -196,7 +196,7 @@ static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at,
     ref.node = trp_load_le64(next - sizeof(ref));
     ref.id = trp_load_le64(next - sizeof(ref.id));
     if (ref.node == 0 && ref.id != 0) {
-        (void)trp_problem_say(unpacker->problem, "a ref without a node");
+        (void)trp_problem_set(unpacker->problem, "a ref without a node");
         return NULL;
     }
     memcpy(to, &ref, sizeof(ref));
@@ -300,7 +300,7 @@ typedef struct unpack_walk {
 } unpack_walk_t;
 
 /* Skips the layout's fields below `number`, which the message lacks. False: one is required. */
-static bool unpack_pass(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_t number)
+static bool unpack_skip(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_t number)
 {
     for (; walk->field < walk->end && walk->field->number < number; walk->field++) {
         if (!trp_field_check_missing(walk->field, unpacker->problem)) {
@@ -321,12 +321,12 @@ static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *a
         return unpack_wrong(unpacker, at, "number of a field");
     }
     if (number.bits <= walk->number) {
-        (void)trp_problem_say(unpacker->problem, "field %" PRIu64 " behind field %" PRIu64,
+        (void)trp_problem_set(unpacker->problem, "field %" PRIu64 " behind field %" PRIu64,
                               number.bits, walk->number);
         return NULL;
     }
     walk->number = number.bits;
-    return unpack_pass(unpacker, walk, number.bits) ? next : NULL;
+    return unpack_skip(unpacker, walk, number.bits) ? next : NULL;
 }
 
 /* The slow path: reads one field, known or not. */
@@ -370,7 +370,7 @@ static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
     unpack_walk_t walk = {layout->fields, trp_layout_end(layout), 0};
     uint32_t len = 0;
     if (unpacker->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        (void)trp_problem_say(unpacker->problem, "more than %u levels of messages",
+        (void)trp_problem_set(unpacker->problem, "more than %u levels of messages",
                               TROUPE_LAYOUT_DEPTH_MAX);
         return NULL;
     }
@@ -388,7 +388,7 @@ static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
         }
     }
     unpacker->depth -= 1;
-    return next != NULL && unpack_pass(unpacker, &walk, UINT64_MAX) ? next : NULL;
+    return next != NULL && unpack_skip(unpacker, &walk, UINT64_MAX) ? next : NULL;
 }
 
 static const uint8_t *unpack_nested(unpacker_t *unpacker, const uint8_t *at,
@@ -424,7 +424,7 @@ troupe_err_t troupe_layout_unpack(const troupe_layout_t *layout, const void *dat
     unpacker_t unpacker = {from + size, memory, 0, TROUPE_EBODY, problem};
     const uint8_t *next = unpack_message(&unpacker, from, layout, ret_message);
     if (next != NULL && next < unpacker.end) {
-        (void)trp_problem_say(problem, "%td bytes behind the message", unpacker.end - next);
+        (void)trp_problem_set(problem, "%td bytes behind the message", unpacker.end - next);
         next = NULL;
     }
     if (TRP_UNLIKELY(next == NULL)) {

@@ -38,14 +38,14 @@ const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1] = {
 bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem)
 {
     return field->form != TROUPE_FORM_PLAIN || field->has_default ||
-           trp_problem_say(problem, "missing");
+           trp_problem_set(problem, "missing");
 }
 
 bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len,
                          troupe_problem_t *problem)
 {
     return field->len_max == 0 || len <= field->len_max ||
-           trp_problem_say(problem, "%" PRIu32 " elements, at most %" PRIu32, len, field->len_max);
+           trp_problem_set(problem, "%" PRIu32 " elements, at most %" PRIu32, len, field->len_max);
 }
 
 bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_problem_t *problem)
@@ -53,7 +53,7 @@ bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_pr
     if (layout->size_max == 0 || size <= layout->size_max) {
         return true;
     }
-    (void)trp_problem_say(problem, "%zu bytes packed, at most %" PRIu32, size, layout->size_max);
+    (void)trp_problem_set(problem, "%zu bytes packed, at most %" PRIu32, size, layout->size_max);
     trp_problem_end(problem);
     return false;
 }
@@ -116,7 +116,7 @@ void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *p
     }
     if (err != TROUPE_OK) {
         *ret_err = err;
-        (void)trp_problem_say(problem, "no memory for %" PRIu64 " bytes", size);
+        (void)trp_problem_set(problem, "no memory for %" PRIu64 " bytes", size);
     }
     return data;
 }

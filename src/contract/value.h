@@ -43,7 +43,7 @@ static inline bool trp_value_is_signed(troupe_value_t value)
 }
 
 /* Whether the value has no limits, and points to nothing. */
-static inline bool trp_value_is_free(troupe_value_t value)
+static inline bool trp_value_is_scalar(troupe_value_t value)
 {
     return value <= TROUPE_VALUE_F64;
 }
@@ -137,7 +137,7 @@ static inline uint32_t trp_field_len(const troupe_layout_field_t *field, const c
 }
 
 /* Whether the field is present, and so is encoded. */
-static inline bool trp_field_is_there(const troupe_layout_field_t *field, const char *message)
+static inline bool trp_field_is_set(const troupe_layout_field_t *field, const char *message)
 {
     switch (field->form) {
     case TROUPE_FORM_PLAIN:

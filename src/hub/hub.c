@@ -34,9 +34,9 @@ static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher
     shard->hub = hub;
     shard->d = d;
     (void)pthread_mutex_init(&shard->mutex, NULL);
-    trp_table_init(&shard->target_sets, seed,
-                   UINT32_MAX); /* Bounded by the connections and their groups. */
-    trp_list_init(&shard->debtors);
+    /* Bounded by the connections and their groups. */
+    trp_table_init(&shard->target_sets, seed, UINT32_MAX);
+    trp_list_init(&shard->lagging);
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
         trp_buf_init(&shard->buffers[i], HUB_GROWTH_MAX * (hub->options.limits.message_size_max +
                                                            TRP_HUB_CAST_OVERHEAD));
@@ -52,9 +52,9 @@ static void shard_fini(trp_hub_shard_t *shard)
     (void)pthread_mutex_destroy(&shard->mutex);
 }
 
-static void hub_destroy(trp_node_cleanup_t *ward)
+static void hub_destroy(trp_node_cleanup_t *cleanup)
 {
-    troupe_hub_t *hub = TRP_CONTAINER_OF(ward, troupe_hub_t, ward);
+    troupe_hub_t *hub = TRP_CONTAINER_OF(cleanup, troupe_hub_t, cleanup);
     trp_bridge_destroy(hub);
     for (uint32_t i = 0; i < hub->shards_len; i++) {
         shard_fini(&hub->shards[i]);
@@ -68,7 +68,7 @@ static void hub_destroy(trp_node_cleanup_t *ward)
 static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub_options_t *options,
                      uint64_t seed)
 {
-    hub->ward.destroy = hub_destroy;
+    hub->cleanup.destroy = hub_destroy;
     hub->runtime = runtime;
     hub->options = *options;
     hub->behavior = trp_hub_connection_behavior(options->state_size);
@@ -100,7 +100,7 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     }
     memset(hub, 0, size);
     hub_init(hub, runtime, options, seed);
-    trp_runtime_add_cleanup(runtime, &hub->ward);
+    trp_runtime_add_cleanup(runtime, &hub->cleanup);
     *ret_hub = hub;
     return troupe_port_open(runtime->node, &hub->port);
 }
@@ -224,11 +224,11 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
 
 const troupe_hub_t *trp_hub_next(trp_runtime_t *runtime, const troupe_hub_t *hub)
 {
-    trp_node_cleanup_t *at = hub != NULL ? hub->ward.next : atomic_load(&runtime->cleanups);
+    trp_node_cleanup_t *at = hub != NULL ? hub->cleanup.next : atomic_load(&runtime->cleanups);
     for (; at != NULL; at = at->next) {
         if (at->destroy == hub_destroy &&
-            atomic_load(&TRP_CONTAINER_OF(at, troupe_hub_t, ward)->is_open)) {
-            return TRP_CONTAINER_OF(at, troupe_hub_t, ward);
+            atomic_load(&TRP_CONTAINER_OF(at, troupe_hub_t, cleanup)->is_open)) {
+            return TRP_CONTAINER_OF(at, troupe_hub_t, cleanup);
         }
     }
     return NULL;
@@ -274,13 +274,13 @@ troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info
 /* A copy of the program's routes, guarded if there is an authenticator. The node owns it, since a listener may
  * restart. */
 typedef struct paths {
-    trp_node_cleanup_t ward;
+    trp_node_cleanup_t cleanup;
     troupe_websocket_route_t routes[];
 } paths_t;
 
-static void paths_destroy(trp_node_cleanup_t *ward)
+static void paths_destroy(trp_node_cleanup_t *cleanup)
 {
-    trp_free(TRP_CONTAINER_OF(ward, paths_t, ward));
+    trp_free(TRP_CONTAINER_OF(cleanup, paths_t, cleanup));
 }
 
 static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *websocket)
@@ -289,8 +289,8 @@ static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *
     if (paths == NULL) {
         return TROUPE_ENOMEM;
     }
-    paths->ward.destroy = paths_destroy;
-    trp_runtime_add_cleanup(hub->runtime, &paths->ward);
+    paths->cleanup.destroy = paths_destroy;
+    trp_runtime_add_cleanup(hub->runtime, &paths->cleanup);
     for (size_t i = 0; i < websocket->route_len; i++) {
         paths->routes[i] = websocket->routes[i];
         paths->routes[i].is_guarded = hub->options.authenticate != NULL;
@@ -314,7 +314,7 @@ static void listen_set_session(const trp_hub_connection_args_t *args,
     }
 }
 
-static const char *listen_complain(const troupe_session_options_t *session)
+static const char *listen_validate(const troupe_session_options_t *session)
 {
     const char *text = trp_ws_options_validate(session);
     const troupe_websocket_options_t *websocket = TRP_SIZED_READ_OPTIONAL(session->websocket);
@@ -338,7 +338,7 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     const trp_hub_connection_args_t args = {.hub = hub};
     troupe_listener_options_t listener = *options;
     listen_set_session(&args, &listener.session);
-    const char *text = listen_complain(&listener.session);
+    const char *text = listen_validate(&listener.session);
     if (text != NULL) {
         TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "listener.options", "text=%s",
                 text);
@@ -417,22 +417,22 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
         !trp_hub_groups_check(groups, group_len)) {
         return TROUPE_EINVAL;
     }
-    const trp_hub_cast_t wish = {
+    const trp_hub_cast_t refresh = {
         .to = {.kind = TROUPE_HUB_GROUPS, .groups = groups, .group_len = group_len},
         .action = session};
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = TRP_HUB_CAST_OVERHEAD};
     found_t found = {NULL, 0, 0};
-    troupe_err_t err = trp_hub_cast_pack(&wish, &packed);
+    troupe_err_t err = trp_hub_cast_pack(&refresh, &packed);
     if (err == TROUPE_OK) {
         err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session},
                              &found);
     }
     /* Continues after a failed send, so that the other connections still leave the revoked groups. */
     for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
-        troupe_err_t told = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
-                                             hub->types[TRP_HUB_MAIL_REFRESH], packed.data,
-                                             packed.size, REFRESH_MS);
-        err = err != TROUPE_OK ? err : told;
+        troupe_err_t send_err = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
+                                                 hub->types[TRP_HUB_MAIL_REFRESH], packed.data,
+                                                 packed.size, REFRESH_MS);
+        err = err != TROUPE_OK ? err : send_err;
     }
     trp_free(found.refs);
     return err;

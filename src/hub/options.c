@@ -17,21 +17,21 @@
 
 /* ---- defaults -------------------------------------------------------------------------------- */
 
-static const char *text_or(const char *wish, const char *otherwise)
+static const char *text_or(const char *given, const char *otherwise)
 {
-    return wish != NULL ? wish : otherwise;
+    return given != NULL ? given : otherwise;
 }
 
-static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *wishes)
+static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *given)
 {
     return (troupe_hub_limits_t){
-        .message_size_max = trp_or(wishes->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
-        .actions_max = trp_or(wishes->actions_max, 16),
-        .commands_max = trp_or(wishes->commands_max, 4),
-        .intake_max = trp_or(wishes->intake_max, 256),
-        .wait_ms = trp_or(wishes->wait_ms, 5000),
-        .action_ms = trp_or(wishes->action_ms, 300000),
-        .broadcast_ms = trp_or(wishes->broadcast_ms, 10000),
+        .message_size_max = trp_or(given->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
+        .actions_max = trp_or(given->actions_max, 16),
+        .commands_max = trp_or(given->commands_max, 4),
+        .intake_max = trp_or(given->intake_max, 256),
+        .wait_ms = trp_or(given->wait_ms, 5000),
+        .action_ms = trp_or(given->action_ms, 300000),
+        .broadcast_ms = trp_or(given->broadcast_ms, 10000),
     };
 }
 
@@ -48,7 +48,7 @@ static void options_complete(troupe_hub_options_t *options)
     options->limits = limits_complete(&options->limits);
 }
 
-/* ---- validation ------------------------------------------------------------------------------ */
+/* ---- validation -------------------------------------------------------------------------- */
 
 static bool is_array(const void *items, size_t len)
 {
@@ -67,7 +67,7 @@ static bool is_plain(const char *name)
     return name[0] != '@' && strchr(name, ':') == NULL;
 }
 
-static const char *action_complain(const troupe_hub_handler_t *handler,
+static const char *action_validate(const troupe_hub_handler_t *handler,
                                    const troupe_hub_action_t *action)
 {
     if (!make_name(handler->name, ":", action->name)) {
@@ -89,7 +89,7 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index,
         return false;
     }
     for (size_t i = 0; i < handler->action_len; i++) {
-        const char *text = action_complain(handler, &handler->actions[i]);
+        const char *text = action_validate(handler, &handler->actions[i]);
         if (text != NULL) {
             (void)trp_text_format(ret_problem->text, sizeof(ret_problem->text),
                                   "handlers[%zu].actions[%zu]: %s", index, i, text);
@@ -99,7 +99,7 @@ static bool handler_check(const troupe_hub_handler_t *handler, size_t index,
     return true;
 }
 
-static const char *words_complain(const troupe_hub_options_t *options)
+static const char *words_validate(const troupe_hub_options_t *options)
 {
     const size_t size = strlen(options->name);
     if (size == 0 || size > OPTIONS_NAME_SIZE_MAX ||
@@ -127,7 +127,7 @@ static bool backplane_check(const troupe_backplane_t *backplane)
            trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
 
-static const char *options_complain(const troupe_hub_options_t *options)
+static const char *options_validate(const troupe_hub_options_t *options)
 {
     if (!is_array(options->handlers, options->handler_len) ||
         !is_array(options->filters, options->filter_len) ||
@@ -142,26 +142,26 @@ static const char *options_complain(const troupe_hub_options_t *options)
     }
     return options->limits.message_size_max > OPTIONS_MESSAGE_SIZE_MAX
                ? "limits.message_size_max is more than 16 MiB"
-               : words_complain(options);
+               : words_validate(options);
 }
 
-troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *wishes,
+troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
                                       troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem)
 {
     const char *text = "size is not that of the options (see TROUPE_HUB_OPTIONS_INIT)";
-    wishes = TRP_SIZED_READ(wishes);
-    if (wishes != NULL) {
-        *ret_options = *wishes;
+    given = TRP_SIZED_READ(given);
+    if (given != NULL) {
+        *ret_options = *given;
         options_complete(ret_options);
-        text = options_complain(ret_options);
+        text = options_validate(ret_options);
     }
     if (text != NULL) {
         (void)trp_text_copy(ret_problem->text, sizeof(ret_problem->text), text);
         return TROUPE_EINVAL;
     }
-    for (size_t i = 0; i < wishes->handler_len; i++) {
-        if (!handler_check(&wishes->handlers[i], i, ret_problem)) {
+    for (size_t i = 0; i < given->handler_len; i++) {
+        if (!handler_check(&given->handlers[i], i, ret_problem)) {
             return TROUPE_EINVAL;
         }
     }

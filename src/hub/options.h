@@ -12,7 +12,7 @@
 #include "base/number.h"
 
 /* EINVAL: `ret_problem` says what is wrong. */
-troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *wishes,
+troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *given,
                                       troupe_hub_options_t *ret_options,
                                       troupe_problem_t *ret_problem);
 

@@ -72,23 +72,23 @@ typedef struct trp_hub_shard {
     _Alignas(TRP_CACHE_LINE) troupe_hub_t *hub;
     trp_dispatcher_t *d;
     troupe_ref_t shard_actor; /* None: no connections live here. Immutable once the hub is open. */
-    pthread_mutex_t
-        mutex; /* Held by the owner to change target sets, and by visitors to read them. */
+    /* Held by the owner to change target sets, and by visitors to read them. */
+    pthread_mutex_t mutex;
     trp_table_t target_sets;
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
     trp_gateway_outbox_t round;
     uint32_t round_len;
-    trp_list_t debtors; /* broadcast/fanout.h */
-    trp_alarm_t dunning;
+    trp_list_t lagging; /* broadcast/fanout.h */
+    trp_alarm_t lag_alarm;
     trp_log_limit_t log_limit;
     trp_buf_t buffers[TRP_HUB_BUFFER_LEN];
     _Atomic uint64_t counters[TRP_HUB_COUNTER_LEN];
 } trp_hub_shard_t;
 
 struct troupe_hub {
-    trp_node_cleanup_t ward;
+    trp_node_cleanup_t cleanup;
     trp_runtime_t *runtime;
     troupe_hub_options_t options; /* With their defaults. */
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];

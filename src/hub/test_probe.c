@@ -13,25 +13,25 @@
 
 #define PROBE_SIZE_MAX ((size_t)16 * 1024 * 1024)
 #define PROBE_SEND_MS 5000u
-#define LETTER_STRINGS 5u /* The text and its four parts, each with a zero. */
+#define ITEM_STRINGS 5u /* The text and its four parts, each with a zero. */
 
-typedef struct letter {
+typedef struct item {
     trp_node_link_t link;
     size_t size;
     const char *id; /* Raw JSON. */
     troupe_hub_heard_t heard;
-    char room[];
-} letter_t;
+    char buffer[];
+} item_t;
 
 struct troupe_hub_probe {
     trp_hub_sink_t sink;
     troupe_hub_t *hub;
     troupe_ref_t connection;
     uint64_t calls;
-    letter_t *taken; /* The message that the test is still reading. */
-    trp_latch_t news;
+    item_t *taken; /* The message that the test is still reading. */
+    trp_latch_t changed;
     pthread_mutex_t mutex; /* Guards the rest. */
-    trp_list_t letters;
+    trp_list_t items;
     size_t size;
     bool is_cut;
     bool is_ended;
@@ -40,36 +40,36 @@ struct troupe_hub_probe {
 /* ---- on the connection's dispatcher ---------------------------------------------------------- */
 
 /* The memory is zeroed, so skipping a byte terminates the string. */
-static const char *string_keep(troupe_text_t text, char **room)
+static const char *string_keep(troupe_text_t text, char **cursor)
 {
-    const char *string = trp_hub_text_keep(text, room).data;
-    *room += 1;
+    const char *string = trp_hub_text_keep(text, cursor).data;
+    *cursor += 1;
     return string;
 }
 
-static letter_t *letter_create(troupe_text_t text)
+static item_t *item_create(troupe_text_t text)
 {
-    letter_t *letter = trp_calloc(1, sizeof(*letter) + 2 * text.size + LETTER_STRINGS);
-    if (letter == NULL) {
+    item_t *item = trp_calloc(1, sizeof(*item) + 2 * text.size + ITEM_STRINGS);
+    if (item == NULL) {
         return NULL;
     }
-    char name[TRP_HUB_NAME_ROOM];
-    char *room = letter->room;
+    char name[TRP_HUB_QUOTED_SIZE];
+    char *cursor = item->buffer;
     trp_hub_envelope_t envelope;
     (void)trp_hub_envelope_parse(text, &envelope); /* The answer to a command has no parts. */
-    letter->size = text.size;
-    letter->id = string_keep(envelope.id, &room);
-    letter->heard.text = string_keep(text, &room);
-    letter->heard.action = string_keep(trp_hub_json_name(envelope.action, name), &room);
-    letter->heard.error = string_keep(trp_hub_json_name(envelope.error, name), &room);
-    letter->heard.data = string_keep(envelope.data, &room);
-    return letter;
+    item->size = text.size;
+    item->id = string_keep(envelope.id, &cursor);
+    item->heard.text = string_keep(text, &cursor);
+    item->heard.action = string_keep(trp_hub_json_name(envelope.action, name), &cursor);
+    item->heard.error = string_keep(trp_hub_json_name(envelope.error, name), &cursor);
+    item->heard.data = string_keep(envelope.data, &cursor);
+    return item;
 }
 
 /* The probe may be gone as soon as it is unlocked. */
 static void probe_unlock_and_tell(troupe_hub_probe_t *probe)
 {
-    trp_latch_open(&probe->news);
+    trp_latch_open(&probe->changed);
     (void)pthread_mutex_unlock(&probe->mutex);
 }
 
@@ -78,13 +78,13 @@ static bool probe_on_frames(trp_hub_sink_t *sink, trp_view_t frames, uint32_t le
     troupe_hub_probe_t *probe = TRP_CONTAINER_OF(sink, troupe_hub_probe_t, sink);
     (void)pthread_mutex_lock(&probe->mutex);
     for (uint32_t i = 0; i < len && !probe->is_cut; i++) {
-        letter_t *letter = probe->size < PROBE_SIZE_MAX
-                               ? letter_create(trp_hub_text(trp_hub_frame_take(&frames)))
-                               : NULL;
-        probe->is_cut = letter == NULL;
-        if (letter != NULL) {
-            probe->size += letter->size;
-            trp_list_push_back(&probe->letters, &letter->link);
+        item_t *item = probe->size < PROBE_SIZE_MAX
+                           ? item_create(trp_hub_text(trp_hub_frame_take(&frames)))
+                           : NULL;
+        probe->is_cut = item == NULL;
+        if (item != NULL) {
+            probe->size += item->size;
+            trp_list_push_back(&probe->items, &item->link);
         }
     }
     const bool has_all = !probe->is_cut;
@@ -105,13 +105,13 @@ static void probe_on_end(trp_hub_sink_t *sink)
 /* Takes the oldest message with that id, or with any id if NULL. EAGAIN; ESTOPPED. */
 static troupe_err_t probe_take(troupe_hub_probe_t *probe, const char *id)
 {
-    TRP_LIST_FOREACH (at, &probe->letters) {
-        letter_t *letter = TRP_CONTAINER_OF(at, letter_t, link);
-        if (id == NULL || strcmp(letter->id, id) == 0) {
+    TRP_LIST_FOREACH (at, &probe->items) {
+        item_t *item = TRP_CONTAINER_OF(at, item_t, link);
+        if (id == NULL || strcmp(item->id, id) == 0) {
             trp_list_remove(at);
             trp_free(probe->taken);
-            probe->taken = letter;
-            probe->size -= letter->size;
+            probe->taken = item;
+            probe->size -= item->size;
             return TROUPE_OK;
         }
     }
@@ -125,10 +125,10 @@ static troupe_err_t probe_wait(troupe_hub_probe_t *probe, const char *id, uint32
     troupe_err_t err = TROUPE_EAGAIN;
     do {
         (void)pthread_mutex_lock(&probe->mutex);
-        trp_latch_shut(&probe->news);
+        trp_latch_shut(&probe->changed);
         err = probe_take(probe, id);
         (void)pthread_mutex_unlock(&probe->mutex);
-    } while (err == TROUPE_EAGAIN && trp_latch_wait(&probe->news, deadline));
+    } while (err == TROUPE_EAGAIN && trp_latch_wait(&probe->changed, deadline));
     if (err == TROUPE_OK) {
         *ret_heard = probe->taken->heard;
     }
@@ -157,7 +157,7 @@ troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t
     }
     *probe = (troupe_hub_probe_t){.sink = {probe_on_frames, probe_on_end}, .hub = hub};
     (void)pthread_mutex_init(&probe->mutex, NULL);
-    trp_list_init(&probe->letters);
+    trp_list_init(&probe->items);
     const trp_hub_connection_args_t args = {hub, &probe->sink, session};
     const troupe_spawn_options_t options = {
         .size = sizeof(options), .args = &args, .args_size = sizeof(args)};
@@ -223,10 +223,10 @@ troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action
         return TROUPE_EINVAL;
     }
     char id[sizeof("\"probe-18446744073709551615\"")];
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     const trp_hub_envelope_t envelope = {
         .id = {id, trp_text_format(id, sizeof(id), "\"probe-%" PRIu64 "\"", ++probe->calls)},
-        .action = trp_hub_text(trp_hub_json_quote_name(troupe_text_from(action), room)),
+        .action = trp_hub_text(trp_hub_json_quote_name(troupe_text_from(action), buffer)),
         .data = troupe_text_from(data),
     };
     trp_hub_pieces_t pieces;

@@ -14,7 +14,7 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
     uint64_t now = trp_clock_now();
     if (is_here && cancel->stream == 0 && cancel->end_ns > now) {
         const troupe_ref_t caller = {rpc->runtime->uid, cancel->caller};
-        trp_cancelled_add(&rpc->withdrawn, caller, cancel->end_ns);
+        trp_cancelled_add(&rpc->cancelled, caller, cancel->end_ns);
     }
     const trp_request_t frame = {
         .kind = TRP_REQUEST_CANCEL,

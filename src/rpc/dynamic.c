@@ -97,7 +97,7 @@ troupe_err_t trp_dynamic_service_write(const trp_dynamic_service_t *service, trp
     return err;
 }
 
-/* ---- through an endpoint -------------------------------------------------------------------------- */
+/* ---- through an endpoint ----------------------------------------------------------------- */
 
 /* Fetches a service's description from an endpoint, or the list of services if `name` is "". */
 static troupe_err_t dynamic_ask(const troupe_proxy_options_t *where, const char *name,
@@ -177,7 +177,7 @@ troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t time
 
 #define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For a request, or a JSON answer. */
 #define DYNAMIC_NAMES_MAX 64u                         /* Methods considered for a spelling hint. */
-#define DYNAMIC_LOOK_MS 100u                          /* Polling interval of `is_over`. */
+#define DYNAMIC_POLL_MS 100u                          /* Polling interval of `is_over`. */
 #define DYNAMIC_GRACE_MS 5000u /* Extra time for streams, so our clearer timeout comes first. */
 
 /* A call in flight. */
@@ -324,7 +324,7 @@ static bool dynamic_is_over(const dynamic_t *dynamic)
 /* The call's deadline bounds the loop. */
 static troupe_err_t dynamic_await(dynamic_t *dynamic, troupe_slot_t *slot)
 {
-    while (troupe_slots_wait(&slot, 1, 1, DYNAMIC_LOOK_MS) == TROUPE_ETIMEOUT) {
+    while (troupe_slots_wait(&slot, 1, 1, DYNAMIC_POLL_MS) == TROUPE_ETIMEOUT) {
         if (dynamic_is_over(dynamic)) {
             troupe_slot_cancel(&slot);
             return TROUPE_ECANCELED;
@@ -338,7 +338,7 @@ static troupe_err_t dynamic_await(dynamic_t *dynamic, troupe_slot_t *slot)
 static troupe_err_t dynamic_next(dynamic_t *dynamic, troupe_slot_t *slot, uint64_t end)
 {
     while (!dynamic_is_over(dynamic)) { /* Checked first: a busy stream never times out. */
-        troupe_err_t err = troupe_slot_next(slot, DYNAMIC_LOOK_MS, &dynamic->result);
+        troupe_err_t err = troupe_slot_next(slot, DYNAMIC_POLL_MS, &dynamic->result);
         if (err != TROUPE_ETIMEOUT || trp_clock_now() >= end) {
             return err;
         }

@@ -84,7 +84,7 @@ bool trp_dynamic_read_headers(const char *const *texts, size_t len, troupe_heade
 bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
                        const char **ret_method);
 
-/* For a caller that sends the request itself, on any thread. Sets its method, and its message, which lies in `memory` and
+/* For a caller that sends the request itself, on any thread. Sets the method and message, which lies in `memory` and
  * in the call's body. After an error, the text of `ret_end` says why. EINVAL, ENOMEM. */
 troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t *memory,
                                  troupe_request_t *ret_request, trp_dynamic_end_t *ret_end);

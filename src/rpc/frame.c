@@ -122,7 +122,7 @@ troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
     return none;
 }
 
-/* ---- retries ---------------------------------------------------------------------------- */
+/* ---- retries ----------------------------------------------------------------------------- */
 
 _Static_assert(TROUPE_ATTEMPTS_MAX == 9, "it is what one digit can say");
 

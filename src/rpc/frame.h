@@ -141,7 +141,7 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
 /* The value of the first header with that name; empty if there is none. */
 troupe_text_t trp_headers_find(trp_view_t headers, const char *name);
 
-/* ---- retries ---------------------------------------------------------------------------- */
+/* ---- retries ----------------------------------------------------------------------------- */
 
 #define TRP_TRIES_MAX 3u /* The default number of servants or connections to try. */
 

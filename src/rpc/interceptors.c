@@ -75,18 +75,18 @@ troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe
     return trp_headers_add(out, troupe_text_from(name), value);
 }
 
-TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *row, uint32_t len,
+TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *chain, uint32_t len,
                                                  trp_exchange_t *exchange, trp_memos_t *memos)
 {
     memos->len = 0;
     for (uint32_t i = 0; i < len; i++) {
         memos->items[i] = 0;
-        troupe_err_t err = row[i].begin != NULL
-                               ? row[i].begin(row[i].context, &exchange->seen, &memos->items[i])
+        troupe_err_t err = chain[i].begin != NULL
+                               ? chain[i].begin(chain[i].context, &exchange->seen, &memos->items[i])
                                : TROUPE_OK;
         if (err != TROUPE_OK) {
             exchange->seen.error = err;
-            trp_interceptors_end(row, memos, exchange);
+            trp_interceptors_end(chain, memos, exchange);
             return err;
         }
         memos->len++;
@@ -94,25 +94,25 @@ TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *row
     return TROUPE_OK;
 }
 
-void trp_interceptors_end(const troupe_interceptor_t *row, trp_memos_t *memos,
+void trp_interceptors_end(const troupe_interceptor_t *chain, trp_memos_t *memos,
                           const trp_exchange_t *exchange)
 {
     while (memos->len > 0) {
         uint32_t i = --memos->len;
-        if (row[i].end != NULL) {
-            row[i].end(row[i].context, &exchange->seen, memos->items[i]);
+        if (chain[i].end != NULL) {
+            chain[i].end(chain[i].context, &exchange->seen, memos->items[i]);
         }
     }
 }
 
-troupe_err_t trp_interceptors_copy(const troupe_interceptor_t *row, size_t len,
-                                   troupe_interceptor_t ret_row[TROUPE_INTERCEPTORS_MAX])
+troupe_err_t trp_interceptors_copy(const troupe_interceptor_t *chain, size_t len,
+                                   troupe_interceptor_t ret_chain[TROUPE_INTERCEPTORS_MAX])
 {
-    if (len > TROUPE_INTERCEPTORS_MAX || (row == NULL && len > 0)) {
+    if (len > TROUPE_INTERCEPTORS_MAX || (chain == NULL && len > 0)) {
         return TROUPE_EINVAL;
     }
     if (len > 0) {
-        memcpy(ret_row, row, len * sizeof(*row));
+        memcpy(ret_chain, chain, len * sizeof(*chain));
     }
     return TROUPE_OK;
 }

@@ -29,7 +29,7 @@
  * small body thus cannot demand much memory, and the contract limits a large one. */
 #define TRP_RPC_MEMORY_MIN (16u * 1024u * 1024u)
 #define TRP_RPC_MEMORY_FACTOR 9u /* 8, plus 1 for a copy of the body. */
-#define TRP_RPC_ROOM 4096u       /* The preallocated part. */
+#define TRP_RPC_ARENA_SIZE 4096u /* The preallocated part. */
 
 #define TRP_DUE_CHUNK_BITS 7u
 #define TRP_DUE_CHUNK_LEN (1u << TRP_DUE_CHUNK_BITS)
@@ -38,7 +38,7 @@
 
 typedef struct trp_due trp_due_t;
 typedef struct trp_served trp_served_t;
-typedef struct trp_asked trp_asked_t;
+typedef struct trp_actor_call trp_actor_call_t;
 typedef struct trp_forward trp_forward_t;
 
 /* A node with which there is a session. */
@@ -58,28 +58,28 @@ typedef struct trp_announce {
     size_t peers_len;
     size_t peers_capacity;
     _Atomic bool is_draining; /* The node is stopping, and announces an empty list. */
-    trp_alarm_t again;        /* Retries failed sends. System dispatcher only. */
+    trp_alarm_t retry;        /* Retries failed sends. System dispatcher only. */
 } trp_announce_t;
 
-#define TRP_PARTINGS_MAX 64u /* Further stopping peers wait until their timeout. */
+#define TRP_DRAINING_PEERS_MAX 64u /* Further stopping peers wait until their timeout. */
 
 /* A stopping peer that waits for our QUIET. */
-typedef struct trp_parting {
+typedef struct trp_draining_peer {
     uint64_t uid;
     uint64_t number; /* Identifies the round; replies to earlier rounds are ignored. */
     /* Later calls are not awaited: they have no other servant, and are refused. */
     uint64_t since_ns;
     uint32_t busy_len;
     bool is_busy[TRP_DISPATCHERS_MAX]; /* Dispatchers that may have calls to the peer. */
-} trp_parting_t;
+} trp_draining_peer_t;
 
-typedef struct trp_quiet {
-    trp_alarm_t look;
-    uint64_t rest_ns; /* The current polling interval. */
+typedef struct trp_drain_ack {
+    trp_alarm_t poll;
+    uint64_t interval_ns; /* The current polling interval. */
     uint64_t number;
     uint32_t len;
-    trp_parting_t partings[TRP_PARTINGS_MAX];
-} trp_quiet_t;
+    trp_draining_peer_t peers[TRP_DRAINING_PEERS_MAX];
+} trp_drain_ack_t;
 
 typedef struct trp_rpc trp_rpc_t;
 
@@ -90,8 +90,8 @@ struct trp_rpc {
     const trp_client_t *clients; /* These three as in trp_rpc_options_t. */
     size_t client_len;
     uint32_t dispatch_timeout_ms;
-    _Atomic bool is_closed;         /* Calls from other nodes are refused. */
-    trp_external_outboxes_t *doors; /* Plain threads' access to `link`; or NULL. */
+    _Atomic bool is_closed;            /* Calls from other nodes are refused. */
+    trp_external_outboxes_t *outboxes; /* Plain threads' access to `link`; or NULL. */
     trp_pending_table_t *pending;
     troupe_type_t request_type;
     troupe_type_t answer_type;
@@ -100,13 +100,13 @@ struct trp_rpc {
     troupe_type_t local_answer_type;
     troupe_type_t leave_type; /* Between a host and its instances. */
     _Atomic bool is_stopped;
-    _Atomic uint32_t far_asks; /* Actors' calls to endpoints: see client/actor_call.c. */
-    _Atomic uint32_t far_dues; /* Deferred calls from other nodes. */
-    trp_cancelled_t withdrawn;
-    trp_service_directory_t known;
+    _Atomic uint32_t endpoint_calls; /* Actors' calls to endpoints: see client/actor_call.c. */
+    _Atomic uint32_t remote_dues;    /* Deferred calls from other nodes. */
+    trp_cancelled_t cancelled;
+    trp_service_directory_t directory;
     trp_client_stats_table_t client_stats_table;
-    trp_announce_t tell;
-    trp_quiet_t quiet;
+    trp_announce_t announce;
+    trp_drain_ack_t drain_ack;
     trp_alarm_t sweep;         /* Expires calls that no thread waits for. System dispatcher only. */
     _Atomic uint64_t sweep_ns; /* The time of the next sweep, or TRP_CLOCK_NEVER. */
     pthread_mutex_t mutex;
@@ -114,12 +114,12 @@ struct trp_rpc {
 };
 
 /* The context that a nested call inherits from its outer call. */
-typedef struct trp_behalf {
+typedef struct trp_outer_call {
     bool is_set;
     uint64_t deadline_ns;       /* Applies while the outer call is open. 0: none. */
     troupe_ref_t caller;        /* The outer call's caller. */
     trp_rpc_buffer_t principal; /* Empty: anonymous. */
-} trp_behalf_t;
+} trp_outer_call_t;
 
 typedef struct trp_rpc_shard {
     trp_rpc_t *rpc;
@@ -130,7 +130,7 @@ typedef struct trp_rpc_shard {
     size_t request_size;
     const troupe_call_t *serving;    /* Set while a method runs. */
     troupe_problem_t problem;        /* Why the last answer could not be encoded, or "". */
-    const trp_behalf_t *behalf;      /* Set while the result callback of a nested call runs. */
+    const trp_outer_call_t *outer;   /* Set while the result callback of a nested call runs. */
     trp_due_t *dues[TRP_DUE_CHUNKS]; /* Deferred calls. */
     uint32_t due_fresh;
     uint32_t due_free; /* Index + 1. */
@@ -138,11 +138,11 @@ typedef struct trp_rpc_shard {
     trp_list_t streams; /* trp_reply_stream_out: with replies to be sent. */
     trp_list_t pieces;  /* Large answers that wait for the link: see server/chunked_reply.c. */
     trp_alarm_t pieces_alarm;
-    trp_asked_t *asked_free;
-    trp_forward_t *passes; /* All records of endpoint/forward.c. */
-    trp_forward_t *pass_free;
-    uint64_t pass_number;
-    TRP_ALIGNED(16) uint8_t room[TRP_RPC_ROOM]; /* The arena for `request`. */
+    trp_actor_call_t *actor_call_free;
+    trp_forward_t *forwards; /* All records of endpoint/forward.c. */
+    trp_forward_t *forward_free;
+    uint64_t forward_number;
+    TRP_ALIGNED(16) uint8_t arena[TRP_RPC_ARENA_SIZE]; /* The arena for `request`. */
 } trp_rpc_shard_t;
 
 static inline size_t trp_rpc_memory_max(size_t body_size)
@@ -174,7 +174,7 @@ static inline trp_rpc_shard_t *trp_rpc_shard_of(const trp_dispatcher_t *d)
 }
 
 /* Frees the records of endpoint/forward.c. */
-void trp_passes_fini(trp_rpc_shard_t *shard);
+void trp_forwards_fini(trp_rpc_shard_t *shard);
 
 /* Schedules a sweep of the pending table for that deadline at the latest. Any thread. */
 void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns);
@@ -183,6 +183,6 @@ void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns);
  * until the deadline (0: does not wait). For `is_last`, see trp_external_outboxes_send. EFULL, EUNREACHABLE, ENODE,
  * ESTOPPED, EOVERLOAD. */
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
-                          uint64_t room_deadline_ns, bool is_last);
+                          uint64_t space_deadline_ns, bool is_last);
 
 #endif

@@ -26,47 +26,47 @@ static size_t object_gap(size_t at)
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* False: the message is invalid, or too large for an object. The caller then packs it, which reports any error. */
-static bool payload_write_object(trp_payload_t *payload, trp_payload_room_t *room)
+static bool payload_write_object(trp_payload_t *payload, trp_payload_buffer_t *buffer)
 {
-    size_t head_at = room->size + object_gap(room->size);
+    size_t head_at = buffer->size + object_gap(buffer->size);
     size_t at = head_at + OBJECT_HEAD_SIZE;
-    bool has_room = at <= room->capacity;
+    bool has_space = at <= buffer->capacity;
     size_t size = 0;
-    uint8_t *out = has_room ? room->frame + at : NULL;
-    TRP_ASSERT((uintptr_t)room->frame % TRP_FLAT_ALIGN == 0);
+    uint8_t *out = has_space ? buffer->frame + at : NULL;
+    TRP_ASSERT((uintptr_t)buffer->frame % TRP_FLAT_ALIGN == 0);
     if (!trp_layout_image_checked(payload->layout, payload->message, out,
-                                  has_room ? room->capacity - at : 0, &size) ||
+                                  has_space ? buffer->capacity - at : 0, &size) ||
         size > TRP_OBJECT_SIZE_MAX) {
         return false;
     }
-    if (has_room) {
+    if (has_space) {
         uint64_t address = (uint64_t)(uintptr_t)out;
-        memset(room->frame + room->size, 0, head_at - room->size);
-        memcpy(room->frame + head_at, &address, sizeof(address));
+        memset(buffer->frame + buffer->size, 0, head_at - buffer->size);
+        memcpy(buffer->frame + head_at, &address, sizeof(address));
     }
-    room->size = at + size;
+    buffer->size = at + size;
     return true;
 }
 
-TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room)
+TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_buffer_t *buffer)
 {
-    payload->is_object = payload->is_object && payload_write_object(payload, room);
+    payload->is_object = payload->is_object && payload_write_object(payload, buffer);
     if (payload->is_object) {
         return TROUPE_OK;
     }
     size_t size = 0;
     troupe_err_t err =
-        troupe_layout_pack(payload->layout, payload->message, room->frame + room->size,
-                           room->capacity - room->size, &size, payload->problem);
-    if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - room->size) {
+        troupe_layout_pack(payload->layout, payload->message, buffer->frame + buffer->size,
+                           buffer->capacity - buffer->size, &size, payload->problem);
+    if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - buffer->size) {
         if (payload->problem != NULL) {
             trp_text_format(payload->problem->text, sizeof(payload->problem->text),
                             "%zu bytes packed, at most %zu", size,
-                            TROUPE_BULK_SIZE_MAX - room->size);
+                            TROUPE_BULK_SIZE_MAX - buffer->size);
         }
         return TROUPE_ETOOBIG;
     }
-    room->size += err == TROUPE_OK ? size : 0;
+    buffer->size += err == TROUPE_OK ? size : 0;
     return err;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The body of a request or an answer. It is either a packed message or, within one node, an
- * *object*: a flat copy of the struct and all that it points to.
+/* The body of a request or an answer. It is either a packed message or, within one node, an *object*: a flat copy of
+ * the struct and all that it points to.
  *
  *     head | headers | MessagePack
  *     head | headers | 0 to 7 bytes | where the struct was | struct | elements | texts | ...
@@ -36,15 +36,15 @@ typedef struct trp_payload {
 } trp_payload_t;
 
 /* The frame that a payload is appended to. */
-typedef struct trp_payload_room {
+typedef struct trp_payload_buffer {
     uint8_t *frame;
     size_t size;
     size_t capacity;
-} trp_payload_room_t;
+} trp_payload_buffer_t;
 
 /* Appends the payload, and adds its size to the buffer's. If the size then exceeds the capacity, the output is
  * invalid and the caller must retry with a larger buffer. The errors of troupe_layout_pack. */
-troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room);
+troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_buffer_t *buffer);
 
 /* Returns the object in a body, without its alignment padding. */
 trp_view_t trp_object_find(trp_view_t body);

@@ -9,7 +9,7 @@
 #include "rpc/internal.h"
 
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
-                          uint64_t room_deadline_ns, bool is_last)
+                          uint64_t space_deadline_ns, bool is_last)
 {
     const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
     if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
@@ -22,10 +22,10 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
             .size = frame.size,
             .type = rpc->request_type.id, /* Never a local type. */
         };
-        return trp_external_outboxes_send(rpc->doors, &message, room_deadline_ns, is_last);
+        return trp_external_outboxes_send(rpc->outboxes, &message, space_deadline_ns, is_last);
     }
     const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
-                                          frame.data, frame.size, room_deadline_ns,
+                                          frame.data, frame.size, space_deadline_ns,
                                           NULL};
     return trp_external_send(rpc->runtime, &letter);
 }

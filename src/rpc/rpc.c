@@ -39,7 +39,7 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
     shard->d = d;
     /* Starts at a hashed value, because a client may still pull a stream id of another dispatcher or an earlier
      * node. */
-    shard->pass_number = trp_hash_u64(d->uid ^ d->index);
+    shard->forward_number = trp_hash_u64(d->uid ^ d->index);
     trp_dues_init(shard);
     trp_chunked_reply_init(shard);
     d->ext[TRP_EXT_RPC] = shard;
@@ -51,21 +51,21 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
     trp_rpc_t *rpc = context;
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
     if (d->index == trp_runtime_system_index(rpc->runtime)) {
-        trp_alarm_cancel(d, &rpc->tell.again);
-        trp_alarm_cancel(d, &rpc->quiet.look);
+        trp_alarm_cancel(d, &rpc->announce.retry);
+        trp_alarm_cancel(d, &rpc->drain_ack.poll);
         trp_alarm_cancel(d, &rpc->sweep);
     }
     d->ext[TRP_EXT_RPC] = NULL;
     trp_dues_fini(shard);
     trp_chunked_reply_fini(shard);
-    trp_asked_free_all(shard);
-    trp_passes_fini(shard);
+    trp_actor_call_free_all(shard);
+    trp_forwards_fini(shard);
     trp_free(shard->out.data);
     trp_free(shard->request);
     trp_free(shard);
 }
 
-/* ---- expiry ----------------------------------------------------------- */
+/* ---- expiry ------------------------------------------------------------------------------ */
 
 /* `sweep_ns` is cleared first, so that calls made during the sweep schedule their own. */
 static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -96,7 +96,7 @@ static bool slot_is_at_node(const troupe_slot_t *slot, const void *context)
 static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
 {
     trp_rpc_t *rpc = context;
-    trp_cancelled_add_node(&rpc->withdrawn, uid);
+    trp_cancelled_add_node(&rpc->cancelled, uid);
     trp_dues_node_down(rpc, uid);
     trp_announce_node_down(rpc, uid); /* First, so that retries avoid the node. */
     trp_pending_table_end_all(rpc->pending, slot_is_at_node, &uid, reason);
@@ -106,7 +106,7 @@ static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
 static void rpc_on_cancel(void *context, troupe_ref_t caller, uint64_t end_ns)
 {
     trp_rpc_t *rpc = context;
-    trp_cancelled_add(&rpc->withdrawn, caller, end_ns);
+    trp_cancelled_add(&rpc->cancelled, caller, end_ns);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -151,7 +151,7 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
         err = trp_link_listen(rpc->link, system, trp_announce_on_event, rpc);
     }
     if (err == TROUPE_OK) {
-        err = trp_external_outboxes_create(rpc->link, &rpc->doors);
+        err = trp_external_outboxes_create(rpc->link, &rpc->outboxes);
     }
     const trp_deadline_hook_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel,
                                        rpc};
@@ -163,8 +163,8 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
 static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 {
     const trp_rpc_t *rpc = context;
-    if (rpc->doors != NULL) {
-        trp_external_outboxes_flush(rpc->doors);
+    if (rpc->outboxes != NULL) {
+        trp_external_outboxes_flush(rpc->outboxes);
     }
     (void)trp_latch_wait(latch, deadline_ns);
 }
@@ -173,7 +173,7 @@ static troupe_err_t rpc_hook(trp_rpc_t *rpc)
 {
     const trp_runtime_hook_t hook = {rpc, shard_attach, shard_detach};
     const trp_pending_table_hooks_t pending_hooks = {
-        .context = rpc, .again = trp_slot_again, .wait = rpc_wait};
+        .context = rpc, .retry = trp_slot_retry, .wait = rpc_wait};
     troupe_err_t err = trp_pending_table_create(&pending_hooks, &rpc->pending);
     if (err == TROUPE_OK) {
         err = rpc_register_types(rpc);
@@ -203,11 +203,11 @@ troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rp
     rpc->client_len = options->client_len;
     rpc->dispatch_timeout_ms = options->dispatch_timeout_ms;
     rpc->sweep.fn = sweep_on_alarm;
-    trp_announce_init(&rpc->tell);
-    trp_drain_ack_init(&rpc->quiet);
+    trp_announce_init(&rpc->announce);
+    trp_drain_ack_init(&rpc->drain_ack);
     atomic_init(&rpc->sweep_ns, TRP_CLOCK_NEVER);
-    trp_service_directory_init(&rpc->known);
-    trp_cancelled_init(&rpc->withdrawn);
+    trp_service_directory_init(&rpc->directory);
+    trp_cancelled_init(&rpc->cancelled);
     trp_client_stats_table_init(&rpc->client_stats_table);
     (void)pthread_mutex_init(&rpc->mutex, NULL);
     troupe_err_t err = rpc_hook(rpc);
@@ -236,7 +236,7 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     }
     /* The actors have cancelled these calls, but another thread may still be completing one. Acquire: pairs with the
      * release in endpoint_on_done. */
-    while (atomic_load_explicit(&rpc->far_asks, memory_order_acquire) > 0) {
+    while (atomic_load_explicit(&rpc->endpoint_calls, memory_order_acquire) > 0) {
         (void)sched_yield();
     }
     if (rpc->runtime->callers.context == rpc) {
@@ -249,23 +249,23 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
         trp_free(served->args);
         trp_free(served);
     }
-    trp_external_outboxes_destroy(&rpc->doors);
+    trp_external_outboxes_destroy(&rpc->outboxes);
     trp_pending_table_destroy(&rpc->pending);
-    trp_service_directory_fini(&rpc->known);
-    trp_cancelled_fini(&rpc->withdrawn);
+    trp_service_directory_fini(&rpc->directory);
+    trp_cancelled_fini(&rpc->cancelled);
     trp_client_stats_table_fini(&rpc->client_stats_table);
-    trp_announce_fini(&rpc->tell);
+    trp_announce_fini(&rpc->announce);
     (void)pthread_mutex_destroy(&rpc->mutex);
     trp_free(rpc);
 }
 
-/* ---- queries --------------------------------------------------------------------------------- */
+/* ---- queries ----------------------------------------------------------------------------- */
 
 void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
-        trp_service_directory_visit(&rpc->known, fn, user);
+        trp_service_directory_visit(&rpc->directory, fn, user);
     }
 }
 

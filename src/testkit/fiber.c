@@ -178,7 +178,7 @@ static void fiber_switch(void)
     /* These are all the thread-local variables of the library. */
     const int error = errno;
     troupe_actor_t *const *here = trp_here;
-    const uint32_t telling = trp_pending_table_telling;
+    const uint32_t telling = trp_slot_callback_depth;
     const trp_inbox_reader_t reader = trp_inbox_reader;
 
     fiber_t *self = fiber_scheduler.running;
@@ -191,7 +191,7 @@ static void fiber_switch(void)
         fiber_scheduler.running = next;
         fiber_jump(self, next);
     }
-    trp_pending_table_telling = telling;
+    trp_slot_callback_depth = telling;
     trp_inbox_reader = reader;
     trp_here = here;
     errno = error;
@@ -202,7 +202,7 @@ static void fiber_main(void)
     fiber_t *self = fiber_scheduler.running;
     fiber_arrive(NULL);
     trp_here = fiber_scheduler.first_here;
-    trp_pending_table_telling = 0;
+    trp_slot_callback_depth = 0;
     trp_inbox_reader = (trp_inbox_reader_t){0};
     (void)self->run(self->argument);
     self->has_ended = true;

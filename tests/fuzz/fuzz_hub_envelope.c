@@ -49,7 +49,7 @@ static void check_answer(const trp_hub_envelope_t *envelope)
 
     TRP_CLEANUP(trp_buf_fini) trp_buf_t heard = there_and_back(text_of(&written));
     trp_hub_envelope_t again;
-    char rooms[2][TRP_HUB_NAME_ROOM];
+    char rooms[2][TRP_HUB_QUOTED_SIZE];
     const bool is_object = trp_hub_envelope_parse(text_of(&heard), &again);
     const troupe_text_t id = trp_hub_json_name(again.id, rooms[0]);
     TRP_ASSERT(is_object && id.size > 0);

@@ -48,7 +48,7 @@ static void client_call(client_t *client, const troupe_method_t *method)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     const trp_request_t request = {.kind = TRP_REQUEST_CALL, .method = method->number};
-    const trp_underway_t underway = {.proxy = &client->proxy, .method = method};
+    const trp_inflight_t underway = {.proxy = &client->proxy, .method = method};
     const trp_attempt_t attempt = {.servant = {.id = FIRST_LINE},
                                    .deadline_ns = TRP_CLOCK_NEVER,
                                    .request = {frame, sizeof(frame), 0}};
@@ -73,8 +73,8 @@ static void client_open(client_t *client)
     client->endpoint_fd = fds[1];
     connection->terms =
         (trp_rpc_connection_terms_t){.contract = service->hash, .request_size = SIZE_MAX};
-    connection->lines = FIRST_LINE;
-    atomic_store(&connection->line, FIRST_LINE);
+    connection->last_epoch = FIRST_LINE;
+    atomic_store(&connection->epoch, FIRST_LINE);
     trp_buf_init(&client->farewell.buf, connection->in.buf.limit);
     for (uint32_t i = 0; i < service->method_len; i++) {
         client_call(client, &service->methods[i]);
@@ -86,12 +86,12 @@ static bool client_hear(client_t *client, const uint8_t *data, size_t size)
 {
     uint8_t sent[4096];
     trp_rpc_connection_t *connection = client->connection;
-    bool was_parted = connection->is_parted;
+    bool was_parted = connection->has_goaway;
     trp_rpc_input_t *in = was_parted ? &client->farewell : &connection->in;
     must(trp_buf_append(&in->buf, data, size) == TROUPE_OK);
-    troupe_err_t err = trp_rpc_connection_take(connection, in);
+    troupe_err_t err = trp_rpc_connection_parse(connection, in);
     must(err == TROUPE_OK || err == TROUPE_EPROTOCOL);
-    if (connection->is_parted && !was_parted) {
+    if (connection->has_goaway && !was_parted) {
         client->farewell = connection->in;
         trp_buf_init(&connection->in.buf, client->farewell.buf.limit);
     }
@@ -110,7 +110,7 @@ static void call_end(troupe_slot_t *call, size_t heard_size)
     must(call->attempt.tries <= TRP_TRIES_MAX);
     must(call->buffer.capacity <=
          2 * (heard_size + TRP_ANSWER_SIZE + TRP_RPC_CONNECTION_TEXT_SIZE));
-    must(trp_result_read(&result, &call->underway, &outcome) == result.error);
+    must(trp_result_read(&result, &call->inflight, &outcome) == result.error);
     must(result.error == TROUPE_OK || result.text != NULL);
     troupe_result_free(&result);
     trp_pending_table_put(call);

@@ -114,7 +114,7 @@ static void fuzz_answer(const trp_answer_t *answer, trp_view_t frame)
     static troupe_proxy_t proxy = {.service = &bank_teller_service};
     const troupe_service_t *service = proxy.service;
     const troupe_method_t *method = &service->methods[answer->id % service->method_len];
-    trp_underway_t underway = {.proxy = &proxy, .method = method};
+    trp_inflight_t underway = {.proxy = &proxy, .method = method};
     const trp_outcome_t outcome = {.error = TROUPE_OK, .frame = frame};
     troupe_result_t result = TROUPE_RESULT_INIT;
     must(trp_result_read(&result, &underway, &outcome) == result.error);

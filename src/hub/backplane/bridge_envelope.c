@@ -47,9 +47,9 @@ static void put_value(writer_t *writer, const char *before, trp_view_t value)
 
 static void put_name(writer_t *writer, const char *before, troupe_text_t name)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     put_value(writer, before,
-              name.size > 0 ? trp_hub_json_quote_name(name, room) : TRP_HUB_VIEW("null"));
+              name.size > 0 ? trp_hub_json_quote_name(name, buffer) : TRP_HUB_VIEW("null"));
 }
 
 static void put_groups(writer_t *writer, const troupe_text_t *groups, size_t len)
@@ -114,8 +114,8 @@ static bool is_absent(troupe_text_t value)
 
 static bool read_name(troupe_text_t value, trp_bridge_names_t *names, troupe_text_t *ret_name)
 {
-    char room[TRP_HUB_NAME_ROOM];
-    *ret_name = trp_hub_text_keep(trp_hub_json_name(value, room), &names->end);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    *ret_name = trp_hub_text_keep(trp_hub_json_name(value, buffer), &names->end);
     return trp_hub_is_name(*ret_name);
 }
 
@@ -200,7 +200,7 @@ const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t 
         !trp_hub_json_members(envelope, keys, KEY_LEN, values)) {
         return "it is no JSON object, or too deep";
     }
-    names->end = names->room;
+    names->end = names->buffer;
     *ret_cast = (trp_hub_cast_t){.data = values[KEY_DATA]};
     return read_name(values[KEY_ACTION], names, &ret_cast->action)
                ? read_target(values, names, &ret_cast->to)

@@ -23,7 +23,7 @@ typedef struct trp_bridge_head {
 typedef struct trp_bridge_names {
     trp_hub_names_t groups;
     char *end; /* The end of the used part of `buffer`. */
-    char room[TRP_HUB_CAST_OVERHEAD];
+    char buffer[TRP_HUB_CAST_OVERHEAD];
 } trp_bridge_names_t;
 
 trp_bridge_head_t trp_bridge_head_of(uint64_t origin);

@@ -58,9 +58,9 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
 {
     trp_bridge_names_t names;
     trp_hub_cast_t cast;
-    const char *complaint = trp_bridge_envelope_read(envelope, &names, &cast);
-    if (complaint != NULL) {
-        host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, complaint);
+    const char *problem = trp_bridge_envelope_read(envelope, &names, &cast);
+    if (problem != NULL) {
+        host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, problem);
     } else if (!host_is_sync_message(&cast) && !trp_hub_cast_fits(bridge->hub, &cast)) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "it is larger than message_size_max");
     } else {
@@ -105,9 +105,9 @@ static void host_announce(trp_bridge_t *bridge)
 }
 
 /* The text may come from the broker. */
-static const char *host_escape(const char *why, char room[HOST_WHY_SIZE])
+static const char *host_escape(const char *why, char buffer[HOST_WHY_SIZE])
 {
-    return trp_text_escape(room, HOST_WHY_SIZE, why, troupe_text_from(why).size);
+    return trp_text_escape(buffer, HOST_WHY_SIZE, why, troupe_text_from(why).size);
 }
 
 static void host_on_connected(troupe_backplane_host_t *host)
@@ -128,12 +128,12 @@ static void host_on_connected(troupe_backplane_host_t *host)
 static void host_on_disconnected(troupe_backplane_host_t *host, const char *why)
 {
     trp_bridge_t *bridge = bridge_of(host);
-    char room[HOST_WHY_SIZE];
-    const bool is_news = host_change(bridge, false);
-    const troupe_log_level_t level = is_news ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
+    char buffer[HOST_WHY_SIZE];
+    const bool is_change = host_change(bridge, false);
+    const troupe_log_level_t level = is_change ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG;
     TRP_LOG(bridge->hub->runtime->log, TROUPE_LOG_HUB, level, "backplane.disconnected",
-            "hub=%s text=%s", bridge->hub->options.name, host_escape(why, room));
-    if (is_news) {
+            "hub=%s text=%s", bridge->hub->options.name, host_escape(why, buffer));
+    if (is_change) {
         atomic_fetch_add(&bridge->outages, 1);
         host_announce(bridge);
     }
@@ -142,8 +142,9 @@ static void host_on_disconnected(troupe_backplane_host_t *host, const char *why)
 static void host_on_lost(troupe_backplane_host_t *host, uint64_t count, const char *why)
 {
     trp_bridge_t *bridge = bridge_of(host);
-    char room[HOST_WHY_SIZE];
-    trp_bridge_owe_notice(bridge, trp_bridge_is_connected(bridge) ? host_escape(why, room) : NULL);
+    char buffer[HOST_WHY_SIZE];
+    trp_bridge_owe_notice(bridge,
+                          trp_bridge_is_connected(bridge) ? host_escape(why, buffer) : NULL);
     atomic_fetch_add(&bridge->lost, count);
 }
 

@@ -42,7 +42,7 @@ troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const t
     trp_buf_t *envelope = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_JOINED);
     troupe_err_t err = out_write(bridge, cast, envelope);
     if (err == TROUPE_OK && !hub->options.is_send_only) {
-        err = trp_hub_spread(self, hub, cast);
+        err = trp_hub_publish(self, hub, cast);
     }
     if (err == TROUPE_OK) {
         out_publish(bridge, envelope, cast->action.data[0] != '@');

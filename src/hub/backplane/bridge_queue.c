@@ -14,26 +14,26 @@ troupe_err_t trp_bridge_queue_init(trp_bridge_queue_t *queue, const troupe_hub_t
     queue->policy = policy;
     trp_list_init(&queue->items);
     (void)pthread_mutex_init(&queue->mutex, NULL);
-    return trp_space_wait_init(&queue->room);
+    return trp_space_wait_init(&queue->space);
 }
 
 void trp_bridge_queue_fini(trp_bridge_queue_t *queue)
 {
     TRP_ASSERT(trp_list_is_empty(&queue->items));
-    trp_space_wait_fini(&queue->room);
+    trp_space_wait_fini(&queue->space);
     (void)pthread_mutex_destroy(&queue->mutex);
 }
 
 /* Under the lock. */
 static trp_bridge_item_t *queue_pop(trp_bridge_queue_t *queue)
 {
-    TRP_ASSERT(queue->account.queued > 0);
-    if (--queue->account.queued == queue->policy->queue_len_max / 2) {
+    TRP_ASSERT(queue->counters.queued > 0);
+    if (--queue->counters.queued == queue->policy->queue_len_max / 2) {
         queue->has_waited = false;
         atomic_store(&queue->is_crowded, false);
-        trp_space_wait_tell(&queue->room);
+        trp_space_wait_tell(&queue->space);
     }
-    queue->account.delivering++;
+    queue->counters.delivering++;
     return TRP_CONTAINER_OF(trp_list_pop_front(&queue->items), trp_bridge_item_t, link);
 }
 
@@ -41,11 +41,11 @@ void trp_bridge_queue_close(trp_bridge_queue_t *queue)
 {
     (void)pthread_mutex_lock(&queue->mutex);
     queue->is_closed = true;
-    while (queue->account.queued > 0) {
+    while (queue->counters.queued > 0) {
         trp_bridge_queue_free(queue, queue_pop(queue));
     }
-    queue->account.dropped[TROUPE_BACKPLANE_DROP_STOPPED] += queue->account.delivering;
-    queue->account.delivering = 0;
+    queue->counters.dropped[TROUPE_BACKPLANE_DROP_STOPPED] += queue->counters.delivering;
+    queue->counters.delivering = 0;
     (void)pthread_mutex_unlock(&queue->mutex);
 }
 
@@ -66,13 +66,13 @@ static void queue_wait(trp_bridge_queue_t *queue)
     queue->has_waited = true;
     atomic_store(&queue->is_crowded, true);
     (void)pthread_mutex_unlock(&queue->mutex);
-    (void)!trp_space_wait_block(&queue->room, queue_is_crowded, queue, deadline_ns);
+    (void)!trp_space_wait_block(&queue->space, queue_is_crowded, queue, deadline_ns);
     (void)pthread_mutex_lock(&queue->mutex);
 }
 
 static bool queue_is_full(const trp_bridge_queue_t *queue)
 {
-    return queue->account.queued == queue->policy->queue_len_max;
+    return queue->counters.queued == queue->policy->queue_len_max;
 }
 
 static troupe_err_t queue_push(trp_bridge_queue_t *queue, trp_bridge_item_t *item)
@@ -87,8 +87,8 @@ static troupe_err_t queue_push(trp_bridge_queue_t *queue, trp_bridge_item_t *ite
     if (err == TROUPE_OK) {
         item->gap = queue->gap;
         queue->gap = 0;
-        queue->account.received++;
-        queue->account.queued++;
+        queue->counters.received++;
+        queue->counters.queued++;
         trp_list_push_back(&queue->items, &item->link);
     }
     (void)pthread_mutex_unlock(&queue->mutex);
@@ -114,8 +114,8 @@ troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t cast)
 void trp_bridge_queue_drop(trp_bridge_queue_t *queue, troupe_backplane_drop_t reason)
 {
     (void)pthread_mutex_lock(&queue->mutex);
-    queue->account.received++;
-    queue->account.dropped[reason]++;
+    queue->counters.received++;
+    queue->counters.dropped[reason]++;
     queue->gap |= TROUPE_BACKPLANE_GAP_DROPPED;
     (void)pthread_mutex_unlock(&queue->mutex);
 }
@@ -133,10 +133,10 @@ trp_bridge_item_t *trp_bridge_queue_take(trp_bridge_queue_t *queue, uint32_t *ga
 {
     trp_bridge_item_t *item = NULL;
     (void)pthread_mutex_lock(&queue->mutex);
-    if (queue->account.queued == 0) {
+    if (queue->counters.queued == 0) {
         *gap |= queue->gap;
         queue->gap = 0;
-    } else if (queue->account.delivering < queue->policy->deliveries_max) {
+    } else if (queue->counters.delivering < queue->policy->deliveries_max) {
         item = queue_pop(queue);
         *gap |= item->gap;
     }
@@ -152,17 +152,17 @@ void trp_bridge_queue_free(const trp_bridge_queue_t *queue, trp_bridge_item_t *i
 void trp_bridge_queue_finish(trp_bridge_queue_t *queue, uint64_t delivered, uint64_t failed)
 {
     (void)pthread_mutex_lock(&queue->mutex);
-    TRP_ASSERT(delivered + failed <= queue->account.delivering);
-    queue->account.delivering -= delivered + failed;
-    queue->account.delivered += delivered;
-    queue->account.dropped[TROUPE_BACKPLANE_DROP_OVERLOAD] += failed;
+    TRP_ASSERT(delivered + failed <= queue->counters.delivering);
+    queue->counters.delivering -= delivered + failed;
+    queue->counters.delivered += delivered;
+    queue->counters.dropped[TROUPE_BACKPLANE_DROP_OVERLOAD] += failed;
     (void)pthread_mutex_unlock(&queue->mutex);
 }
 
 troupe_backplane_info_t trp_bridge_queue_account(trp_bridge_queue_t *queue)
 {
     (void)pthread_mutex_lock(&queue->mutex);
-    const troupe_backplane_info_t account = queue->account;
+    const troupe_backplane_info_t counters = queue->counters;
     (void)pthread_mutex_unlock(&queue->mutex);
-    return account;
+    return counters;
 }

@@ -6,8 +6,8 @@
  *     put --> [ queued ] --take--> delivering --finish--> delivered
  *      '-> dropped, and a gap is marked at the end of the queue
  *
- * A gap keeps its place: a client that reloads its state because of the gap must not be sent
- * older broadcasts afterwards.
+ * A gap keeps its place: a client that reloads its state because of the gap must not be sent older broadcasts
+ * afterwards.
  *
  * Thread rule: any thread; only one consumer. */
 
@@ -29,7 +29,7 @@ typedef struct trp_bridge_item {
 typedef struct trp_bridge_queue {
     const troupe_hub_t *hub;
     const troupe_backplane_policy_t *policy;
-    trp_space_wait_t room;
+    trp_space_wait_t space;
     /* Set from when the queue is full until it is half empty. Sequentially consistent: base/space_wait.h. */
     _Atomic bool is_crowded;
     pthread_mutex_t mutex; /* Guards the rest. */
@@ -37,7 +37,7 @@ typedef struct trp_bridge_queue {
     bool is_closed;
     trp_list_t items;
     uint32_t gap; /* The causes of a gap after the last item. */
-    troupe_backplane_info_t account;
+    troupe_backplane_info_t counters;
 } trp_bridge_queue_t;
 
 /* `queue` must be zeroed. ESYSTEM. */

@@ -5,11 +5,11 @@
  *
  *     any actor --trp_hub_send--+--> bridge_out ---------------------------publish--> backplane
  *                               v                                                         |
- *                           shard actors <-- inbound actor <-- bridge_queue <-- bridge_in <---'
+ *                       shard actors <-- inbound actor <-- bridge_queue <-- bridge_in <---'
  *
- * Thread rule: immutable once the backplane is started, except for the queue and the atomics. These
- * are all sequentially consistent: a thread that changes one and then finds `is_woken` set relies on the
- * inbound actor, which clears that flag before it reads the others. */
+ * Thread rule: immutable once the backplane is started, except for the queue and the atomics. These are all
+ * sequentially consistent: a thread that changes one and then finds `is_woken` set relies on the inbound actor,
+ * which clears that flag before it reads the others. */
 
 #ifndef TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H
 #define TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H

@@ -22,10 +22,10 @@ typedef struct inbound_actor {
     troupe_actor_t *self;
     troupe_hub_t *hub;
     trp_bridge_t *bridge;
-    uint64_t changes;  /* Connects and disconnects reported so far. */
-    uint32_t gap;      /* The causes of an unreported gap. */
-    bool has_told_gap; /* Since the last tick. */
-    uint64_t spread;   /* This and the next two are running counts of casts. */
+    uint64_t changes;   /* Connects and disconnects reported so far. */
+    uint32_t gap;       /* The causes of an unreported gap. */
+    bool has_told_gap;  /* Since the last tick. */
+    uint64_t published; /* This and the next two are running counts of casts. */
     uint64_t fenced;
     uint64_t delivered;
 } inbound_actor_t;
@@ -63,7 +63,7 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
     const bool is_due =
         !inbound_actor->has_told_gap || (inbound_actor->gap & TROUPE_BACKPLANE_GAP_OUTAGE) != 0;
     if (inbound_actor->gap == 0 || !is_due ||
-        trp_hub_spread(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
+        trp_hub_publish(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
         return;
     }
     atomic_fetch_add(&inbound_actor->bridge->gaps, 1);
@@ -74,8 +74,8 @@ static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-static troupe_err_t inbound_actor_spread(inbound_actor_t *inbound_actor,
-                                         const trp_bridge_item_t *item)
+static troupe_err_t inbound_actor_publish(inbound_actor_t *inbound_actor,
+                                          const trp_bridge_item_t *item)
 {
     trp_hub_names_t names;
     trp_hub_cast_t cast;
@@ -85,7 +85,7 @@ static troupe_err_t inbound_actor_spread(inbound_actor_t *inbound_actor,
         inbound_actor->gap |= TROUPE_BACKPLANE_GAP_REMOTE;
         return TROUPE_OK;
     }
-    return trp_hub_spread(inbound_actor->self, inbound_actor->hub, &cast);
+    return trp_hub_publish(inbound_actor->self, inbound_actor->hub, &cast);
 }
 
 /* False: there is no more to be done now. */
@@ -98,7 +98,7 @@ static bool inbound_actor_carry_next(inbound_actor_t *inbound_actor)
     if (item == NULL) {
         return false;
     }
-    troupe_err_t err = inbound_actor_spread(inbound_actor, item);
+    troupe_err_t err = inbound_actor_publish(inbound_actor, item);
     trp_bridge_queue_free(queue, item);
     if (err != TROUPE_OK) {
         inbound_actor->gap |= TROUPE_BACKPLANE_GAP_DROPPED;
@@ -106,22 +106,22 @@ static bool inbound_actor_carry_next(inbound_actor_t *inbound_actor)
         trp_bridge_queue_finish(queue, 0, 1);
         return false;
     }
-    inbound_actor->spread++;
+    inbound_actor->published++;
     return true;
 }
 
 static void inbound_actor_fence(inbound_actor_t *inbound_actor)
 {
     trp_hub_cast_t fence = {.to = {.kind = TROUPE_HUB_GROUPS}, .action = TROUPE_TEXT("@fence")};
-    if (inbound_actor->fenced == inbound_actor->spread ||
-        trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->spread,
-                               &fence.order) != TROUPE_OK) {
+    if (inbound_actor->fenced == inbound_actor->published ||
+        trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->published,
+                               &fence.receipt_to) != TROUPE_OK) {
         return;
     }
-    if (trp_hub_spread(inbound_actor->self, inbound_actor->hub, &fence) == TROUPE_OK) {
-        inbound_actor->fenced = inbound_actor->spread;
+    if (trp_hub_publish(inbound_actor->self, inbound_actor->hub, &fence) == TROUPE_OK) {
+        inbound_actor->fenced = inbound_actor->published;
     } else {
-        trp_hub_receipt_cancel(inbound_actor->self, inbound_actor->hub, &fence.order);
+        trp_hub_receipt_cancel(inbound_actor->self, inbound_actor->hub, &fence.receipt_to);
     }
 }
 
@@ -130,7 +130,7 @@ static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor,
                                      const troupe_hub_receipt_t *receipt)
 {
     if (receipt->error == TROUPE_OK && receipt->tag > inbound_actor->delivered &&
-        receipt->tag <= inbound_actor->spread) {
+        receipt->tag <= inbound_actor->published) {
         trp_bridge_queue_finish(&inbound_actor->bridge->queue,
                                 receipt->tag - inbound_actor->delivered, 0);
         inbound_actor->delivered = receipt->tag;

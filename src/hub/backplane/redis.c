@@ -60,8 +60,8 @@ static void redis_attempt(redis_t *redis)
     if (!trp_redis_discovery_find(&client->discovery, &client->is_stopping, &target, client->why)) {
         return;
     }
-    const bool is_picky = !takes_replica || target.len > 1;
-    if (!(is_picky && redis_run_any(redis, &target, false)) && takes_replica) {
+    const bool wants_primary = !takes_replica || target.len > 1;
+    if (!(wants_primary && redis_run_any(redis, &target, false)) && takes_replica) {
         (void)redis_run_any(redis, &target, true);
     }
 }
@@ -88,10 +88,10 @@ static void redis_report(trp_redis_client_t *client)
 static void redis_back_off(redis_t *redis)
 {
     uint64_t end_ns = trp_clock_now() + trp_backoff_next(&redis->backoff, &redis->random);
-    struct pollfd bell = {.fd = redis->client.outbox.bell, .events = POLLIN};
+    struct pollfd wake_fd = {.fd = redis->client.outbox.wake_fd, .events = POLLIN};
     while (!trp_redis_is_stopping(&redis->client) && trp_clock_now() < end_ns) {
-        (void)poll(&bell, 1, (int)trp_clock_left_ms(end_ns));
-        trp_redis_outbox_hush(&redis->client.outbox);
+        (void)poll(&wake_fd, 1, (int)trp_clock_left_ms(end_ns));
+        trp_redis_outbox_clear_wake(&redis->client.outbox);
     }
 }
 
@@ -137,7 +137,7 @@ static void redis_stop(troupe_backplane_t *backplane)
     redis_t *redis = redis_of(backplane);
     /* Release: pairs with the acquire in trp_redis_is_stopping. */
     atomic_store_explicit(&redis->client.is_stopping, true, memory_order_release);
-    trp_redis_outbox_ring(&redis->client.outbox);
+    trp_redis_outbox_wake(&redis->client.outbox);
     (void)pthread_join(redis->thread, NULL);
 }
 
@@ -150,7 +150,7 @@ static void redis_destroy(troupe_backplane_t *backplane)
     trp_free(redis);
 }
 
-/* ---- creation ------------------------------------------------------------------------------ */
+/* ---- creation ---------------------------------------------------------------------------- */
 
 static bool options_are_good(const troupe_redis_options_t *options)
 {

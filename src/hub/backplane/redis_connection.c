@@ -205,7 +205,7 @@ static bool reply_format_address(const redisReply *reply, char address[TROUPE_CO
     return true;
 }
 
-static trp_redis_reply_t reply_classify(redisReply *reply, char room[TROUPE_CONNECT_ADDRESS_SIZE])
+static trp_redis_reply_t reply_classify(redisReply *reply, char buffer[TROUPE_CONNECT_ADDRESS_SIZE])
 {
     if (reply_is_push(reply, "message") && reply->element[2]->str != NULL) {
         const redisReply *body = reply->element[2];
@@ -217,8 +217,8 @@ static trp_redis_reply_t reply_classify(redisReply *reply, char room[TROUPE_CONN
         reply->str[size] = '\0';
         return (trp_redis_reply_t){TRP_REDIS_ERROR, reply->str, size};
     }
-    if (reply_format_address(reply, room)) {
-        return (trp_redis_reply_t){TRP_REDIS_ADDRESS, room, strlen(room)};
+    if (reply_format_address(reply, buffer)) {
+        return (trp_redis_reply_t){TRP_REDIS_ADDRESS, buffer, strlen(buffer)};
     }
     const bool is_hello = reply->elements > 0 && reply_says(reply->element[0], "server");
     trp_redis_reply_kind_t kind = reply->type == REDIS_REPLY_INTEGER  ? TRP_REDIS_NUMBER
@@ -238,8 +238,8 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
                                              "a message is too large even to be skipped");
         }
         connection->reply_size = 0;
-        char room[TROUPE_CONNECT_ADDRESS_SIZE];
-        const trp_redis_reply_t reply = reply_classify(whole, room);
+        char buffer[TROUPE_CONNECT_ADDRESS_SIZE];
+        const trp_redis_reply_t reply = reply_classify(whole, buffer);
         bool is_well = connection->on_reply(connection, &reply);
         freeReplyObject(whole);
         if (!is_well) {

@@ -214,7 +214,7 @@ bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bo
            discovery_resolve(&discovery->server, is_over, ret_target, ret_why);
 }
 
-bool trp_redis_discovery_has_news(trp_redis_discovery_t *discovery, const _Atomic bool *is_over)
+bool trp_redis_discovery_has_moved(trp_redis_discovery_t *discovery, const _Atomic bool *is_over)
 {
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
     if (discovery->master != NULL) {

@@ -38,6 +38,6 @@ bool trp_redis_discovery_find(trp_redis_discovery_t *discovery, const _Atomic bo
 
 /* With Sentinels: whether they name another primary than `server`. Without: whether an address of `server` has a
  * primary. */
-bool trp_redis_discovery_has_news(trp_redis_discovery_t *discovery, const _Atomic bool *is_over);
+bool trp_redis_discovery_has_moved(trp_redis_discovery_t *discovery, const _Atomic bool *is_over);
 
 #endif

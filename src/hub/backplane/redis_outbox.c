@@ -11,19 +11,19 @@
 
 troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max)
 {
-    *outbox = (trp_redis_outbox_t){.bell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
+    *outbox = (trp_redis_outbox_t){.wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                                    .size_max = size_max,
                                    .mutex = PTHREAD_MUTEX_INITIALIZER};
     /* The last command may pass `size_max`, or a large envelope would never be sent. */
     trp_buf_init(&outbox->commands, SIZE_MAX);
-    return outbox->bell >= 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    return outbox->wake_fd >= 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
 void trp_redis_outbox_fini(trp_redis_outbox_t *outbox)
 {
     TRP_ASSERT(!outbox->is_open);
-    if (outbox->bell >= 0) {
-        (void)close(outbox->bell);
+    if (outbox->wake_fd >= 0) {
+        (void)close(outbox->wake_fd);
     }
     (void)pthread_mutex_destroy(&outbox->mutex);
 }
@@ -68,7 +68,7 @@ troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channe
     bool is_first = err == TROUPE_OK && ++outbox->len == 1;
     (void)pthread_mutex_unlock(&outbox->mutex);
     if (is_first) {
-        trp_redis_outbox_ring(outbox);
+        trp_redis_outbox_wake(outbox);
     }
     return err;
 }
@@ -86,13 +86,13 @@ uint64_t trp_redis_outbox_take(trp_redis_outbox_t *outbox, trp_buf_t *empty)
     return len;
 }
 
-void trp_redis_outbox_ring(const trp_redis_outbox_t *outbox)
+void trp_redis_outbox_wake(const trp_redis_outbox_t *outbox)
 {
-    (void)eventfd_write(outbox->bell, 1);
+    (void)eventfd_write(outbox->wake_fd, 1);
 }
 
-void trp_redis_outbox_hush(const trp_redis_outbox_t *outbox)
+void trp_redis_outbox_clear_wake(const trp_redis_outbox_t *outbox)
 {
-    eventfd_t rings = 0;
-    (void)eventfd_read(outbox->bell, &rings);
+    eventfd_t count = 0;
+    (void)eventfd_read(outbox->wake_fd, &count);
 }

@@ -14,7 +14,7 @@
 #include "base/buf.h"
 
 typedef struct trp_redis_outbox {
-    int bell; /* An eventfd that wakes the Redis thread. */
+    int wake_fd; /* An eventfd that wakes the Redis thread. */
     size_t size_max;
     pthread_mutex_t mutex; /* Guards the rest. */
     bool is_open;
@@ -36,8 +36,8 @@ troupe_err_t trp_redis_outbox_put(trp_redis_outbox_t *outbox, const char *channe
 /* Exchanges its commands for an empty buffer, and returns their number. */
 uint64_t trp_redis_outbox_take(trp_redis_outbox_t *outbox, trp_buf_t *empty);
 
-void trp_redis_outbox_ring(const trp_redis_outbox_t *outbox);
+void trp_redis_outbox_wake(const trp_redis_outbox_t *outbox);
 /* Resets the eventfd. Call before checking for work, so that no wake-up is lost. */
-void trp_redis_outbox_hush(const trp_redis_outbox_t *outbox);
+void trp_redis_outbox_clear_wake(const trp_redis_outbox_t *outbox);
 
 #endif

@@ -23,7 +23,7 @@ typedef struct redis_watch {
     bool is_running;
     trp_latch_t end;
     _Atomic bool is_over;
-    _Atomic bool has_news; /* Set before the session's thread is woken. */
+    _Atomic bool has_moved; /* Set before the session's thread is woken. */
 } redis_watch_t;
 
 typedef struct redis_session {
@@ -51,9 +51,9 @@ static void *watch_run(void *context)
     redis_session_t *session = context;
     redis_watch_t *watch = &session->watch;
     while (!trp_latch_wait(&watch->end, trp_clock_now() + SESSION_CHECK_NS)) {
-        if (trp_redis_discovery_has_news(&session->client->discovery, &watch->is_over)) {
-            atomic_store(&watch->has_news, true);
-            trp_redis_outbox_ring(&session->client->outbox);
+        if (trp_redis_discovery_has_moved(&session->client->discovery, &watch->is_over)) {
+            atomic_store(&watch->has_moved, true);
+            trp_redis_outbox_wake(&session->client->outbox);
             break;
         }
     }
@@ -275,10 +275,10 @@ static void session_wait(const redis_session_t *session,
         fds[i] = trp_redis_connection_interest(&session->connections[i]);
         due_ns = own_ns < due_ns ? own_ns : due_ns;
     }
-    fds[session->connection_len] = (struct pollfd){.fd = outbox->bell, .events = POLLIN};
+    fds[session->connection_len] = (struct pollfd){.fd = outbox->wake_fd, .events = POLLIN};
     (void)poll(fds, session->connection_len + 1, (int)trp_clock_left_ms(due_ns));
     if (fds[session->connection_len].revents != 0) {
-        trp_redis_outbox_hush(outbox);
+        trp_redis_outbox_clear_wake(outbox);
     }
 }
 
@@ -296,7 +296,8 @@ static bool session_turn(redis_session_t *session)
             return false;
         }
     }
-    return !atomic_load(&session->watch.has_news) || session_move(session, "the primary has moved");
+    return !atomic_load(&session->watch.has_moved) ||
+           session_move(session, "the primary has moved");
 }
 
 bool trp_redis_session_run(trp_redis_client_t *client, const trp_sockaddr_t *place,

@@ -31,7 +31,7 @@ static void deadline_set(trp_hub_connection_t *connection);
 
 /* ---- forms ----------------------------------------------------------------------------------- */
 
-static troupe_err_t frame_reform(const trp_hub_connection_t *model, trp_view_t payload,
+static troupe_err_t frame_encode(const trp_hub_connection_t *model, trp_view_t payload,
                                  trp_buf_t *out)
 {
     const bool is_packed = (model->form & TRP_HUB_FORM_MSGPACK) != 0;
@@ -51,11 +51,11 @@ static troupe_err_t frame_reform(const trp_hub_connection_t *model, trp_view_t p
 }
 
 /* Re-encodes the frames for connections like `model`. Empty: no memory. */
-static trp_view_t frames_reform(const trp_hub_connection_t *model, trp_view_t frames)
+static trp_view_t frames_encode(const trp_hub_connection_t *model, trp_view_t frames)
 {
     trp_buf_t *out = trp_hub_buffer(model->shard, TRP_HUB_BUFFER_JOINED);
     while (frames.size > 0) {
-        if (frame_reform(model, trp_hub_frame_take(&frames), out) != TROUPE_OK) {
+        if (frame_encode(model, trp_hub_frame_take(&frames), out) != TROUPE_OK) {
             return trp_view_make(NULL, 0);
         }
     }
@@ -65,7 +65,7 @@ static trp_view_t frames_reform(const trp_hub_connection_t *model, trp_view_t fr
 static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_connection_t *model)
 {
     const trp_view_t frames =
-        model->form == 0 ? delivery->frames : frames_reform(model, delivery->frames);
+        model->form == 0 ? delivery->frames : frames_encode(model, delivery->frames);
     trp_body_t *body =
         frames.size > 0 ? trp_body_new(model->hub->runtime->depot, frames.size, false) : NULL;
     delivery->tried |= 1u << model->form;
@@ -179,9 +179,9 @@ static troupe_err_t round_prepare(trp_hub_shard_t *shard, const troupe_hub_targe
 
 void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, troupe_text_t more)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
+        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
     troupe_err_t err = round_prepare(shard, &cast->to, TRP_WS_HEAD_SIZE_MAX + pieces.size);
@@ -202,9 +202,9 @@ void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, trou
 bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast,
                            troupe_text_t more)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
+        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, more, &pieces);
     const bool is_sent = trp_hub_output_send(connection, &pieces);
@@ -215,56 +215,57 @@ bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_
     return is_sent;
 }
 
-uint64_t trp_hub_fanout_settle(trp_hub_shard_t *shard)
+uint64_t trp_hub_fanout_flush(trp_hub_shard_t *shard)
 {
     return round_seal(shard, false);
 }
 
 /* ---- write deadlines ------------------------------------------------------------------------- */
 
-#define DEADLINE_LOOKS 20u /* Per `broadcast_ms`. */
+#define DEADLINE_CHECKS 20u /* Per `broadcast_ms`. */
 
-static uint64_t shard_patience_ns(const trp_hub_shard_t *shard)
+static uint64_t shard_timeout_ns(const trp_hub_shard_t *shard)
 {
     return trp_clock_from_ms(shard->hub->options.limits.broadcast_ms);
 }
 
-static bool debt_is_paid(const trp_hub_connection_t *connection, const trp_hub_debt_t *debt)
+static bool deadline_is_met(const trp_hub_connection_t *connection,
+                            const trp_hub_deadline_t *deadline)
 {
-    return connection->socket->bytes_out >= debt->bytes || connection->socket->output.size == 0;
+    return connection->socket->bytes_out >= deadline->bytes || connection->socket->output.size == 0;
 }
 
-static void debtor_judge(trp_hub_connection_t *connection, uint64_t now)
+static void deadline_check(trp_hub_connection_t *connection, uint64_t now)
 {
-    if (connection->oldest_debt.due_ns <= now) {
+    if (connection->oldest_deadline.due_ns <= now) {
         trp_writer_flush(connection->socket); /* The delay may be this dispatcher's fault. */
     }
-    if (debt_is_paid(connection, &connection->newest_debt)) {
-        trp_list_remove(&connection->debtor);
-    } else if (debt_is_paid(connection, &connection->oldest_debt)) {
-        connection->oldest_debt = connection->newest_debt;
-    } else if (connection->oldest_debt.due_ns <= now) {
+    if (deadline_is_met(connection, &connection->newest_deadline)) {
+        trp_list_remove(&connection->lagging);
+    } else if (deadline_is_met(connection, &connection->oldest_deadline)) {
+        connection->oldest_deadline = connection->newest_deadline;
+    } else if (connection->oldest_deadline.due_ns <= now) {
         trp_hub_output_cut(connection);
     }
 }
 
-static void shard_dun(trp_dispatcher_t *d, trp_alarm_t *alarm);
+static void shard_check_lag(trp_dispatcher_t *d, trp_alarm_t *alarm);
 
-static void shard_dun_soon(trp_hub_shard_t *shard)
+static void shard_check_lag_soon(trp_hub_shard_t *shard)
 {
-    shard->dunning.fn = shard_dun;
-    trp_alarm_set(shard->d, &shard->dunning,
-                  shard->d->now + shard_patience_ns(shard) / DEADLINE_LOOKS);
+    shard->lag_alarm.fn = shard_check_lag;
+    trp_alarm_set(shard->d, &shard->lag_alarm,
+                  shard->d->now + shard_timeout_ns(shard) / DEADLINE_CHECKS);
 }
 
-static void shard_dun(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void shard_check_lag(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    trp_hub_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_hub_shard_t, dunning);
-    TRP_LIST_FOREACH_SAFE (at, &shard->debtors) {
-        debtor_judge(TRP_CONTAINER_OF(at, trp_hub_connection_t, debtor), d->now);
+    trp_hub_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_hub_shard_t, lag_alarm);
+    TRP_LIST_FOREACH_SAFE (at, &shard->lagging) {
+        deadline_check(TRP_CONTAINER_OF(at, trp_hub_connection_t, lagging), d->now);
     }
-    if (!trp_list_is_empty(&shard->debtors)) {
-        shard_dun_soon(shard);
+    if (!trp_list_is_empty(&shard->lagging)) {
+        shard_check_lag_soon(shard);
     }
 }
 
@@ -273,22 +274,22 @@ static void deadline_set(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;
     const trp_gateway_session_t *socket = connection->socket;
-    connection->newest_debt = (trp_hub_debt_t){socket->bytes_out + socket->output.size,
-                                               shard->d->now + shard_patience_ns(shard)};
-    if (trp_list_is_empty(&shard->debtors)) {
-        shard_dun_soon(shard);
+    connection->newest_deadline = (trp_hub_deadline_t){socket->bytes_out + socket->output.size,
+                                                       shard->d->now + shard_timeout_ns(shard)};
+    if (trp_list_is_empty(&shard->lagging)) {
+        shard_check_lag_soon(shard);
     }
-    if (!trp_list_is_linked(&connection->debtor)) {
-        connection->oldest_debt = connection->newest_debt;
-        trp_list_push_back(&shard->debtors, &connection->debtor);
+    if (!trp_list_is_linked(&connection->lagging)) {
+        connection->oldest_deadline = connection->newest_deadline;
+        trp_list_push_back(&shard->lagging, &connection->lagging);
     }
 }
 
 void trp_hub_deadline_cancel(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;
-    trp_list_unlink(&connection->debtor);
-    if (trp_list_is_empty(&shard->debtors)) {
-        trp_alarm_cancel(shard->d, &shard->dunning);
+    trp_list_unlink(&connection->lagging);
+    if (trp_list_is_empty(&shard->lagging)) {
+        trp_alarm_cancel(shard->d, &shard->lag_alarm);
     }
 }

@@ -24,7 +24,7 @@ bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_
                            troupe_text_t more);
 
 /* Moves the current round to its recipients' output. Returns how many accepted it. */
-uint64_t trp_hub_fanout_settle(trp_hub_shard_t *shard);
+uint64_t trp_hub_fanout_flush(trp_hub_shard_t *shard);
 
 /* ---- write deadlines ------------------------------------------------------------------------- */
 

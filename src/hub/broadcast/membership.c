@@ -20,7 +20,7 @@ static troupe_err_t membership_claim(trp_hub_connection_t *connection,
 {
     trp_hub_membership_t *membership = membership_of(connection, kind, name);
     if (membership == NULL) {
-        (void)trp_hub_fanout_settle(connection->shard); /* The round predates the join. */
+        (void)trp_hub_fanout_flush(connection->shard); /* The round predates the join. */
         membership = trp_hub_membership_add(connection, kind, name);
     }
     if (membership == NULL) {
@@ -42,7 +42,7 @@ static void membership_give_up(trp_hub_connection_t *connection, trp_hub_members
     if (trp_hub_target_set_kind(membership->target_set) == TROUPE_HUB_GROUP) {
         trp_presence_exit(connection, trp_hub_target_set_name(membership->target_set));
     }
-    (void)trp_hub_fanout_settle(connection->shard); /* The round predates the leave. */
+    (void)trp_hub_fanout_flush(connection->shard); /* The round predates the leave. */
     trp_hub_membership_remove(connection, membership);
 }
 
@@ -62,9 +62,9 @@ troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection)
         return TROUPE_ESTOPPED;
     }
     troupe_err_t err =
-        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_NATURE);
+        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_DEFAULT);
     return err == TROUPE_OK ? membership_claim(connection, TROUPE_HUB_CONNECTION,
-                                               troupe_text_from(connection->id), TRP_HUB_BY_NATURE)
+                                               troupe_text_from(connection->id), TRP_HUB_BY_DEFAULT)
                             : err;
 }
 

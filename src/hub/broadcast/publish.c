@@ -5,7 +5,7 @@
 
 #include "hub/history/append.h"
 
-troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
+troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     trp_buf_t *packed = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_CAST);
     troupe_err_t err = trp_hub_cast_pack(cast, packed);
@@ -48,10 +48,10 @@ void trp_hub_pace_shard_actor(trp_hub_shard_t *shard)
     }
 }
 
-void trp_hub_pace_toll(trp_hub_connection_t *connection, uint64_t toll_ns)
+void trp_hub_pace_client(trp_hub_connection_t *connection, uint64_t cost_ns)
 {
     const uint64_t now = connection->shard->d->now;
     const uint64_t earliest = now > BACKPRESSURE_CREDIT_NS ? now - BACKPRESSURE_CREDIT_NS : 0;
-    connection->rested_ns =
-        (connection->rested_ns > earliest ? connection->rested_ns : earliest) + toll_ns;
+    connection->throttled_ns =
+        (connection->throttled_ns > earliest ? connection->throttled_ns : earliest) + cost_ns;
 }

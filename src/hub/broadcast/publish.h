@@ -13,7 +13,7 @@
 #include "hub/state.h"
 
 /* The cast must be valid. Errors of troupe_publish. */
-troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);
+troupe_err_t trp_hub_publish(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
 /* ---- back-pressure --------------------------------------------------------------------------- */
 
@@ -32,6 +32,6 @@ void trp_hub_pace_sender(trp_hub_shard_t *shard);
 /* Call after each message of the shard actor. Releases the senders once it has caught up. */
 void trp_hub_pace_shard_actor(trp_hub_shard_t *shard);
 
-void trp_hub_pace_toll(trp_hub_connection_t *connection, uint64_t toll_ns);
+void trp_hub_pace_client(trp_hub_connection_t *connection, uint64_t cost_ns);
 
 #endif

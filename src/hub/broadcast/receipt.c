@@ -33,36 +33,36 @@ static note_t note_swap(note_t note)
                     TRP_BYTES_LE64(note.value)};
 }
 
-static troupe_err_t note_tell(troupe_actor_t *self, const trp_hub_order_t *order,
+static troupe_err_t note_tell(troupe_actor_t *self, const trp_hub_receipt_to_t *receipt_to,
                               troupe_type_t type, uint64_t shares, uint64_t value)
 {
-    const note_t note = note_swap((note_t){order->token, shares, value});
-    return troupe_tell(self, order->collector, type, &note, sizeof(note));
+    const note_t note = note_swap((note_t){receipt_to->token, shares, value});
+    return troupe_tell(self, receipt_to->collector, type, &note, sizeof(note));
 }
 
 troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uint64_t tag,
-                                    trp_hub_order_t *ret_order)
+                                    trp_hub_receipt_to_t *ret_receipt_to)
 {
     troupe_topic_info_t info;
     troupe_err_t err = troupe_topic_count(hub->runtime->node, hub->topic, &info);
-    *ret_order = (trp_hub_order_t){
+    *ret_receipt_to = (trp_hub_receipt_to_t){
         hub->root_actor, atomic_fetch_add_explicit(&hub->tokens, 1, memory_order_relaxed) + 1};
-    return err == TROUPE_OK ? note_tell(self, ret_order, hub->types[TRP_HUB_MAIL_EXPECT],
+    return err == TROUPE_OK ? note_tell(self, ret_receipt_to, hub->types[TRP_HUB_MAIL_EXPECT],
                                         info.nodes * NODE_SHARES, tag)
                             : err;
 }
 
 /* If a cancel or a report cannot be sent, the receipt has ETIMEOUT. */
 void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_order_t *order)
+                            const trp_hub_receipt_to_t *receipt_to)
 {
-    (void)!note_tell(self, order, hub->types[TRP_HUB_MAIL_EXPECT], CANCELLED, 0);
+    (void)!note_tell(self, receipt_to, hub->types[TRP_HUB_MAIL_EXPECT], CANCELLED, 0);
 }
 
 void trp_hub_receipt_report(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_order_t *order, uint64_t connections)
+                            const trp_hub_receipt_to_t *receipt_to, uint64_t connections)
 {
-    (void)!note_tell(self, order, hub->types[TRP_HUB_MAIL_REPORT],
+    (void)!note_tell(self, receipt_to, hub->types[TRP_HUB_MAIL_REPORT],
                      NODE_SHARES / hub->shard_actors_len + 1, connections);
 }
 

@@ -20,15 +20,15 @@
 /* Registers a confirmed cast, which must carry `ret_receipt_to`. `self` will get a receipt with `tag`. Errors of
  * troupe_tell. */
 troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uint64_t tag,
-                                    trp_hub_order_t *ret_order);
+                                    trp_hub_receipt_to_t *ret_receipt_to);
 
 /* Cancels the receipt of a cast that was not sent. */
 void trp_hub_receipt_cancel(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_order_t *order);
+                            const trp_hub_receipt_to_t *receipt_to);
 
 /* Reports how many connections a shard actor has delivered to. */
 void trp_hub_receipt_report(troupe_actor_t *self, const troupe_hub_t *hub,
-                            const trp_hub_order_t *order, uint64_t connections);
+                            const trp_hub_receipt_to_t *receipt_to, uint64_t connections);
 
 /* The root actor's part; its timers have the keys from 1 on. */
 typedef struct trp_hub_receipts {

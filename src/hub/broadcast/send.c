@@ -11,9 +11,9 @@
 
 bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     const trp_hub_envelope_t envelope =
-        trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
+        trp_hub_envelope_of_broadcast(cast->action, cast->data, buffer);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
     return pieces.size <= hub->options.limits.message_size_max &&
@@ -36,7 +36,7 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     troupe_err_t err = hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast)
-                                           : trp_hub_spread(self, hub, cast);
+                                           : trp_hub_publish(self, hub, cast);
     trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
                   err == TROUPE_OK && cast->action.data[0] != '@');
     return err;
@@ -69,14 +69,14 @@ troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *
     trp_hub_cast_t cast;
     troupe_err_t err = actor_cast_of(self, hub, broadcast, &cast);
     if (err == TROUPE_OK) {
-        err = trp_hub_receipt_expect(self, hub, tag, &cast.order);
+        err = trp_hub_receipt_expect(self, hub, tag, &cast.receipt_to);
     }
     if (err != TROUPE_OK) {
         return err;
     }
     err = trp_hub_send(self, hub, &cast);
     if (err != TROUPE_OK) {
-        trp_hub_receipt_cancel(self, hub, &cast.order);
+        trp_hub_receipt_cancel(self, hub, &cast.receipt_to);
     }
     return err;
 }

@@ -48,7 +48,7 @@ static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard
         return;
     }
     if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_SYNC_MESSAGE_NAME))) {
-        trp_presence_hear(self, shard_actor->hub, cast.data);
+        trp_presence_receive(self, shard_actor->hub, cast.data);
         return;
     }
     if (position != NULL) {
@@ -56,9 +56,9 @@ static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard
     } else {
         trp_hub_fanout_put(shard_actor->shard, &cast, TRP_HUB_TEXT(""));
     }
-    if (!troupe_ref_is_none(cast.order.collector)) {
-        trp_hub_receipt_report(self, shard_actor->hub, &cast.order,
-                               trp_hub_fanout_settle(shard_actor->shard));
+    if (!troupe_ref_is_none(cast.receipt_to.collector)) {
+        trp_hub_receipt_report(self, shard_actor->hub, &cast.receipt_to,
+                               trp_hub_fanout_flush(shard_actor->shard));
     }
 }
 

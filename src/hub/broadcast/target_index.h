@@ -1,15 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Target sets: the connections of one shard that a target names. There is one for all, and one for each
- * connection, session and group, for as long as it has members.
+/* Target sets: the connections of one shard that a target names. There is one for all, and one for each connection,
+ * session and group, for as long as it has members.
  *
  *     target_sets[kind, name] -> members[i] -> connection -> memberships[j] = {target set, i}
  *
  * Members are kept in an array, so that a broadcast can prefetch them.
  *
- * Thread rule: the shard's dispatcher; a TRP_HUB_VISITOR is any thread that holds the shard's
- * mutex. */
+ * Thread rule: the shard's dispatcher; a TRP_HUB_VISITOR is any thread that holds the shard's mutex. */
 
 #ifndef TROUPE_HUB_BROADCAST_TARGET_INDEX_H
 #define TROUPE_HUB_BROADCAST_TARGET_INDEX_H

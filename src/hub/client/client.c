@@ -111,28 +111,28 @@ static void client_on_refusal(void *context, uint32_t status)
     }
 }
 
-static troupe_hub_client_options_t client_defaults(const troupe_hub_client_options_t *wish)
+static troupe_hub_client_options_t client_defaults(const troupe_hub_client_options_t *given)
 {
     return (troupe_hub_client_options_t){
-        .renew_token = wish->renew_token,
-        .on_event = wish->on_event,
-        .context = wish->context,
-        .events_max = trp_or(wish->events_max, CLIENT_EVENTS_MAX),
-        .pending_max = trp_or(wish->pending_max, CLIENT_PENDING_MAX),
-        .message_size_max = trp_or(wish->message_size_max, CLIENT_MESSAGE_SIZE_MAX),
-        .wait_ms = trp_or(wish->wait_ms, CLIENT_WAIT_MS),
-        .answer_ms = trp_or(wish->answer_ms, CLIENT_ANSWER_MS),
-        .is_once = wish->is_once,
+        .renew_token = given->renew_token,
+        .on_event = given->on_event,
+        .context = given->context,
+        .events_max = trp_or(given->events_max, CLIENT_EVENTS_MAX),
+        .pending_max = trp_or(given->pending_max, CLIENT_PENDING_MAX),
+        .message_size_max = trp_or(given->message_size_max, CLIENT_MESSAGE_SIZE_MAX),
+        .wait_ms = trp_or(given->wait_ms, CLIENT_WAIT_MS),
+        .answer_ms = trp_or(given->answer_ms, CLIENT_ANSWER_MS),
+        .is_once = given->is_once,
     };
 }
 
 static troupe_websocket_options_t client_websocket(troupe_hub_client_t *client,
-                                                   const troupe_hub_client_options_t *wish)
+                                                   const troupe_hub_client_options_t *given)
 {
     return (troupe_websocket_options_t){
         .size = sizeof(troupe_websocket_options_t),
-        .subprotocols = wish->prefers_msgpack ? TRP_HUB_MSGPACK : NULL,
-        .deflate = wish->deflate,
+        .subprotocols = given->prefers_msgpack ? TRP_HUB_MSGPACK : NULL,
+        .deflate = given->deflate,
         .target = client->url.target,
         .headers = client->headers,
         .on_refusal = client_on_refusal,
@@ -141,37 +141,37 @@ static troupe_websocket_options_t client_websocket(troupe_hub_client_t *client,
 }
 
 static troupe_session_options_t client_session(const troupe_hub_client_t *client,
-                                               const troupe_hub_client_options_t *wish)
+                                               const troupe_hub_client_options_t *given)
 {
     troupe_session_options_t session = TROUPE_SESSION_OPTIONS_INIT;
     session.behavior = &trp_hubc_session_behavior;
     session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
     /* The hub's limit applies to JSON without a position. The 4 bytes "0.1," take 9 in MessagePack. */
     session.framing.frame_size_max =
-        (size_t)client->options.message_size_max / 4 * 9 + 2 * (size_t)TRP_HUB_NAME_ROOM;
-    if (wish->message_size_max > CLIENT_MESSAGE_SIZE_MAX) {
-        session.send_size_max = (size_t)wish->message_size_max * CLIENT_UNSENT_LARGEST_MAX;
+        (size_t)client->options.message_size_max / 4 * 9 + 2 * (size_t)TRP_HUB_QUOTED_SIZE;
+    if (given->message_size_max > CLIENT_MESSAGE_SIZE_MAX) {
+        session.send_size_max = (size_t)given->message_size_max * CLIENT_UNSENT_LARGEST_MAX;
     }
-    session.handshake_ms = wish->connect_ms;
-    session.heartbeat.after_ms = trp_or(wish->heartbeat_ms, CLIENT_HEARTBEAT_MS);
+    session.handshake_ms = given->connect_ms;
+    session.heartbeat.after_ms = trp_or(given->heartbeat_ms, CLIENT_HEARTBEAT_MS);
     return session;
 }
 
 static troupe_err_t client_configure_connector(troupe_hub_client_t *client,
-                                               const troupe_hub_client_options_t *wish,
+                                               const troupe_hub_client_options_t *given,
                                                const char **ret_text)
 {
     const troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
-    const troupe_websocket_options_t websocket = client_websocket(client, wish);
+    const troupe_websocket_options_t websocket = client_websocket(client, given);
     troupe_connect_options_t options = {
         .size = sizeof(options),
         .address = client->url.address,
-        .session = client_session(client, wish),
-        .tls = client->url.is_secure && wish->tls == NULL ? &tls : wish->tls,
-        .connect_ms = wish->connect_ms,
-        .backoff_min_ms = wish->backoff_min_ms,
-        .backoff_max_ms = wish->backoff_max_ms,
-        .attempts_max = wish->attempts_max,
+        .session = client_session(client, given),
+        .tls = client->url.is_secure && given->tls == NULL ? &tls : given->tls,
+        .connect_ms = given->connect_ms,
+        .backoff_min_ms = given->backoff_min_ms,
+        .backoff_max_ms = given->backoff_max_ms,
+        .attempts_max = given->attempts_max,
     };
     options.session.websocket = &websocket;
     options.session.args = &client;
@@ -182,41 +182,43 @@ static troupe_err_t client_configure_connector(troupe_hub_client_t *client,
 }
 
 /* Returns what is wrong with the options, or NULL. The connector checks its own. */
-static const char *client_complain(const troupe_hub_client_options_t *wish, trp_hubc_url_t *ret_url)
+static const char *client_validate(const troupe_hub_client_options_t *given,
+                                   trp_hubc_url_t *ret_url)
 {
-    if (wish->url == NULL || !trp_hubc_url_parse(wish->url, ret_url)) {
+    if (given->url == NULL || !trp_hubc_url_parse(given->url, ret_url)) {
         return "url is none, such as wss://chat.example.org/hub, or not percent-encoded";
     }
-    if (wish->tls != NULL && !ret_url->is_secure) {
+    if (given->tls != NULL && !ret_url->is_secure) {
         return "tls is given, but the url is not wss://";
     }
-    return wish->token != NULL && !trp_hubc_is_token(wish->token)
+    return given->token != NULL && !trp_hubc_is_token(given->token)
                ? "token is too long, or not UTF-8"
                : NULL;
 }
 
 static troupe_err_t client_configure(troupe_hub_client_t *client,
-                                     const troupe_hub_client_options_t *wish, const char **ret_text)
+                                     const troupe_hub_client_options_t *given,
+                                     const char **ret_text)
 {
-    *ret_text = client_complain(wish, &client->url);
+    *ret_text = client_validate(given, &client->url);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
-    client->options = client_defaults(wish);
+    client->options = client_defaults(given);
     (void)trp_text_copy(client->token, sizeof(client->token),
-                        wish->token != NULL ? wish->token : "");
-    client->headers = trp_strdup(wish->headers != NULL ? wish->headers : "");
-    return client->headers != NULL ? client_configure_connector(client, wish, ret_text)
+                        given->token != NULL ? given->token : "");
+    client->headers = trp_strdup(given->headers != NULL ? given->headers : "");
+    return client->headers != NULL ? client_configure_connector(client, given, ret_text)
                                    : TROUPE_ENOMEM;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
 static troupe_err_t client_start(troupe_hub_client_t *client,
-                                 const troupe_hub_client_options_t *wish)
+                                 const troupe_hub_client_options_t *given)
 {
     const char *text = NULL;
-    troupe_err_t err = client_configure(client, wish, &text);
+    troupe_err_t err = client_configure(client, given, &text);
     if (err != TROUPE_OK) { /* Without the URL, which may hold a token. */
         TRP_LOG(client->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub_client.options",
                 "text=%s", text != NULL ? text : troupe_err_text(err));
@@ -276,7 +278,7 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
     do {
         troupe_hub_client_dispose(client);
     } while (may_wait &&
-             trp_space_wait_block(&client->room, client_is_in_use, client,
+             trp_space_wait_block(&client->wait, client_is_in_use, client,
                                   trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
     trp_hubc_unref(client);
     *client_p = NULL;
@@ -293,45 +295,45 @@ troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client, troupe_hub_clien
     return TRP_SIZED_WRITE(ret_info, &info);
 }
 
-/* ---- posting calls -------------------------------------------------------------- */
+/* ---- posting calls ----------------------------------------------------------------------- */
 
-typedef struct order {
+typedef struct posted {
     trp_hubc_call_t *call;
-} order_t;
+} posted_t;
 
-static trp_hubc_call_t *order_call(const void *payload, size_t size)
+static trp_hubc_call_t *posted_call(const void *payload, size_t size)
 {
-    order_t order = TRP_PAYLOAD(order_t, payload, size);
-    return order.call;
+    posted_t posted = TRP_PAYLOAD(posted_t, payload, size);
+    return posted.call;
 }
 
-static void order_run(trp_dispatcher_t *d, void *payload, size_t size)
+static void posted_run(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    trp_hubc_take(order_call(payload, size));
+    trp_hubc_take(posted_call(payload, size));
 }
 
-static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+static void posted_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    trp_hubc_call_reply(NULL, order_call(payload, size),
+    trp_hubc_call_reply(NULL, posted_call(payload, size),
                         &(trp_hubc_outcome_t){.error = TROUPE_ESTOPPED});
 }
 
-static troupe_err_t order_post(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
-                               const trp_hubc_taker_t *taker)
+static troupe_err_t client_post(troupe_hub_client_t *client, const troupe_hub_call_t *given,
+                                const trp_hubc_receiver_t *receiver)
 {
-    order_t order = {NULL};
-    troupe_err_t err = trp_hubc_call_create(client, wish, &order.call);
+    posted_t posted = {NULL};
+    troupe_err_t err = trp_hubc_call_create(client, given, &posted.call);
     if (err == TROUPE_OK) {
-        err = trp_hubc_call_admit(order.call, taker);
+        err = trp_hubc_call_admit(posted.call, receiver);
     }
     if (err == TROUPE_OK) {
-        const trp_task_t task = {order_run, order_abandon, &order, sizeof(order)};
+        const trp_task_t task = {posted_run, posted_abandon, &posted, sizeof(posted)};
         err = trp_runtime_post_task(client->runtime, trp_id_dispatcher(client->ref.id), &task);
     }
     if (err != TROUPE_OK) {
-        trp_hubc_call_destroy(&order.call);
+        trp_hubc_call_destroy(&posted.call);
     }
     return err;
 }
@@ -343,7 +345,8 @@ troupe_err_t troupe_hub_client_begin(troupe_hub_client_t *client, const troupe_h
         on_reply == NULL) {
         return TROUPE_EINVAL;
     }
-    return order_post(client, call, &(trp_hubc_taker_t){.borrow = on_reply, .context = context});
+    return client_post(client, call,
+                       &(trp_hubc_receiver_t){.borrow = on_reply, .context = context});
 }
 
 /* ---- threads that wait ----------------------------------------------------------------------- */
@@ -370,7 +373,7 @@ static troupe_err_t waiter_call(client_waiter_t *waiter, troupe_hub_client_t *cl
     }
     trp_latch_init(&waiter->done);
     troupe_err_t err =
-        order_post(client, call, &(trp_hubc_taker_t){.keep = waiter_keep, .context = waiter});
+        client_post(client, call, &(trp_hubc_receiver_t){.keep = waiter_keep, .context = waiter});
     if (err == TROUPE_OK) {
         (void)trp_latch_wait(&waiter->done, TRP_CLOCK_NEVER);
     }
@@ -453,7 +456,7 @@ static troupe_err_t asker_call(asker_t *asker, troupe_actor_t *self, troupe_hub_
         return err;
     }
     (void)trp_ask_on_abandon(self, asker_unref);
-    err = order_post(client, call, &(trp_hubc_taker_t){.keep = asker_keep, .context = asker});
+    err = client_post(client, call, &(trp_hubc_receiver_t){.keep = asker_keep, .context = asker});
     if (err != TROUPE_OK) {
         trp_ask_cancel(self->dispatcher, asker->ask);
     }

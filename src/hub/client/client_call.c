@@ -33,22 +33,23 @@ bool trp_hubc_is_token(const char *token)
 }
 
 /* Checks the fields that the call's kind requires. */
-static bool call_check(const troupe_hub_call_t *wish, const char **ret_subject)
+static bool call_check(const troupe_hub_call_t *given, const char **ret_subject)
 {
-    switch (wish->kind) {
+    switch (given->kind) {
     case TROUPE_HUB_CALL_REQUEST:
-        *ret_subject = wish->action;
-        return wish->action != NULL && wish->action[0] != '@' && call_is_name(wish->action);
+        *ret_subject = given->action;
+        return given->action != NULL && given->action[0] != '@' && call_is_name(given->action);
     case TROUPE_HUB_CALL_AUTHENTICATE:
-        *ret_subject = wish->token;
-        return wish->token != NULL && wish->token[0] != '\0' && trp_hubc_is_token(wish->token);
+        *ret_subject = given->token;
+        return given->token != NULL && given->token[0] != '\0' && trp_hubc_is_token(given->token);
     case TROUPE_HUB_CALL_JOIN:
     case TROUPE_HUB_CALL_LEAVE:
     case TROUPE_HUB_CALL_PRESENCE:
-        *ret_subject = wish->group;
-        return call_is_name(wish->group) && call_is_text(wish->after.epoch, TROUPE_HUB_EPOCH_SIZE);
+        *ret_subject = given->group;
+        return call_is_name(given->group) &&
+               call_is_text(given->after.epoch, TROUPE_HUB_EPOCH_SIZE);
     case TROUPE_HUB_CALL_CONNECT:
-        *ret_subject = wish->query;
+        *ret_subject = given->query;
         return true;
     case TROUPE_HUB_CALL_LOGOUT:
     case TROUPE_HUB_CALL_DISCONNECT:
@@ -68,35 +69,35 @@ static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_
 }
 
 static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client,
-                              const troupe_hub_call_t *wish)
+                              const troupe_hub_call_t *given)
 {
     const char *subject = NULL;
     *call = (trp_hubc_call_t){
         .client = client,
-        .kind = wish->kind,
-        .reply_layout = wish->reply_layout,
-        .after = wish->after,
-        .last = wish->last,
-        .wait_ms = wish->wait_ms != 0 ? wish->wait_ms : client->options.wait_ms,
-        .answer_ms = wish->answer_ms != 0 ? wish->answer_ms : client->options.answer_ms,
-        .retries = wish->retries,
+        .kind = given->kind,
+        .reply_layout = given->reply_layout,
+        .after = given->after,
+        .last = given->last,
+        .wait_ms = given->wait_ms != 0 ? given->wait_ms : client->options.wait_ms,
+        .answer_ms = given->answer_ms != 0 ? given->answer_ms : client->options.answer_ms,
+        .retries = given->retries,
     };
     trp_buf_init(&call->data, client->options.message_size_max);
-    if (!call_check(wish, &subject)) {
+    if (!call_check(given, &subject)) {
         return TROUPE_EINVAL;
     }
     call->subject = subject != NULL ? trp_strdup(subject) : NULL;
     if (subject != NULL && call->subject == NULL) {
         return TROUPE_ENOMEM;
     }
-    return call_keep_data(call, &wish->data);
+    return call_keep_data(call, &given->data);
 }
 
-troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
+troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
                                   trp_hubc_call_t **ret_call)
 {
     trp_hubc_call_t *call = trp_alloc(sizeof(*call));
-    troupe_err_t err = call != NULL ? call_init(call, client, wish) : TROUPE_ENOMEM;
+    troupe_err_t err = call != NULL ? call_init(call, client, given) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_hubc_call_destroy(&call);
         return err;
@@ -105,7 +106,7 @@ troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *taker)
+troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_t *receiver)
 {
     troupe_hub_client_t *client = call->client;
     uint64_t spare = call->kind == TROUPE_HUB_CALL_REQUEST ? 0 : CALL_SPARE_LEN;
@@ -118,7 +119,7 @@ troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *
     } else {
         client->info.pending++;
         client->refs++;
-        call->taker = *taker;
+        call->receiver = *receiver;
     }
     trp_hubc_unlock(client);
     return err;
@@ -145,10 +146,10 @@ void trp_hubc_call_destroy(trp_hubc_call_t **call_p)
 
 static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, const char **ret_kept)
 {
-    void *room = NULL;
-    troupe_err_t err = troupe_memory_take(&reply->memory, text.size + 1, &room);
+    void *buffer = NULL;
+    troupe_err_t err = troupe_memory_take(&reply->memory, text.size + 1, &buffer);
     if (err == TROUPE_OK) {
-        char *kept = text.size > 0 ? memcpy(room, text.data, text.size) : room;
+        char *kept = text.size > 0 ? memcpy(buffer, text.data, text.size) : buffer;
         kept[text.size] = '\0';
         *ret_kept = kept;
     }
@@ -213,15 +214,15 @@ void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
                          const trp_hubc_outcome_t *outcome)
 {
     troupe_hub_client_t *client = trp_hubc_ref(call->client);
-    const trp_hubc_taker_t taker = call->taker;
+    const trp_hubc_receiver_t receiver = call->receiver;
     troupe_hub_reply_t reply;
     reply_make(call, outcome, &reply);
     trp_hubc_call_destroy(&call); /* First, so that the receiver can make another call. */
-    if (taker.borrow != NULL) {
-        taker.borrow(taker.context, &reply);
+    if (receiver.borrow != NULL) {
+        receiver.borrow(receiver.context, &reply);
     }
-    if (taker.keep != NULL) {
-        taker.keep(d, taker.context, &reply);
+    if (receiver.keep != NULL) {
+        receiver.keep(d, receiver.context, &reply);
     } else {
         troupe_hub_reply_fini(&reply);
     }

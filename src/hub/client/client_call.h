@@ -12,16 +12,16 @@
 #include "hub/client/client_state.h"
 
 /* The receiver of the reply. If both functions are NULL, the client made the call itself. */
-typedef struct trp_hubc_taker {
+typedef struct trp_hubc_receiver {
     troupe_hub_reply_fn borrow;
     /* Takes ownership of the reply's memory. `d` is NULL when the dispatchers have ended. */
     void (*keep)(trp_dispatcher_t *d, void *context, const troupe_hub_reply_t *reply);
     void *context;
-} trp_hubc_taker_t;
+} trp_hubc_receiver_t;
 
 struct trp_hubc_call {
     troupe_hub_client_t *client;
-    trp_hubc_taker_t taker;
+    trp_hubc_receiver_t receiver;
     troupe_hub_call_kind_t kind;
     char *subject;  /* The action, token, group or query; NULL: none. */
     trp_buf_t data; /* JSON. */
@@ -50,7 +50,7 @@ typedef struct trp_hubc_outcome {
 
 static inline bool trp_hubc_call_is_own(const trp_hubc_call_t *call)
 {
-    return call->taker.borrow == NULL && call->taker.keep == NULL;
+    return call->receiver.borrow == NULL && call->receiver.keep == NULL;
 }
 
 static inline bool trp_hubc_call_is_command(const trp_hubc_call_t *call)
@@ -62,10 +62,10 @@ static inline bool trp_hubc_call_is_command(const trp_hubc_call_t *call)
 bool trp_hubc_is_token(const char *token);
 
 /* EINVAL, EBODY, ETOOBIG, ENOMEM. */
-troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
+troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *given,
                                   trp_hubc_call_t **ret_call);
 /* Counts a call of the program as pending, and takes a reference to the client. EFULL, ESTOPPED. */
-troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *taker);
+troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_receiver_t *receiver);
 /* Destroys the call without a reply. */
 void trp_hubc_call_destroy(trp_hubc_call_t **call);
 /* Passes the reply to the receiver, and destroys the call. */

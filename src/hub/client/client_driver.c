@@ -145,10 +145,10 @@ static bool driver_send(trp_hubc_call_t *call)
 static bool driver_send_own(troupe_hub_client_t *client, troupe_hub_call_kind_t kind,
                             const char *group)
 {
-    const troupe_hub_call_t wish = {
+    const troupe_hub_call_t given = {
         .kind = kind, .token = client->token, .group = group, .answer_ms = client->options.wait_ms};
     trp_hubc_call_t *call = NULL;
-    troupe_err_t err = trp_hubc_call_create(client, &wish, &call);
+    troupe_err_t err = trp_hubc_call_create(client, &given, &call);
     if (err == TROUPE_OK) {
         call->alarm.fn = driver_on_alarm;
         err = trp_hubc_pending_send(call);

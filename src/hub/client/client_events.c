@@ -47,9 +47,9 @@ static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
 static void queue_push(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
     trp_hubc_queue_t *queue = &client->queue;
-    bool has_room = queue->len < client->options.events_max &&
-                    queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
-    trp_hubc_queued_t *queued = has_room ? queued_create(event) : NULL;
+    bool has_space = queue->len < client->options.events_max &&
+                     queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
+    trp_hubc_queued_t *queued = has_space ? queued_create(event) : NULL;
     if (queued == NULL) {
         queue->lost++;
         client->info.lost_events++;
@@ -93,11 +93,11 @@ static troupe_err_t queue_pop(trp_hubc_queue_t *queue, troupe_hub_event_t **ret_
     return TROUPE_OK;
 }
 
-/* ---- emitting --------------------------------------------------------------------------------- */
+/* ---- emitting ---------------------------------------------------------------------------- */
 
 /* The state and its event change under one lock, so a thread that sees DISPOSED and an empty queue has missed
  * nothing. */
-void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+void trp_hubc_emit(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
     trp_hubc_lock(client);
     if (event->kind == TROUPE_HUB_EVENT_STATE) {
@@ -108,7 +108,7 @@ void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event)
         queue_push(client, event);
     }
     trp_hubc_unlock(client);
-    trp_space_wait_tell(&client->room);
+    trp_space_wait_tell(&client->wait);
     if (client->options.on_event != NULL) {
         client->options.on_event(client->options.context, event);
     }
@@ -121,7 +121,7 @@ void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t s
         event.state = state;
         event.reason = client->reason;
         event.text = client->problem.text;
-        trp_hubc_tell(client, &event);
+        trp_hubc_emit(client, &event);
     }
 }
 
@@ -155,7 +155,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     }
     taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
-    troupe_err_t err = trp_space_wait_block(&client->room, taking_must_wait, &taking, deadline_ns);
+    troupe_err_t err = trp_space_wait_block(&client->wait, taking_must_wait, &taking, deadline_ns);
     trp_hubc_unref(client);
     return err == TROUPE_OK ? taking.err : err;
 }

@@ -135,7 +135,7 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
     return TROUPE_OK;
 }
 
-/* ---- effects of results ----------------------------------------------------------------------- */
+/* ---- effects of results ------------------------------------------------------------------ */
 
 /* If the client's automatic `auth:` is refused, the token is kept, so that it never becomes anonymous by itself. */
 static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error)
@@ -161,7 +161,7 @@ static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_gro
         event.group = group->name;
         event.reason = TROUPE_ERAISED;
         event.text = code;
-        trp_hubc_tell(call->client, &event);
+        trp_hubc_emit(call->client, &event);
     }
 }
 

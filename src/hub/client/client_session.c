@@ -96,29 +96,29 @@ static bool renewal_is_needed(troupe_hub_client_t *client)
            (first == NULL || !trp_hubc_call_is_command(first));
 }
 
-/* ---- receiving --------------------------------------------------------------------------------- */
+/* ---- receiving --------------------------------------------------------------------------- */
 
-static troupe_err_t hear_command(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+static troupe_err_t receive_command(troupe_hub_client_t *client, const trp_hubc_input_t *input)
 {
     trp_hubc_call_t *call = client->socket.command;
-    if (call == NULL || call->kind != heard->command) {
+    if (call == NULL || call->kind != input->command) {
         return TROUPE_EPROTOCOL;
     }
-    if (heard->outcome.error != TROUPE_OK && trp_hubc_call_is_own(call)) {
-        trp_hubc_halt(client, heard->outcome.error, heard->outcome.text);
+    if (input->outcome.error != TROUPE_OK && trp_hubc_call_is_own(call)) {
+        trp_hubc_halt(client, input->outcome.error, input->outcome.text);
         return TROUPE_OK;
     }
     client->socket.is_greeted = true;
     trp_hubc_groups_rejoin(&client->groups);
-    trp_hubc_pending_end(call, &heard->outcome);
+    trp_hubc_pending_end(call, &input->outcome);
     return TROUPE_OK;
 }
 
-static void hear_answer(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+static void receive_answer(troupe_hub_client_t *client, const trp_hubc_input_t *input)
 {
-    trp_hubc_call_t *call = trp_hubc_pending_find(client, heard->id);
+    trp_hubc_call_t *call = trp_hubc_pending_find(client, input->id);
     if (call != NULL) {
-        trp_hubc_pending_end(call, &heard->outcome);
+        trp_hubc_pending_end(call, &input->outcome);
         return;
     }
     trp_hubc_lock(client);
@@ -126,7 +126,7 @@ static void hear_answer(troupe_hub_client_t *client, const trp_hubc_heard_t *hea
     trp_hubc_unlock(client);
 }
 
-static troupe_err_t hear_event(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+static troupe_err_t receive_event(troupe_hub_client_t *client, const troupe_hub_event_t *event)
 {
     if (trp_hubc_is_position(&event->position)) {
         trp_hubc_group_t *group = NULL;
@@ -136,35 +136,35 @@ static troupe_err_t hear_event(troupe_hub_client_t *client, const troupe_hub_eve
         }
     }
     if (strcmp(event->action, "@skip") != 0) {
-        trp_hubc_tell(client, event);
+        trp_hubc_emit(client, event);
     }
     return TROUPE_OK;
 }
 
-static troupe_err_t hear_any(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+static troupe_err_t receive_any(troupe_hub_client_t *client, const trp_hubc_input_t *input)
 {
-    switch (heard->kind) {
-    case TRP_HUBC_HEARD_COMMAND:
-        return hear_command(client, heard);
-    case TRP_HUBC_HEARD_EVENT:
-        return hear_event(client, &heard->event);
-    case TRP_HUBC_HEARD_ANSWER:
-        hear_answer(client, heard);
+    switch (input->kind) {
+    case TRP_HUBC_INPUT_COMMAND:
+        return receive_command(client, input);
+    case TRP_HUBC_INPUT_EVENT:
+        return receive_event(client, &input->event);
+    case TRP_HUBC_INPUT_ANSWER:
+        receive_answer(client, input);
         break;
-    case TRP_HUBC_HEARD_PONG:
+    case TRP_HUBC_INPUT_PONG:
         break;
     }
     return TROUPE_OK;
 }
 
-static troupe_err_t hear_message(troupe_hub_client_t *client, troupe_text_t text, bool is_binary)
+static troupe_err_t receive_message(troupe_hub_client_t *client, troupe_text_t text, bool is_binary)
 {
-    trp_hubc_heard_t heard;
+    trp_hubc_input_t input;
     trp_buf_t scratch;
     trp_buf_init(&scratch, (size_t)client->options.message_size_max * TRP_JSON_ESCAPE_SIZE_MAX);
-    troupe_err_t err = trp_hubc_wire_read(text, is_binary, &scratch, &heard);
+    troupe_err_t err = trp_hubc_wire_read(text, is_binary, &scratch, &input);
     if (err == TROUPE_OK) {
-        err = hear_any(client, &heard);
+        err = receive_any(client, &input);
     }
     trp_buf_fini(&scratch);
     return err;
@@ -222,7 +222,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         return session_refuse(client, TROUPE_CLOSE_UNSUPPORTED, "binary where JSON is spoken");
     }
     troupe_err_t err =
-        hear_message(client, (troupe_text_t){message->body, message->size}, is_binary);
+        receive_message(client, (troupe_text_t){message->body, message->size}, is_binary);
     if (err == TROUPE_EPROTOCOL) {
         return session_refuse(client, TROUPE_CLOSE_PROTOCOL,
                               "a message is neither an envelope nor the answer to a command");

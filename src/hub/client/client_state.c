@@ -8,7 +8,7 @@
 troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client)
 {
     troupe_hub_client_t *client = trp_calloc(1, sizeof(*client));
-    troupe_err_t err = client != NULL ? trp_space_wait_init(&client->room) : TROUPE_ENOMEM;
+    troupe_err_t err = client != NULL ? trp_space_wait_init(&client->wait) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_free(client);
         return err;
@@ -32,7 +32,7 @@ static void client_free(troupe_hub_client_t *client)
     }
     trp_hubc_groups_fini(&client->groups);
     trp_table_fini(&client->sent);
-    trp_space_wait_fini(&client->room);
+    trp_space_wait_fini(&client->wait);
     trp_free(client->headers);
     trp_free(client);
 }
@@ -51,7 +51,7 @@ void trp_hubc_unref(troupe_hub_client_t *client)
     uint32_t refs = --client->refs;
     /* Under the lock, because the woken troupe_hub_client_close frees the client. */
     if (refs == 1) {
-        (void)pthread_cond_broadcast(&client->room.changed);
+        (void)pthread_cond_broadcast(&client->wait.changed);
     }
     trp_hubc_unlock(client);
     if (refs == 0) {

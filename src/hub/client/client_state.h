@@ -6,9 +6,9 @@
  *     any thread --- a call, as a task ---> the client's dispatcher: waiting -> sent -> reply
  *                <-- events, by the queue --      supervisor -> connector -> session
  *
- * The three are actors, parent and child. They and the tasks run on one dispatcher, so all but a
- * few fields need no lock, and a call reaches the socket without passing a mailbox. The program's
- * callbacks can only post further tasks: nothing changes under the code that calls them.
+ * The three are actors, parent and child. They and the tasks run on one dispatcher, so all but a few fields need no
+ * lock, and a call reaches the socket without passing a mailbox. The program's callbacks can only post further
+ * tasks: nothing changes under the code that calls them.
  *
  * Thread rule: see the fields; the functions, any thread. */
 
@@ -50,7 +50,7 @@ struct troupe_hub_client {
     char *headers;
 
     /* Under `wait.mutex`. Only the dispatcher writes `info.state`, so it may read that without the lock. */
-    trp_space_wait_t room;
+    trp_space_wait_t wait;
     uint32_t refs; /* The program's, and one for each possible callback. */
     bool is_disposed;
     troupe_hub_client_info_t info;
@@ -75,12 +75,12 @@ struct troupe_hub_client {
 
 static inline void trp_hubc_lock(troupe_hub_client_t *client)
 {
-    (void)pthread_mutex_lock(&client->room.mutex);
+    (void)pthread_mutex_lock(&client->wait.mutex);
 }
 
 static inline void trp_hubc_unlock(troupe_hub_client_t *client)
 {
-    (void)pthread_mutex_unlock(&client->room.mutex);
+    (void)pthread_mutex_unlock(&client->wait.mutex);
 }
 
 /* A queued event, followed by its strings. */

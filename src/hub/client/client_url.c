@@ -49,10 +49,10 @@ bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url)
 bool trp_hubc_url_set_query(trp_hubc_url_t *url, const char *query)
 {
     size_t path_size = strcspn(url->target, "?");
-    size_t room = sizeof(url->target) - path_size;
-    if (!url_is_encoded(query) || strlen(query) + sizeof("?") > room) {
+    size_t space = sizeof(url->target) - path_size;
+    if (!url_is_encoded(query) || strlen(query) + sizeof("?") > space) {
         return false;
     }
-    trp_text_format(url->target + path_size, room, "%s%s", query[0] != '\0' ? "?" : "", query);
+    trp_text_format(url->target + path_size, space, "%s%s", query[0] != '\0' ? "?" : "", query);
     return true;
 }

@@ -13,9 +13,9 @@
 #include "net/gateway/output/writer.h"
 
 /* The data of `@join`: a group, an epoch and a number, of which the last two are short. */
-#define WIRE_GROUP_ROOM ((size_t)2 * TRP_HUB_NAME_ROOM)
+#define WIRE_GROUP_SIZE ((size_t)2 * TRP_HUB_QUOTED_SIZE)
 
-/* ---- encoding ---------------------------------------------------------------------------------- */
+/* ---- encoding ---------------------------------------------------------------------------- */
 
 /* Cannot use troupe_websocket_send, because this may run outside the session's callbacks. */
 static troupe_err_t wire_put(const troupe_hub_client_t *client, trp_ws_opcode_t opcode,
@@ -36,25 +36,25 @@ static troupe_err_t wire_put_packed(const troupe_hub_client_t *client, const trp
     return err == TROUPE_OK ? wire_put(client, TRP_WS_BINARY, &packed) : err;
 }
 
-static troupe_text_t wire_quote(const char *name, char room[TRP_HUB_NAME_ROOM])
+static troupe_text_t wire_quote(const char *name, char buffer[TRP_HUB_QUOTED_SIZE])
 {
-    return trp_hub_text(trp_hub_json_quote_name(troupe_text_from(name), room));
+    return trp_hub_text(trp_hub_json_quote_name(troupe_text_from(name), buffer));
 }
 
-static troupe_text_t wire_group_data(const trp_hubc_call_t *call, char out[WIRE_GROUP_ROOM])
+static troupe_text_t wire_group_data(const trp_hubc_call_t *call, char out[WIRE_GROUP_SIZE])
 {
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t group = wire_quote(call->subject, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t group = wire_quote(call->subject, buffer);
     size_t size =
-        trp_text_format(out, WIRE_GROUP_ROOM, "{\"group\":%.*s", (int)group.size, group.data);
+        trp_text_format(out, WIRE_GROUP_SIZE, "{\"group\":%.*s", (int)group.size, group.data);
     if (call->kind == TROUPE_HUB_CALL_JOIN && trp_hubc_is_position(&call->after)) {
-        const troupe_text_t epoch = wire_quote(call->after.epoch, room);
+        const troupe_text_t epoch = wire_quote(call->after.epoch, buffer);
         size +=
-            trp_text_format(out + size, WIRE_GROUP_ROOM - size, ",\"epoch\":%.*s,\"seq\":%" PRIu64,
+            trp_text_format(out + size, WIRE_GROUP_SIZE - size, ",\"epoch\":%.*s,\"seq\":%" PRIu64,
                             (int)epoch.size, epoch.data, call->after.seq);
     } else if (call->kind == TROUPE_HUB_CALL_JOIN && call->last > 0) {
         size +=
-            trp_text_format(out + size, WIRE_GROUP_ROOM - size, ",\"last\":%" PRIu32, call->last);
+            trp_text_format(out + size, WIRE_GROUP_SIZE - size, ",\"last\":%" PRIu32, call->last);
     }
     out[size++] = '}';
     return (troupe_text_t){out, size};
@@ -63,9 +63,10 @@ static troupe_text_t wire_group_data(const trp_hubc_call_t *call, char out[WIRE_
 static troupe_err_t wire_write_request(const trp_hubc_call_t *call, const char *action,
                                        troupe_text_t data, trp_buf_t *out)
 {
-    char rooms[2][TRP_HUB_NAME_ROOM];
-    const trp_hub_envelope_t envelope = {
-        .id = wire_quote(call->id, rooms[0]), .action = wire_quote(action, rooms[1]), .data = data};
+    char buffers[2][TRP_HUB_QUOTED_SIZE];
+    const trp_hub_envelope_t envelope = {.id = wire_quote(call->id, buffers[0]),
+                                         .action = wire_quote(action, buffers[1]),
+                                         .data = data};
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
     return trp_hub_json_append(out, pieces.views, pieces.len);
@@ -73,18 +74,18 @@ static troupe_err_t wire_write_request(const trp_hubc_call_t *call, const char *
 
 static troupe_err_t wire_write(const trp_hubc_call_t *call, trp_buf_t *out)
 {
-    char room[WIRE_GROUP_ROOM];
+    char buffer[WIRE_GROUP_SIZE];
     switch (call->kind) {
     case TROUPE_HUB_CALL_AUTHENTICATE:
         return trp_buf_append_format(out, "auth:%s", call->subject);
     case TROUPE_HUB_CALL_LOGOUT:
         return trp_buf_append_string(out, "logout");
     case TROUPE_HUB_CALL_JOIN:
-        return wire_write_request(call, "@join", wire_group_data(call, room), out);
+        return wire_write_request(call, "@join", wire_group_data(call, buffer), out);
     case TROUPE_HUB_CALL_LEAVE:
-        return wire_write_request(call, "@leave", wire_group_data(call, room), out);
+        return wire_write_request(call, "@leave", wire_group_data(call, buffer), out);
     case TROUPE_HUB_CALL_PRESENCE:
-        return wire_write_request(call, "@presence", wire_group_data(call, room), out);
+        return wire_write_request(call, "@presence", wire_group_data(call, buffer), out);
     default:
         TRP_ASSERT(call->kind == TROUPE_HUB_CALL_REQUEST);
         return wire_write_request(call, call->subject, trp_hub_text(trp_buf_view(&call->data)),
@@ -105,7 +106,7 @@ troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call)
     return is_packed ? wire_put_packed(client, &text) : wire_put(client, TRP_WS_TEXT, &text);
 }
 
-/* ---- decoding --------------------------------------------------------------------------------- */
+/* ---- decoding ---------------------------------------------------------------------------- */
 
 enum {
     MEMBER_ID,
@@ -134,8 +135,8 @@ static bool wire_read_members(troupe_text_t object, troupe_text_t ret_members[ME
 /* Unescapes a name into a C string. False: it is invalid, or does not fit. */
 static bool wire_read_name(troupe_text_t value, char *out, size_t capacity)
 {
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t name = trp_hub_json_name(value, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t name = trp_hub_json_name(value, buffer);
     if (name.size >= capacity) {
         return false;
     }
@@ -159,56 +160,56 @@ static uint64_t wire_read_missed(troupe_text_t data)
                : 0;
 }
 
-static bool wire_read_event(const troupe_text_t *members, trp_hubc_heard_t *heard)
+static bool wire_read_event(const troupe_text_t *members, trp_hubc_input_t *input)
 {
-    if (!wire_read_name(members[MEMBER_ACTION], heard->name, sizeof(heard->name))) {
+    if (!wire_read_name(members[MEMBER_ACTION], input->name, sizeof(input->name))) {
         return false;
     }
-    troupe_hub_event_t *event = &heard->event;
-    heard->kind = TRP_HUBC_HEARD_EVENT;
-    if (strcmp(heard->name, "@gap") == 0) {
+    troupe_hub_event_t *event = &input->event;
+    input->kind = TRP_HUBC_INPUT_EVENT;
+    if (strcmp(input->name, "@gap") == 0) {
         *event = trp_hubc_event_make(TROUPE_HUB_EVENT_GAP);
         event->missed = wire_read_missed(members[MEMBER_DATA]);
     } else {
         *event = trp_hubc_event_make(TROUPE_HUB_EVENT_BROADCAST);
-        event->action = heard->name;
+        event->action = input->name;
         event->data = members[MEMBER_DATA].size > 0 ? members[MEMBER_DATA] : TRP_HUB_TEXT("");
     }
     event->is_replay = troupe_text_equal(members[MEMBER_REPLAY], TRP_HUB_TEXT("true"));
-    bool has_group = wire_read_name(members[MEMBER_GROUP], heard->group, sizeof(heard->group));
-    event->group = has_group ? heard->group : "";
+    bool has_group = wire_read_name(members[MEMBER_GROUP], input->group, sizeof(input->group));
+    event->group = has_group ? input->group : "";
     return members[MEMBER_EPOCH].size == 0 ||
            (has_group && wire_read_position(members, &event->position));
 }
 
-static bool wire_read_answer(const troupe_text_t *members, trp_hubc_heard_t *heard)
+static bool wire_read_answer(const troupe_text_t *members, trp_hubc_input_t *input)
 {
-    heard->kind = TRP_HUBC_HEARD_ANSWER;
-    heard->outcome = (trp_hubc_outcome_t){.data = members[MEMBER_DATA]};
+    input->kind = TRP_HUBC_INPUT_ANSWER;
+    input->outcome = (trp_hubc_outcome_t){.data = members[MEMBER_DATA]};
     if (members[MEMBER_ERROR].size == 0) {
         return true;
     }
-    heard->outcome.error = TROUPE_ERAISED;
-    heard->outcome.text = heard->name;
-    return wire_read_name(members[MEMBER_ERROR], heard->name, sizeof(heard->name));
+    input->outcome.error = TROUPE_ERAISED;
+    input->outcome.text = input->name;
+    return wire_read_name(members[MEMBER_ERROR], input->name, sizeof(input->name));
 }
 
-static bool wire_read_envelope(troupe_text_t text, trp_hubc_heard_t *heard)
+static bool wire_read_envelope(troupe_text_t text, trp_hubc_input_t *input)
 {
     troupe_text_t members[MEMBER_LEN];
     if (!wire_read_members(text, members)) {
         return false;
     }
     /* The hub answers an unreadable request with the empty id. */
-    if (!wire_read_name(members[MEMBER_ID], heard->id, sizeof(heard->id)) &&
+    if (!wire_read_name(members[MEMBER_ID], input->id, sizeof(input->id)) &&
         !troupe_text_equal(members[MEMBER_ID], TRP_HUB_TEXT("\"\""))) {
         return false;
     }
-    return strcmp(heard->id, "@") == 0 ? wire_read_event(members, heard)
-                                       : wire_read_answer(members, heard);
+    return strcmp(input->id, "@") == 0 ? wire_read_event(members, input)
+                                       : wire_read_answer(members, input);
 }
 
-static bool wire_read_word(troupe_text_t text, trp_hubc_heard_t *heard)
+static bool wire_read_word(troupe_text_t text, trp_hubc_input_t *input)
 {
     static const struct {
         const char *word;
@@ -221,19 +222,19 @@ static bool wire_read_word(troupe_text_t text, trp_hubc_heard_t *heard)
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(answers); i++) {
         if (troupe_text_equal(text, troupe_text_from(answers[i].word))) {
-            heard->kind = TRP_HUBC_HEARD_COMMAND;
-            heard->command = answers[i].command;
-            heard->outcome =
+            input->kind = TRP_HUBC_INPUT_COMMAND;
+            input->command = answers[i].command;
+            input->outcome =
                 (trp_hubc_outcome_t){.error = answers[i].error, .text = answers[i].word};
             return true;
         }
     }
-    heard->kind = TRP_HUBC_HEARD_PONG;
+    input->kind = TRP_HUBC_INPUT_PONG;
     return troupe_text_equal(text, TRP_HUB_TEXT("pong"));
 }
 
 troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch,
-                                trp_hubc_heard_t *ret_heard)
+                                trp_hubc_input_t *ret_input)
 {
     if (is_binary) {
         troupe_err_t err = trp_hub_json_from_msgpack(trp_hub_view(message), scratch);
@@ -242,7 +243,7 @@ troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t
         }
         message = trp_hub_text(trp_buf_view(scratch));
     }
-    return wire_read_envelope(message, ret_heard) || wire_read_word(message, ret_heard)
+    return wire_read_envelope(message, ret_input) || wire_read_word(message, ret_input)
                ? TROUPE_OK
                : TROUPE_EPROTOCOL;
 }

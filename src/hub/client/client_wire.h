@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Encodes a client's calls and decodes the hub's messages: docs/reference/wire/hub.md. MessagePack is
- * transcoded here, so that the rest of the client knows JSON alone.
+/* Encodes a client's calls and decodes the hub's messages: docs/reference/wire/hub.md. MessagePack is transcoded
+ * here, so that the rest of the client knows JSON alone.
  *
  * Thread rule: sending, the client's dispatcher; reading is pure. */
 
@@ -11,30 +11,30 @@
 
 #include "hub/client/client_call.h"
 
-typedef enum trp_hubc_heard_kind {
-    TRP_HUBC_HEARD_PONG,
-    TRP_HUBC_HEARD_COMMAND, /* A command's answer: `command` and `outcome`. */
-    TRP_HUBC_HEARD_ANSWER,  /* `id` and `outcome`. */
-    TRP_HUBC_HEARD_EVENT,
-} trp_hubc_heard_kind_t;
+typedef enum trp_hubc_input_kind {
+    TRP_HUBC_INPUT_PONG,
+    TRP_HUBC_INPUT_COMMAND, /* A command's answer: `command` and `outcome`. */
+    TRP_HUBC_INPUT_ANSWER,  /* `id` and `outcome`. */
+    TRP_HUBC_INPUT_EVENT,
+} trp_hubc_input_kind_t;
 
 /* A decoded message. It points into itself, and into the input or `scratch`. */
-typedef struct trp_hubc_heard {
-    trp_hubc_heard_kind_t kind;
+typedef struct trp_hubc_input {
+    trp_hubc_input_kind_t kind;
     troupe_hub_call_kind_t command;
     trp_hubc_outcome_t outcome;
     troupe_hub_event_t event;
     char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* The action, or the error code. */
     char group[TROUPE_HUB_NAME_SIZE_MAX + 1];
-} trp_hubc_heard_t;
+} trp_hubc_input_t;
 
 /* Writes the call to the client's socket. ETOOBIG, EBODY, ENOMEM, and the errors of troupe_session_send. */
 troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call);
 
 /* Decodes a message from the hub. A text message must be UTF-8. EPROTOCOL, ENOMEM. */
 troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch,
-                                trp_hubc_heard_t *ret_heard);
+                                trp_hubc_input_t *ret_input);
 
 /* The position in the answer to `@join`; zeroed if there is none. */
 troupe_hub_position_t trp_hubc_wire_position(troupe_text_t data);

@@ -3,7 +3,7 @@
 
 #include "hub/codec/broadcast_message.h"
 
-#define ORDER_SIZE (3 * sizeof(uint64_t))
+#define RECEIPT_TO_SIZE (3 * sizeof(uint64_t))
 
 _Static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a name");
 
@@ -90,14 +90,14 @@ static void put_target(trp_buf_t *out, const troupe_hub_target_t *target)
     }
 }
 
-static void put_order(trp_buf_t *out, const trp_hub_order_t *order)
+static void put_receipt_to(trp_buf_t *out, const trp_hub_receipt_to_t *receipt_to)
 {
-    const bool has_order = !troupe_ref_is_none(order->collector);
-    *put(out, 1) = has_order;
-    if (has_order) {
-        trp_store_le64(put(out, sizeof(uint64_t)), order->collector.node);
-        trp_store_le64(put(out, sizeof(uint64_t)), order->collector.id);
-        trp_store_le64(put(out, sizeof(uint64_t)), order->token);
+    const bool has_receipt = !troupe_ref_is_none(receipt_to->collector);
+    *put(out, 1) = has_receipt;
+    if (has_receipt) {
+        trp_store_le64(put(out, sizeof(uint64_t)), receipt_to->collector.node);
+        trp_store_le64(put(out, sizeof(uint64_t)), receipt_to->collector.id);
+        trp_store_le64(put(out, sizeof(uint64_t)), receipt_to->token);
     }
 }
 
@@ -114,10 +114,10 @@ troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *o
 troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out)
 {
     trp_buf_clear(out);
-    troupe_err_t err = trp_buf_reserve(out, 1 + ORDER_SIZE + target_size(&cast->to) + 1 +
+    troupe_err_t err = trp_buf_reserve(out, 1 + RECEIPT_TO_SIZE + target_size(&cast->to) + 1 +
                                                 cast->action.size + cast->data.size);
     if (err == TROUPE_OK) {
-        put_order(out, &cast->order);
+        put_receipt_to(out, &cast->receipt_to);
         put_target(out, &cast->to);
         put_name(out, cast->action);
         put_text(out, cast->data);
@@ -163,18 +163,18 @@ static bool take_target(trp_view_t *bytes, trp_hub_names_t *names, troupe_hub_ta
     return is_good && trp_hub_target_check(&target);
 }
 
-static bool take_order(trp_view_t *bytes, trp_hub_order_t *ret_order)
+static bool take_receipt_to(trp_view_t *bytes, trp_hub_receipt_to_t *ret_receipt_to)
 {
-    uint8_t has_order = 0;
+    uint8_t has_receipt = 0;
     const uint8_t *at = NULL;
-    *ret_order = (trp_hub_order_t){.token = 0};
-    if (trp_view_take_u8(bytes, &has_order) != TROUPE_OK || has_order > 1 ||
-        trp_view_take(bytes, has_order * ORDER_SIZE, &at) != TROUPE_OK) {
+    *ret_receipt_to = (trp_hub_receipt_to_t){.token = 0};
+    if (trp_view_take_u8(bytes, &has_receipt) != TROUPE_OK || has_receipt > 1 ||
+        trp_view_take(bytes, has_receipt * RECEIPT_TO_SIZE, &at) != TROUPE_OK) {
         return false;
     }
-    if (has_order != 0) {
-        *ret_order =
-            (trp_hub_order_t){{trp_load_le64(at), trp_load_le64(at + 8)}, trp_load_le64(at + 16)};
+    if (has_receipt != 0) {
+        *ret_receipt_to = (trp_hub_receipt_to_t){{trp_load_le64(at), trp_load_le64(at + 8)},
+                                                 trp_load_le64(at + 16)};
     }
     return true;
 }
@@ -187,8 +187,8 @@ bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names,
 
 bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast)
 {
-    if (!take_order(&bytes, &ret_cast->order) || !take_target(&bytes, names, &ret_cast->to) ||
-        !take_name(&bytes, &ret_cast->action)) {
+    if (!take_receipt_to(&bytes, &ret_cast->receipt_to) ||
+        !take_target(&bytes, names, &ret_cast->to) || !take_name(&bytes, &ret_cast->action)) {
         return false;
     }
     ret_cast->data = trp_hub_text(bytes);

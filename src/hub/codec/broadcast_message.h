@@ -18,17 +18,17 @@
 #include "hub/codec/json.h"
 
 /* Where shard actors report their deliveries: see broadcast/receipt.h. */
-typedef struct trp_hub_order {
+typedef struct trp_hub_receipt_to {
     troupe_ref_t collector; /* None: the cast is not confirmed. */
     uint64_t token;
-} trp_hub_order_t;
+} trp_hub_receipt_to_t;
 
 /* All texts are borrowed. */
 typedef struct trp_hub_cast {
     troupe_hub_target_t to;
     troupe_text_t action;
     troupe_text_t data; /* Checked JSON, or empty. */
-    trp_hub_order_t order;
+    trp_hub_receipt_to_t receipt_to;
 } trp_hub_cast_t;
 
 /* Storage for the groups of an unpacked target. */

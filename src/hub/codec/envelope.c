@@ -25,8 +25,8 @@ bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)
     if (TRP_LIKELY(id_is_ordinary(envelope->id))) {
         return true;
     }
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t id = trp_hub_json_name(envelope->id, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t id = trp_hub_json_name(envelope->id, buffer);
     return id.size > 0 && !troupe_text_equal(id, TRP_HUB_TEXT("@")) &&
            !troupe_text_equal(id, TRP_HUB_TEXT("@auth"));
 }
@@ -62,9 +62,9 @@ void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t mo
 }
 
 trp_hub_envelope_t trp_hub_envelope_of_broadcast(troupe_text_t action, troupe_text_t data,
-                                                 char room[TRP_HUB_NAME_ROOM])
+                                                 char buffer[TRP_HUB_QUOTED_SIZE])
 {
     return (trp_hub_envelope_t){.id = TROUPE_TEXT("\"@\""),
-                                .action = trp_hub_text(trp_hub_json_quote_name(action, room)),
+                                .action = trp_hub_text(trp_hub_json_quote_name(action, buffer)),
                                 .data = data};
 }

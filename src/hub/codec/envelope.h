@@ -40,6 +40,6 @@ void trp_hub_envelope_write(const trp_hub_envelope_t *envelope, troupe_text_t mo
 
 /* A broadcast's envelope. `action` must be a valid name, and is quoted into `buffer`. */
 trp_hub_envelope_t trp_hub_envelope_of_broadcast(troupe_text_t action, troupe_text_t data,
-                                                 char room[TRP_HUB_NAME_ROOM]);
+                                                 char buffer[TRP_HUB_QUOTED_SIZE]);
 
 #endif

@@ -32,11 +32,11 @@ bool trp_hub_json_check(troupe_text_t text)
     return trp_json_skip(&json, TRP_HUB_DEPTH_MAX) && json_is_at_end(&json);
 }
 
-static troupe_text_t string_name(const trp_json_string_t *string, char room[TRP_HUB_NAME_ROOM])
+static troupe_text_t string_name(const trp_json_string_t *string, char buffer[TRP_HUB_QUOTED_SIZE])
 {
     troupe_text_t name = string->raw;
-    if (TRP_UNLIKELY(string->has_escapes && name.size <= TRP_HUB_NAME_ROOM)) {
-        name = (troupe_text_t){room, trp_json_unescape(string, room)};
+    if (TRP_UNLIKELY(string->has_escapes && name.size <= TRP_HUB_QUOTED_SIZE)) {
+        name = (troupe_text_t){buffer, trp_json_unescape(string, buffer)};
     }
     name.size = name.size <= TROUPE_HUB_NAME_SIZE_MAX ? name.size : 0;
     return name;
@@ -54,8 +54,8 @@ static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names
     if (!trp_json_skip(json, TRP_HUB_DEPTH_MAX)) {
         return false;
     }
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t name = string_name(&key, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t name = string_name(&key, buffer);
     for (size_t i = 0; i < len; i++) {
         if (troupe_text_equal(names[i], name)) {
             values[i] = (troupe_text_t){value, (size_t)(json->at - value)};
@@ -85,14 +85,14 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
     return trp_json_take(&json, '}') && json_is_at_end(&json);
 }
 
-troupe_text_t trp_hub_json_name(troupe_text_t value, char room[TRP_HUB_NAME_ROOM])
+troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_SIZE])
 {
     if (value.size < 2 || value.data[0] != '"') {
         return TRP_HUB_TEXT("");
     }
     const trp_json_string_t string = {{value.data + 1, value.size - 2},
                                       memchr(value.data, '\\', value.size) != NULL};
-    return string_name(&string, room);
+    return string_name(&string, buffer);
 }
 
 bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number)
@@ -107,10 +107,10 @@ bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-trp_view_t trp_hub_json_quote_name(troupe_text_t name, char room[TRP_HUB_NAME_ROOM])
+trp_view_t trp_hub_json_quote_name(troupe_text_t name, char buffer[TRP_HUB_QUOTED_SIZE])
 {
     TRP_ASSERT(name.size <= TROUPE_HUB_NAME_SIZE_MAX);
-    return trp_view_make(room, trp_json_quote(room, trp_hub_view(name), TRP_JSON_SHORT_QUOTES));
+    return trp_view_make(buffer, trp_json_quote(buffer, trp_hub_view(name), TRP_JSON_SHORT_QUOTES));
 }
 
 troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text)

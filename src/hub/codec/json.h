@@ -15,7 +15,7 @@
 
 #define TRP_HUB_DEPTH_MAX 32u /* Levels of `data`. */
 /* Holds a quoted name, however it is escaped. */
-#define TRP_HUB_NAME_ROOM (TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u)
+#define TRP_HUB_QUOTED_SIZE (TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u)
 
 #define TRP_HUB_TEXT(literal) ((troupe_text_t)TROUPE_TEXT(literal))
 #define TRP_HUB_VIEW(literal) ((trp_view_t){(const uint8_t *)(literal), sizeof(literal) - 1})
@@ -31,13 +31,13 @@ static inline troupe_text_t trp_hub_text(trp_view_t view)
 }
 
 /* Copies the text to `*cursor`, and advances the cursor. */
-static inline troupe_text_t trp_hub_text_keep(troupe_text_t text, char **room)
+static inline troupe_text_t trp_hub_text_keep(troupe_text_t text, char **cursor)
 {
-    const troupe_text_t kept = {*room, text.size};
+    const troupe_text_t kept = {*cursor, text.size};
     if (text.size > 0) {
-        memcpy(*room, text.data, text.size);
+        memcpy(*cursor, text.data, text.size);
     }
-    *room += text.size;
+    *cursor += text.size;
     return kept;
 }
 
@@ -55,7 +55,7 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
                           troupe_text_t *ret_values);
 
 /* Unescapes a raw string value. The result points into the value or `buffer`. Empty: not a string, or too long. */
-troupe_text_t trp_hub_json_name(troupe_text_t value, char room[TRP_HUB_NAME_ROOM]);
+troupe_text_t trp_hub_json_name(troupe_text_t value, char buffer[TRP_HUB_QUOTED_SIZE]);
 
 /* False: the value is not an unsigned 64-bit integer. */
 bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number);
@@ -63,7 +63,7 @@ bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number);
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* Quotes a name into `buffer`. */
-trp_view_t trp_hub_json_quote_name(troupe_text_t name, char room[TRP_HUB_NAME_ROOM]);
+trp_view_t trp_hub_json_quote_name(troupe_text_t name, char buffer[TRP_HUB_QUOTED_SIZE]);
 
 /* Append a UTF-8 text as a JSON string, or several views unchanged. Errors of trp_buf_append. */
 troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text);

@@ -133,7 +133,7 @@ static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_
 
 /* JSON has no length prefixes, so the head is inserted at `begin` after the contents are written. */
 static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
-                              size_t (*write)(uint8_t *room, uint32_t count), size_t count)
+                              size_t (*write)(uint8_t *buffer, uint32_t count), size_t count)
 {
     uint8_t head[TRP_MSGPACK_HEAD_SIZE_MAX];
     const size_t size = write(head, (uint32_t)count);
@@ -161,29 +161,29 @@ static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 }
 
 /* Integers that fit in 64 bits stay exact. Returns the size. */
-static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX])
+static size_t number_pack(troupe_text_t text, uint8_t buffer[TRP_MSGPACK_HEAD_SIZE_MAX])
 {
     uint64_t bits = 0;
     double real = 0;
     if (trp_hub_json_u64(text, &bits)) {
-        return trp_msgpack_unsigned(room, bits);
+        return trp_msgpack_unsigned(buffer, bits);
     }
     if (text.data[0] == '-' &&
         trp_hub_json_u64((troupe_text_t){text.data + 1, text.size - 1}, &bits) &&
         bits - 1 <= INT64_MAX) {
-        return trp_msgpack_signed(room, -(int64_t)(bits - 1) - 1);
+        return trp_msgpack_signed(buffer, -(int64_t)(bits - 1) - 1);
     }
     if (!trp_float_text_parse(text.data, text.size, &real) || !isfinite(real)) {
-        room[0] = TRP_MSGPACK_NIL; /* As JSON.stringify does for 1e999. */
+        buffer[0] = TRP_MSGPACK_NIL; /* As JSON.stringify does for 1e999. */
         return 1;
     }
     memcpy(&bits, &real, sizeof(bits));
-    return trp_msgpack_f64(room, bits);
+    return trp_msgpack_f64(buffer, bits);
 }
 
 static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
 {
-    uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX];
+    uint8_t buffer[TRP_MSGPACK_HEAD_SIZE_MAX];
     const char *begin = json->at;
     if (!trp_json_skip(json, 0)) {
         return TROUPE_EBODY;
@@ -191,10 +191,11 @@ static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
     if (*begin == 'n') {
         return trp_buf_append_u8(out, TRP_MSGPACK_NIL);
     }
-    const size_t size = *begin == 't' || *begin == 'f'
-                            ? trp_msgpack_bool(room, *begin == 't')
-                            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, room);
-    return trp_buf_append(out, room, size);
+    const size_t size =
+        *begin == 't' || *begin == 'f'
+            ? trp_msgpack_bool(buffer, *begin == 't')
+            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, buffer);
+    return trp_buf_append(out, buffer, size);
 }
 
 static troupe_err_t pack_key(trp_json_reader_t *json, trp_buf_t *out)

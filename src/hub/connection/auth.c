@@ -91,12 +91,12 @@ void trp_hub_auth_upgrade(trp_hub_connection_t *connection)
         return;
     }
     char token[TROUPE_HTTP_HEAD_SIZE_MAX]; /* A copy, which stays valid after the answer. */
-    char *room = token;
+    char *cursor = token;
     trp_hub_call_t call = trp_hub_call_make(connection, upgrade_finish);
     call.request.http = troupe_websocket_request(connection->self);
     authenticator_ask(
         &call,
-        trp_hub_text_keep(troupe_http_query(call.request.http, options->token_parameter), &room));
+        trp_hub_text_keep(troupe_http_query(call.request.http, options->token_parameter), &cursor));
 }
 
 /* ---- commands -------------------------------------------------------------------------------- */
@@ -107,7 +107,7 @@ static void login_refuse(trp_hub_connection_t *connection)
         (void)connection_identify(connection, NULL);
     }
     trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
-    trp_hub_output_say(connection, "auth:failed");
+    trp_hub_output_send_text(connection, "auth:failed");
 }
 
 static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
@@ -120,7 +120,7 @@ static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *resu
     } else if (connection_identify(connection, call->admitted) &&
                connection_hook(connection, "authenticated",
                                connection->hub->options.hooks.authenticated)) {
-        trp_hub_output_say(connection, "auth:success");
+        trp_hub_output_send_text(connection, "auth:success");
     }
     return TROUPE_OK;
 }
@@ -138,16 +138,16 @@ void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token)
 void trp_hub_auth_logout(trp_hub_connection_t *connection)
 {
     (void)connection_identify(connection, NULL);
-    trp_hub_output_say(connection, "logout:success");
+    trp_hub_output_send_text(connection, "logout:success");
 }
 
-void trp_hub_auth_refresh(trp_hub_connection_t *connection, const troupe_hub_session_t *wish)
+void trp_hub_auth_refresh(trp_hub_connection_t *connection, const troupe_hub_session_t *refresh)
 {
     const troupe_hub_session_t *now = trp_hub_identity_session(connection->identity);
-    if (now == NULL || !troupe_text_equal(now->id, wish->id)) {
+    if (now == NULL || !troupe_text_equal(now->id, refresh->id)) {
         return;
     }
-    const troupe_hub_session_t next = {now->id, now->user, wish->groups, wish->group_len};
+    const troupe_hub_session_t next = {now->id, now->user, refresh->groups, refresh->group_len};
     trp_hub_identity_t *identity = NULL;
     if (trp_hub_connection_check(connection, "refresh",
                                  trp_hub_identity_create(&next, &identity))) {

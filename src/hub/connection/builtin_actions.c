@@ -17,26 +17,26 @@ static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_err
 
 /* Empty: the request has no valid group. */
 static troupe_text_t builtin_group(const troupe_hub_request_t *request,
-                                   char room[TRP_HUB_NAME_ROOM])
+                                   char buffer[TRP_HUB_QUOTED_SIZE])
 {
     troupe_text_t value;
     if (request->data.size > BUILTIN_DATA_SIZE_MAX) {
         return TRP_HUB_TEXT("");
     }
     (void)trp_hub_json_members(request->data, &TRP_HUB_TEXT("group"), 1, &value);
-    const troupe_text_t group = trp_hub_json_name(value, room);
+    const troupe_text_t group = trp_hub_json_name(value, buffer);
     return trp_hub_is_name(group) ? group : TRP_HUB_TEXT("");
 }
 
 /* Unless `may_join` allows it, a member through its session gains no claim that would outlast the session. */
 static troupe_err_t builtin_join(troupe_hub_request_t *request)
 {
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t group = builtin_group(request, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t group = builtin_group(request, buffer);
     const troupe_hub_options_t *options = &request->hub->options;
     trp_hub_connection_t *connection = trp_hub_connection_of(request->self);
-    trp_hub_resume_t wish;
-    if (group.size == 0 || !trp_hub_resume_parse(request->data, group, &wish)) {
+    trp_hub_resume_t resume;
+    if (group.size == 0 || !trp_hub_resume_parse(request->data, group, &resume)) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }
     const bool may_join = options->hooks.may_join != NULL &&
@@ -45,13 +45,13 @@ static troupe_err_t builtin_join(troupe_hub_request_t *request)
         return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
     }
     troupe_err_t err = may_join ? trp_hub_membership_join(connection, group) : TROUPE_OK;
-    return err == TROUPE_OK ? trp_hub_resume_begin(request, &wish) : err;
+    return err == TROUPE_OK ? trp_hub_resume_begin(request, &resume) : err;
 }
 
 static troupe_err_t builtin_leave(troupe_hub_request_t *request)
 {
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t group = builtin_group(request, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t group = builtin_group(request, buffer);
     if (group.size == 0) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }
@@ -61,8 +61,8 @@ static troupe_err_t builtin_leave(troupe_hub_request_t *request)
 
 static troupe_err_t builtin_presence(troupe_hub_request_t *request)
 {
-    char room[TRP_HUB_NAME_ROOM];
-    const troupe_text_t group = builtin_group(request, room);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    const troupe_text_t group = builtin_group(request, buffer);
     if (group.size == 0 || !trp_presence_covers(request->hub, group)) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }

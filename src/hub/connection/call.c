@@ -87,7 +87,7 @@ void trp_hub_call_run(trp_hub_call_t *call, troupe_hub_action_fn fn)
     }
 }
 
-/* ---- deferring ----------------------------------------------------------------------------------- */
+/* ---- deferring --------------------------------------------------------------------------- */
 
 static troupe_err_t call_keep(trp_hub_call_t *call)
 {
@@ -105,9 +105,9 @@ static troupe_err_t call_keep(trp_hub_call_t *call)
         .due_ns = trp_dispatcher_now(connection->shard->d) +
                   trp_clock_from_ms(connection->hub->options.limits.action_ms),
     };
-    char *room = deferred->texts;
-    deferred->call.id = trp_hub_text_keep(call->id, &room);
-    deferred->call.request.data = trp_hub_text_keep(call->request.data, &room);
+    char *cursor = deferred->texts;
+    deferred->call.id = trp_hub_text_keep(call->id, &cursor);
+    deferred->call.request.data = trp_hub_text_keep(call->request.data, &cursor);
     deferred->call.request.message = NULL;
     trp_list_push_back(&connection->calls, &deferred->link);
     connection->running_len++;

@@ -25,7 +25,7 @@ typedef enum trp_hub_form {
 
 /* Bits: why a connection is in a target set. */
 typedef enum trp_hub_claim {
-    TRP_HUB_BY_NATURE = 1,
+    TRP_HUB_BY_DEFAULT = 1,
     TRP_HUB_BY_SESSION = 2,
     TRP_HUB_BY_JOIN = 4,
 } trp_hub_claim_t;
@@ -37,10 +37,10 @@ typedef struct trp_hub_membership {
 } trp_hub_membership_t;
 
 /* The socket's `bytes_out` must reach `bytes` by `due_ns`. */
-typedef struct trp_hub_debt {
+typedef struct trp_hub_deadline {
     uint64_t bytes;
     uint64_t due_ns;
-} trp_hub_debt_t;
+} trp_hub_deadline_t;
 
 typedef struct trp_hub_connection {
     /* The fields that a broadcast reads come first. */
@@ -53,9 +53,9 @@ typedef struct trp_hub_connection {
     bool is_authenticating;
     bool is_woken;    /* TRP_HUB_MAIL_WAKE is on its way. */
     bool is_outdated; /* The request resumed last belongs to a previous session. */
-    trp_node_link_t debtor;
-    trp_hub_debt_t oldest_debt;
-    trp_hub_debt_t newest_debt;
+    trp_node_link_t lagging;
+    trp_hub_deadline_t oldest_deadline;
+    trp_hub_deadline_t newest_deadline;
 
     troupe_actor_t *self;
     troupe_hub_t *hub;
@@ -70,10 +70,10 @@ typedef struct trp_hub_connection {
     uint32_t requests_len;
     uint32_t commands_len;
     size_t waiting_size;
-    uint64_t timer_ns;    /* When its timer fires, if that is set. */
-    uint64_t pong_end;    /* The output offset at which the last pong ends. */
-    uint64_t replayed_ns; /* Replays have used up the rate limit until then. */
-    uint64_t rested_ns;   /* No request starts earlier: see broadcast/publish.h. */
+    uint64_t timer_ns;     /* When its timer fires, if that is set. */
+    uint64_t pong_end;     /* The output offset at which the last pong ends. */
+    uint64_t replayed_ns;  /* Replays have used up the rate limit until then. */
+    uint64_t throttled_ns; /* No request starts earlier: see broadcast/publish.h. */
     char id[TROUPE_REF_TEXT_SIZE];
     _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;

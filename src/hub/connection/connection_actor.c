@@ -23,7 +23,7 @@ static void connection_open_socket(trp_hub_connection_t *connection)
     connection->form =
         (is_packed ? TRP_HUB_FORM_MSGPACK : 0) | (terms->deflates ? TRP_HUB_FORM_DEFLATED : 0);
     trp_hub_auth_upgrade(connection);
-    trp_hub_request_queue_look(connection);
+    trp_hub_request_queue_poll(connection);
 }
 
 /* A sink is used only once. A restarted actor stops, as it would with a socket. */
@@ -93,9 +93,9 @@ static void connection_on_refresh(trp_hub_connection_t *connection, trp_view_t p
     trp_hub_names_t names;
     trp_hub_cast_t cast;
     if (trp_hub_cast_unpack(packed, &names, &cast)) {
-        const troupe_hub_session_t wish = {
+        const troupe_hub_session_t refresh = {
             .id = cast.action, .groups = cast.to.groups, .group_len = cast.to.group_len};
-        trp_hub_auth_refresh(connection, &wish);
+        trp_hub_auth_refresh(connection, &refresh);
     }
 }
 
@@ -108,7 +108,7 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
         connection_on_binary(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WAKE)) {
         connection->is_woken = false;
-        trp_hub_request_queue_look(connection);
+        trp_hub_request_queue_poll(connection);
     } else if (trp_hub_is_resume(hub, message)) {
         trp_hub_resume_end(connection, message->body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_REFRESH)) {

@@ -32,14 +32,14 @@ troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
     if (identity == NULL) {
         return TROUPE_ENOMEM;
     }
-    char *room = (char *)&identity->groups[session->group_len];
+    char *cursor = (char *)&identity->groups[session->group_len];
     identity->refs = 1;
-    identity->session.id = trp_hub_text_keep(session->id, &room);
-    identity->session.user = trp_hub_text_keep(session->user, &room);
+    identity->session.id = trp_hub_text_keep(session->id, &cursor);
+    identity->session.user = trp_hub_text_keep(session->user, &cursor);
     identity->session.groups = identity->groups;
     identity->session.group_len = session->group_len;
     for (size_t i = 0; i < session->group_len; i++) {
-        identity->groups[i] = trp_hub_text_keep(session->groups[i], &room);
+        identity->groups[i] = trp_hub_text_keep(session->groups[i], &cursor);
     }
     *ret_identity = identity;
     return TROUPE_OK;

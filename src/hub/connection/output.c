@@ -124,7 +124,7 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
     return true;
 }
 
-void trp_hub_output_say(trp_hub_connection_t *connection, const char *text)
+void trp_hub_output_send_text(trp_hub_connection_t *connection, const char *text)
 {
     trp_hub_pieces_t pieces = {
         .views[1] = trp_view_from_string(text), .len = 2, .size = strlen(text)};
@@ -135,7 +135,7 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
 {
     const trp_gateway_session_t *socket = connection->socket;
     if (socket == NULL || socket->bytes_out >= connection->pong_end) {
-        trp_hub_output_say(connection, "pong");
+        trp_hub_output_send_text(connection, "pong");
         connection->pong_end = socket != NULL ? socket->bytes_out + socket->output.size : 0;
     }
 }

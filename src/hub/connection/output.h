@@ -21,7 +21,7 @@ bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t
                                  troupe_text_t data);
 
 /* Sends the answer to a command, which is text in every encoding. */
-void trp_hub_output_say(trp_hub_connection_t *connection, const char *text);
+void trp_hub_output_send_text(trp_hub_connection_t *connection, const char *text);
 
 /* Sends `pong`, unless the previous one is still buffered. */
 void trp_hub_output_pong(trp_hub_connection_t *connection);

@@ -8,8 +8,8 @@
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
 
-#define BODY_ROOM_SIZE 2048u /* Most bodies fit on the stack. */
-#define BODY_GROWTH_MAX 16u  /* The memory limit, as a multiple of `message_size_max`. */
+#define BODY_STACK_SIZE 2048u /* Most bodies fit on the stack. */
+#define BODY_GROWTH_MAX 16u   /* The memory limit, as a multiple of `message_size_max`. */
 
 static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t index)
 {
@@ -23,7 +23,7 @@ static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t
 
 typedef struct answer {
     trp_hub_pieces_t pieces;
-    char error[TRP_HUB_NAME_ROOM];
+    char error[TRP_HUB_QUOTED_SIZE];
 } answer_t;
 
 /* Data that echoes the request was already validated. */
@@ -174,9 +174,9 @@ static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory
 
 static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
 {
-    char room[BODY_ROOM_SIZE];
+    char buffer[BODY_STACK_SIZE];
     troupe_memory_t memory = TROUPE_MEMORY_INIT(
-        room, sizeof(room),
+        buffer, sizeof(buffer),
         (size_t)call->request.hub->options.limits.message_size_max * BODY_GROWTH_MAX);
     troupe_err_t err = request_unpack(call, &memory);
     if (err == TROUPE_OK) {
@@ -192,13 +192,13 @@ static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
 /* ---- the envelope ---------------------------------------------------------------------------- */
 
 /* False: the request is invalid. The call still has an id for the error answer. */
-static bool request_read(trp_hub_call_t *call, troupe_text_t text, char room[TRP_HUB_NAME_ROOM])
+static bool request_read(trp_hub_call_t *call, troupe_text_t text, char buffer[TRP_HUB_QUOTED_SIZE])
 {
     trp_hub_envelope_t envelope;
     const bool is_object = trp_hub_envelope_parse(text, &envelope);
     const bool has_id = trp_hub_envelope_has_id(&envelope);
     call->id = has_id ? envelope.id : TRP_HUB_TEXT("\"\"");
-    call->request.action = trp_hub_json_name(envelope.action, room);
+    call->request.action = trp_hub_json_name(envelope.action, buffer);
     call->request.data = envelope.data;
     return is_object && has_id && call->request.action.size > 0;
 }
@@ -226,9 +226,9 @@ static void request_route(trp_hub_call_t *call)
 
 TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     trp_hub_call_t call = trp_hub_call_make(connection, request_finish);
-    if (request_read(&call, text, room)) {
+    if (request_read(&call, text, buffer)) {
         request_route(&call);
     } else {
         request_refuse(&call, TROUPE_HUB_INVALID_REQUEST);
@@ -238,7 +238,7 @@ TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_t
 void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text,
                              troupe_hub_error_t error)
 {
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     trp_hub_call_t call = trp_hub_call_make(connection, request_finish);
-    request_refuse(&call, request_read(&call, text, room) ? error : TROUPE_HUB_INVALID_REQUEST);
+    request_refuse(&call, request_read(&call, text, buffer) ? error : TROUPE_HUB_INVALID_REQUEST);
 }

@@ -14,40 +14,41 @@
 #define LOGIN_PREFIX "auth:"
 #define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
 
-typedef enum word { WORD_REQUEST, WORD_PING, WORD_LOGIN, WORD_LOGOUT } word_t;
+typedef enum input_kind { INPUT_REQUEST, INPUT_PING, INPUT_LOGIN, INPUT_LOGOUT } input_kind_t;
 
 typedef struct waiter {
     trp_node_link_t link;
-    word_t word;
+    input_kind_t kind;
     uint64_t due_ns;
     troupe_text_t text;
-    char room[];
+    char buffer[];
 } waiter_t;
 
-static word_t word_of(troupe_text_t text)
+static input_kind_t input_kind_of(troupe_text_t text)
 {
     if (text.size >= LOGIN_PREFIX_SIZE && memcmp(text.data, LOGIN_PREFIX, LOGIN_PREFIX_SIZE) == 0) {
-        return WORD_LOGIN;
+        return INPUT_LOGIN;
     }
     if (troupe_text_equal(text, TRP_HUB_TEXT("ping"))) {
-        return WORD_PING;
+        return INPUT_PING;
     }
-    return troupe_text_equal(text, TRP_HUB_TEXT("logout")) ? WORD_LOGOUT : WORD_REQUEST;
+    return troupe_text_equal(text, TRP_HUB_TEXT("logout")) ? INPUT_LOGOUT : INPUT_REQUEST;
 }
 
-static bool word_may_begin(const trp_hub_connection_t *connection, word_t word)
+static bool input_may_begin(const trp_hub_connection_t *connection, input_kind_t kind)
 {
     return !connection->is_authenticating && !connection->is_closing &&
-           !connection->shard->d->must_stop && connection->rested_ns <= connection->shard->d->now &&
-           (word != WORD_REQUEST ||
+           !connection->shard->d->must_stop &&
+           connection->throttled_ns <= connection->shard->d->now &&
+           (kind != INPUT_REQUEST ||
             connection->running_len < connection->hub->options.limits.actions_max);
 }
 
-static void word_begin(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
+static void input_begin(trp_hub_connection_t *connection, input_kind_t kind, troupe_text_t text)
 {
-    if (TRP_LIKELY(word == WORD_REQUEST)) {
+    if (TRP_LIKELY(kind == INPUT_REQUEST)) {
         trp_hub_pipeline_run(connection, text);
-    } else if (word == WORD_LOGIN) {
+    } else if (kind == INPUT_LOGIN) {
         trp_hub_auth_login(connection, (troupe_text_t){text.data + LOGIN_PREFIX_SIZE,
                                                        text.size - LOGIN_PREFIX_SIZE});
     } else {
@@ -70,26 +71,27 @@ static waiter_t *waiter_of(trp_node_link_t *link)
     return TRP_CONTAINER_OF(link, waiter_t, link);
 }
 
-static uint32_t *queue_len(trp_hub_connection_t *connection, word_t word)
+static uint32_t *queue_len(trp_hub_connection_t *connection, input_kind_t kind)
 {
-    return word == WORD_REQUEST ? &connection->requests_len : &connection->commands_len;
+    return kind == INPUT_REQUEST ? &connection->requests_len : &connection->commands_len;
 }
 
-static troupe_err_t queue_enter(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
+static troupe_err_t queue_enter(trp_hub_connection_t *connection, input_kind_t kind,
+                                troupe_text_t text)
 {
     trp_dispatcher_t *d = connection->shard->d;
     waiter_t *waiter = trp_hub_charge(connection->hub, sizeof(*waiter) + text.size);
     if (waiter == NULL) {
-        trp_hub_count(connection->shard, TRP_HUB_ABANDONED, word == WORD_REQUEST);
+        trp_hub_count(connection->shard, TRP_HUB_ABANDONED, kind == INPUT_REQUEST);
         return TROUPE_EOVERLOAD;
     }
-    char *room = waiter->room;
-    *waiter = (waiter_t){.word = word,
+    char *cursor = waiter->buffer;
+    *waiter = (waiter_t){.kind = kind,
                          .due_ns = trp_dispatcher_now(d) +
                                    trp_clock_from_ms(connection->hub->options.limits.wait_ms)};
-    waiter->text = trp_hub_text_keep(text, &room);
+    waiter->text = trp_hub_text_keep(text, &cursor);
     trp_list_push_back(&connection->waiting, &waiter->link);
-    *queue_len(connection, word) += 1;
+    *queue_len(connection, kind) += 1;
     connection->waiting_size += text.size;
     return TROUPE_OK;
 }
@@ -97,7 +99,7 @@ static troupe_err_t queue_enter(trp_hub_connection_t *connection, word_t word, t
 static void queue_leave(trp_hub_connection_t *connection, waiter_t *waiter)
 {
     trp_list_remove(&waiter->link);
-    *queue_len(connection, waiter->word) -= 1;
+    *queue_len(connection, waiter->kind) -= 1;
     connection->waiting_size -= waiter->text.size;
     trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
 }
@@ -118,9 +120,9 @@ static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
         waiter_t *waiter = waiter_of(at);
         if (at == trp_list_first(&connection->waiting) &&
-            word_may_begin(connection, waiter->word)) {
-            word_begin(connection, waiter->word, waiter->text);
-        } else if (waiter->word != WORD_REQUEST) {
+            input_may_begin(connection, waiter->kind)) {
+            input_begin(connection, waiter->kind, waiter->text);
+        } else if (waiter->kind != INPUT_REQUEST) {
             continue; /* Commands never expire: they have no "busy" answer. */
         } else if (waiter->due_ns > now) {
             return waiter->due_ns;
@@ -135,7 +137,7 @@ static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
     return TRP_CLOCK_NEVER;
 }
 
-/* ---- polling --------------------------------------------------------------------------------- */
+/* ---- polling ----------------------------------------------------------------------------- */
 
 /* A timer that fires early enough is left alone. */
 static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns, uint64_t now)
@@ -162,12 +164,12 @@ static void request_queue_tell_socket(const trp_hub_connection_t *connection,
     socket->is_owing = connection->running_len > 0 || !trp_list_is_empty(&connection->waiting);
 }
 
-void trp_hub_request_queue_look(trp_hub_connection_t *connection)
+void trp_hub_request_queue_poll(trp_hub_connection_t *connection)
 {
     const uint64_t now = trp_dispatcher_now(connection->shard->d);
     uint64_t waiter_due = queue_advance(connection, now);
-    if (connection->rested_ns > now && connection->rested_ns < waiter_due) {
-        waiter_due = connection->rested_ns;
+    if (connection->throttled_ns > now && connection->throttled_ns < waiter_due) {
+        waiter_due = connection->throttled_ns;
     }
     const uint64_t call_due = trp_hub_calls_sweep(connection, now);
     request_queue_arm(connection, waiter_due < call_due ? waiter_due : call_due, now);
@@ -176,31 +178,31 @@ void trp_hub_request_queue_look(trp_hub_connection_t *connection)
     }
 }
 
-static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, word_t word,
+static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, input_kind_t kind,
                                             troupe_text_t text)
 {
-    if (word != WORD_REQUEST &&
+    if (kind != INPUT_REQUEST &&
         connection->commands_len == connection->hub->options.limits.commands_max) {
         request_queue_flood(connection, "too many commands");
     } else if (trp_hub_connection_check(connection, "intake",
-                                        queue_enter(connection, word, text))) {
-        trp_hub_request_queue_look(connection);
+                                        queue_enter(connection, kind, text))) {
+        trp_hub_request_queue_poll(connection);
     }
 }
 
 void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text)
 {
-    const word_t word = word_of(text);
-    trp_hub_count(connection->shard, TRP_HUB_REQUESTS, word == WORD_REQUEST);
-    if (TRP_UNLIKELY(word == WORD_PING)) {
+    const input_kind_t kind = input_kind_of(text);
+    trp_hub_count(connection->shard, TRP_HUB_REQUESTS, kind == INPUT_REQUEST);
+    if (TRP_UNLIKELY(kind == INPUT_PING)) {
         trp_hub_output_pong(connection);
     } else if (TRP_UNLIKELY(!trp_list_is_empty(&connection->waiting) ||
-                            !word_may_begin(connection, word))) {
-        request_queue_keep(connection, word, text);
+                            !input_may_begin(connection, kind))) {
+        request_queue_keep(connection, kind, text);
     } else {
-        word_begin(connection, word, text);
+        input_begin(connection, kind, text);
         if (TRP_UNLIKELY(!trp_list_is_empty(&connection->calls))) {
-            trp_hub_request_queue_look(connection);
+            trp_hub_request_queue_poll(connection);
         }
     }
 }

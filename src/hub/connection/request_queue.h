@@ -15,7 +15,7 @@
 void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text);
 
 /* Starts the entries that can start, fails the expired ones, and sets the timer for the rest. */
-void trp_hub_request_queue_look(trp_hub_connection_t *connection);
+void trp_hub_request_queue_poll(trp_hub_connection_t *connection);
 
 /* Drops the queue and the deferred calls when the connection ends. */
 void trp_hub_request_queue_abandon(trp_hub_connection_t *connection);

@@ -12,8 +12,8 @@
 
 /* A history's size limit: small enough for a socket's output to hold all of it in any encoding. */
 #define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)
-#define STAMP_ROOM (TRP_HUB_NAME_ROOM + 128u)
-#define GAP_ROOM 48u
+#define STAMP_SIZE (TRP_HUB_QUOTED_SIZE + 128u)
+#define GAP_SIZE 48u
 
 static const trp_hub_cast_t skip_cast = {.action = TROUPE_TEXT("@skip")};
 
@@ -21,19 +21,19 @@ static const trp_hub_cast_t skip_cast = {.action = TROUPE_TEXT("@skip")};
 
 /* The group's name is escaped, so that it is one token of the topic. */
 troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
-                                     char room[TRP_HUB_GROUP_TOPIC_SIZE])
+                                     char buffer[TRP_HUB_GROUP_TOPIC_SIZE])
 {
-    size_t size = trp_text_format(room, TRP_HUB_GROUP_TOPIC_SIZE, "%s.", hub->topic_name);
+    size_t size = trp_text_format(buffer, TRP_HUB_GROUP_TOPIC_SIZE, "%s.", hub->topic_name);
     for (size_t i = 0; i < group.size; i++) {
         const char byte = group.data[i];
         if (byte == '.' || byte == '%') {
-            size += trp_text_format(room + size, TRP_HUB_GROUP_TOPIC_SIZE - size, "%%%02X",
+            size += trp_text_format(buffer + size, TRP_HUB_GROUP_TOPIC_SIZE - size, "%%%02X",
                                     (unsigned)byte);
         } else {
-            room[size++] = byte;
+            buffer[size++] = byte;
         }
     }
-    return (troupe_text_t){room, size};
+    return (troupe_text_t){buffer, size};
 }
 
 bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
@@ -45,18 +45,18 @@ bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
 troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub,
                                      troupe_text_t group, trp_view_t packed)
 {
-    char room[TRP_HUB_GROUP_TOPIC_SIZE];
+    char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
     const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
     const troupe_history_retention_t retention = {rule->history_len, rule->history_ms,
                                                   NUMBERED_SIZE_MAX};
-    return troupe_history_append(self, trp_hub_numbered_topic(hub, group, room), &retention,
+    return troupe_history_append(self, trp_hub_numbered_topic(hub, group, buffer), &retention,
                                  hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size);
 }
 
 troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub)
 {
-    char room[TRP_HUB_GROUP_TOPIC_SIZE];
-    const troupe_text_t pattern = trp_hub_numbered_topic(hub, TRP_HUB_TEXT("*"), room);
+    char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
+    const troupe_text_t pattern = trp_hub_numbered_topic(hub, TRP_HUB_TEXT("*"), buffer);
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     options.no_ack = true;
     return troupe_subscribe_pattern(self, pattern.data, pattern.size, &options);
@@ -66,14 +66,14 @@ troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t
 
 /* Writes the extra members of a numbered envelope. */
 static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t position,
-                                 bool is_replay, char room[STAMP_ROOM])
+                                 bool is_replay, char buffer[STAMP_SIZE])
 {
-    char name[TRP_HUB_NAME_ROOM];
+    char name[TRP_HUB_QUOTED_SIZE];
     const troupe_text_t quoted = trp_hub_text(trp_hub_json_quote_name(group, name));
     const size_t size = trp_text_format(
-        room, STAMP_ROOM, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
+        buffer, STAMP_SIZE, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
         quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
-    return (troupe_text_t){room, size};
+    return (troupe_text_t){buffer, size};
 }
 
 static bool is_of_session(const trp_hub_connection_t *connection, troupe_text_t id)
@@ -87,7 +87,7 @@ static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *
 {
     for (uint32_t i = 0; excepted != NULL && i < excepted->len; i++) {
         if (trp_hub_membership_has(excepted->members[i], group)) {
-            (void)trp_hub_fanout_settle(shard); /* Earlier numbers go first. */
+            (void)trp_hub_fanout_flush(shard); /* Earlier numbers go first. */
             (void)trp_hub_fanout_single(excepted->members[i], &skip_cast, stamp);
         }
     }
@@ -96,9 +96,9 @@ static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *
 void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
                           troupe_history_position_t position)
 {
-    char room[STAMP_ROOM];
+    char buffer[STAMP_SIZE];
     const troupe_hub_target_t *to = &cast->to;
-    const troupe_text_t stamp = stamp_write(to->id, position, false, room);
+    const troupe_text_t stamp = stamp_write(to->id, position, false, buffer);
     const trp_hub_target_set_t *one =
         trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
     if (one != NULL && !is_of_session(one->members[0], to->except_session)) {
@@ -113,7 +113,7 @@ void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
 
 static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe_text_t stamp)
 {
-    char data[GAP_ROOM] = "{\"missed\":null}";
+    char data[GAP_SIZE] = "{\"missed\":null}";
     if (missed != TROUPE_HISTORY_MISSED_UNKNOWN) {
         (void)trp_text_format(data, sizeof(data), "{\"missed\":%" PRIu64 "}", missed);
     }
@@ -138,18 +138,18 @@ troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connecti
                                                   troupe_history_position_t cursor,
                                                   const trp_history_note_t *replay)
 {
-    char room[STAMP_ROOM];
+    char buffer[STAMP_SIZE];
     troupe_history_position_t position = replay->position;
     trp_view_t entries = replay->entries;
     trp_history_entry_t entry;
     const uint64_t missed = trp_cursor_missed(cursor, position);
-    (void)trp_hub_fanout_settle(connection->shard);
+    (void)trp_hub_fanout_flush(connection->shard);
     if (missed > 0) {
-        replay_gap(connection, missed, stamp_write(group, position, true, room));
+        replay_gap(connection, missed, stamp_write(group, position, true, buffer));
     }
     while (trp_history_entry_take(&entries, &entry)) {
         position.seq++;
-        replay_entry(connection, entry.body, stamp_write(group, position, true, room));
+        replay_entry(connection, entry.body, stamp_write(group, position, true, buffer));
     }
     return position;
 }

@@ -22,7 +22,7 @@
 #define TRP_HUB_POSITION_FORMAT "\"epoch\":\"%016" PRIx64 "\",\"seq\":%" PRIu64
 
 troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
-                                     char room[TRP_HUB_GROUP_TOPIC_SIZE]);
+                                     char buffer[TRP_HUB_GROUP_TOPIC_SIZE]);
 
 bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
 

@@ -16,7 +16,7 @@
 #define REPLAYS_TIMER_KEY 1u
 #define REPLAYS_TICK_MS 250u
 #define REPLAYS_TICK_NS (REPLAYS_TICK_MS * TRP_NS_PER_MS)
-#define REPLAYS_PATIENCE_NS_MAX (8 * REPLAYS_TICK_NS)
+#define REPLAYS_TIMEOUT_NS_MAX (8 * REPLAYS_TICK_NS)
 #define REPLAYS_NS_PER_BYTE 250u                  /* 4 MB a second for each client. */
 #define REPLAYS_OUTPUT_SIZE_MAX ((size_t)1 << 20) /* More unsent output pauses a replay. */
 
@@ -24,10 +24,10 @@ typedef struct replay {
     trp_table_entry_t entry;
     trp_node_link_t link;
     uint64_t tag;
-    uint64_t asked_ns;    /* 0: not in the `asked` list. */
-    uint64_t patience_ns; /* Doubles on each retry, since a slow owner answers every request. */
+    uint64_t asked_ns;   /* 0: not in the `asked` list. */
+    uint64_t timeout_ns; /* Doubles on each retry, since a slow owner answers every request. */
     troupe_ref_t connection;
-    trp_hub_resume_t wish;
+    trp_hub_resume_t resume;
 } replay_t;
 
 /* ---- clients --------------------------------------------------------------------------------- */
@@ -65,16 +65,16 @@ static replay_t *replay_of(trp_node_link_t *link)
 }
 
 static troupe_err_t replay_create(trp_hub_replays_t *replays, troupe_ref_t connection,
-                                  const trp_hub_resume_t *wish)
+                                  const trp_hub_resume_t *resume)
 {
     replay_t *replay = trp_hub_charge(replays->hub, sizeof(*replay));
     if (replay == NULL) {
         return TROUPE_EOVERLOAD;
     }
     *replay = (replay_t){.tag = ++replays->last_tag,
-                         .patience_ns = REPLAYS_TICK_NS,
+                         .timeout_ns = REPLAYS_TICK_NS,
                          .connection = connection,
-                         .wish = *wish};
+                         .resume = *resume};
     troupe_err_t err =
         trp_table_add(&replays->by_tag, &replay->entry, &replay->tag, sizeof(replay->tag));
     if (err != TROUPE_OK) {
@@ -108,9 +108,9 @@ static void replay_destroy(trp_hub_replays_t *replays, replay_t *replay)
 static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
                        trp_hub_connection_t *connection, troupe_history_position_t head)
 {
-    replay->wish.position = head;
+    replay->resume.position = head;
     if (troupe_tell(replays->self, replay->connection, replays->hub->types[TRP_HUB_MAIL_RESUME],
-                    &replay->wish, sizeof(replay->wish)) != TROUPE_OK) {
+                    &replay->resume, sizeof(replay->resume)) != TROUPE_OK) {
         trp_hub_output_cut(connection);
     }
     replay_destroy(replays, replay);
@@ -120,13 +120,13 @@ static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
 static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *replay)
 {
     trp_hub_connection_t *connection =
-        client_find(replays, replay->connection, replay->wish.ticket);
+        client_find(replays, replay->connection, replay->resume.ticket);
     if (connection == NULL) {
         replay_destroy(replays, replay);
-    } else if (!trp_hub_membership_has(connection, trp_hub_resume_group(&replay->wish))) {
+    } else if (!trp_hub_membership_has(connection, trp_hub_resume_group(&replay->resume))) {
         replay_end(replays, replay, connection, (troupe_history_position_t){0, 0});
     } else if (client_is_behind(connection, troupe_now(replays->self))) {
-        replay_move(replays, replay, &replays->resting);
+        replay_move(replays, replay, &replays->paused);
     } else {
         return connection;
     }
@@ -136,12 +136,12 @@ static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *
 /* A failed send is retried like an unanswered request. */
 static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
 {
-    char room[TRP_HUB_GROUP_TOPIC_SIZE];
-    const trp_hub_resume_t *wish = &replay->wish;
+    char buffer[TRP_HUB_GROUP_TOPIC_SIZE];
+    const trp_hub_resume_t *resume = &replay->resume;
     const troupe_text_t topic =
-        trp_hub_numbered_topic(replays->hub, trp_hub_resume_group(wish), room);
+        trp_hub_numbered_topic(replays->hub, trp_hub_resume_group(resume), buffer);
     const troupe_history_options_t options = {
-        .tag = replay->tag, .after = wish->position, .last = wish->last};
+        .tag = replay->tag, .after = resume->position, .last = resume->last};
     (void)!trp_history_ask(replays->self, trp_hub_view(topic), &options);
     replay_move(replays, replay, &replays->asked);
     replay->asked_ns = troupe_now(replays->self);
@@ -151,20 +151,20 @@ static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
 static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
                         const trp_history_note_t *answer)
 {
-    const trp_hub_resume_t *wish = &replay->wish;
-    trp_hub_connection_t *payer = client_find(replays, replay->connection, wish->ticket);
+    const trp_hub_resume_t *resume = &replay->resume;
+    trp_hub_connection_t *payer = client_find(replays, replay->connection, resume->ticket);
     trp_hub_connection_t *connection = replay_admit(replays, replay);
     if (payer != NULL) { /* Charged even if it has left the group. */
         client_charge(payer, answer->entries.size, troupe_now(replays->self));
     }
     if (connection != NULL) {
-        const troupe_history_position_t head =
-            trp_hub_numbered_replay(connection, trp_hub_resume_group(wish), wish->position, answer);
+        const troupe_history_position_t head = trp_hub_numbered_replay(
+            connection, trp_hub_resume_group(resume), resume->position, answer);
         replay_end(replays, replay, connection, head);
     }
 }
 
-/* ---- scheduling ------------------------------------------------------------------------ */
+/* ---- scheduling -------------------------------------------------------------------------- */
 
 /* Each client has one request at a time, because the first answer may use up its rate limit. */
 static bool replays_have_asked_for(trp_hub_replays_t *replays, troupe_ref_t connection)
@@ -205,7 +205,7 @@ void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, trou
     trp_table_init(&replays->by_tag, 0, UINT32_MAX); /* Bounded by the node's memory ceiling. */
     trp_list_init(&replays->waiting);
     trp_list_init(&replays->asked);
-    trp_list_init(&replays->resting);
+    trp_list_init(&replays->paused);
 }
 
 void trp_hub_replays_fini(trp_hub_replays_t *replays)
@@ -217,11 +217,11 @@ void trp_hub_replays_fini(trp_hub_replays_t *replays)
 }
 
 void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
-                         const trp_hub_resume_t *wish)
+                         const trp_hub_resume_t *resume)
 {
-    trp_hub_connection_t *client = client_find(replays, connection, wish->ticket);
+    trp_hub_connection_t *client = client_find(replays, connection, resume->ticket);
     if (client != NULL && (replays_set_timer(replays) != TROUPE_OK ||
-                           replay_create(replays, connection, wish) != TROUPE_OK)) {
+                           replay_create(replays, connection, resume) != TROUPE_OK)) {
         trp_hub_output_cut(client);
     }
     replays_advance(replays);
@@ -238,11 +238,11 @@ void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *
 
 void trp_hub_replays_tick(trp_hub_replays_t *replays)
 {
-    trp_list_append(&replays->waiting, &replays->resting);
+    trp_list_append(&replays->waiting, &replays->paused);
     TRP_LIST_FOREACH_SAFE (at, &replays->asked) {
         replay_t *replay = replay_of(at);
-        if (replay->asked_ns + replay->patience_ns <= troupe_now(replays->self)) {
-            replay->patience_ns *= replay->patience_ns < REPLAYS_PATIENCE_NS_MAX ? 2 : 1;
+        if (replay->asked_ns + replay->timeout_ns <= troupe_now(replays->self)) {
+            replay->timeout_ns *= replay->timeout_ns < REPLAYS_TIMEOUT_NS_MAX ? 2 : 1;
             replay_move(replays, replay, &replays->waiting);
         }
     }

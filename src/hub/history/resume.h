@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* `@join` of a group that has a history: the connection's part. It defers the request, and has its
- * shard actor fetch and send the replay (replays.h), which keeps it in order with the group's live entries.
+/* `@join` of a group that has a history: the connection's part. It defers the request, and has its shard actor fetch
+ * and send the replay (replays.h), which keeps it in order with the group's live entries.
  *
  *     connection --resume--> shard actor --resume, with the history's position--> connection
  *
@@ -24,9 +24,9 @@ typedef struct trp_hub_resume {
     char group[TROUPE_HUB_NAME_SIZE_MAX];
 } trp_hub_resume_t;
 
-static inline troupe_text_t trp_hub_resume_group(const trp_hub_resume_t *wish)
+static inline troupe_text_t trp_hub_resume_group(const trp_hub_resume_t *resume)
 {
-    return (troupe_text_t){wish->group, wish->group_size};
+    return (troupe_text_t){resume->group, resume->group_size};
 }
 
 static inline bool trp_hub_is_resume(const troupe_hub_t *hub, const troupe_message_t *message)
@@ -36,12 +36,12 @@ static inline bool trp_hub_is_resume(const troupe_hub_t *hub, const troupe_messa
 }
 
 /* Reads the `data` of a `@join` of that group. False: it is invalid. */
-bool trp_hub_resume_parse(troupe_text_t data, troupe_text_t group, trp_hub_resume_t *ret_wish);
+bool trp_hub_resume_parse(troupe_text_t data, troupe_text_t group, trp_hub_resume_t *ret_resume);
 
 /* Does nothing for a group without a history. Errors of troupe_hub_defer and troupe_tell. */
-troupe_err_t trp_hub_resume_begin(troupe_hub_request_t *request, trp_hub_resume_t *wish);
+troupe_err_t trp_hub_resume_begin(troupe_hub_request_t *request, trp_hub_resume_t *resume);
 
 /* Answers the request. */
-void trp_hub_resume_end(trp_hub_connection_t *connection, const trp_hub_resume_t *wish);
+void trp_hub_resume_end(trp_hub_connection_t *connection, const trp_hub_resume_t *resume);
 
 #endif

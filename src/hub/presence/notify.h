@@ -25,9 +25,9 @@ void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *sel
 void trp_presence_notify_fini(trp_presence_notify_t *notify);
 
 /* As troupe_hub_presence_watch and _unwatch. */
-void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t who,
+void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t ref,
                                troupe_text_t prefix);
-void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who);
+void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t ref);
 
 /* After an error of troupe_tell, call this again with the same change. It resumes where it stopped. */
 troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change);
@@ -43,6 +43,6 @@ troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presenc
 troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t *asker,
                                      size_t size_max);
 
-troupe_hub_member_t trp_presence_member(trp_stay_t stay);
+troupe_hub_member_t trp_presence_member(trp_presence_record_t record);
 
 #endif

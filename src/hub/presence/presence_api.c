@@ -14,11 +14,11 @@
 static size_t presence_group_copy(trp_presence_group_t *presence_group,
                                   troupe_hub_member_t *members, size_t capacity)
 {
-    trp_node_link_t *link = trp_list_first(&presence_group->attendees);
+    trp_node_link_t *link = trp_list_first(&presence_group->entries);
     for (size_t i = 0; link != NULL && i < capacity && i < presence_group->len;
          i++, link = link->next) {
         members[i] = trp_presence_member(
-            trp_presence_entry_stay(TRP_CONTAINER_OF(link, trp_presence_entry_t, in_group)));
+            trp_presence_entry_record(TRP_CONTAINER_OF(link, trp_presence_entry_t, in_group)));
     }
     return presence_group->len;
 }

@@ -28,9 +28,9 @@ static bool presence_is_wanted(const troupe_hub_options_t *options)
 
 static size_t presence_sync_message_size_max(const trp_bridge_t *bridge)
 {
-    const size_t room =
+    const size_t space =
         bridge != NULL ? bridge->policy.envelope_size_max - SYNC_MESSAGE_ENVELOPE_SIZE : SIZE_MAX;
-    return room < TRP_SYNC_MESSAGE_SIZE_MAX ? room : TRP_SYNC_MESSAGE_SIZE_MAX;
+    return space < TRP_SYNC_MESSAGE_SIZE_MAX ? space : TRP_SYNC_MESSAGE_SIZE_MAX;
 }
 
 troupe_err_t trp_presence_create(troupe_hub_t *hub)
@@ -90,11 +90,11 @@ void trp_presence_wake(troupe_actor_t *self, const troupe_hub_t *hub)
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
-static trp_stay_t stay_of(const trp_hub_connection_t *connection, troupe_text_t group)
+static trp_presence_record_t record_of(const trp_hub_connection_t *connection, troupe_text_t group)
 {
     const troupe_hub_session_t *session = trp_hub_identity_session(connection->identity);
-    return (trp_stay_t){troupe_self(connection->self), group,
-                        session != NULL ? session->user : TRP_HUB_TEXT("")};
+    return (trp_presence_record_t){troupe_self(connection->self), group,
+                                   session != NULL ? session->user : TRP_HUB_TEXT("")};
 }
 
 troupe_err_t trp_presence_enter(trp_hub_connection_t *connection, troupe_text_t group)
@@ -103,10 +103,10 @@ troupe_err_t trp_presence_enter(trp_hub_connection_t *connection, troupe_text_t 
     if (!trp_presence_covers(hub, group)) {
         return TROUPE_OK;
     }
-    const trp_stay_t stay = stay_of(connection, group);
-    troupe_err_t err = trp_replication_enter(trp_presence_lock(hub), &stay);
+    const trp_presence_record_t record = record_of(connection, group);
+    troupe_err_t err = trp_replication_enter(trp_presence_lock(hub), &record);
     trp_presence_unlock(hub);
-    trp_hub_pace_toll(connection, PRESENCE_ENTRY_NS);
+    trp_hub_pace_client(connection, PRESENCE_ENTRY_NS);
     trp_presence_wake(connection->self, hub);
     return err;
 }
@@ -115,8 +115,8 @@ void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t gro
 {
     const troupe_hub_t *hub = connection->hub;
     if (trp_presence_covers(hub, group)) {
-        const trp_stay_t stay = stay_of(connection, group);
-        trp_replication_exit(trp_presence_lock(hub), &stay);
+        const trp_presence_record_t record = record_of(connection, group);
+        trp_replication_exit(trp_presence_lock(hub), &record);
         trp_presence_unlock(hub);
         trp_presence_wake(connection->self, hub);
     }
@@ -125,17 +125,17 @@ void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t gro
 troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
 {
     const troupe_hub_t *hub = call->connection->hub;
-    const trp_stay_t stay = stay_of(call->connection, group);
+    const trp_presence_record_t record = record_of(call->connection, group);
     const size_t size_max = hub->options.limits.message_size_max;
     const size_t envelope_size = strlen("{'id':,'data':}") + call->id.size;
-    const size_t room = size_max > envelope_size ? size_max - envelope_size : 0;
+    const size_t space = size_max > envelope_size ? size_max - envelope_size : 0;
     /* Not a shard buffer, because filters may use those. The extra space is for the member that exceeds the limit. */
-    TRP_CLEANUP(trp_buf_fini) trp_buf_t list = {.limit = room + (size_t)3 * TRP_HUB_NAME_ROOM};
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t list = {.limit = space + (size_t)3 * TRP_HUB_QUOTED_SIZE};
     const trp_presence_entry_t *asker =
-        trp_presence_table_find(&trp_presence_lock(hub)->table, &stay);
-    troupe_err_t err = asker != NULL ? trp_presence_write_list(&list, asker, room) : TROUPE_ENOENT;
+        trp_presence_table_find(&trp_presence_lock(hub)->table, &record);
+    troupe_err_t err = asker != NULL ? trp_presence_write_list(&list, asker, space) : TROUPE_ENOENT;
     trp_presence_unlock(hub);
-    trp_hub_pace_toll(call->connection, list.size * PRESENCE_BYTE_NS);
+    trp_hub_pace_client(call->connection, list.size * PRESENCE_BYTE_NS);
     troupe_hub_result_t result = {.data = troupe_hub_json(trp_hub_text(trp_buf_view(&list)))};
     return err == TROUPE_OK ? trp_hub_call_end(call, &result) : err;
 }
@@ -144,7 +144,7 @@ troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
 
 /* Only the first shard actor applies the message. It does so at once, so a backplane's flow control covers this
  * work. */
-void trp_presence_hear(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text)
+void trp_presence_receive(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text)
 {
     if (hub->presence == NULL || self->dispatcher->index != hub->runtime->groups[0].first) {
         return;

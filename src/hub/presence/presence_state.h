@@ -40,6 +40,6 @@ void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t gro
 troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group);
 
 /* Each shard actor calls this with the data of each sync message. */
-void trp_presence_hear(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text);
+void trp_presence_receive(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text);
 
 #endif

@@ -23,9 +23,9 @@ static trp_presence_entry_t *entry_of(trp_node_link_t *link)
     return TRP_CONTAINER_OF(link, trp_presence_entry_t, in_origin);
 }
 
-static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_stay_t stay)
+static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_presence_record_t record)
 {
-    return (trp_sync_message_item_t){verb, stay.connection.id, stay.group, stay.user};
+    return (trp_sync_message_item_t){verb, record.connection.id, record.group, record.user};
 }
 
 static void link_move(trp_node_link_t *link, trp_list_t *to)
@@ -38,7 +38,8 @@ static void link_move(trp_node_link_t *link, trp_list_t *to)
 
 static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_t connection)
 {
-    return connection.node == replication->own.uid ? &replication->unsent : &replication->untold;
+    return connection.node == replication->own.uid ? &replication->unsent
+                                                   : &replication->unreported;
 }
 
 /* Accepts NULL. */
@@ -53,10 +54,11 @@ static void replication_remove(trp_replication_t *replication, trp_presence_entr
 }
 
 static troupe_err_t replication_put(trp_replication_t *replication,
-                                    trp_replication_origin_t *origin, const trp_stay_t *stay)
+                                    trp_replication_origin_t *origin,
+                                    const trp_presence_record_t *record)
 {
-    trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, stay);
-    if (entry != NULL && troupe_text_equal(trp_presence_entry_stay(entry).user, stay->user)) {
+    trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, record);
+    if (entry != NULL && troupe_text_equal(trp_presence_entry_record(entry).user, record->user)) {
         if (origin != &replication->own) { /* Local entries are listed when they are sent. */
             link_move(&entry->in_origin, &origin->listed);
         }
@@ -64,7 +66,7 @@ static troupe_err_t replication_put(trp_replication_t *replication,
     }
     replication_remove(replication, entry);
     troupe_err_t err = trp_presence_table_add(
-        &replication->table, stay, replication_queue(replication, stay->connection), &entry);
+        &replication->table, record, replication_queue(replication, record->connection), &entry);
     if (err != TROUPE_OK) {
         replication->info.refused++;
         return err;
@@ -74,27 +76,28 @@ static troupe_err_t replication_put(trp_replication_t *replication,
     return TROUPE_OK;
 }
 
-static void replication_sweep(trp_replication_t *replication, trp_list_t *attendees)
+static void replication_sweep(trp_replication_t *replication, trp_list_t *entries)
 {
-    TRP_LIST_FOREACH_SAFE (link, attendees) {
+    TRP_LIST_FOREACH_SAFE (link, entries) {
         replication_remove(replication, entry_of(link));
     }
 }
 
-troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_stay_t *stay)
+troupe_err_t trp_replication_enter(trp_replication_t *replication,
+                                   const trp_presence_record_t *record)
 {
-    TRP_ASSERT(stay->connection.node == replication->own.uid);
-    const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *stay);
-    if (!trp_sync_message_fits(&replication->draft, &longest)) {
+    TRP_ASSERT(record->connection.node == replication->own.uid);
+    const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *record);
+    if (!trp_sync_message_fits(&replication->writer, &longest)) {
         replication->info.refused++;
         return TROUPE_ETOOBIG;
     }
-    return replication_put(replication, &replication->own, stay);
+    return replication_put(replication, &replication->own, record);
 }
 
-void trp_replication_exit(trp_replication_t *replication, const trp_stay_t *stay)
+void trp_replication_exit(trp_replication_t *replication, const trp_presence_record_t *record)
 {
-    replication_remove(replication, trp_presence_table_find(&replication->table, stay));
+    replication_remove(replication, trp_presence_table_find(&replication->table, record));
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
@@ -180,7 +183,7 @@ void trp_replication_tick(trp_replication_t *replication)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static void peer_doubt(peer_t *peer, uint64_t want_at)
+static void peer_want_snapshot(peer_t *peer, uint64_t want_at)
 {
     if (peer->want_at == NEVER) {
         peer->want_at = want_at;
@@ -191,16 +194,17 @@ static void peer_apply(trp_replication_t *replication, peer_t *peer,
                        const trp_sync_message_item_t *item)
 {
     trp_replication_origin_t *origin = &peer->origin;
-    const trp_stay_t stay = {{origin->uid, item->id}, item->group, item->user};
+    const trp_presence_record_t record = {{origin->uid, item->id}, item->group, item->user};
     switch (item->verb) {
     case TRP_SYNC_MESSAGE_JOIN:
-        if (replication_put(replication, origin, &stay) != TROUPE_OK) {
-            peer_doubt(peer, replication->now +
-                                 TRP_REPLICATION_BEAT_TICKS); /* There may be space by then. */
+        if (replication_put(replication, origin, &record) != TROUPE_OK) {
+            peer_want_snapshot(peer,
+                               replication->now +
+                                   TRP_REPLICATION_BEAT_TICKS); /* There may be space by then. */
         }
         break;
     case TRP_SYNC_MESSAGE_LEAVE:
-        trp_replication_exit(replication, &stay);
+        trp_replication_exit(replication, &record);
         break;
     case TRP_SYNC_MESSAGE_BEGIN:
         origin_begin_snapshot(origin);
@@ -228,7 +232,7 @@ static void peer_read(trp_replication_t *replication, peer_t *peer,
     if (sync_message->seq != peer->origin.seq + 1) {
         replication->info.holes++;
         peer->origin.is_listing = false;
-        peer_doubt(peer, replication->now);
+        peer_want_snapshot(peer, replication->now);
     }
     peer->origin.seq = sync_message->seq;
     peer->heard_at = replication->now;
@@ -258,15 +262,15 @@ void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sy
 
 static bool write_verb(trp_replication_t *replication, trp_sync_message_verb_t verb, uint64_t id)
 {
-    return trp_sync_message_add(&replication->draft,
+    return trp_sync_message_add(&replication->writer,
                                 &(trp_sync_message_item_t){.verb = verb, .id = id});
 }
 
-static bool write_stay(trp_replication_t *replication, bool is_join, trp_stay_t stay)
+static bool write_record(trp_replication_t *replication, bool is_join, trp_presence_record_t record)
 {
     const trp_sync_message_item_t item =
-        item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, stay);
-    return trp_sync_message_add(&replication->draft, &item);
+        item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, record);
+    return trp_sync_message_add(&replication->writer, &item);
 }
 
 static void write_wants(trp_replication_t *replication)
@@ -285,8 +289,8 @@ static bool write_changes(trp_replication_t *replication)
 {
     trp_presence_change_t *change = trp_presence_change_oldest(&replication->unsent);
     while (change != NULL &&
-           write_stay(replication, change->is_join, trp_presence_change_stay(change))) {
-        link_move(&change->link, &replication->untold);
+           write_record(replication, change->is_join, trp_presence_change_record(change))) {
+        link_move(&change->link, &replication->unreported);
         change = trp_presence_change_oldest(&replication->unsent);
     }
     return change == NULL;
@@ -296,7 +300,7 @@ static bool write_unlisted(trp_replication_t *replication)
 {
     TRP_LIST_FOREACH_SAFE (link, &replication->own.unlisted) {
         if (replication->allowance == 0 ||
-            !write_stay(replication, true, trp_presence_entry_stay(entry_of(link)))) {
+            !write_record(replication, true, trp_presence_entry_record(entry_of(link)))) {
             return false;
         }
         replication->allowance--;
@@ -308,7 +312,8 @@ static bool write_unlisted(trp_replication_t *replication)
 static void write_snapshot(trp_replication_t *replication)
 {
     trp_replication_origin_t *own = &replication->own;
-    const bool is_due = replication->owes_snapshot && replication->rested_at <= replication->now;
+    const bool is_due =
+        replication->owes_snapshot && replication->next_snapshot_at <= replication->now;
     if (!own->is_listing && is_due && write_verb(replication, TRP_SYNC_MESSAGE_BEGIN, 0)) {
         origin_begin_snapshot(own);
         replication->owes_snapshot = false;
@@ -317,30 +322,30 @@ static void write_snapshot(trp_replication_t *replication)
     if (own->is_listing && write_unlisted(replication) &&
         write_verb(replication, TRP_SYNC_MESSAGE_END, 0)) {
         own->is_listing = false;
-        replication->rested_at = replication->now + TRP_REPLICATION_REST_TICKS;
+        replication->next_snapshot_at = replication->now + TRP_REPLICATION_REST_TICKS;
     }
 }
 
 troupe_text_t trp_replication_write(trp_replication_t *replication)
 {
-    trp_sync_message_begin(&replication->draft, replication->own.uid, replication->own.seq + 1);
+    trp_sync_message_begin(&replication->writer, replication->own.uid, replication->own.seq + 1);
     write_wants(replication);
     if (write_changes(replication)) { /* A snapshot must not overtake earlier changes. */
         write_snapshot(replication);
     }
-    if (replication->draft.len == 0 && replication->now < replication->beat_at) {
+    if (replication->writer.len == 0 && replication->now < replication->beat_at) {
         return TRP_HUB_TEXT("");
     }
     replication->own.seq++;
     replication->beat_at = replication->now + TRP_REPLICATION_BEAT_TICKS;
-    return trp_sync_message_end(&replication->draft);
+    return trp_sync_message_end(&replication->writer);
 }
 
 troupe_text_t trp_replication_write_bye(trp_replication_t *replication)
 {
-    trp_sync_message_begin(&replication->draft, replication->own.uid, ++replication->own.seq);
+    trp_sync_message_begin(&replication->writer, replication->own.uid, ++replication->own.seq);
     (void)write_verb(replication, TRP_SYNC_MESSAGE_BYE, 0);
-    return trp_sync_message_end(&replication->draft);
+    return trp_sync_message_end(&replication->writer);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -352,9 +357,9 @@ void trp_replication_init(trp_replication_t *replication, const trp_replication_
     origin_init(&replication->own, options->uid);
     trp_table_init(&replication->peers, options->seed, TRP_REPLICATION_PEERS_MAX);
     trp_list_init(&replication->unsent);
-    trp_list_init(&replication->untold);
+    trp_list_init(&replication->unreported);
     replication->allowance = TRP_REPLICATION_PACE;
-    replication->draft.size_max = options->sync_message_size_max;
+    replication->writer.size_max = options->sync_message_size_max;
 }
 
 void trp_replication_fini(trp_replication_t *replication)
@@ -363,8 +368,8 @@ void trp_replication_fini(trp_replication_t *replication)
         peer_destroy(replication, peer_of(entry));
     }
     origin_clear(replication, &replication->own);
-    trp_list_append(&replication->untold, &replication->unsent);
-    while (!trp_list_is_empty(&replication->untold)) {
-        trp_presence_table_retire(&replication->table, &replication->untold);
+    trp_list_append(&replication->unreported, &replication->unsent);
+    while (!trp_list_is_empty(&replication->unreported)) {
+        trp_presence_table_retire(&replication->table, &replication->unreported);
     }
 }

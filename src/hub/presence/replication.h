@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The replication: the pure core of presence. It keeps a node's presence table equal to that of the others,
- * by sync messages that may be lost, duplicated or late (docs/internals/presence.md).
+/* The replication: the pure core of presence. It keeps a node's presence table equal to that of the others, by sync
+ * messages that may be lost, duplicated or late (docs/internals/presence.md).
  *
  *     enter, exit --> unsent --write--> unreported --> the driver reports and retires them
  *     read, tick, dismiss ------------> unreported
@@ -45,24 +45,25 @@ typedef struct trp_replication {
     trp_replication_origin_t own;
     trp_table_t peers;
     trp_list_t unsent; /* This and the next are queues of changes. */
-    trp_list_t untold;
+    trp_list_t unreported;
     uint64_t now;
     uint64_t beat_at;
-    uint64_t rested_at;
+    uint64_t next_snapshot_at;
     uint32_t allowance; /* Snapshot members that this tick may still send. */
     bool owes_snapshot;
     troupe_hub_presence_info_t info;
-    trp_sync_message_draft_t draft;
+    trp_sync_writer_t writer;
 } trp_replication_t;
 
 void trp_replication_init(trp_replication_t *replication, const trp_replication_options_t *options);
 void trp_replication_fini(trp_replication_t *replication);
 
 /* Adds a local connection to a group. Idempotent. EFULL, ENOMEM; ETOOBIG: the names do not fit in a sync message. */
-troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_stay_t *stay);
+troupe_err_t trp_replication_enter(trp_replication_t *replication,
+                                   const trp_presence_record_t *record);
 
 /* Removes the connection from the group. The user is ignored. */
-void trp_replication_exit(trp_replication_t *replication, const trp_stay_t *stay);
+void trp_replication_exit(trp_replication_t *replication, const trp_presence_record_t *record);
 
 /* Applies the items of a sync message. */
 void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sync_message);

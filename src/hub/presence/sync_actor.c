@@ -62,13 +62,13 @@ static bool sync_actor_send_next(sync_actor_t *sync_actor)
 static bool sync_actor_tell_next(sync_actor_t *sync_actor)
 {
     trp_presence_change_t *change =
-        trp_presence_change_oldest(&trp_presence_lock(sync_actor->hub)->untold);
+        trp_presence_change_oldest(&trp_presence_lock(sync_actor->hub)->unreported);
     trp_presence_unlock(sync_actor->hub);
     if (change == NULL || trp_presence_notify_tell(&sync_actor->notify, change) != TROUPE_OK) {
         return false; /* The next tick tries again. */
     }
     trp_replication_t *replication = trp_presence_lock(sync_actor->hub);
-    trp_presence_table_retire(&replication->table, &replication->untold);
+    trp_presence_table_retire(&replication->table, &replication->unreported);
     trp_presence_unlock(sync_actor->hub);
     return true;
 }

@@ -12,7 +12,7 @@
 #define TAIL_SIZE sizeof("]}")
 #define HEAD_SIZE_MAX (sizeof("{'from':'','seq':,'items':[") + 2 * DIGITS_MAX)
 #define BARE_ITEM_SIZE_MAX (sizeof(",['leave','','','']") + DIGITS_MAX)
-#define ITEM_ROOM (BARE_ITEM_SIZE_MAX + (size_t)2 * TRP_HUB_NAME_ROOM)
+#define ITEM_SIZE (BARE_ITEM_SIZE_MAX + (size_t)2 * TRP_HUB_QUOTED_SIZE)
 
 _Static_assert(HEAD_SIZE_MAX + BARE_ITEM_SIZE_MAX + TAIL_SIZE <= TRP_SYNC_MESSAGE_SIZE_MIN,
                "the smallest bulletin takes an item");
@@ -26,58 +26,57 @@ static const char *const verbs[TRP_SYNC_MESSAGE_VERB_LEN] = {
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* Ids are strings, as other readers of the channel may round numbers to 53 bits. */
-static size_t item_write(const trp_sync_message_item_t *item, bool is_first, char out[ITEM_ROOM])
+static size_t item_write(const trp_sync_message_item_t *item, bool is_first, char out[ITEM_SIZE])
 {
-    char group[TRP_HUB_NAME_ROOM];
-    char user[TRP_HUB_NAME_ROOM];
+    char group[TRP_HUB_QUOTED_SIZE];
+    char user[TRP_HUB_QUOTED_SIZE];
     const int group_size = (int)trp_hub_json_quote_name(item->group, group).size;
     const int user_size = (int)trp_hub_json_quote_name(item->user, user).size;
-    return trp_text_format(out, ITEM_ROOM, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]",
+    return trp_text_format(out, ITEM_SIZE, "%s[\"%s\",\"%" PRIu64 "\",%.*s,%.*s]",
                            is_first ? "" : ",", verbs[item->verb], item->id, group_size, group,
                            user_size, user);
 }
 
-bool trp_sync_message_fits(const trp_sync_message_draft_t *draft,
-                           const trp_sync_message_item_t *item)
+bool trp_sync_message_fits(const trp_sync_writer_t *writer, const trp_sync_message_item_t *item)
 {
-    char text[ITEM_ROOM];
-    const size_t room = draft->size_max - HEAD_SIZE_MAX - TAIL_SIZE;
-    return room >= sizeof(text) || room >= item_write(item, true, text);
+    char text[ITEM_SIZE];
+    const size_t space = writer->size_max - HEAD_SIZE_MAX - TAIL_SIZE;
+    return space >= sizeof(text) || space >= item_write(item, true, text);
 }
 
-void trp_sync_message_begin(trp_sync_message_draft_t *draft, uint64_t from, uint64_t seq)
+void trp_sync_message_begin(trp_sync_writer_t *writer, uint64_t from, uint64_t seq)
 {
-    TRP_ASSERT(draft->size_max >= TRP_SYNC_MESSAGE_SIZE_MIN);
-    TRP_ASSERT(draft->size_max <= TRP_SYNC_MESSAGE_SIZE_MAX);
-    draft->len = 0;
-    draft->size =
-        trp_text_format(draft->text, HEAD_SIZE_MAX,
+    TRP_ASSERT(writer->size_max >= TRP_SYNC_MESSAGE_SIZE_MIN);
+    TRP_ASSERT(writer->size_max <= TRP_SYNC_MESSAGE_SIZE_MAX);
+    writer->len = 0;
+    writer->size =
+        trp_text_format(writer->text, HEAD_SIZE_MAX,
                         "{\"from\":\"%" PRIu64 "\",\"seq\":%" PRIu64 ",\"items\":[", from, seq);
 }
 
-bool trp_sync_message_add(trp_sync_message_draft_t *draft, const trp_sync_message_item_t *item)
+bool trp_sync_message_add(trp_sync_writer_t *writer, const trp_sync_message_item_t *item)
 {
-    char text[ITEM_ROOM];
-    const size_t size = item_write(item, draft->len == 0, text);
-    if (draft->size + size + TAIL_SIZE > draft->size_max) {
+    char text[ITEM_SIZE];
+    const size_t size = item_write(item, writer->len == 0, text);
+    if (writer->size + size + TAIL_SIZE > writer->size_max) {
         return false;
     }
-    memcpy(draft->text + draft->size, text, size);
-    draft->size += size;
-    draft->len++;
+    memcpy(writer->text + writer->size, text, size);
+    writer->size += size;
+    writer->len++;
     return true;
 }
 
-troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft)
+troupe_text_t trp_sync_message_end(trp_sync_writer_t *writer)
 {
-    draft->size += trp_text_copy(draft->text + draft->size, TAIL_SIZE, "]}");
-    return (troupe_text_t){draft->text, draft->size};
+    writer->size += trp_text_copy(writer->text + writer->size, TAIL_SIZE, "]}");
+    return (troupe_text_t){writer->text, writer->size};
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
 /* A name or an empty string, and the character that follows it. */
-static bool take_field(trp_json_reader_t *json, char end, char room[TRP_HUB_NAME_ROOM],
+static bool take_field(trp_json_reader_t *json, char end, char buffer[TRP_HUB_QUOTED_SIZE],
                        troupe_text_t *ret_field)
 {
     trp_json_string_t string;
@@ -85,7 +84,7 @@ static bool take_field(trp_json_reader_t *json, char end, char room[TRP_HUB_NAME
         return false;
     }
     const troupe_text_t quoted = {string.raw.data - 1, string.raw.size + 2};
-    *ret_field = trp_hub_json_name(quoted, room);
+    *ret_field = trp_hub_json_name(quoted, buffer);
     return (string.raw.size == 0 || trp_hub_is_name(*ret_field)) && trp_json_take(json, end);
 }
 
@@ -103,11 +102,11 @@ static bool verb_parse(troupe_text_t word, trp_sync_message_verb_t *ret_verb)
 bool trp_sync_message_take(trp_sync_message_t *sync_message, trp_sync_message_item_t *ret_item)
 {
     trp_json_reader_t *json = &sync_message->items;
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     troupe_text_t word;
     (void)trp_json_take(json, ',');
-    return trp_json_take(json, '[') && take_field(json, ',', room, &word) &&
-           verb_parse(word, &ret_item->verb) && take_field(json, ',', room, &word) &&
+    return trp_json_take(json, '[') && take_field(json, ',', buffer, &word) &&
+           verb_parse(word, &ret_item->verb) && take_field(json, ',', buffer, &word) &&
            trp_hub_json_u64(word, &ret_item->id) &&
            take_field(json, ',', sync_message->group, &ret_item->group) &&
            take_field(json, ']', sync_message->user, &ret_item->user) &&
@@ -136,10 +135,10 @@ bool trp_sync_message_parse(troupe_text_t text, trp_sync_message_t *ret_sync_mes
     static const troupe_text_t names[LEN] = {TROUPE_TEXT("from"), TROUPE_TEXT("seq"),
                                              TROUPE_TEXT("items")};
     troupe_text_t values[LEN];
-    char room[TRP_HUB_NAME_ROOM];
+    char buffer[TRP_HUB_QUOTED_SIZE];
     return text.size <= TRP_SYNC_MESSAGE_SIZE_MAX &&
            trp_hub_json_members(text, names, LEN, values) &&
-           trp_hub_json_u64(trp_hub_json_name(values[FROM], room), &ret_sync_message->from) &&
+           trp_hub_json_u64(trp_hub_json_name(values[FROM], buffer), &ret_sync_message->from) &&
            trp_hub_json_u64(values[SEQ], &ret_sync_message->seq) && ret_sync_message->from != 0 &&
            ret_sync_message->seq != 0 && items_parse(values[ITEMS], ret_sync_message);
 }

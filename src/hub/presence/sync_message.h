@@ -37,23 +37,22 @@ typedef struct trp_sync_message_item {
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-typedef struct trp_sync_message_draft {
+typedef struct trp_sync_writer {
     size_t size_max; /* Set by its owner, within the bounds above. */
     size_t size;
     size_t len;
     char text[TRP_SYNC_MESSAGE_SIZE_MAX];
-} trp_sync_message_draft_t;
+} trp_sync_writer_t;
 
 /* Whether the item fits in any empty sync message. */
-bool trp_sync_message_fits(const trp_sync_message_draft_t *draft,
-                           const trp_sync_message_item_t *item);
+bool trp_sync_message_fits(const trp_sync_writer_t *writer, const trp_sync_message_item_t *item);
 
-void trp_sync_message_begin(trp_sync_message_draft_t *draft, uint64_t from, uint64_t seq);
+void trp_sync_message_begin(trp_sync_writer_t *writer, uint64_t from, uint64_t seq);
 
 /* False: the message is full, and is unchanged. */
-bool trp_sync_message_add(trp_sync_message_draft_t *draft, const trp_sync_message_item_t *item);
+bool trp_sync_message_add(trp_sync_writer_t *writer, const trp_sync_message_item_t *item);
 
-troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft);
+troupe_text_t trp_sync_message_end(trp_sync_writer_t *writer);
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
@@ -61,8 +60,8 @@ typedef struct trp_sync_message {
     uint64_t from;
     uint64_t seq;
     trp_json_reader_t items; /* The remaining items, in the borrowed text. */
-    char group[TRP_HUB_NAME_ROOM];
-    char user[TRP_HUB_NAME_ROOM];
+    char group[TRP_HUB_QUOTED_SIZE];
+    char user[TRP_HUB_QUOTED_SIZE];
 } trp_sync_message_t;
 
 /* Parses and validates a whole UTF-8 text. False: it is malformed. */

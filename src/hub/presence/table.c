@@ -11,8 +11,8 @@ _Static_assert(sizeof(trp_presence_entry_key_t) == sizeof(troupe_ref_t) + sizeof
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max)
 {
     trp_table_init(&table->groups, seed, len_max);
-    trp_table_init(&table->attendees, seed, len_max);
-    table->room = len_max;
+    trp_table_init(&table->entries, seed, len_max);
+    table->space = len_max;
 }
 
 /* ---- groups ---------------------------------------------------------------------------------- */
@@ -30,10 +30,10 @@ static trp_presence_group_t *presence_group_create(trp_presence_table_t *table, 
     if (presence_group == NULL) {
         return NULL;
     }
-    char *room = presence_group->text;
-    presence_group->group = trp_hub_text_keep(group, &room);
+    char *cursor = presence_group->text;
+    presence_group->group = trp_hub_text_keep(group, &cursor);
     presence_group->refs = 1;
-    trp_list_init(&presence_group->attendees);
+    trp_list_init(&presence_group->entries);
     if (trp_table_add(&table->groups, &presence_group->entry, presence_group->text, group.size) !=
         TROUPE_OK) {
         trp_free(presence_group);
@@ -64,11 +64,11 @@ static void presence_group_unref(trp_presence_table_t *table, trp_presence_group
 /* ---- entries --------------------------------------------------------------------------------- */
 
 trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
-                                              const trp_stay_t *stay)
+                                              const trp_presence_record_t *record)
 {
-    const trp_presence_entry_key_t key = {stay->connection,
-                                          trp_presence_table_group(table, stay->group)};
-    trp_table_entry_t *entry = trp_table_find(&table->attendees, &key, sizeof(key));
+    const trp_presence_entry_key_t key = {record->connection,
+                                          trp_presence_table_group(table, record->group)};
+    trp_table_entry_t *entry = trp_table_find(&table->entries, &key, sizeof(key));
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_presence_entry_t, entry) : NULL;
 }
 
@@ -76,25 +76,25 @@ static void presence_entry_destroy(trp_presence_table_t *table, trp_presence_ent
 {
     presence_group_unref(table, entry->key.presence_group);
     trp_free(entry);
-    table->room++;
+    table->space++;
 }
 
 static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table,
-                                                   const trp_stay_t *stay)
+                                                   const trp_presence_record_t *record)
 {
-    TRP_ASSERT(stay->user.size <= UINT8_MAX);
-    trp_presence_entry_t *entry = trp_calloc(1, sizeof(*entry) + stay->user.size);
+    TRP_ASSERT(record->user.size <= UINT8_MAX);
+    trp_presence_entry_t *entry = trp_calloc(1, sizeof(*entry) + record->user.size);
     if (entry == NULL) {
         return NULL;
     }
-    table->room--;
-    char *room = entry->user;
-    entry->user_size = (uint8_t)trp_hub_text_keep(stay->user, &room).size;
+    table->space--;
+    char *cursor = entry->user;
+    entry->user_size = (uint8_t)trp_hub_text_keep(record->user, &cursor).size;
     entry->join.is_join = true;
     entry->key =
-        (trp_presence_entry_key_t){stay->connection, presence_group_ref(table, stay->group)};
+        (trp_presence_entry_key_t){record->connection, presence_group_ref(table, record->group)};
     if (entry->key.presence_group == NULL ||
-        trp_table_add(&table->attendees, &entry->entry, &entry->key, sizeof(entry->key)) !=
+        trp_table_add(&table->entries, &entry->entry, &entry->key, sizeof(entry->key)) !=
             TROUPE_OK) {
         presence_entry_destroy(table, entry);
         return NULL;
@@ -102,18 +102,19 @@ static trp_presence_entry_t *presence_entry_create(trp_presence_table_t *table,
     return entry;
 }
 
-troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_t *stay,
-                                    trp_list_t *changes, trp_presence_entry_t **ret_entry)
+troupe_err_t trp_presence_table_add(trp_presence_table_t *table,
+                                    const trp_presence_record_t *record, trp_list_t *changes,
+                                    trp_presence_entry_t **ret_entry)
 {
-    if (table->room == 0) {
+    if (table->space == 0) {
         return TROUPE_EFULL;
     }
-    trp_presence_entry_t *entry = presence_entry_create(table, stay);
+    trp_presence_entry_t *entry = presence_entry_create(table, record);
     if (entry == NULL) {
         return TROUPE_ENOMEM;
     }
     entry->key.presence_group->len++;
-    trp_list_push_back(&entry->key.presence_group->attendees, &entry->in_group);
+    trp_list_push_back(&entry->key.presence_group->entries, &entry->in_group);
     trp_list_push_back(changes, &entry->join.link);
     *ret_entry = entry;
     return TROUPE_OK;
@@ -122,15 +123,15 @@ troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_
 void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
                                trp_list_t *changes)
 {
-    trp_table_remove(&table->attendees, &entry->entry);
+    trp_table_remove(&table->entries, &entry->entry);
     entry->key.presence_group->len--;
     trp_list_remove(&entry->in_group);
     trp_list_push_back(changes, &entry->leave.link);
 }
 
-trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *entry)
+trp_presence_record_t trp_presence_entry_record(const trp_presence_entry_t *entry)
 {
-    return (trp_stay_t){
+    return (trp_presence_record_t){
         entry->key.connection, entry->key.presence_group->group, {entry->user, entry->user_size}};
 }
 
@@ -148,9 +149,9 @@ trp_presence_change_t *trp_presence_change_oldest(trp_list_t *changes)
     return link != NULL ? TRP_CONTAINER_OF(link, trp_presence_change_t, link) : NULL;
 }
 
-trp_stay_t trp_presence_change_stay(trp_presence_change_t *change)
+trp_presence_record_t trp_presence_change_record(trp_presence_change_t *change)
 {
-    return trp_presence_entry_stay(presence_change_entry(change));
+    return trp_presence_entry_record(presence_change_entry(change));
 }
 
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes)

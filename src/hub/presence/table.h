@@ -5,8 +5,8 @@
  *
  *     groups[name] -> entries, the oldest first        entries[connection, group]
  *
- * An entry embeds its join and its leave, and is kept until the leave is reported. So leaving
- * takes no memory and can't fail, and queues of changes need no bound of their own.
+ * An entry embeds its join and its leave, and is kept until the leave is reported. So leaving takes no memory and
+ * can't fail, and queues of changes need no bound of their own.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -19,15 +19,15 @@
 #include "base/table.h"
 
 /* A connection's membership of a group. The texts are borrowed. */
-typedef struct trp_stay {
+typedef struct trp_presence_record {
     troupe_ref_t connection;
     troupe_text_t group;
     troupe_text_t user;
-} trp_stay_t;
+} trp_presence_record_t;
 
 typedef struct trp_presence_group {
     trp_table_entry_t entry;
-    trp_list_t attendees;
+    trp_list_t entries;
     size_t len;
     size_t refs; /* Also counts entries whose leave is not reported yet. */
     troupe_text_t group;
@@ -57,8 +57,8 @@ typedef struct trp_presence_entry {
 
 typedef struct trp_presence_table {
     trp_table_t groups;
-    trp_table_t attendees;
-    size_t room; /* How many more entries fit. */
+    trp_table_t entries;
+    size_t space; /* How many more entries fit. */
 } trp_presence_table_t;
 
 /* There is no fini: the table holds no memory once all members have left and all changes are retired. */
@@ -68,11 +68,12 @@ void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t 
 trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table,
                                                troupe_text_t group);
 trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
-                                              const trp_stay_t *stay);
+                                              const trp_presence_record_t *record);
 
 /* Adds a new entry, and queues its join. EFULL, ENOMEM. */
-troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_t *stay,
-                                    trp_list_t *changes, trp_presence_entry_t **ret_entry);
+troupe_err_t trp_presence_table_add(trp_presence_table_t *table,
+                                    const trp_presence_record_t *record, trp_list_t *changes,
+                                    trp_presence_entry_t **ret_entry);
 
 /* Removes an entry, and queues its leave. */
 void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
@@ -81,12 +82,12 @@ void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t
 /* Removes the oldest change after it was reported. Retiring a leave frees the entry. */
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes);
 
-trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *entry);
+trp_presence_record_t trp_presence_entry_record(const trp_presence_entry_t *entry);
 
 /* NULL: there is none. */
 trp_presence_change_t *trp_presence_change_oldest(trp_list_t *changes);
 
 /* Immutable until the change is retired. */
-trp_stay_t trp_presence_change_stay(trp_presence_change_t *change);
+trp_presence_record_t trp_presence_change_record(trp_presence_change_t *change);
 
 #endif

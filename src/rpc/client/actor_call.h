@@ -11,15 +11,15 @@
 #include "rpc/client/stream.h"
 
 /* The state of an actor's pending call. */
-struct trp_asked {
-    trp_asked_t *next_free;
+struct trp_actor_call {
+    trp_actor_call_t *next_free;
     trp_rpc_shard_t *shard;
-    trp_underway_t underway;
+    trp_inflight_t inflight;
     trp_attempt_t attempt;
     uint64_t ask; /* Id of the current ask, by which the servant identifies the call. */
     troupe_result_fn fn;
     void *context;
-    trp_behalf_t behalf;          /* The outer call, which calls made by `fn` also inherit from. */
+    trp_outer_call_t outer;       /* The outer call, which calls made by `fn` also inherit from. */
     trp_reply_stream_in_t stream; /* Only for a streaming method. */
     troupe_slot_t *slot;          /* The slot of a call through an endpoint; otherwise NULL. */
 };
@@ -27,10 +27,10 @@ struct trp_asked {
 /* Whether the caller is an actor on the proxy's node. */
 bool trp_ask_is_actor(const troupe_proxy_t *proxy);
 /* Sends a one-way request with the calling actor as its sender. */
-troupe_err_t trp_ask_send(const trp_draft_t *draft);
+troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing);
 /* Whether an actor on this dispatcher has a call in flight to `node`. */
-bool trp_asked_are_at(trp_dispatcher_t *d, uint64_t node);
+bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node);
 /* Frees the records on the free list. */
-void trp_asked_free_all(trp_rpc_shard_t *shard);
+void trp_actor_call_free_all(trp_rpc_shard_t *shard);
 
 #endif

@@ -156,13 +156,14 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
         err = proxy_locate(node, options->address, options->connect_timeout_ms,
                            &proxy->fixed.servant);
     } else if (troupe_ref_is_none(options->servant)) {
-        return trp_service_directory_open(&proxy->rpc->known, proxy->service, &proxy->entry);
+        return trp_service_directory_open(&proxy->rpc->directory, proxy->service, &proxy->entry);
     }
     if (err == TROUPE_OK) {
-        trp_rpc_look_at(proxy->rpc, proxy->service, &proxy->fixed);
+        trp_rpc_resolve_servant(proxy->rpc, proxy->service, &proxy->fixed);
     }
     if (err == TROUPE_OK && proxy->fixed.contract != proxy->service->hash) {
-        err = trp_service_directory_open(&proxy->rpc->known, proxy->service, &proxy->judge);
+        err = trp_service_directory_open(&proxy->rpc->directory, proxy->service,
+                                         &proxy->version_entry);
     }
     return err;
 }
@@ -196,8 +197,8 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
         trp_proxy_unref(proxy);
         return err;
     }
-    if (proxy->entry != NULL || proxy->judge != NULL) {
-        trp_rpc_judge(proxy->rpc);
+    if (proxy->entry != NULL || proxy->version_entry != NULL) {
+        trp_rpc_check_versions(proxy->rpc);
     }
     *ret_proxy = proxy;
     return TROUPE_OK;
@@ -207,7 +208,7 @@ troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t
 
 static bool slot_is_of(const troupe_slot_t *slot, const void *proxy)
 {
-    return slot->underway.proxy == proxy;
+    return slot->inflight.proxy == proxy;
 }
 
 void troupe_proxy_close(troupe_proxy_t **proxy_p)
@@ -232,24 +233,24 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
         return TROUPE_EINVAL;
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    if (*trp_here != NULL || trp_pending_table_telling > 0) {
+    if (*trp_here != NULL || trp_slot_callback_depth > 0) {
         return TROUPE_ETHREAD;
     }
     if (proxy->connection != NULL) {
         return trp_rpc_connection_wait(proxy->connection, deadline);
     }
-    if (proxy->entry == NULL && proxy->judge == NULL) {
+    if (proxy->entry == NULL && proxy->version_entry == NULL) {
         return TROUPE_OK;
     }
     if (trp_external_is_inside(proxy->rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
-    trp_rpc_judge(proxy->rpc); /* Repeats checks that failed earlier. */
+    trp_rpc_check_versions(proxy->rpc); /* Repeats checks that failed earlier. */
     if (proxy->entry != NULL) {
-        return trp_service_directory_wait(&proxy->rpc->known, proxy->entry, deadline);
+        return trp_service_directory_wait(&proxy->rpc->directory, proxy->entry, deadline);
     }
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
-    troupe_err_t err = trp_service_directory_compare(&proxy->rpc->known, proxy->judge,
+    troupe_err_t err = trp_service_directory_compare(&proxy->rpc->directory, proxy->version_entry,
                                                      proxy->fixed.contract, deadline, text);
     return err == TROUPE_ENOTREADY ? TROUPE_ETIMEOUT : err;
 }
@@ -257,24 +258,25 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
                                             char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
-    trp_service_directory_t *known = &proxy->rpc->known;
+    trp_service_directory_t *directory = &proxy->rpc->directory;
     if (proxy->entry != NULL) {
-        return trp_service_directory_explain(known, proxy->entry, ret_text);
+        return trp_service_directory_explain(directory, proxy->entry, ret_text);
     }
-    return proxy->judge != NULL ? trp_service_directory_compare(known, proxy->judge,
-                                                                proxy->fixed.contract, 0, ret_text)
-                                : TROUPE_OK;
+    return proxy->version_entry != NULL
+               ? trp_service_directory_compare(directory, proxy->version_entry,
+                                               proxy->fixed.contract, 0, ret_text)
+               : TROUPE_OK;
 }
 
 /* ---- posting --------------------------------------------------------------------------------- */
 
 troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id,
-                            trp_view_t frame, uint64_t room_deadline_ns)
+                            trp_view_t frame, uint64_t space_deadline_ns)
 {
     if (proxy->connection != NULL) {
-        return trp_rpc_connection_send(proxy->connection, frame, room_deadline_ns);
+        return trp_rpc_connection_send(proxy->connection, frame, space_deadline_ns);
     }
-    return trp_rpc_post(proxy->rpc, servant, id, frame, room_deadline_ns, false);
+    return trp_rpc_post(proxy->rpc, servant, id, frame, space_deadline_ns, false);
 }
 
 /* ---- finding a servant ----------------------------------------------------------------------- */
@@ -289,14 +291,14 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
 static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
                                  uint64_t deadline_ns, troupe_slot_t **ret_slot)
 {
-    const trp_underway_t underway = {.proxy = NULL};
+    const trp_inflight_t inflight = {.proxy = NULL};
     const trp_attempt_t attempt = {.servant = lookup, .deadline_ns = deadline_ns};
     troupe_slot_t *slot = NULL;
     troupe_type_t type;
     troupe_err_t err =
         trp_types_find(&rpc->runtime->types, LOCATE_TYPE, strlen(LOCATE_TYPE), &type);
     if (err == TROUPE_OK) {
-        err = trp_pending_table_take(rpc->pending, &underway, &attempt, &slot);
+        err = trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -312,8 +314,8 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     return TROUPE_OK;
 }
 
-static troupe_err_t locate_far(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
-                               uint64_t deadline_ns, troupe_ref_t *ret_ref)
+static troupe_err_t locate_remote(trp_rpc_t *rpc, troupe_ref_t lookup, const char *address,
+                                  uint64_t deadline_ns, troupe_ref_t *ret_ref)
 {
     troupe_slot_t *slot = NULL;
     troupe_err_t err = locate_begin(rpc, lookup, address, deadline_ns, &slot);
@@ -343,8 +345,7 @@ static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint3
     if (strncmp(address, LOCATE_SCHEME, strlen(LOCATE_SCHEME)) != 0) {
         return troupe_node_lookup(node, address, ret_ref);
     }
-    if (*trp_here != NULL || trp_pending_table_telling > 0 ||
-        trp_external_is_inside(rpc->runtime)) {
+    if (*trp_here != NULL || trp_slot_callback_depth > 0 || trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     troupe_err_t err = troupe_node_lookup(node, LOCATE_PATH, &lookup);
@@ -352,5 +353,5 @@ static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint3
         return TROUPE_ENOTREADY; /* The node hasn't started. */
     }
     uint64_t timeout = trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : LOCATE_MS);
-    return locate_far(rpc, lookup, address, trp_clock_now() + timeout, ret_ref);
+    return locate_remote(rpc, lookup, address, trp_clock_now() + timeout, ret_ref);
 }

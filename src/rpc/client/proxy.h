@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Proxies, and their outgoing requests. A request lives on the caller's stack until it is sent; then a slot
- * or an ask keeps what the result needs.
+/* Proxies, and their outgoing requests. A request lives on the caller's stack until it is sent; then a slot or an
+ * ask keeps what the result needs.
  *
  *     troupe_request_t --trp_rpc_request_write--> head | headers | body --> servant
  *
@@ -23,7 +23,7 @@
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 
-#define TRP_DRAFT_ROOM 5120u /* Larger requests need an allocation. */
+#define TRP_RPC_REQUEST_INLINE_SIZE 5120u /* Larger requests need an allocation. */
 #define TRP_KEY_SIZE_MAX 255u
 
 struct troupe_proxy {
@@ -38,7 +38,8 @@ struct troupe_proxy {
     trp_log_t *log;                   /* The node's log, for dumped calls. */
     trp_entry_t *entry;               /* NULL: all calls go to `fixed`. */
     trp_balancer_choice_t fixed;
-    trp_entry_t *judge; /* Holds the verdict on the version of `fixed`; NULL: same as ours. */
+    /* Holds the verdict on the version of `fixed`; NULL: same as ours. */
+    trp_entry_t *version_entry;
     uint32_t timeout_ms;
     uint32_t dispatch_timeout_ms;
     uint32_t calls_max;
@@ -71,9 +72,9 @@ void trp_proxy_release(troupe_proxy_t *proxy);
 troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
                                char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
 
-/* ---- requests ---------------------------------------------------------------------------------- */
+/* ---- requests ---------------------------------------------------------------------------- */
 
-typedef struct trp_draft {
+typedef struct trp_rpc_request {
     troupe_proxy_t *proxy;
     const troupe_method_t *method;
     uint64_t now_ns; /* This and the deadline are 0 for a one-way call. */
@@ -89,17 +90,17 @@ typedef struct trp_draft {
     size_t size;
     uint8_t *data;  /* Points to `buffer` or `block`. */
     uint8_t *block; /* Allocated; NULL: none. */
-    TRP_ALIGNED(8) uint8_t room[TRP_DRAFT_ROOM];
-} trp_draft_t;
+    TRP_ALIGNED(8) uint8_t buffer[TRP_RPC_REQUEST_INLINE_SIZE];
+} trp_rpc_request_t;
 
 /* Writes the request, chooses a servant and begins the interceptors. Returns the errors of troupe_proxy_call that
  * are detected before sending. The caller must end the interceptors that have begun. */
-troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *request,
-                                   trp_underway_t *underway);
-void trp_rpc_request_end(trp_draft_t *draft);
+troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_request_t *request,
+                                   trp_inflight_t *inflight);
+void trp_rpc_request_end(trp_rpc_request_t *outgoing);
 /* Whether the chosen servant has been withdrawn since. If this returns false after the call has taken its slot, a
  * stopping node waits for the call. */
-bool trp_rpc_request_is_late(const trp_draft_t *draft);
+bool trp_rpc_request_is_late(const trp_rpc_request_t *outgoing);
 
 typedef struct trp_time_left {
     uint64_t now_ns;
@@ -121,19 +122,19 @@ static inline bool trp_proxy_has_method(const troupe_proxy_t *proxy, const troup
 }
 
 /* Sets the frame's time, contract hash and call id for the chosen servant. */
-void trp_request_aim(const troupe_proxy_t *proxy, uint8_t *frame,
-                     const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time);
+void trp_request_set_target(const troupe_proxy_t *proxy, uint8_t *frame,
+                            const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time);
 
 /* Sends a frame from a plain thread. Waits for queue space until `space_deadline_ns`; 0: does not wait. EFULL,
  * EUNREACHABLE, ENODE, ESTOPPED, EOVERLOAD. */
 troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id,
-                            trp_view_t frame, uint64_t room_deadline_ns);
+                            trp_view_t frame, uint64_t space_deadline_ns);
 
 /* Chooses the servant for a retry after `error`. False: the call is not retried. */
-bool trp_attempt_again(trp_attempt_t *attempt, trp_underway_t *underway, troupe_err_t error,
+bool trp_attempt_retry(trp_attempt_t *attempt, trp_inflight_t *inflight, troupe_err_t error,
                        trp_balancer_choice_t *ret_choice);
 /* The retry state for a new request. It borrows the request's bytes. */
-trp_attempt_t trp_rpc_request_attempt(const trp_draft_t *draft);
+trp_attempt_t trp_rpc_request_attempt(const trp_rpc_request_t *outgoing);
 
 /* ---- results --------------------------------------------------------------------------------- */
 
@@ -153,41 +154,41 @@ typedef struct trp_answer_body {
 } trp_answer_body_t;
 
 /* Decodes the outcome into `result`, which may be NULL, and ends the interceptors. Returns the result's error. */
-troupe_err_t trp_result_read(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read(troupe_result_t *result, trp_inflight_t *inflight,
                              const trp_outcome_t *outcome);
 /* Decodes one reply of a stream. */
-troupe_err_t trp_result_read_item(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read_item(troupe_result_t *result, trp_inflight_t *inflight,
                                   troupe_ref_t servant, const trp_answer_body_t *item);
 /* Decodes the last answer of a successful stream. Returns EEND. */
-troupe_err_t trp_result_read_end(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read_end(troupe_result_t *result, trp_inflight_t *inflight,
                                  const trp_outcome_t *outcome);
 /* Sets the result of a call that was never sent, and returns `error`. `request` may be NULL. */
 troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *request,
                              troupe_err_t error);
 /* Log a call and its result. `result` may be NULL. */
-void trp_underway_show(trp_underway_t *underway, const void *message);
-void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
-                              const troupe_result_t *result);
+void trp_inflight_log(trp_inflight_t *inflight, const void *message);
+void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error,
+                             const troupe_result_t *result);
 /* Begin and end a call. Ending counts the call and ends its interceptors; ending it again does nothing. */
-static inline void trp_underway_begin(trp_underway_t *underway, const troupe_request_t *request)
+static inline void trp_inflight_begin(trp_inflight_t *inflight, const troupe_request_t *request)
 {
     const trp_service_stats_t fresh = {.is_open = true};
-    underway->proxy = request->proxy;
-    underway->method = request->method;
-    underway->begun_ns = 0;
-    underway->tally = fresh;
-    underway->memos.len = 0;
-    underway->memos.headers = trp_view_make(NULL, 0);
+    inflight->proxy = request->proxy;
+    inflight->method = request->method;
+    inflight->begun_ns = 0;
+    inflight->tally = fresh;
+    inflight->memos.len = 0;
+    inflight->memos.headers = trp_view_make(NULL, 0);
     if (request->proxy->client_stats != NULL &&
         TRP_UNLIKELY(trp_client_stats_is_dumped(request->proxy->client_stats))) {
-        trp_underway_show(underway, request->message);
+        trp_inflight_log(inflight, request->message);
     }
 }
-void trp_underway_end(trp_underway_t *underway, troupe_err_t error);
+void trp_inflight_end(trp_inflight_t *inflight, troupe_err_t error);
 
 /* The outcome of a completed slot. */
 trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot);
 /* The pending table's `retry` hook: sends a failed call to another servant. */
-bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error);
+bool trp_slot_retry(void *context, troupe_slot_t *slot, troupe_err_t error);
 
 #endif

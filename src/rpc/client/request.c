@@ -14,10 +14,10 @@
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
 
-_Static_assert(TRP_DRAFT_ROOM >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
+_Static_assert(TRP_RPC_REQUEST_INLINE_SIZE >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
                "a draft always has room for its headers");
 
-/* ---- options and nested calls ---------------------------------------------------------------------- */
+/* ---- options and nested calls ------------------------------------------------------------ */
 
 static troupe_err_t request_check(const troupe_request_t *request)
 {
@@ -33,55 +33,57 @@ static troupe_err_t request_check(const troupe_request_t *request)
 }
 
 /* The deadline of an answered call is not inherited. Neither is a stream's, which restarts with each pull. */
-static void rpc_request_set_within(trp_draft_t *draft, const troupe_call_t *call)
+static void rpc_request_set_within(trp_rpc_request_t *outgoing, const troupe_call_t *call)
 {
     bool is_stream = (call->method->flags & TROUPE_METHOD_STREAM) != 0;
-    draft->is_within = true;
-    draft->within_ns = !is_stream && trp_call_is_open(call) ? call->deadline_ns : 0;
-    draft->within = call->caller;
-    draft->principal = troupe_call_principal(call);
+    outgoing->is_within = true;
+    outgoing->within_ns = !is_stream && trp_call_is_open(call) ? call->deadline_ns : 0;
+    outgoing->within = call->caller;
+    outgoing->principal = troupe_call_principal(call);
 }
 
 /* A chain of result callbacks may outlive its outer call, and then no longer inherits the deadline. */
-static void rpc_request_set_behalf(trp_draft_t *draft, const trp_rpc_shard_t *shard)
+static void rpc_request_set_outer(trp_rpc_request_t *outgoing, const trp_rpc_shard_t *shard)
 {
-    const trp_behalf_t *behalf = shard->behalf;
-    bool is_bound = behalf->deadline_ns != 0 && trp_due_is_awaited(shard, behalf->caller);
-    draft->is_within = true;
-    draft->within_ns = is_bound ? behalf->deadline_ns : 0;
-    draft->within = behalf->caller;
-    draft->principal =
-        (troupe_text_t){(const char *)behalf->principal.data, behalf->principal.size};
+    const trp_outer_call_t *outer = shard->outer;
+    bool is_bound = outer->deadline_ns != 0 && trp_due_is_awaited(shard, outer->caller);
+    outgoing->is_within = true;
+    outgoing->within_ns = is_bound ? outer->deadline_ns : 0;
+    outgoing->within = outer->caller;
+    outgoing->principal =
+        (troupe_text_t){(const char *)outer->principal.data, outer->principal.size};
 }
 
 /* Finds the outer call. In order of precedence: the `within` option, the method that is running, or the outer call
  * of the result callback that is running. */
-static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_request_t *request)
+static troupe_err_t rpc_request_find_within(trp_rpc_request_t *outgoing,
+                                            const troupe_request_t *request)
 {
-    const troupe_proxy_t *proxy = draft->proxy;
+    const troupe_proxy_t *proxy = outgoing->proxy;
     const troupe_actor_t *self = *trp_here;
     const trp_rpc_shard_t *shard = self != NULL ? trp_rpc_shard_of(self->dispatcher) : NULL;
     const troupe_call_t *named = request->options->within;
     bool is_near = shard != NULL && (proxy->connection != NULL || shard->rpc == proxy->rpc);
-    draft->is_within = false;
-    draft->within_ns = 0;
-    draft->within = troupe_ref_none();
-    draft->principal = troupe_text_from(proxy->principal);
+    outgoing->is_within = false;
+    outgoing->within_ns = 0;
+    outgoing->within = troupe_ref_none();
+    outgoing->principal = troupe_text_from(proxy->principal);
     if (named != NULL) {
         if (!trp_is_here(named->self)) {
             return TROUPE_ETHREAD;
         }
-        rpc_request_set_within(draft, named);
+        rpc_request_set_within(outgoing, named);
     } else if (is_near && shard->serving != NULL) {
-        rpc_request_set_within(draft, shard->serving);
-    } else if (is_near && shard->behalf != NULL) {
-        rpc_request_set_behalf(draft, shard);
+        rpc_request_set_within(outgoing, shard->serving);
+    } else if (is_near && shard->outer != NULL) {
+        rpc_request_set_outer(outgoing, shard);
     }
     return TROUPE_OK;
 }
 
 /* The call's own deadline, capped by the inherited one. */
-static uint64_t rpc_request_deadline(const trp_draft_t *draft, const troupe_request_t *request)
+static uint64_t rpc_request_deadline(const trp_rpc_request_t *outgoing,
+                                     const troupe_request_t *request)
 {
     uint32_t timeout_ms = request->options->timeout_ms;
     if (timeout_ms == 0) {
@@ -93,9 +95,9 @@ static uint64_t rpc_request_deadline(const trp_draft_t *draft, const troupe_requ
     if (timeout_ms == 0) {
         timeout_ms = TROUPE_CALL_TIMEOUT_MS;
     }
-    uint64_t deadline = draft->now_ns + timeout_ms * TRP_NS_PER_MS;
-    bool is_bound = draft->within_ns != 0 && draft->within_ns < deadline;
-    return is_bound ? draft->within_ns : deadline;
+    uint64_t deadline = outgoing->now_ns + timeout_ms * TRP_NS_PER_MS;
+    bool is_bound = outgoing->within_ns != 0 && outgoing->within_ns < deadline;
+    return is_bound ? outgoing->within_ns : deadline;
 }
 
 /* ---- choosing -------------------------------------------------------------------------------- */
@@ -106,15 +108,15 @@ static uint64_t proxy_own_key(const troupe_proxy_t *proxy)
 }
 
 /* Chooses the host of the per-caller instance. It stays the same while it exists, even if other servants change. */
-static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wish,
+static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_balancer_options_t *options,
                                            trp_balancer_choice_t *ret_choice)
 {
-    wish->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
-    while (trp_balancer_take(&proxy->entry->choices, wish, ret_choice)) {
-        uint64_t found = trp_key_rank(ret_choice->servant, wish->key_hash, false);
+    options->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
+    while (trp_balancer_take(&proxy->entry->choices, options, ret_choice)) {
+        uint64_t found = trp_key_rank(ret_choice->servant, options->key_hash, false);
         /* Relaxed: no other data depends on it. The loser of a race adopts the winner's host. */
-        if (found == wish->home ||
-            atomic_compare_exchange_strong_explicit(&proxy->home, &wish->home, found,
+        if (found == options->home ||
+            atomic_compare_exchange_strong_explicit(&proxy->home, &options->home, found,
                                                     memory_order_relaxed, memory_order_relaxed)) {
             return true;
         }
@@ -126,61 +128,63 @@ static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wi
 static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t failed,
                          trp_balancer_choice_t *ret_choice)
 {
-    trp_wish_t wish = {.key_hash = key_hash, .failed = failed};
+    trp_balancer_options_t options = {.key_hash = key_hash, .failed = failed};
     if (proxy->entry == NULL) {
         char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
         *ret_choice = proxy->fixed;
-        return proxy->judge == NULL || trp_proxy_explain(proxy, text) == TROUPE_OK;
+        return proxy->version_entry == NULL || trp_proxy_explain(proxy, text) == TROUPE_OK;
     }
     if (key_hash == 0) {
         /* Not an atomic increment: it is harmless if two threads occasionally choose the same servant. */
-        wish.turn = atomic_load_explicit(&proxy->turn, memory_order_relaxed);
-        atomic_store_explicit(&proxy->turn, wish.turn + 1, memory_order_relaxed);
+        options.turn = atomic_load_explicit(&proxy->turn, memory_order_relaxed);
+        atomic_store_explicit(&proxy->turn, options.turn + 1, memory_order_relaxed);
     } else if (key_hash == proxy_own_key(proxy)) {
-        return proxy_choose_home(proxy, &wish, ret_choice);
+        return proxy_choose_home(proxy, &options, ret_choice);
     }
-    return trp_balancer_take(&proxy->entry->choices, &wish, ret_choice);
+    return trp_balancer_take(&proxy->entry->choices, &options, ret_choice);
 }
 
 /* The instance's key; empty if the call needs none. */
-static troupe_text_t rpc_request_key(const trp_draft_t *draft, const troupe_request_t *request)
+static troupe_text_t rpc_request_key(const trp_rpc_request_t *outgoing,
+                                     const troupe_request_t *request)
 {
     const troupe_text_t none = {"", 0};
-    const troupe_text_t caller = {(const char *)&draft->proxy->number, sizeof(uint64_t)};
-    bool is_callers = draft->choice.instances == TROUPE_INSTANCE_CALLER;
+    const troupe_text_t caller = {(const char *)&outgoing->proxy->number, sizeof(uint64_t)};
+    bool is_callers = outgoing->choice.instances == TROUPE_INSTANCE_CALLER;
     troupe_text_t key = request->options->key.size > 0 ? request->options->key : none;
     return key.size == 0 && is_callers ? caller : key;
 }
 
-static troupe_err_t rpc_request_choose(trp_draft_t *draft, const troupe_request_t *request,
+static troupe_err_t rpc_request_choose(trp_rpc_request_t *outgoing, const troupe_request_t *request,
                                        troupe_text_t *ret_key)
 {
-    troupe_proxy_t *proxy = draft->proxy;
+    troupe_proxy_t *proxy = outgoing->proxy;
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
-    draft->key_hash = 0;
-    draft->turn = proxy->entry != NULL ? trp_balancer_turn(&proxy->entry->choices) : 0;
-    if (!proxy_choose(proxy, 0, troupe_ref_none(), &draft->choice)) {
+    outgoing->key_hash = 0;
+    outgoing->turn = proxy->entry != NULL ? trp_balancer_turn(&proxy->entry->choices) : 0;
+    if (!proxy_choose(proxy, 0, troupe_ref_none(), &outgoing->choice)) {
         troupe_err_t err = trp_proxy_explain(proxy, text);
         if (err == TROUPE_ENOTREADY) { /* Starts the check, unless it is running. */
-            trp_rpc_judge(proxy->rpc);
+            trp_rpc_check_versions(proxy->rpc);
         }
         return err;
     }
-    *ret_key = rpc_request_key(draft, request);
+    *ret_key = rpc_request_key(outgoing, request);
     if (ret_key->size == 0) {
-        return draft->choice.instances == TROUPE_INSTANCE_KEY ? TROUPE_EINVAL : TROUPE_OK;
+        return outgoing->choice.instances == TROUPE_INSTANCE_KEY ? TROUPE_EINVAL : TROUPE_OK;
     }
-    draft->key_hash = trp_key_hash(ret_key->data, ret_key->size);
-    return proxy_choose(proxy, draft->key_hash, troupe_ref_none(), &draft->choice) ? TROUPE_OK
-                                                                                   : TROUPE_ENOENT;
+    outgoing->key_hash = trp_key_hash(ret_key->data, ret_key->size);
+    return proxy_choose(proxy, outgoing->key_hash, troupe_ref_none(), &outgoing->choice)
+               ? TROUPE_OK
+               : TROUPE_ENOENT;
 }
 
-bool trp_rpc_request_is_late(const trp_draft_t *draft)
+bool trp_rpc_request_is_late(const trp_rpc_request_t *outgoing)
 {
-    const troupe_proxy_t *proxy = draft->proxy;
-    trp_balancer_choice_t choice = draft->choice;
-    return proxy->entry != NULL && draft->turn != trp_balancer_turn(&proxy->entry->choices) &&
-           !trp_service_directory_look_up(&proxy->rpc->known, proxy->entry->name, &choice);
+    const troupe_proxy_t *proxy = outgoing->proxy;
+    trp_balancer_choice_t choice = outgoing->choice;
+    return proxy->entry != NULL && outgoing->turn != trp_balancer_turn(&proxy->entry->choices) &&
+           !trp_service_directory_look_up(&proxy->rpc->directory, proxy->entry->name, &choice);
 }
 
 /* Whether to retry on the same host. A host replaces an instance that has ended, so going elsewhere would create a
@@ -207,17 +211,17 @@ static bool choice_may_repeat(const trp_balancer_choice_t *choice, const troupe_
 }
 
 /* Packs the kept request if the new servant does not accept objects. False without memory. */
-static bool attempt_suit(trp_attempt_t *attempt, const trp_underway_t *underway,
-                         const trp_balancer_choice_t *choice)
+static bool attempt_adapt(trp_attempt_t *attempt, const trp_inflight_t *inflight,
+                          const trp_balancer_choice_t *choice)
 {
     trp_rpc_buffer_t packed = {NULL, 0, 0};
     trp_rpc_buffer_t *request = &attempt->request;
     bool is_object = (request->data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_OBJECT) != 0;
-    if (trp_proxy_is_local(underway->proxy, choice)) {
+    if (trp_proxy_is_local(inflight->proxy, choice)) {
         return true;
     }
     if (is_object) {
-        if (trp_request_pack(underway->method->request, trp_view_make(request->data, request->size),
+        if (trp_request_pack(inflight->method->request, trp_view_make(request->data, request->size),
                              &packed) != TROUPE_OK) {
             return false;
         }
@@ -228,10 +232,10 @@ static bool attempt_suit(trp_attempt_t *attempt, const trp_underway_t *underway,
     return true;
 }
 
-bool trp_attempt_again(trp_attempt_t *attempt, trp_underway_t *underway, troupe_err_t error,
+bool trp_attempt_retry(trp_attempt_t *attempt, trp_inflight_t *inflight, troupe_err_t error,
                        trp_balancer_choice_t *ret_choice)
 {
-    troupe_proxy_t *proxy = underway->proxy;
+    troupe_proxy_t *proxy = inflight->proxy;
     bool may_have_begun = error == TROUPE_EUNREACHABLE || error == TROUPE_ETIMEOUT;
     if (proxy->entry == NULL || attempt->request.size == 0 || atomic_load(&proxy->is_closed) ||
         error == TROUPE_ETIMEOUT || (may_have_begun && !attempt->may_repeat)) {
@@ -247,30 +251,31 @@ bool trp_attempt_again(trp_attempt_t *attempt, trp_underway_t *underway, troupe_
     troupe_ref_t failed = stays ? troupe_ref_none() : attempt_avoids(proxy, attempt, error);
     if (!proxy_choose(proxy, attempt->key_hash, failed, ret_choice) ||
         (!stays && troupe_ref_equal(ret_choice->servant, attempt->servant)) ||
-        !attempt_suit(attempt, underway, ret_choice)) {
+        !attempt_adapt(attempt, inflight, ret_choice)) {
         return false;
     }
     attempt->servant = ret_choice->servant;
-    attempt->may_repeat = choice_may_repeat(ret_choice, underway->method);
-    underway->tally.retries++;
+    attempt->may_repeat = choice_may_repeat(ret_choice, inflight->method);
+    inflight->tally.retries++;
     return true;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static troupe_err_t rpc_request_add_own(const trp_draft_t *draft, troupe_text_t key,
+static troupe_err_t rpc_request_add_own(const trp_rpc_request_t *outgoing, troupe_text_t key,
                                         trp_headers_t *headers)
 {
     troupe_err_t err = TROUPE_OK;
-    if (draft->principal.size > 0) {
-        err = trp_headers_add(headers, troupe_text_from(TROUPE_HEADER_PRINCIPAL), draft->principal);
+    if (outgoing->principal.size > 0) {
+        err = trp_headers_add(headers, troupe_text_from(TROUPE_HEADER_PRINCIPAL),
+                              outgoing->principal);
     }
     if (err == TROUPE_OK && key.size > 0) {
         err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_KEY), key);
     }
-    if (err == TROUPE_OK && draft->proxy->token != NULL) {
+    if (err == TROUPE_OK && outgoing->proxy->token != NULL) {
         err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_TOKEN),
-                              troupe_text_from(draft->proxy->token));
+                              troupe_text_from(outgoing->proxy->token));
     }
     return err;
 }
@@ -285,10 +290,11 @@ static troupe_err_t rpc_request_add_options(const troupe_request_t *request, trp
     return err;
 }
 
-static troupe_err_t rpc_request_add_given(const trp_draft_t *draft, const troupe_request_t *request,
-                                          troupe_text_t key, trp_headers_t *headers)
+static troupe_err_t rpc_request_add_given(const trp_rpc_request_t *outgoing,
+                                          const troupe_request_t *request, troupe_text_t key,
+                                          trp_headers_t *headers)
 {
-    troupe_err_t err = rpc_request_add_own(draft, key, headers);
+    troupe_err_t err = rpc_request_add_own(outgoing, key, headers);
     return err == TROUPE_OK ? rpc_request_add_options(request, headers) : err;
 }
 
@@ -314,14 +320,16 @@ static troupe_err_t rpc_request_join_headers(const trp_headers_t *given, trp_hea
 }
 
 /* Interceptors see the given headers, but their own are written first and so take precedence. */
-static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_draft_t *draft,
+static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_rpc_request_t *outgoing,
                                                        const troupe_request_t *request,
                                                        const trp_headers_t *given,
                                                        trp_headers_t *headers, trp_memos_t *memos)
 {
-    const troupe_proxy_t *proxy = draft->proxy;
+    const troupe_proxy_t *proxy = outgoing->proxy;
     trp_exchange_t exchange = {
-        .seen = {.service = proxy->service, .method = draft->method, .request = request->message},
+        .seen = {.service = proxy->service,
+                 .method = outgoing->method,
+                 .request = request->message},
         .added = headers,
         .headers = trp_view_make(given->data, given->size),
     };
@@ -338,76 +346,77 @@ static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_draft_t *draft,
     return err;
 }
 
-static troupe_err_t rpc_request_write_headers(const trp_draft_t *draft,
+static troupe_err_t rpc_request_write_headers(const trp_rpc_request_t *outgoing,
                                               const troupe_request_t *request, troupe_text_t key,
                                               trp_headers_t *headers, trp_memos_t *memos)
 {
-    uint8_t room[TROUPE_HEADERS_SIZE_MAX];
-    trp_headers_t given = {room, 0, sizeof(room)};
-    if (TRP_LIKELY(draft->proxy->interceptor_len == 0)) {
-        return rpc_request_add_given(draft, request, key, headers);
+    uint8_t buffer[TROUPE_HEADERS_SIZE_MAX];
+    trp_headers_t given = {buffer, 0, sizeof(buffer)};
+    if (TRP_LIKELY(outgoing->proxy->interceptor_len == 0)) {
+        return rpc_request_add_given(outgoing, request, key, headers);
     }
-    troupe_err_t err = rpc_request_add_given(draft, request, key, &given);
-    return err == TROUPE_OK ? rpc_request_intercept(draft, request, &given, headers, memos) : err;
+    troupe_err_t err = rpc_request_add_given(outgoing, request, key, &given);
+    return err == TROUPE_OK ? rpc_request_intercept(outgoing, request, &given, headers, memos)
+                            : err;
 }
 
 /* Appends the message, moving to an allocated block if the inline buffer is too small. */
-static troupe_err_t rpc_request_write_body(trp_draft_t *draft, const void *message)
+static troupe_err_t rpc_request_write_body(trp_rpc_request_t *outgoing, const void *message)
 {
-    trp_payload_t payload = {draft->method->request, message, draft->is_local, NULL};
-    trp_payload_room_t room = {draft->data, draft->size, TRP_DRAFT_ROOM};
+    trp_payload_t payload = {outgoing->method->request, message, outgoing->is_local, NULL};
+    trp_payload_buffer_t buffer = {outgoing->data, outgoing->size, TRP_RPC_REQUEST_INLINE_SIZE};
     if (payload.layout == NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err = trp_payload_write(&payload, &room);
-    if (err == TROUPE_OK && room.size > room.capacity) {
-        draft->block = trp_alloc(room.size);
-        if (draft->block == NULL) {
+    troupe_err_t err = trp_payload_write(&payload, &buffer);
+    if (err == TROUPE_OK && buffer.size > buffer.capacity) {
+        outgoing->block = trp_alloc(buffer.size);
+        if (outgoing->block == NULL) {
             return TROUPE_ENOMEM;
         }
-        memcpy(draft->block, draft->data, draft->size);
-        draft->data = draft->block;
-        room = (trp_payload_room_t){draft->data, draft->size, room.size};
-        err = trp_payload_write(&payload, &room);
+        memcpy(outgoing->block, outgoing->data, outgoing->size);
+        outgoing->data = outgoing->block;
+        buffer = (trp_payload_buffer_t){outgoing->data, outgoing->size, buffer.size};
+        err = trp_payload_write(&payload, &buffer);
     }
-    draft->data[TRP_REQUEST_FLAGS_OFFSET] |= payload.is_object ? TRP_REQUEST_OBJECT : 0;
-    draft->size = room.size;
+    outgoing->data[TRP_REQUEST_FLAGS_OFFSET] |= payload.is_object ? TRP_REQUEST_OBJECT : 0;
+    outgoing->size = buffer.size;
     return err;
 }
 
-troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *request,
-                                   trp_underway_t *underway)
+troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_request_t *request,
+                                   trp_inflight_t *inflight)
 {
-    draft->proxy = request->proxy;
-    draft->method = request->method;
-    draft->block = NULL;
-    draft->data = draft->room;
-    draft->now_ns = 0;
+    outgoing->proxy = request->proxy;
+    outgoing->method = request->method;
+    outgoing->block = NULL;
+    outgoing->data = outgoing->buffer;
+    outgoing->now_ns = 0;
     troupe_request_t complete = *request;
     complete.options = TRP_SIZED_READ_OPTIONAL(request->options);
     request = &complete;
     troupe_err_t err = request_check(request);
     if (err == TROUPE_OK) {
-        err = rpc_request_find_within(draft, request);
+        err = rpc_request_find_within(outgoing, request);
     }
     if (err != TROUPE_OK) {
         return err;
     }
-    bool is_oneway = (draft->method->flags & TROUPE_METHOD_ONEWAY) != 0;
-    bool is_idempotent = (draft->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
-    draft->now_ns = is_oneway ? 0 : trp_clock_now();
+    bool is_oneway = (outgoing->method->flags & TROUPE_METHOD_ONEWAY) != 0;
+    bool is_idempotent = (outgoing->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
+    outgoing->now_ns = is_oneway ? 0 : trp_clock_now();
     /* Only interceptors need the start time of a one-way call. */
-    underway->begun_ns =
-        is_oneway && draft->proxy->interceptor_len > 0 ? trp_clock_now() : draft->now_ns;
-    draft->deadline_ns = is_oneway ? 0 : rpc_request_deadline(draft, request);
+    inflight->begun_ns =
+        is_oneway && outgoing->proxy->interceptor_len > 0 ? trp_clock_now() : outgoing->now_ns;
+    outgoing->deadline_ns = is_oneway ? 0 : rpc_request_deadline(outgoing, request);
     troupe_text_t key = {"", 0};
-    err = rpc_request_choose(draft, request, &key);
+    err = rpc_request_choose(outgoing, request, &key);
     if (err != TROUPE_OK) {
         return err;
     }
-    draft->is_local = trp_proxy_is_local(draft->proxy, &draft->choice);
-    trp_headers_t headers = {draft->data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
-    err = rpc_request_write_headers(draft, request, key, &headers, &underway->memos);
+    outgoing->is_local = trp_proxy_is_local(outgoing->proxy, &outgoing->choice);
+    trp_headers_t headers = {outgoing->data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
+    err = rpc_request_write_headers(outgoing, request, key, &headers, &inflight->memos);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -415,39 +424,39 @@ troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *r
         .kind = TRP_REQUEST_CALL,
         .flags = (uint8_t)((is_oneway ? TRP_REQUEST_ONEWAY : 0) |
                            (is_idempotent ? TRP_REQUEST_IDEMPOTENT : 0) |
-                           (draft->is_local ? TRP_REQUEST_LOCAL : 0)),
-        .method = draft->method->number,
+                           (outgoing->is_local ? TRP_REQUEST_LOCAL : 0)),
+        .method = outgoing->method->number,
         .headers_size = (uint32_t)headers.size,
     };
-    trp_request_put(draft->data, &head);
-    draft->size = TRP_REQUEST_SIZE + headers.size;
-    err = rpc_request_write_body(draft, request->message);
-    underway->tally.bytes_out = draft->size - TRP_REQUEST_SIZE - headers.size;
+    trp_request_put(outgoing->data, &head);
+    outgoing->size = TRP_REQUEST_SIZE + headers.size;
+    err = rpc_request_write_body(outgoing, request->message);
+    inflight->tally.bytes_out = outgoing->size - TRP_REQUEST_SIZE - headers.size;
     return err;
 }
 
 /* The request is kept only if a retry could use another servant or socket. */
-trp_attempt_t trp_rpc_request_attempt(const trp_draft_t *draft)
+trp_attempt_t trp_rpc_request_attempt(const trp_rpc_request_t *outgoing)
 {
-    const troupe_proxy_t *proxy = draft->proxy;
-    trp_attempt_t attempt = {.servant = draft->choice.servant,
-                             .key_hash = draft->key_hash,
-                             .deadline_ns = draft->deadline_ns,
-                             .may_repeat = choice_may_repeat(&draft->choice, draft->method)};
+    const troupe_proxy_t *proxy = outgoing->proxy;
+    trp_attempt_t attempt = {.servant = outgoing->choice.servant,
+                             .key_hash = outgoing->key_hash,
+                             .deadline_ns = outgoing->deadline_ns,
+                             .may_repeat = choice_may_repeat(&outgoing->choice, outgoing->method)};
     if (proxy->entry != NULL || proxy->connection != NULL) {
-        attempt.request = (trp_rpc_buffer_t){draft->data, (uint32_t)draft->size, 0};
+        attempt.request = (trp_rpc_buffer_t){outgoing->data, (uint32_t)outgoing->size, 0};
     }
     return attempt;
 }
 
-void trp_rpc_request_end(trp_draft_t *draft)
+void trp_rpc_request_end(trp_rpc_request_t *outgoing)
 {
-    trp_free(draft->block);
-    draft->block = NULL;
+    trp_free(outgoing->block);
+    outgoing->block = NULL;
 }
 
-void trp_request_aim(const troupe_proxy_t *proxy, uint8_t *frame,
-                     const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time)
+void trp_request_set_target(const troupe_proxy_t *proxy, uint8_t *frame,
+                            const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time)
 {
     bool is_here = proxy->rpc != NULL && choice->servant.node == proxy->rpc->runtime->uid;
     uint64_t left = time.deadline_ns;

@@ -148,11 +148,11 @@ static troupe_err_t result_check_object(const troupe_result_t *result,
     return err == TROUPE_OK && size > size_max ? TROUPE_ETOOBIG : err;
 }
 
-static troupe_err_t result_read_reply(troupe_result_t *result, const trp_underway_t *underway,
+static troupe_err_t result_read_reply(troupe_result_t *result, const trp_inflight_t *inflight,
                                       const trp_answer_body_t *body)
 {
-    const troupe_method_t *method = underway->method;
-    size_t size_max = underway->proxy->reply_size_max;
+    const troupe_method_t *method = inflight->method;
+    size_t size_max = inflight->proxy->reply_size_max;
     if (size_max != 0 && !body->is_object && body->bytes.size > size_max) {
         return TROUPE_ETOOBIG;
     }
@@ -166,7 +166,7 @@ static troupe_err_t result_read_reply(troupe_result_t *result, const trp_underwa
 }
 
 /* The status determines whether the body is a reply, a declared error or a text. */
-static troupe_err_t result_read_frame(troupe_result_t *result, const trp_underway_t *underway,
+static troupe_err_t result_read_frame(troupe_result_t *result, const trp_inflight_t *inflight,
                                       const trp_outcome_t *outcome)
 {
     trp_answer_t answer;
@@ -183,11 +183,11 @@ static troupe_err_t result_read_frame(troupe_result_t *result, const trp_underwa
         return err;
     }
     if (answer.status == TROUPE_OK) {
-        return result_read_reply(result, underway, &body);
+        return result_read_reply(result, inflight, &body);
     }
     result->error = status_error(answer.status);
     return answer.status == TROUPE_ERAISED
-               ? result_read_raised(result, underway->method, answer.detail, &body)
+               ? result_read_raised(result, inflight->method, answer.detail, &body)
                : result_read_text(result, body.bytes);
 }
 
@@ -210,26 +210,26 @@ static void result_explain(troupe_result_t *result, const char *text)
     }
 }
 
-troupe_err_t trp_result_read_item(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read_item(troupe_result_t *result, trp_inflight_t *inflight,
                                   troupe_ref_t servant, const trp_answer_body_t *item)
 {
-    underway->tally.bytes_in += item->bytes.size;
+    inflight->tally.bytes_in += item->bytes.size;
     result_begin(result, item->bytes.size);
     result->servant = servant;
-    result->error = result_read_reply(result, underway, item);
+    result->error = result_read_reply(result, inflight, item);
     if (result->error != TROUPE_OK) {
         troupe_problem_t problem = {""};
         if (!item->is_object) {
-            trp_error_text_unread(underway->proxy, underway->method->reply, item->bytes, &problem);
+            trp_error_text_decode(inflight->proxy, inflight->method->reply, item->bytes, &problem);
         } else if (result->reply != NULL) {
-            trp_error_text_untaken(underway->proxy, underway->method->reply, result->reply,
-                                   &problem);
+            trp_error_text_oversize(inflight->proxy, inflight->method->reply, result->reply,
+                                    &problem);
         }
         result_refuse(result, result->error, problem.text);
         result_explain(result, troupe_err_text(result->error));
     }
-    if (TRP_UNLIKELY(underway->tally.dump != 0)) {
-        trp_underway_show_result(underway, result->error, result);
+    if (TRP_UNLIKELY(inflight->tally.dump != 0)) {
+        trp_inflight_log_result(inflight, result->error, result);
     }
     return result->error;
 }
@@ -250,31 +250,31 @@ static troupe_err_t outcome_status(const trp_outcome_t *outcome)
 }
 
 /* A method of another service is a wrong argument, and is not counted. */
-static void underway_count(const trp_underway_t *underway, troupe_err_t error)
+static void inflight_count(const trp_inflight_t *inflight, troupe_err_t error)
 {
-    const troupe_proxy_t *proxy = underway->proxy;
+    const troupe_proxy_t *proxy = inflight->proxy;
     const troupe_service_t *service = proxy->service;
-    if (trp_proxy_has_method(proxy, underway->method)) {
-        bool is_oneway = (underway->method->flags & TROUPE_METHOD_ONEWAY) != 0;
-        trp_client_stats_count(proxy->client_stats, (uint32_t)(underway->method - service->methods),
-                               &underway->tally, is_oneway ? 0 : underway->begun_ns, error);
+    if (trp_proxy_has_method(proxy, inflight->method)) {
+        bool is_oneway = (inflight->method->flags & TROUPE_METHOD_ONEWAY) != 0;
+        trp_client_stats_count(proxy->client_stats, (uint32_t)(inflight->method - service->methods),
+                               &inflight->tally, is_oneway ? 0 : inflight->begun_ns, error);
     }
 }
 
-static TRP_NOINLINE void underway_end_interceptors(trp_underway_t *underway, troupe_err_t error,
+static TRP_NOINLINE void inflight_end_interceptors(trp_inflight_t *inflight, troupe_err_t error,
                                                    const troupe_result_t *result)
 {
-    const troupe_proxy_t *proxy = underway->proxy;
-    trp_memos_t *memos = &underway->memos;
+    const troupe_proxy_t *proxy = inflight->proxy;
+    trp_memos_t *memos = &inflight->memos;
     void *headers = (void *)(uintptr_t)memos->headers.data;
     const trp_exchange_t exchange = {
         .seen = {.service = proxy->service,
-                 .method = underway->method,
+                 .method = inflight->method,
                  .error = error,
-                 .elapsed_ns = trp_clock_now() - underway->begun_ns,
+                 .elapsed_ns = trp_clock_now() - inflight->begun_ns,
                  .reply = result != NULL ? result->reply : NULL,
                  .raised = result != NULL ? result->raised : 0,
-                 .attempts = underway->tally.retries + 1},
+                 .attempts = inflight->tally.retries + 1},
         .headers = memos->headers,
         .answer = result != NULL ? trp_view_make(result->headers, result->headers_size)
                                  : trp_view_make(NULL, 0),
@@ -285,47 +285,47 @@ static TRP_NOINLINE void underway_end_interceptors(trp_underway_t *underway, tro
 }
 
 /* `result` may be NULL. */
-static void underway_end(trp_underway_t *underway, troupe_err_t error,
+static void inflight_end(trp_inflight_t *inflight, troupe_err_t error,
                          const troupe_result_t *result)
 {
-    if (underway->tally.is_open && underway->proxy->client_stats != NULL) {
-        underway_count(underway, error);
+    if (inflight->tally.is_open && inflight->proxy->client_stats != NULL) {
+        inflight_count(inflight, error);
     }
-    underway->tally.is_open = false;
-    if (TRP_UNLIKELY(underway->tally.dump != 0)) {
-        trp_underway_show_result(underway, error, result);
-        underway->tally.dump = 0;
+    inflight->tally.is_open = false;
+    if (TRP_UNLIKELY(inflight->tally.dump != 0)) {
+        trp_inflight_log_result(inflight, error, result);
+        inflight->tally.dump = 0;
     }
-    if (underway->memos.len > 0) {
-        underway_end_interceptors(underway, error, result);
+    if (inflight->memos.len > 0) {
+        inflight_end_interceptors(inflight, error, result);
     }
 }
 
-void trp_underway_end(trp_underway_t *underway, troupe_err_t error)
+void trp_inflight_end(trp_inflight_t *inflight, troupe_err_t error)
 {
-    underway_end(underway, error, NULL);
+    inflight_end(inflight, error, NULL);
 }
 
 /* Ends a call whose caller passed no result. */
-static troupe_err_t result_skip(trp_underway_t *underway, const trp_outcome_t *outcome)
+static troupe_err_t result_skip(trp_inflight_t *inflight, const trp_outcome_t *outcome)
 {
     /* Interceptors or the log need one. */
-    if (underway->memos.len > 0 || underway->tally.dump != 0) {
+    if (inflight->memos.len > 0 || inflight->tally.dump != 0) {
         troupe_result_t result = TROUPE_RESULT_INIT;
-        troupe_err_t err = trp_result_read(&result, underway, outcome);
+        troupe_err_t err = trp_result_read(&result, inflight, outcome);
         troupe_result_free(&result);
         return err;
     }
     if (outcome->frame.size > TRP_ANSWER_SIZE) {
-        underway->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
+        inflight->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
     }
     troupe_err_t err = outcome_status(outcome);
-    trp_underway_end(underway, err);
+    trp_inflight_end(inflight, err);
     return err;
 }
 
 /* Decodes an invalid answer again, to get the error text. */
-static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *underway,
+static void result_refuse_frame(troupe_result_t *result, const trp_inflight_t *inflight,
                                 const trp_outcome_t *outcome, troupe_err_t error)
 {
     troupe_problem_t problem = {""};
@@ -334,45 +334,45 @@ static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *u
     trp_view_t body;
     if (outcome->is_local) { /* An object: too large, or out of memory. */
         if (result->reply != NULL) {
-            trp_error_text_untaken(underway->proxy, underway->method->reply, result->reply,
-                                   &problem);
+            trp_error_text_oversize(inflight->proxy, inflight->method->reply, result->reply,
+                                    &problem);
         }
     } else if (trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
         const troupe_layout_t *layout =
-            answer.status == TROUPE_OK ? underway->method->reply
-                                       : trp_method_find_error(underway->method, answer.detail);
-        trp_error_text_unread(underway->proxy, layout, body, &problem);
+            answer.status == TROUPE_OK ? inflight->method->reply
+                                       : trp_method_find_error(inflight->method, answer.detail);
+        trp_error_text_decode(inflight->proxy, layout, body, &problem);
     }
     result_refuse(result, error, problem.text);
 }
 
-troupe_err_t trp_result_read(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read(troupe_result_t *result, trp_inflight_t *inflight,
                              const trp_outcome_t *outcome)
 {
     troupe_err_t err = TROUPE_OK;
     if (result == NULL) {
-        return result_skip(underway, outcome);
+        return result_skip(inflight, outcome);
     }
     if (outcome->frame.size > TRP_ANSWER_SIZE) {
-        underway->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
+        inflight->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
     }
     result_begin(result, outcome->frame.size);
     result->servant = outcome->servant;
     result->error = outcome->error;
     if (outcome->error == TROUPE_OK) {
-        err = result_read_frame(result, underway, outcome);
+        err = result_read_frame(result, inflight, outcome);
     }
     if (err != TROUPE_OK) {
-        result_refuse_frame(result, underway, outcome, err);
+        result_refuse_frame(result, inflight, outcome, err);
     }
     result_explain(result, outcome->error != TROUPE_OK
-                               ? trp_error_text_of(underway->proxy, outcome->error)
+                               ? trp_error_text_of(inflight->proxy, outcome->error)
                                : troupe_err_text(result->error));
-    underway_end(underway, result->error, result);
+    inflight_end(inflight, result->error, result);
     return result->error;
 }
 
-troupe_err_t trp_result_read_end(troupe_result_t *result, trp_underway_t *underway,
+troupe_err_t trp_result_read_end(troupe_result_t *result, trp_inflight_t *inflight,
                                  const trp_outcome_t *outcome)
 {
     trp_answer_t answer;
@@ -384,7 +384,7 @@ troupe_err_t trp_result_read_end(troupe_result_t *result, trp_underway_t *underw
         trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
         (void)!result_keep_headers(result, headers); /* On ENOMEM, only the headers are lost. */
     }
-    underway_end(underway, TROUPE_OK, result);
+    inflight_end(inflight, TROUPE_OK, result);
     result->error = TROUPE_EEND;
     return TROUPE_EEND;
 }
@@ -416,7 +416,7 @@ troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *re
     result->error = error;
     if (proxy != NULL && (error == TROUPE_EBODY || error == TROUPE_ETOOBIG)) {
         troupe_problem_t problem;
-        trp_error_text_unwritten(request, &problem);
+        trp_error_text_encode(request, &problem);
         (void)!result_read_text(result, trp_view_from_string(problem.text));
     } else if (proxy != NULL) {
         result_explain_proxy(result, proxy);
@@ -427,7 +427,7 @@ troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *re
 
 trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot)
 {
-    const trp_rpc_t *rpc = slot->underway.proxy->rpc;
+    const trp_rpc_t *rpc = slot->inflight.proxy->rpc;
     return (trp_outcome_t){
         .error = slot->error,
         .servant = slot->servant,
@@ -479,7 +479,7 @@ const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error)
     }
 }
 
-void trp_error_text_unwritten(const troupe_request_t *request, troupe_problem_t *ret_problem)
+void trp_error_text_encode(const troupe_request_t *request, troupe_problem_t *ret_problem)
 {
     const troupe_method_t *method = request->method;
     ret_problem->text[0] = '\0';
@@ -508,8 +508,8 @@ static void error_text_of_size(size_t size, size_t size_max, troupe_problem_t *r
                     size_max);
 }
 
-void trp_error_text_untaken(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
-                            const void *message, troupe_problem_t *ret_problem)
+void trp_error_text_oversize(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
+                             const void *message, troupe_problem_t *ret_problem)
 {
     size_t size = 0;
     if (troupe_layout_pack(layout, message, NULL, 0, &size, ret_problem) == TROUPE_OK) {
@@ -517,7 +517,7 @@ void trp_error_text_untaken(const troupe_proxy_t *proxy, const troupe_layout_t *
     }
 }
 
-void trp_error_text_unread(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
+void trp_error_text_decode(const troupe_proxy_t *proxy, const troupe_layout_t *layout,
                            trp_view_t body, troupe_problem_t *ret_problem)
 {
     size_t size_max = proxy->reply_size_max;

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
-/* ---- batches ------------------------------------------------------------------------------- */
+/* ---- batches ----------------------------------------------------------------------------- */
 
 /* Takes the first reply off a batch. False: no complete reply is left. */
 static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)
@@ -34,11 +34,11 @@ static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_i
 }
 
 /* Without this check, a truncated reply would look like the end of the batch. */
-static bool stream_is_whole(trp_view_t row, bool is_local)
+static bool stream_is_whole(trp_view_t batch, bool is_local)
 {
     trp_answer_body_t item;
-    while (row.size > 0) {
-        if (!stream_cut(&row, is_local, &item)) {
+    while (batch.size > 0) {
+        if (!stream_cut(&batch, is_local, &item)) {
             return false;
         }
     }
@@ -113,7 +113,7 @@ void trp_reply_stream_free(trp_reply_stream_in_t *stream)
 
 static uint64_t slot_life_ns(const troupe_slot_t *slot)
 {
-    uint32_t timeout_ms = slot->underway.proxy->timeout_ms;
+    uint32_t timeout_ms = slot->inflight.proxy->timeout_ms;
     return trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : TROUPE_CALL_TIMEOUT_MS);
 }
 
@@ -121,7 +121,7 @@ static uint64_t slot_life_ns(const troupe_slot_t *slot)
 static void slot_pull(troupe_slot_t *slot, trp_reply_stream_in_t *stream)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    const troupe_proxy_t *proxy = slot->underway.proxy;
+    const troupe_proxy_t *proxy = slot->inflight.proxy;
     troupe_ref_t servant = stream->servant;
     uint64_t life = slot_life_ns(slot);
     uint64_t now = trp_clock_now();
@@ -170,7 +170,7 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
     if (!trp_reply_stream_next(stream, &item)) {
         return false;
     }
-    *ret_err = trp_result_read_item(result, &slot->underway, stream->servant, &item);
+    *ret_err = trp_result_read_item(result, &slot->inflight, stream->servant, &item);
     if (stream->has_more && !stream->is_pulled) {
         slot_pull(slot, stream);
     }
@@ -179,12 +179,12 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
 
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
-    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy) || result == NULL ||
-        slot->underway.method == NULL ||
-        (slot->underway.method->flags & TROUPE_METHOD_STREAM) == 0) {
+    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL ||
+        slot->inflight.method == NULL ||
+        (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {
         return trp_result_fail(result, NULL, TROUPE_EINVAL);
     }
-    if (*trp_here != NULL || trp_pending_table_telling > 0) {
+    if (*trp_here != NULL || trp_slot_callback_depth > 0) {
         return trp_result_fail(result, NULL, TROUPE_ETHREAD);
     }
     trp_reply_stream_in_t *stream = slot_stream(slot);
@@ -195,7 +195,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
             slot_pull(slot, stream); /* An empty batch is a keepalive. */
         } else if (!stream->is_pulled) {
             const trp_outcome_t last = trp_slot_outcome(slot);
-            return trp_result_read_end(result, &slot->underway, &last);
+            return trp_result_read_end(result, &slot->inflight, &last);
         }
         err = slot_await_more(slot, stream, deadline);
         if (err != TROUPE_OK) {
@@ -204,7 +204,7 @@ troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_r
         trp_outcome_t outcome = trp_slot_outcome(slot);
         err = trp_reply_stream_take(stream, &outcome);
         if (err != TROUPE_OK) { /* Decoded like the failure of any call, with its text and data. */
-            return trp_result_read(result, &slot->underway, &outcome);
+            return trp_result_read(result, &slot->inflight, &outcome);
         }
     }
     return stream != NULL ? err : trp_result_fail(result, NULL, err);

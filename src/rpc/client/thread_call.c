@@ -16,39 +16,39 @@
 /* Dispatchers must not wait, nor may a thread inside a slot's callback. */
 static bool thread_is_busy(void)
 {
-    return *trp_here != NULL || trp_pending_table_telling > 0;
+    return *trp_here != NULL || trp_slot_callback_depth > 0;
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
 /* The deadline for waiting for queue space. The cheap coarse clock is precise enough. */
-static uint64_t draft_room_deadline(const trp_draft_t *draft)
+static uint64_t request_space_deadline(const trp_rpc_request_t *outgoing)
 {
     if (thread_is_busy()) {
         return 0;
     }
-    uint64_t end = trp_clock_coarse() + draft->proxy->dispatch_timeout_ms * TRP_NS_PER_MS;
-    return draft->deadline_ns == 0 || end < draft->deadline_ns ? end : draft->deadline_ns;
+    uint64_t end = trp_clock_coarse() + outgoing->proxy->dispatch_timeout_ms * TRP_NS_PER_MS;
+    return outgoing->deadline_ns == 0 || end < outgoing->deadline_ns ? end : outgoing->deadline_ns;
 }
 
-static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft, bool blocks)
+static troupe_err_t slot_send(troupe_slot_t *slot, trp_rpc_request_t *outgoing, bool blocks)
 {
     uint64_t id = slot->id; /* The id cannot change before the send. */
-    trp_request_aim(draft->proxy, draft->data, &draft->choice, id,
-                    (trp_time_left_t){draft->now_ns, draft->deadline_ns});
-    const troupe_proxy_t *proxy = draft->proxy;
-    const trp_view_t frame = trp_view_make(draft->data, draft->size);
-    const uint64_t deadline = draft_room_deadline(draft);
+    trp_request_set_target(outgoing->proxy, outgoing->data, &outgoing->choice, id,
+                           (trp_time_left_t){outgoing->now_ns, outgoing->deadline_ns});
+    const troupe_proxy_t *proxy = outgoing->proxy;
+    const trp_view_t frame = trp_view_make(outgoing->data, outgoing->size);
+    const uint64_t deadline = request_space_deadline(outgoing);
     return proxy->connection != NULL
                ? trp_rpc_connection_send(proxy->connection, frame, deadline)
-               : trp_rpc_post(proxy->rpc, draft->choice.servant, id, frame, deadline, blocks);
+               : trp_rpc_post(proxy->rpc, outgoing->choice.servant, id, frame, deadline, blocks);
 }
 
 /* Treats a failed send as a refusal, so that another servant is tried. Returns the error if there is no retry. */
 static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t error)
 {
     const trp_caller_answer_t failure = {.id = id, .error = error};
-    if (slot->underway.proxy->entry == NULL) {
+    if (slot->inflight.proxy->entry == NULL) {
         return error;
     }
     (void)trp_pending_table_answer(slot->pending, &failure);
@@ -59,26 +59,27 @@ static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t e
 static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
                                troupe_slot_t **ret_slot)
 {
-    trp_draft_t draft;
-    trp_underway_t underway;
+    trp_rpc_request_t outgoing;
+    trp_inflight_t inflight;
     troupe_slot_t *slot = NULL;
-    trp_underway_begin(&underway, request);
+    trp_inflight_begin(&inflight, request);
     troupe_err_t err = trp_proxy_ref(request->proxy);
     if (err != TROUPE_OK) {
-        trp_underway_end(&underway, err);
+        trp_inflight_end(&inflight, err);
         return err;
     }
-    err = trp_rpc_request_write(&draft, request, &underway);
+    err = trp_rpc_request_write(&outgoing, request, &inflight);
     if (err == TROUPE_OK) {
-        const trp_attempt_t attempt = trp_rpc_request_attempt(&draft);
-        err = trp_pending_table_take(request->proxy->pending, &underway, &attempt, &slot);
+        const trp_attempt_t attempt = trp_rpc_request_attempt(&outgoing);
+        err = trp_pending_table_take(request->proxy->pending, &inflight, &attempt, &slot);
     }
     if (err == TROUPE_OK) {
         uint64_t id = slot->id;
-        err = trp_rpc_request_is_late(&draft) ? TROUPE_ENOACTOR : slot_send(slot, &draft, blocks);
+        err = trp_rpc_request_is_late(&outgoing) ? TROUPE_ENOACTOR
+                                                 : slot_send(slot, &outgoing, blocks);
         err = err == TROUPE_OK ? err : slot_resend(slot, id, err);
     }
-    trp_rpc_request_end(&draft);
+    trp_rpc_request_end(&outgoing);
     if (err == TROUPE_OK) {
         *ret_slot = slot;
         return TROUPE_OK;
@@ -86,27 +87,27 @@ static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
     if (slot != NULL) {
         /* Without an entry the slot may still be waiting, and another thread may change it. */
         if (request->proxy->entry != NULL) {
-            underway.tally = slot->underway.tally;
+            inflight.tally = slot->inflight.tally;
         }
         trp_pending_table_put(slot);
     }
-    trp_underway_end(&underway, err);
+    trp_inflight_end(&inflight, err);
     trp_proxy_unref(request->proxy);
     return err;
 }
 
-/* ---- retries and completion ----------------------------------------------------------- */
+/* ---- retries and completion -------------------------------------------------------------- */
 
-bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
+bool trp_slot_retry(void *context, troupe_slot_t *slot, troupe_err_t error)
 {
-    troupe_proxy_t *proxy = slot->underway.proxy;
+    troupe_proxy_t *proxy = slot->inflight.proxy;
     trp_balancer_choice_t choice;
     (void)context;
     const trp_rpc_buffer_t *request = &slot->attempt.request;
-    while (proxy != NULL && trp_attempt_again(&slot->attempt, &slot->underway, error, &choice)) {
+    while (proxy != NULL && trp_attempt_retry(&slot->attempt, &slot->inflight, error, &choice)) {
         trp_slot_renew_id(slot);
-        trp_request_aim(proxy, request->data, &choice, slot->id,
-                        (trp_time_left_t){trp_clock_now(), slot->attempt.deadline_ns});
+        trp_request_set_target(proxy, request->data, &choice, slot->id,
+                               (trp_time_left_t){trp_clock_now(), slot->attempt.deadline_ns});
         error = trp_proxy_post(proxy, choice.servant, slot->id,
                                trp_view_make(request->data, request->size), 0);
         if (error == TROUPE_OK) {
@@ -119,15 +120,15 @@ bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
 /* Decodes the result of a completed slot, and releases the slot. */
 static troupe_err_t slot_finish(troupe_slot_t *slot, troupe_result_t *result)
 {
-    troupe_proxy_t *proxy = slot->underway.proxy;
+    troupe_proxy_t *proxy = slot->inflight.proxy;
     const trp_outcome_t outcome = trp_slot_outcome(slot);
-    troupe_err_t err = trp_result_read(result, &slot->underway, &outcome);
+    troupe_err_t err = trp_result_read(result, &slot->inflight, &outcome);
     trp_pending_table_put(slot);
     trp_proxy_unref(proxy);
     return err;
 }
 
-static void slot_tell(troupe_slot_t *slot)
+static void slot_run_callback(troupe_slot_t *slot)
 {
     troupe_result_t result = TROUPE_RESULT_INIT;
     troupe_slot_fn fn = slot->then;
@@ -183,30 +184,30 @@ troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t 
 
 static void oneway_on_done(troupe_slot_t *slot)
 {
-    troupe_proxy_t *proxy = slot->underway.proxy;
+    troupe_proxy_t *proxy = slot->inflight.proxy;
     trp_pending_table_put(slot);
     trp_proxy_unref(proxy);
 }
 
 /* An actor must not wait for a connection, so its request is parked in a slot until the dispatch timeout. */
-static TRP_NOINLINE troupe_err_t oneway_park(const trp_draft_t *draft)
+static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
 {
-    troupe_proxy_t *proxy = draft->proxy;
+    troupe_proxy_t *proxy = outgoing->proxy;
     uint64_t now = trp_clock_now();
-    const trp_underway_t underway = {.proxy = proxy, .method = draft->method, .begun_ns = now};
+    const trp_inflight_t inflight = {.proxy = proxy, .method = outgoing->method, .begun_ns = now};
     const trp_attempt_t attempt = {
         .deadline_ns = trp_clock_add(now, trp_clock_from_ms(proxy->dispatch_timeout_ms)),
-        .request = {draft->data, (uint32_t)draft->size, 0}};
+        .request = {outgoing->data, (uint32_t)outgoing->size, 0}};
     troupe_slot_t *slot = NULL;
     troupe_err_t err = trp_proxy_ref(proxy);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_pending_table_take(proxy->pending, &underway, &attempt, &slot);
+    err = trp_pending_table_take(proxy->pending, &inflight, &attempt, &slot);
     if (err == TROUPE_OK) {
-        trp_store_le64(draft->data + TRP_REQUEST_ID_OFFSET, slot->id);
-        err =
-            trp_rpc_connection_send(proxy->connection, trp_view_make(draft->data, draft->size), 0);
+        trp_store_le64(outgoing->data + TRP_REQUEST_ID_OFFSET, slot->id);
+        err = trp_rpc_connection_send(proxy->connection,
+                                      trp_view_make(outgoing->data, outgoing->size), 0);
     }
     if (err == TROUPE_OK) {
         trp_slot_give(slot, oneway_on_done);
@@ -221,26 +222,28 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_draft_t *draft)
 
 TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 {
-    trp_draft_t draft;
-    trp_underway_t underway;
+    trp_rpc_request_t outgoing;
+    trp_inflight_t inflight;
     troupe_err_t err = request_check(request, 0);
     if (err != TROUPE_OK || (request->method->flags & TROUPE_METHOD_ONEWAY) == 0) {
         return TROUPE_EINVAL;
     }
-    trp_underway_begin(&underway, request);
-    err = trp_rpc_request_write(&draft, request, &underway);
+    trp_inflight_begin(&inflight, request);
+    err = trp_rpc_request_write(&outgoing, request, &inflight);
     if (err == TROUPE_OK) {
-        trp_request_aim(draft.proxy, draft.data, &draft.choice, 0, (trp_time_left_t){0, 0});
-        trp_view_t frame = trp_view_make(draft.data, draft.size);
-        err = trp_ask_is_actor(draft.proxy) ? trp_ask_send(&draft)
-                                            : trp_proxy_post(draft.proxy, draft.choice.servant, 0,
-                                                             frame, draft_room_deadline(&draft));
-        if (err == TROUPE_EUNREACHABLE && draft.proxy->connection != NULL && *trp_here != NULL) {
-            err = oneway_park(&draft);
+        trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
+                               (trp_time_left_t){0, 0});
+        trp_view_t frame = trp_view_make(outgoing.data, outgoing.size);
+        err = trp_ask_is_actor(outgoing.proxy)
+                  ? trp_ask_send(&outgoing)
+                  : trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame,
+                                   request_space_deadline(&outgoing));
+        if (err == TROUPE_EUNREACHABLE && outgoing.proxy->connection != NULL && *trp_here != NULL) {
+            err = oneway_park(&outgoing);
         }
     }
-    trp_rpc_request_end(&draft);
-    trp_underway_end(&underway, err);
+    trp_rpc_request_end(&outgoing);
+    trp_inflight_end(&inflight, err);
     return err;
 }
 
@@ -267,13 +270,13 @@ troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t *
 static bool slots_are_distinct(troupe_slot_t *const *slots, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
-        if (slots[i] == NULL || !trp_proxy_is_usable(slots[i]->underway.proxy)) {
+        if (slots[i] == NULL || !trp_proxy_is_usable(slots[i]->inflight.proxy)) {
             return false;
         }
-        slots[i]->place = i;
+        slots[i]->wait_index = i;
     }
     for (size_t i = 0; i < len; i++) {
-        if (slots[i]->place != i) {
+        if (slots[i]->wait_index != i) {
             return false;
         }
     }
@@ -282,7 +285,7 @@ static bool slots_are_distinct(troupe_slot_t *const *slots, size_t len)
 
 static bool slot_is_stream(const troupe_slot_t *slot)
 {
-    return (slot->underway.method->flags & TROUPE_METHOD_STREAM) != 0;
+    return (slot->inflight.method->flags & TROUPE_METHOD_STREAM) != 0;
 }
 
 bool troupe_slot_is_done(troupe_slot_t *slot)
@@ -308,7 +311,7 @@ troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t d
 troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy) || slot_is_stream(slot)) {
+    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || slot_is_stream(slot)) {
         return trp_result_fail(result, NULL, TROUPE_EINVAL);
     }
     if (thread_is_busy() && !trp_slot_is_done(slot)) {
@@ -323,7 +326,7 @@ troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
 static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, uint64_t id)
 {
     uint8_t frame[TRP_CANCEL_SIZE_MAX];
-    const troupe_proxy_t *proxy = slot->underway.proxy;
+    const troupe_proxy_t *proxy = slot->inflight.proxy;
     const trp_cancel_t cancel = {
         .servant = servant,
         .caller = id,
@@ -338,11 +341,11 @@ static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, ui
 void troupe_slot_cancel(troupe_slot_t **slot_p)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy)) {
+    if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy)) {
         return;
     }
     *slot_p = NULL;
-    troupe_proxy_t *proxy = slot->underway.proxy;
+    troupe_proxy_t *proxy = slot->inflight.proxy;
     uint64_t id = 0;
     troupe_ref_t servant = troupe_ref_none();
     bool is_waiting = trp_slot_abandon(slot, &id, &servant);
@@ -350,7 +353,7 @@ void troupe_slot_cancel(troupe_slot_t **slot_p)
         slot_send_cancel(slot, servant, id);
     }
     trp_reply_stream_free(slot->stream);
-    trp_underway_end(&slot->underway, TROUPE_ECANCELED);
+    trp_inflight_end(&slot->inflight, TROUPE_ECANCELED);
     trp_pending_table_put(slot);
     trp_proxy_unref(proxy);
 }
@@ -358,11 +361,11 @@ void troupe_slot_cancel(troupe_slot_t **slot_p)
 void troupe_slot_then(troupe_slot_t **slot_p, troupe_slot_fn fn, void *context)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot != NULL && trp_proxy_is_usable(slot->underway.proxy) && fn != NULL &&
+    if (slot != NULL && trp_proxy_is_usable(slot->inflight.proxy) && fn != NULL &&
         !slot_is_stream(slot)) {
         *slot_p = NULL;
         slot->then = fn;
         slot->then_context = context;
-        trp_slot_give(slot, slot_tell);
+        trp_slot_give(slot, slot_run_callback);
     }
 }

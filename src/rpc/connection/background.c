@@ -17,14 +17,14 @@
 static bool background_send(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t line = atomic_load(&connection->line);
-    bool has_work = line != 0 && connection->out.size > 0;
+    uint64_t epoch = atomic_load(&connection->epoch);
+    bool has_work = epoch != 0 && connection->out.size > 0;
     troupe_err_t err = has_work ? trp_rpc_connection_flush(connection) : TROUPE_OK;
     bool is_full = connection->out.size > 0;
     int fd = has_work ? connection->sock.fd : -1; /* Otherwise the leader may be setting it. */
     (void)pthread_mutex_unlock(&connection->mutex);
     if (err != TROUPE_OK) {
-        trp_rpc_connection_lose(connection, line, err);
+        trp_rpc_connection_lose(connection, epoch, err);
     } else if (has_work && is_full) {
         (void)trp_client_socket_poll(fd, POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
     } else if (has_work) {
@@ -38,7 +38,7 @@ static bool background_send(trp_rpc_connection_t *connection)
 /* Whether calls are pending that no thread waits for, or a socket is needed. */
 static bool background_must_lead(trp_rpc_connection_t *connection)
 {
-    if (atomic_load(&connection->line) != 0) {
+    if (atomic_load(&connection->epoch) != 0) {
         atomic_store(&connection->must_connect, false);
     }
     if (atomic_load(&connection->must_read) &&
@@ -56,13 +56,13 @@ static void background_lead(trp_rpc_connection_t *connection)
     trp_latch_t latch;
     trp_latch_init(&latch);
     uint64_t now = trp_clock_now();
-    if (now >=
-        connection->sweep_ns) { /* No other thread watches the deadlines of calls with callbacks. */
+    /* No other thread watches the deadlines of calls with callbacks. */
+    if (now >= connection->sweep_ns) {
         uint64_t next = trp_pending_table_sweep(connection->pending, now);
         connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
     }
     if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
-        bool is_connected = atomic_load(&connection->line) != 0;
+        bool is_connected = atomic_load(&connection->epoch) != 0;
         trp_rpc_connection_step(connection, &latch,
                                 is_connected ? connection->sweep_ns : now + connection->connect_ns);
         trp_leader_pass(&connection->leader);
@@ -79,11 +79,11 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     (void)pthread_mutex_lock(&connection->mutex);
     is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0;
     if (is_unused) {
-        atomic_store(&connection->line, 0);
+        atomic_store(&connection->epoch, 0);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
     if (is_unused) {
-        trp_rpc_connection_hang_up(connection);
+        trp_rpc_connection_disconnect(connection);
     }
     trp_leader_pass(&connection->leader);
     return is_unused;
@@ -92,14 +92,14 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
 /* Waits for the idle timeout, and then closes the socket. False: there is no timeout or no socket. */
 static bool background_watch_idle(trp_rpc_connection_t *connection)
 {
-    bool is_there = atomic_load(&connection->line) != 0 || atomic_load(&connection->is_resting);
+    bool is_there = atomic_load(&connection->epoch) != 0 || atomic_load(&connection->is_suspended);
     if (connection->idle_ns == 0 || !is_there) {
         return false;
     }
     uint64_t now = trp_clock_now();
-    uint64_t heard = atomic_load_explicit(&connection->heard_ns, memory_order_relaxed);
+    uint64_t read_ns = atomic_load_explicit(&connection->read_ns, memory_order_relaxed);
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t used = connection->burst_ns > heard ? connection->burst_ns : heard;
+    uint64_t used = connection->burst_ns > read_ns ? connection->burst_ns : read_ns;
     (void)pthread_mutex_unlock(&connection->mutex);
     uint64_t end = trp_clock_add(used, connection->idle_ns);
     if (now < end || !background_close(connection, used)) {
@@ -109,7 +109,7 @@ static bool background_watch_idle(trp_rpc_connection_t *connection)
     return true;
 }
 
-bool trp_rpc_connection_do_duty(void *context)
+bool trp_rpc_connection_work(void *context)
 {
     trp_rpc_connection_t *connection = context;
     if (background_send(connection)) {
@@ -126,5 +126,5 @@ troupe_err_t trp_rpc_connection_attend(void *context)
 {
     trp_rpc_connection_t *connection = context;
     atomic_store(&connection->must_read, true);
-    return trp_lazy_thread_rouse(&connection->lazy_thread);
+    return trp_lazy_thread_wake(&connection->lazy_thread);
 }

@@ -8,29 +8,29 @@
 #include "rpc/connection/state.h"
 
 #define CONNECT_PAUSE_NS (50 * TRP_NS_PER_MS) /* How often a backoff checks for close. */
-#define CONNECT_LOOK_NS (5 * TRP_NS_PER_MS)   /* How often to check if a socket is needed. */
+#define CONNECT_POLL_NS (5 * TRP_NS_PER_MS)   /* How often to check if a socket is needed. */
 
-/* ---- losing a socket --------------------------------------------------------------------------------- */
+/* ---- losing a socket --------------------------------------------------------------------- */
 
-bool trp_slot_is_on_line(const troupe_slot_t *slot, const void *line)
+bool trp_slot_is_in_epoch(const troupe_slot_t *slot, const void *epoch)
 {
-    return slot->attempt.servant.id == *(const uint64_t *)line;
+    return slot->attempt.servant.id == *(const uint64_t *)epoch;
 }
 
-void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, troupe_err_t error)
+void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t epoch, troupe_err_t error)
 {
     (void)pthread_mutex_lock(&connection->mutex);
-    bool is_first = line != 0 && atomic_load(&connection->line) == line;
+    bool is_first = epoch != 0 && atomic_load(&connection->epoch) == epoch;
     if (is_first) {
-        atomic_store(&connection->line, 0);
+        atomic_store(&connection->epoch, 0);
         trp_buf_clear(&connection->out);
         trp_client_socket_cut(&connection->sock);
         trp_text_copy(connection->text, sizeof(connection->text), "the connection has ended");
     }
     (void)pthread_mutex_unlock(&connection->mutex);
     if (is_first) {
-        trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line, error);
-        if (atomic_load(&connection->line) != 0) { /* Another thread reconnected meanwhile. */
+        trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch, error);
+        if (atomic_load(&connection->epoch) != 0) { /* Another thread reconnected meanwhile. */
             trp_rpc_connection_resume(connection);
         }
     }
@@ -42,7 +42,7 @@ static bool connect_is_idempotent(trp_rpc_connection_t *connection, const troupe
     (void)pthread_mutex_lock(&connection->mutex);
     bool is_once = connection->terms.is_once;
     (void)pthread_mutex_unlock(&connection->mutex);
-    return !is_once && (slot->underway.method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
+    return !is_once && (slot->inflight.method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
 }
 
 /* A call that the endpoint refused, or left out of its goaway, never started. After a lost socket that is unknown. */
@@ -53,7 +53,7 @@ static bool connect_may_repeat(trp_rpc_connection_t *connection, const troupe_sl
            (error == TROUPE_EUNREACHABLE && connect_is_idempotent(connection, slot));
 }
 
-bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t error)
+bool trp_rpc_connection_retry(void *context, troupe_slot_t *slot, troupe_err_t error)
 {
     trp_rpc_connection_t *connection = context;
     trp_attempt_t *attempt = &slot->attempt;
@@ -69,11 +69,11 @@ bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t e
     trp_slot_renew_id(slot);
     attempt->servant.id = 0;
     attempt->is_parked = true;
-    slot->underway.tally.retries++;
+    slot->inflight.tally.retries++;
     return true;
 }
 
-/* ---- handshake -------------------------------------------------------------------------------- */
+/* ---- handshake --------------------------------------------------------------------------- */
 
 /* Reads more input. A read that times out before the deadline is not an error. */
 static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t deadline_ns)
@@ -84,8 +84,8 @@ static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t d
 }
 
 /* Reads until the describe answer is complete. On a reused socket, other answers may precede it. */
-static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                                 size_t *ret_end, trp_view_t *ret_frame)
+static troupe_err_t connect_read_answer(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                        size_t *ret_end, trp_view_t *ret_frame)
 {
     trp_rpc_input_t *in = &connection->in;
     troupe_err_t err = TROUPE_OK;
@@ -108,23 +108,23 @@ static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t dead
         if (id == TRP_RPC_CONNECTION_NOTICE_ID && status == TROUPE_ESTOPPED) {
             return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
         }
-        if (!atomic_load(&connection->is_resting)) {
+        if (!atomic_load(&connection->is_suspended)) {
             return TROUPE_EPROTOCOL;
         }
-        trp_rpc_connection_give(connection, *ret_frame,
-                                status == TROUPE_EVERSION ? status : TROUPE_OK);
+        trp_rpc_connection_deliver(connection, *ret_frame,
+                                   status == TROUPE_EVERSION ? status : TROUPE_OK);
         trp_buf_consume(&in->buf, at);
     }
     return err;
 }
 
 /* Handles the frames that came with the describe answer before anything is sent, since one may be a goaway. */
-static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
+static troupe_err_t connect_read_rest(trp_rpc_connection_t *connection,
                                       char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
-    troupe_err_t err = trp_rpc_connection_take(connection, &connection->in);
-    if (connection->is_parted) {
-        trp_rpc_connection_see_off(connection);
+    troupe_err_t err = trp_rpc_connection_parse(connection, &connection->in);
+    if (connection->has_goaway) {
+        trp_rpc_connection_hand_off(connection);
         trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "the endpoint stops");
         return TROUPE_EUNREACHABLE; /* Another endpoint may be available. */
     }
@@ -135,9 +135,9 @@ static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
 }
 
 /* Requests descriptions until a version is compatible, or none is left. */
-static troupe_err_t connect_greet(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                                  trp_rpc_connection_terms_t *ret_terms,
-                                  char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+static troupe_err_t connect_negotiate(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                      trp_rpc_connection_terms_t *ret_terms,
+                                      char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     trp_view_t frame = {NULL, 0};
     size_t end = 0;
@@ -145,7 +145,7 @@ static troupe_err_t connect_greet(trp_rpc_connection_t *connection, uint64_t dea
     troupe_err_t err = trp_rpc_connection_ask(connection);
     do {
         if (err == TROUPE_OK) {
-            err = connect_hear(connection, deadline_ns, &end, &frame);
+            err = connect_read_answer(connection, deadline_ns, &end, &frame);
         }
         if (err != TROUPE_OK) {
             trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
@@ -154,21 +154,21 @@ static troupe_err_t connect_greet(trp_rpc_connection_t *connection, uint64_t dea
             return err;
         }
         ret_text[0] = '\0';
-        err = trp_rpc_connection_judge(connection, frame, ret_terms, ret_text);
+        err = trp_rpc_connection_check(connection, frame, ret_terms, ret_text);
         trp_buf_consume(&connection->in.buf, end);
         is_other =
             err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, ret_terms->contract);
         err = is_other ? TROUPE_OK : err;
     } while (is_other);
-    return err == TROUPE_OK ? connect_hear_rest(connection, ret_text) : err;
+    return err == TROUPE_OK ? connect_read_rest(connection, ret_text) : err;
 }
 
 /* ---- connecting ------------------------------------------------------------------------------ */
 
-void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection)
+void trp_rpc_connection_disconnect(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
-    atomic_store(&connection->is_resting, false);
+    atomic_store(&connection->is_suspended, false);
     trp_client_socket_close(&connection->sock);
     trp_buf_clear(&connection->out);
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -192,13 +192,13 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
         return TROUPE_EUNREACHABLE;
     }
     for (uint32_t i = 0; i < target->len; i++) {
-        const trp_sockaddr_t *place = &target->endpoints[connection->place % target->len];
+        const trp_sockaddr_t *place = &target->endpoints[connection->address % target->len];
         err = trp_client_socket_open(&connection->sock, place, connection->tls, deadline_ns,
                                      ret_text);
         if (err == TROUPE_OK) {
             return TROUPE_OK;
         }
-        connection->place++;
+        connection->address++;
     }
     return err;
 }
@@ -208,18 +208,18 @@ static void connect_publish(trp_rpc_connection_t *connection,
                             const trp_rpc_connection_terms_t *terms)
 {
     trp_backoff_reset(&connection->backoff);
-    atomic_store_explicit(&connection->heard_ns, trp_clock_coarse(), memory_order_relaxed);
+    atomic_store_explicit(&connection->read_ns, trp_clock_coarse(), memory_order_relaxed);
     (void)pthread_mutex_lock(&connection->mutex);
     connection->terms = *terms;
     connection->text[0] = '\0';
-    atomic_store(&connection->is_resting, false);
-    atomic_store(&connection->line, ++connection->lines);
+    atomic_store(&connection->is_suspended, false);
+    atomic_store(&connection->epoch, ++connection->last_epoch);
     atomic_store(&connection->must_connect, false);
     (void)pthread_mutex_unlock(&connection->mutex);
     trp_rpc_connection_resume(connection);
     trp_leader_release(&connection->leader);
     if (connection->idle_ns != 0) {
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* On failure, no idle timeout. */
+        (void)!trp_lazy_thread_wake(&connection->lazy_thread); /* On failure, no idle timeout. */
     }
 }
 
@@ -233,12 +233,12 @@ static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, c
         trp_backoff_reset(&connection->backoff);
         connection->next_ns = 0;
     } else {
-        trp_rpc_connection_hang_up(connection);
+        trp_rpc_connection_disconnect(connection);
         connection->next_ns =
             trp_clock_now() + trp_backoff_next(&connection->backoff, &connection->random);
     }
     (void)pthread_mutex_lock(&connection->mutex);
-    atomic_store(&connection->is_resting, is_unserved);
+    atomic_store(&connection->is_suspended, is_unserved);
     trp_text_copy(connection->text, sizeof(connection->text), text);
     (void)pthread_mutex_unlock(&connection->mutex);
     atomic_store(&connection->must_connect, false); /* Waiting threads retry for themselves. */
@@ -287,15 +287,15 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
     }
     uint64_t end = trp_clock_add(trp_clock_now(), connection->connect_ns);
     end = end < deadline_ns ? end : deadline_ns;
-    bool is_there = atomic_load(&connection->is_resting);
+    bool is_there = atomic_load(&connection->is_suspended);
     if (is_there) {
-        err = connect_greet(connection, end, &terms, text);
+        err = connect_negotiate(connection, end, &terms, text);
     }
     if (!is_there || (err != TROUPE_OK && !trp_rpc_connection_is_unserved(err))) {
-        trp_rpc_connection_hang_up(connection);
+        trp_rpc_connection_disconnect(connection);
         err = connect_open(connection, end, text);
         if (err == TROUPE_OK) {
-            err = connect_greet(connection, end, &terms, text);
+            err = connect_negotiate(connection, end, &terms, text);
         }
     }
     if (err == TROUPE_OK) {
@@ -312,11 +312,11 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
 void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latch,
                              uint64_t deadline_ns)
 {
-    uint64_t line = atomic_load(&connection->line);
-    if (line != 0) {
-        trp_rpc_connection_read(connection, line, deadline_ns);
-    } else if (trp_rpc_connection_is_at_rest(connection)) {
-        uint64_t next = trp_clock_now() + CONNECT_LOOK_NS;
+    uint64_t epoch = atomic_load(&connection->epoch);
+    if (epoch != 0) {
+        trp_rpc_connection_read(connection, epoch, deadline_ns);
+    } else if (trp_rpc_connection_is_draining(connection)) {
+        uint64_t next = trp_clock_now() + CONNECT_POLL_NS;
         (void)trp_latch_wait(latch, next < deadline_ns ? next : deadline_ns);
     } else if (!atomic_load(&connection->is_closed)) {
         (void)!trp_rpc_connection_connect(connection, latch, deadline_ns);
@@ -326,7 +326,7 @@ void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latc
 void trp_rpc_connection_await(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 {
     trp_rpc_connection_t *connection = context;
-    trp_rpc_connection_hurry(connection);
+    trp_rpc_connection_end_batch(connection);
     if (!trp_leader_await(&connection->leader, latch, false, deadline_ns)) {
         return;
     }

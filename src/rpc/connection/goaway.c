@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A stopping endpoint sends a goaway with the ids of the calls that it has started and will answer. It never saw
- * the other calls on that socket, so they are resent on the next one, even if they are not idempotent.
+/* A stopping endpoint sends a goaway with the ids of the calls that it has started and will answer. It never saw the
+ * other calls on that socket, so they are resent on the next one, even if they are not idempotent.
  *
  *     epoch 7 --goaway: a, b---> calls a, b: epoch 8, read by a goaway thread until they are answered
  *                                all others: parked, until epoch 9 */
@@ -12,17 +12,17 @@
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
-#define PART_SLICE_NS (50 * TRP_NS_PER_MS)
+#define GOAWAY_SLICE_NS (50 * TRP_NS_PER_MS)
 
 /* ---- draining connections -------------------------------------------------------------------- */
 
-static void goaway_end(trp_goaway_t *goaway, uint64_t line)
+static void goaway_end(trp_goaway_t *goaway, uint64_t epoch)
 {
     trp_client_socket_close(&goaway->sock);
     trp_buf_fini(&goaway->in.buf);
-    trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_on_line, &line,
+    trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_in_epoch, &epoch,
                               TROUPE_EUNREACHABLE);
-    atomic_store(&goaway->line, 0);
+    atomic_store(&goaway->epoch, 0);
 }
 
 /* Reads until no call on this socket is pending. */
@@ -30,19 +30,19 @@ static bool goaway_work(void *context)
 {
     trp_goaway_t *goaway = context;
     trp_rpc_connection_t *connection = goaway->connection;
-    uint64_t line = atomic_load(&goaway->line);
-    if (line == 0) {
+    uint64_t epoch = atomic_load(&goaway->epoch);
+    if (epoch == 0) {
         return false;
     }
-    troupe_err_t err = trp_rpc_connection_take(connection, &goaway->in);
+    troupe_err_t err = trp_rpc_connection_parse(connection, &goaway->in);
     if (err == TROUPE_OK &&
-        trp_pending_table_has(connection->pending, trp_slot_is_on_line, &line)) {
-        err = trp_rpc_input_fill(&goaway->in, &goaway->sock, trp_clock_now() + PART_SLICE_NS);
+        trp_pending_table_has(connection->pending, trp_slot_is_in_epoch, &epoch)) {
+        err = trp_rpc_input_fill(&goaway->in, &goaway->sock, trp_clock_now() + GOAWAY_SLICE_NS);
         if (err == TROUPE_OK || err == TROUPE_ETIMEOUT) {
             return true;
         }
     }
-    goaway_end(goaway, line);
+    goaway_end(goaway, epoch);
     return true;
 }
 
@@ -73,35 +73,35 @@ void trp_goaways_fini(trp_rpc_connection_t *connection)
     }
 }
 
-static bool slot_wants_line(const troupe_slot_t *slot, const void *context)
+static bool slot_wants_epoch(const troupe_slot_t *slot, const void *context)
 {
     (void)context;
     return slot->attempt.servant.id == 0;
 }
 
-bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection)
+bool trp_rpc_connection_is_draining(trp_rpc_connection_t *connection)
 {
     bool is_on = false;
     for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
-        is_on = is_on || atomic_load(&connection->goaways[i].line) != 0;
+        is_on = is_on || atomic_load(&connection->goaways[i].epoch) != 0;
     }
     return is_on && !atomic_load(&connection->must_connect) &&
-           !trp_pending_table_has(connection->pending, slot_wants_line, NULL);
+           !trp_pending_table_has(connection->pending, slot_wants_epoch, NULL);
 }
 
-/* ---- receiving a goaway --------------------------------------------------------------------------------- */
+/* ---- receiving a goaway ------------------------------------------------------------------ */
 
-void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
+void trp_rpc_connection_on_goaway(trp_rpc_connection_t *connection, trp_view_t frame)
 {
     trp_answer_t answer;
     trp_view_t headers;
     trp_view_t ids = {NULL, 0};
     uint64_t id = 0;
-    uint64_t rest = ++connection->lines;
+    uint64_t rest = ++connection->last_epoch;
     bool is_any = false;
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t line = atomic_load(&connection->line);
-    atomic_store(&connection->line, 0);
+    uint64_t epoch = atomic_load(&connection->epoch);
+    atomic_store(&connection->epoch, 0);
     trp_buf_clear(&connection->out); /* The endpoint has stopped reading. */
     trp_text_copy(connection->text, sizeof(connection->text), "the endpoint stops");
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -111,45 +111,46 @@ void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
     while (trp_view_take_u64(&ids, &id) == TROUPE_OK) {
         is_any = trp_pending_table_mark(connection->pending, id, rest) || is_any;
     }
-    connection->is_parted = true;
-    connection->parting = is_any ? rest : 0;
-    connection->place++; /* Try another address next. */
-    if (line != 0) {
-        trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line, TROUPE_ESTOPPED);
+    connection->has_goaway = true;
+    connection->goaway_epoch = is_any ? rest : 0;
+    connection->address++; /* Try another address next. */
+    if (epoch != 0) {
+        trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch,
+                                  TROUPE_ESTOPPED);
     }
 }
 
 static trp_goaway_t *connection_free_goaway(trp_rpc_connection_t *connection)
 {
     for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
-        if (atomic_load(&connection->goaways[i].line) == 0) {
+        if (atomic_load(&connection->goaways[i].epoch) == 0) {
             return &connection->goaways[i];
         }
     }
     return NULL;
 }
 
-void trp_rpc_connection_see_off(trp_rpc_connection_t *connection)
+void trp_rpc_connection_hand_off(trp_rpc_connection_t *connection)
 {
-    uint64_t line = connection->parting;
-    trp_goaway_t *goaway = line != 0 ? connection_free_goaway(connection) : NULL;
-    connection->is_parted = false;
-    connection->parting = 0;
+    uint64_t epoch = connection->goaway_epoch;
+    trp_goaway_t *goaway = epoch != 0 ? connection_free_goaway(connection) : NULL;
+    connection->has_goaway = false;
+    connection->goaway_epoch = 0;
     if (goaway != NULL) {
         (void)pthread_mutex_lock(&connection->mutex);
         trp_client_socket_move(&goaway->sock, &connection->sock);
         (void)pthread_mutex_unlock(&connection->mutex);
         goaway->in = connection->in;
         trp_buf_init(&connection->in.buf, goaway->in.buf.limit);
-        atomic_store(&goaway->line, line);
+        atomic_store(&goaway->epoch, epoch);
     }
-    trp_rpc_connection_hang_up(connection);
-    if (line != 0 && (goaway == NULL || trp_lazy_thread_rouse(&goaway->lazy_thread) != TROUPE_OK)) {
+    trp_rpc_connection_disconnect(connection);
+    if (epoch != 0 && (goaway == NULL || trp_lazy_thread_wake(&goaway->lazy_thread) != TROUPE_OK)) {
         /* No goaway entry or thread is available, so the socket counts as lost. */
         if (goaway != NULL) {
-            goaway_end(goaway, line);
+            goaway_end(goaway, epoch);
         } else {
-            trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line,
+            trp_pending_table_end_all(connection->pending, trp_slot_is_in_epoch, &epoch,
                                       TROUPE_EUNREACHABLE);
         }
     }

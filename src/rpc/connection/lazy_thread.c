@@ -37,7 +37,7 @@ void trp_lazy_thread_fini(trp_lazy_thread_t *lazy_thread)
     (void)pthread_mutex_destroy(&lazy_thread->mutex);
 }
 
-troupe_err_t trp_lazy_thread_rouse(trp_lazy_thread_t *lazy_thread)
+troupe_err_t trp_lazy_thread_wake(trp_lazy_thread_t *lazy_thread)
 {
     /* This load, the work flags and trp_latch_shut are sequentially consistent. So if the latch is open, the thread
      * will see the new work. */

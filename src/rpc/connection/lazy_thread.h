@@ -33,7 +33,7 @@ void trp_lazy_thread_init(trp_lazy_thread_t *lazy_thread, trp_lazy_thread_fn wor
 void trp_lazy_thread_fini(trp_lazy_thread_t *lazy_thread);
 
 /* Signals new work, and starts the thread if necessary. ENOMEM: it could not start. */
-troupe_err_t trp_lazy_thread_rouse(trp_lazy_thread_t *lazy_thread);
+troupe_err_t trp_lazy_thread_wake(trp_lazy_thread_t *lazy_thread);
 /* Stops the thread permanently and joins it. Must be called from another thread. */
 void trp_lazy_thread_stop(trp_lazy_thread_t *lazy_thread);
 

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Leader/followers: when several threads wait on one source, the leader reads for all until its own answer
- * arrives. Then a follower takes over. A single thread thus reads the source itself, and needs no wake-up.
+/* Leader/followers: when several threads wait on one source, the leader reads for all until its own answer arrives.
+ * Then a follower takes over. A single thread thus reads the source itself, and needs no wake-up.
  *
  *     thread 1: leads: reads ... its answer: passes the lead on
  *     thread 2:         waits ......................... leads: reads ...

@@ -33,7 +33,7 @@ static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t con
     trp_request_put(head + TRP_FRAME_HEAD_SIZE, &request);
     (void)pthread_mutex_lock(&connection->mutex);
     troupe_err_t err =
-        trp_rpc_connection_keep(connection, trp_view_make(head, sizeof(head)), name, 0);
+        trp_rpc_connection_queue(connection, trp_view_make(head, sizeof(head)), name, 0);
     if (err == TROUPE_OK) {
         err = trp_rpc_connection_flush(connection);
     }
@@ -41,7 +41,7 @@ static troupe_err_t negotiate_ask(trp_rpc_connection_t *connection, uint64_t con
     (void)pthread_mutex_unlock(&connection->mutex);
     if (is_left) {
         /* On failure, the next call flushes. */
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
+        (void)!trp_lazy_thread_wake(&connection->lazy_thread);
     }
     return err;
 }
@@ -81,7 +81,7 @@ static size_t negotiate_request_size(trp_view_t headers)
     return strtoul(digits, NULL, 10);
 }
 
-troupe_err_t trp_rpc_connection_judge(const trp_rpc_connection_t *connection, trp_view_t frame,
+troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, trp_view_t frame,
                                       trp_rpc_connection_terms_t *ret_terms,
                                       char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
@@ -127,13 +127,13 @@ static void slot_resume(troupe_slot_t *slot, void *context)
     trp_store_le64(frame + TRP_REQUEST_LEFT_OFFSET, attempt->deadline_ns - now);
     trp_store_le64(frame + TRP_REQUEST_ID_OFFSET, slot->id);
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t line = atomic_load(&connection->line);
+    uint64_t epoch = atomic_load(&connection->epoch);
     trp_store_le64(frame + TRP_REQUEST_CONTRACT_OFFSET, connection->terms.contract);
     frame[1] &= (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
-    if (line != 0 && attempt->request.size <= connection->terms.request_size &&
-        trp_rpc_connection_keep(connection, trp_view_make(size, sizeof(size)),
-                                trp_view_make(frame, attempt->request.size), 0) == TROUPE_OK) {
-        attempt->servant.id = line;
+    if (epoch != 0 && attempt->request.size <= connection->terms.request_size &&
+        trp_rpc_connection_queue(connection, trp_view_make(size, sizeof(size)),
+                                 trp_view_make(frame, attempt->request.size), 0) == TROUPE_OK) {
+        attempt->servant.id = epoch;
         attempt->is_parked = false;
     } /* Otherwise the call stays parked, at most until its deadline. */
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -149,17 +149,17 @@ void trp_rpc_connection_resume(trp_rpc_connection_t *connection)
     trp_pending_table_visit(connection->pending, slot_resume, connection);
     (void)pthread_mutex_lock(&connection->mutex);
     size_t size_max = connection->terms.request_size;
-    uint64_t line = atomic_load(&connection->line);
-    troupe_err_t err = line != 0 ? trp_rpc_connection_flush(connection) : TROUPE_OK;
+    uint64_t epoch = atomic_load(&connection->epoch);
+    troupe_err_t err = epoch != 0 ? trp_rpc_connection_flush(connection) : TROUPE_OK;
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (err != TROUPE_OK) {
-        trp_rpc_connection_lose(connection, line, err);
+        trp_rpc_connection_lose(connection, epoch, err);
     } else if (is_left) {
         /* On failure, the next call flushes. */
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
+        (void)!trp_lazy_thread_wake(&connection->lazy_thread);
     }
-    if (line != 0) {
+    if (epoch != 0) {
         trp_pending_table_end_all(connection->pending, slot_is_too_large, &size_max,
                                   TROUPE_ETOOBIG);
     }
@@ -174,9 +174,9 @@ typedef struct negotiate_refusal {
 static bool slot_gives_up(const troupe_slot_t *slot, const void *context)
 {
     const negotiate_refusal_t *refusal = context;
-    uint64_t patience = trp_clock_from_ms(slot->underway.proxy->dispatch_timeout_ms);
+    uint64_t timeout_ns = trp_clock_from_ms(slot->inflight.proxy->dispatch_timeout_ms);
     bool is_late = slot->attempt.tries == 0 &&
-                   refusal->now_ns >= trp_clock_add(slot->underway.begun_ns, patience);
+                   refusal->now_ns >= trp_clock_add(slot->inflight.begun_ns, timeout_ns);
     return slot->attempt.is_parked && (refusal->is_final || is_late);
 }
 
@@ -193,17 +193,17 @@ void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t er
     trp_pending_table_answer_all(connection->pending, slot_gives_up, &refusal, &answer);
 }
 
-/* ---- renegotiation ------------------------------------------------------------- */
+/* ---- renegotiation ----------------------------------------------------------------------- */
 
-bool trp_rpc_connection_rest(trp_rpc_connection_t *connection, uint64_t line)
+bool trp_rpc_connection_suspend(trp_rpc_connection_t *connection, uint64_t epoch)
 {
     if (trp_pending_table_waiting(connection->pending) > 0) {
         return false;
     }
     (void)pthread_mutex_lock(&connection->mutex);
-    if (line != 0 && atomic_load(&connection->line) == line) {
-        atomic_store(&connection->is_resting, true);
-        atomic_store(&connection->line, 0);
+    if (epoch != 0 && atomic_load(&connection->epoch) == epoch) {
+        atomic_store(&connection->is_suspended, true);
+        atomic_store(&connection->epoch, 0);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
     return true;
@@ -214,7 +214,7 @@ static void negotiate_changed(trp_rpc_connection_t *connection, trp_view_t frame
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
     trp_rpc_connection_terms_t terms = {0, 0, false};
     connection->is_asking = false;
-    troupe_err_t err = trp_rpc_connection_judge(connection, frame, &terms, text);
+    troupe_err_t err = trp_rpc_connection_check(connection, frame, &terms, text);
     if (err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, terms.contract)) {
         connection->is_asking = true;
         return;
@@ -231,11 +231,11 @@ static void negotiate_changed(trp_rpc_connection_t *connection, trp_view_t frame
         trp_rpc_connection_resume(connection);
     } else {
         trp_rpc_connection_refuse(connection, err, true, text);
-        (void)trp_rpc_connection_rest(connection, atomic_load(&connection->line));
+        (void)trp_rpc_connection_suspend(connection, atomic_load(&connection->epoch));
     }
 }
 
-void trp_rpc_connection_heed(trp_rpc_connection_t *connection, trp_view_t frame)
+void trp_rpc_connection_on_control(trp_rpc_connection_t *connection, trp_view_t frame)
 {
     uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
     uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
@@ -244,11 +244,11 @@ void trp_rpc_connection_heed(trp_rpc_connection_t *connection, trp_view_t frame)
         return;
     }
     if (id == TRP_RPC_CONNECTION_NOTICE_ID && status == TROUPE_ESTOPPED) {
-        trp_rpc_connection_part(connection, frame);
+        trp_rpc_connection_on_goaway(connection, frame);
         return;
     }
     if (id != TRP_RPC_CONNECTION_NOTICE_ID) {
-        trp_rpc_connection_give(connection, frame, TROUPE_EVERSION); /* This parks the call. */
+        trp_rpc_connection_deliver(connection, frame, TROUPE_EVERSION); /* This parks the call. */
     }
     if (status == TROUPE_EVERSION && !connection->is_asking) {
         connection->is_asking = trp_rpc_connection_ask(connection) == TROUPE_OK;

@@ -80,7 +80,7 @@ static void connection_init(trp_rpc_connection_t *connection,
     trp_client_socket_init(&connection->sock, &connection->is_closed);
     connection->lookup.is_over = &connection->is_closed;
     connection->lookup.keep_ns = CONNECTION_NAME_KEEP_NS;
-    trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_do_duty, connection);
+    trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_work, connection);
     connection->answer_size_max = service_answer_size(options->service);
     trp_buf_init(&connection->in.buf, 2 * connection->answer_size_max);
     trp_buf_init(&connection->out, TRP_RPC_CONNECTION_OUT_MAX + TROUPE_BULK_SIZE_MAX);
@@ -101,7 +101,7 @@ troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options
     if (connection == NULL) {
         return TROUPE_ENOMEM;
     }
-    const trp_pending_table_hooks_t hooks = {connection, trp_rpc_connection_again,
+    const trp_pending_table_hooks_t hooks = {connection, trp_rpc_connection_retry,
                                              trp_rpc_connection_await, trp_rpc_connection_attend};
     connection_init(connection, options);
     troupe_err_t err = address_parse(options->address, &connection->target, &is_tls);
@@ -128,7 +128,7 @@ static void connection_drain(trp_rpc_connection_t *connection)
     uint64_t deadline = trp_clock_now() + CONNECTION_CLOSE_NS;
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&connection->mutex);
-    while (err == TROUPE_OK && atomic_load(&connection->line) != 0 && connection->out.size > 0 &&
+    while (err == TROUPE_OK && atomic_load(&connection->epoch) != 0 && connection->out.size > 0 &&
            trp_client_socket_poll(connection->sock.fd, POLLOUT, deadline)) {
         err = trp_rpc_connection_flush(connection);
     }
@@ -140,7 +140,7 @@ void trp_rpc_connection_close(trp_rpc_connection_t *connection)
     connection_drain(connection);
     atomic_store(&connection->is_closed, true);
     trp_pending_table_close(connection->pending);
-    trp_rpc_connection_lose(connection, atomic_load(&connection->line), TROUPE_ESTOPPED);
+    trp_rpc_connection_lose(connection, atomic_load(&connection->epoch), TROUPE_ESTOPPED);
     trp_lazy_thread_stop(&connection->lazy_thread);
     trp_goaways_stop(connection);
 }
@@ -165,7 +165,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
     trp_free(connection);
 }
 
-/* ---- accessors ----------------------------------------------------------------------------- */
+/* ---- accessors --------------------------------------------------------------------------- */
 
 trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection)
 {

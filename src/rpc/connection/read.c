@@ -6,9 +6,9 @@
 #include "base/clock.h"
 #include "rpc/connection/state.h"
 
-#define READ_SIZE ((size_t)4 * 1024)             /* Minimum free space for a read. */
-#define READ_ROOM_SIZE ((size_t)64 * 1024)       /* The initial capacity. */
-#define READ_ROOM_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed when empty. */
+#define READ_SIZE ((size_t)4 * 1024)          /* Minimum free space for a read. */
+#define READ_INITIAL_SIZE ((size_t)64 * 1024) /* The initial capacity. */
+#define READ_KEEP_MAX ((size_t)1024 * 1024)   /* A larger buffer is freed when empty. */
 #define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024)
 
 /* The buffer grows with the bytes received, not with the size that a frame claims. */
@@ -17,7 +17,7 @@ troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
 {
     trp_buf_t *buf = &in->buf;
     size_t got = 0;
-    troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_ROOM_SIZE : READ_SIZE);
+    troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_INITIAL_SIZE : READ_SIZE);
     if (err == TROUPE_OK) {
         err = trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size,
                                      deadline_ns, &got);
@@ -51,8 +51,8 @@ troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at
     return size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t frame,
-                             troupe_err_t error)
+void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame,
+                                troupe_err_t error)
 {
     bool is_whole = error == TROUPE_OK;
     const trp_caller_answer_t answer = {
@@ -64,7 +64,7 @@ void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t 
     (void)trp_pending_table_answer(connection->pending, &answer); /* A late answer is dropped. */
 }
 
-troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_input_t *in)
+troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_input_t *in)
 {
     bool is_current = in == &connection->in;
     trp_view_t frame;
@@ -75,34 +75,34 @@ troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_i
         uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
         uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
         if (TRP_LIKELY(id > TRP_RPC_CONNECTION_ASK_ID && status != TROUPE_EVERSION)) {
-            trp_rpc_connection_give(connection, frame, err);
+            trp_rpc_connection_deliver(connection, frame, err);
         } else if (is_current) {
-            trp_rpc_connection_heed(connection, frame);
+            trp_rpc_connection_on_control(connection, frame);
         } else {
-            trp_rpc_connection_give(connection, frame, TROUPE_EVERSION);
+            trp_rpc_connection_deliver(connection, frame, TROUPE_EVERSION);
         }
     }
     trp_buf_consume(&in->buf, at);
-    if (in->buf.size == 0 && in->buf.capacity > READ_ROOM_KEEP_MAX) {
+    if (in->buf.size == 0 && in->buf.capacity > READ_KEEP_MAX) {
         trp_buf_fini(&in->buf);
     }
     return err == TROUPE_EAGAIN ? TROUPE_OK : err;
 }
 
-void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns)
+void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch, uint64_t deadline_ns)
 {
     troupe_err_t err = trp_rpc_input_fill(&connection->in, &connection->sock, deadline_ns);
     if (err == TROUPE_ETIMEOUT) {
         return;
     }
-    atomic_store_explicit(&connection->heard_ns, trp_clock_coarse(), memory_order_relaxed);
+    atomic_store_explicit(&connection->read_ns, trp_clock_coarse(), memory_order_relaxed);
     if (err == TROUPE_OK) {
-        err = trp_rpc_connection_take(connection, &connection->in);
+        err = trp_rpc_connection_parse(connection, &connection->in);
     }
-    if (TRP_UNLIKELY(connection->is_parted)) {
-        trp_rpc_connection_see_off(connection);
+    if (TRP_UNLIKELY(connection->has_goaway)) {
+        trp_rpc_connection_hand_off(connection);
     }
     if (err != TROUPE_OK) {
-        trp_rpc_connection_lose(connection, line, err);
+        trp_rpc_connection_lose(connection, epoch, err);
     }
 }

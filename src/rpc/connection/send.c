@@ -15,14 +15,14 @@
 #define CONNECTION_BURST_LEN 8u /* More calls than this in one tick are batched. */
 #define CONNECTION_TICK_MAX_NS (10 * TRP_NS_PER_MS) /* A longer gap ends a burst. */
 #define CONNECTION_BATCH_SIZE ((size_t)32 * 1024)   /* The sender flushes at this size. */
-#define CONNECTION_HEAR_MAX 100u                    /* Reads of a socket after a write error. */
-#define CONNECTION_HEAR_NS (5 * TRP_NS_PER_MS)      /* The timeout of each such read. */
+#define CONNECTION_DRAIN_MAX 100u                   /* Reads of a socket after a write error. */
+#define CONNECTION_DRAIN_NS (5 * TRP_NS_PER_MS)     /* The timeout of each such read. */
 #define CONNECTION_ASK_NS (50 * TRP_NS_PER_MS)      /* Polling interval for a servant. */
 
 /* ---- output: with the mutex held ------------------------------------------------------------- */
 
-troupe_err_t trp_rpc_connection_keep(trp_rpc_connection_t *connection, trp_view_t head,
-                                     trp_view_t rest, size_t sent)
+troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head,
+                                      trp_view_t rest, size_t sent)
 {
     trp_buf_t *out = &connection->out;
     size_t size = head.size + rest.size;
@@ -75,8 +75,8 @@ static bool connection_is_flooded(trp_rpc_connection_t *connection)
 }
 
 /* Waits until `out` has space for `size` bytes. EAGAIN: the socket was lost meanwhile. */
-static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint64_t line,
-                                         size_t size, uint64_t deadline_ns)
+static troupe_err_t connection_wait_space(trp_rpc_connection_t *connection, uint64_t epoch,
+                                          size_t size, uint64_t deadline_ns)
 {
     const trp_buf_t *out = &connection->out;
     troupe_err_t err = TROUPE_OK;
@@ -88,11 +88,11 @@ static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint6
         int fd = connection->sock.fd;
         (void)pthread_mutex_unlock(&connection->mutex);
         /* The descriptor may be closed or reused during the poll. The check of the epoch below detects that. */
-        bool has_room = trp_client_socket_poll(fd, POLLOUT, deadline_ns);
+        bool has_space = trp_client_socket_poll(fd, POLLOUT, deadline_ns);
         (void)pthread_mutex_lock(&connection->mutex);
-        err = atomic_load(&connection->line) != line ? TROUPE_EAGAIN
-              : has_room                             ? TROUPE_OK
-                                                     : TROUPE_EFULL;
+        err = atomic_load(&connection->epoch) != epoch ? TROUPE_EAGAIN
+              : has_space                              ? TROUPE_OK
+                                                       : TROUPE_EFULL;
     }
     return err;
 }
@@ -104,7 +104,7 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
     size_t sent = 0;
     troupe_err_t err = trp_client_socket_write(&connection->sock, head, rest, &sent);
     if (err == TROUPE_OK && sent < head.size + rest.size) {
-        err = trp_rpc_connection_keep(connection, head, rest, sent);
+        err = trp_rpc_connection_queue(connection, head, rest, sent);
         /* Half a frame can't be taken back. */
         err = err != TROUPE_OK && sent > 0 ? TROUPE_EUNREACHABLE : err;
     }
@@ -115,33 +115,33 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
 static troupe_err_t connection_join(trp_rpc_connection_t *connection, trp_view_t head,
                                     trp_view_t rest, bool may_wait)
 {
-    troupe_err_t err = trp_rpc_connection_keep(connection, head, rest, 0);
+    troupe_err_t err = trp_rpc_connection_queue(connection, head, rest, 0);
     if (err == TROUPE_OK && !(may_wait && connection->out.size < CONNECTION_BATCH_SIZE)) {
         err = trp_rpc_connection_flush(connection);
     }
     return err;
 }
 
-void trp_rpc_connection_hurry(trp_rpc_connection_t *connection)
+void trp_rpc_connection_end_batch(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
-    uint64_t line = atomic_load_explicit(&connection->line, memory_order_relaxed);
-    troupe_err_t err = line != 0 ? trp_rpc_connection_flush(connection) : TROUPE_OK;
+    uint64_t epoch = atomic_load_explicit(&connection->epoch, memory_order_relaxed);
+    troupe_err_t err = epoch != 0 ? trp_rpc_connection_flush(connection) : TROUPE_OK;
     connection->burst = 0;
     connection->is_flood = false;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
-        trp_rpc_connection_lose(connection, line, err);
+        trp_rpc_connection_lose(connection, epoch, err);
     }
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint64_t line,
+static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint64_t epoch,
                                           trp_view_t frame, uint64_t deadline_ns)
 {
     uint8_t bytes[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
-    if (atomic_load_explicit(&connection->line, memory_order_relaxed) != line) {
+    if (atomic_load_explicit(&connection->epoch, memory_order_relaxed) != epoch) {
         return TROUPE_EAGAIN;
     }
     trp_store_le32(bytes, (uint32_t)frame.size);
@@ -167,58 +167,58 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
         return connection_write(connection, head, rest);
     }
     troupe_err_t err =
-        connection_make_room(connection, line, sizeof(bytes) + rest.size, deadline_ns);
+        connection_wait_space(connection, epoch, sizeof(bytes) + rest.size, deadline_ns);
     return err == TROUPE_OK ? connection_join(connection, head, rest, may_wait) : err;
 }
 
 /* EAGAIN: the socket of this epoch is gone, and the frame was not sent. */
-static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t line,
+static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t epoch,
                                    trp_view_t frame, uint64_t deadline_ns)
 {
     (void)pthread_mutex_lock(&connection->mutex);
-    troupe_err_t err = connection_put_locked(connection, line, frame, deadline_ns);
+    troupe_err_t err = connection_put_locked(connection, epoch, frame, deadline_ns);
     bool is_left = connection->out.size > 0;
     (void)pthread_mutex_unlock(&connection->mutex);
     if (TRP_UNLIKELY(is_left)) {
         /* On failure, the next call flushes. */
-        (void)!trp_lazy_thread_rouse(&connection->lazy_thread);
+        (void)!trp_lazy_thread_wake(&connection->lazy_thread);
     }
     return err;
 }
 
 /* After a silence, the server may have closed the socket. One read detects that before a call is lost. */
-static void connection_look(trp_rpc_connection_t *connection)
+static void connection_probe(trp_rpc_connection_t *connection)
 {
     uint64_t now = trp_clock_coarse();
-    uint64_t heard = atomic_load_explicit(&connection->heard_ns, memory_order_relaxed);
-    if (now - heard < CONNECTION_QUIET_NS || !trp_leader_try(&connection->leader)) {
+    uint64_t read_ns = atomic_load_explicit(&connection->read_ns, memory_order_relaxed);
+    if (now - read_ns < CONNECTION_QUIET_NS || !trp_leader_try(&connection->leader)) {
         return;
     }
-    uint64_t line = atomic_load(&connection->line);
-    atomic_store_explicit(&connection->heard_ns, now, memory_order_relaxed);
-    if (line != 0) {
-        trp_rpc_connection_read(connection, line, 0);
+    uint64_t epoch = atomic_load(&connection->epoch);
+    atomic_store_explicit(&connection->read_ns, now, memory_order_relaxed);
+    if (epoch != 0) {
+        trp_rpc_connection_read(connection, epoch, 0);
     }
     trp_leader_pass(&connection->leader);
 }
 
 /* Returns the current epoch, and connects first if necessary. */
-static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                                    uint64_t *ret_line)
+static troupe_err_t connection_epoch(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                     uint64_t *ret_epoch)
 {
     trp_latch_t latch;
     troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && (*ret_line = atomic_load(&connection->line)) == 0) {
+    while (err == TROUPE_OK && (*ret_epoch = atomic_load(&connection->epoch)) == 0) {
         trp_latch_init(&latch);
         atomic_store(&connection->must_connect, true);
         if (deadline_ns == 0) { /* On a dispatcher, which must not wait. */
-            err = trp_lazy_thread_rouse(&connection->lazy_thread);
+            err = trp_lazy_thread_wake(&connection->lazy_thread);
             return err == TROUPE_OK ? TROUPE_EUNREACHABLE : err;
         }
         if (atomic_load(&connection->is_closed)) {
             err = TROUPE_ESTOPPED;
         } else if (trp_leader_await(&connection->leader, &latch, true, deadline_ns)) {
-            if (atomic_load(&connection->line) == 0) {
+            if (atomic_load(&connection->epoch) == 0) {
                 err = trp_rpc_connection_connect(connection, &latch, deadline_ns);
             }
             trp_leader_pass(&connection->leader);
@@ -234,34 +234,35 @@ static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t d
 }
 
 /* Reads a socket to its end after a write error. It may hold a goaway, which shows which calls never started. */
-static void connection_hear_out(trp_rpc_connection_t *connection, uint64_t line, bool may_wait)
+static void connection_read_to_end(trp_rpc_connection_t *connection, uint64_t epoch, bool may_wait)
 {
-    for (uint32_t i = 0; i < CONNECTION_HEAR_MAX && atomic_load(&connection->line) == line; i++) {
+    for (uint32_t i = 0; i < CONNECTION_DRAIN_MAX && atomic_load(&connection->epoch) == epoch;
+         i++) {
         trp_latch_t latch;
-        uint64_t until = may_wait ? trp_clock_now() + CONNECTION_HEAR_NS : 0;
+        uint64_t until = may_wait ? trp_clock_now() + CONNECTION_DRAIN_NS : 0;
         trp_latch_init(&latch);
         bool leads = may_wait ? trp_leader_await(&connection->leader, &latch, false, until)
                               : trp_leader_try(&connection->leader);
-        if (leads && atomic_load(&connection->line) == line) {
-            trp_rpc_connection_read(connection, line, until);
+        if (leads && atomic_load(&connection->epoch) == epoch) {
+            trp_rpc_connection_read(connection, epoch, until);
         }
         if (leads) {
             trp_leader_pass(&connection->leader);
         }
     }
-    trp_rpc_connection_lose(connection, line, TROUPE_EUNREACHABLE);
+    trp_rpc_connection_lose(connection, epoch, TROUPE_EUNREACHABLE);
 }
 
 /* Sends on the current socket. EAGAIN: it was lost, and the call can use the next one. */
 static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t frame, uint64_t id,
                                    uint64_t deadline_ns)
 {
-    uint64_t line = 0;
-    troupe_err_t err = connection_line(connection, deadline_ns, &line);
+    uint64_t epoch = 0;
+    troupe_err_t err = connection_epoch(connection, deadline_ns, &epoch);
     bool may_park = deadline_ns == 0 && id != 0 && frame.data[0] == TRP_REQUEST_CALL;
     if (err == TROUPE_EUNREACHABLE && may_park) {
         if (trp_pending_table_park(connection->pending, id) &&
-            atomic_load(&connection->line) != 0) {
+            atomic_load(&connection->epoch) != 0) {
             trp_rpc_connection_resume(connection); /* The connecting thread missed this call. */
         }
         return TROUPE_OK;
@@ -269,11 +270,11 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
     if (err != TROUPE_OK) {
         return err;
     }
-    if (id != 0 && !trp_pending_table_mark(connection->pending, id, line)) {
+    if (id != 0 && !trp_pending_table_mark(connection->pending, id, epoch)) {
         return TROUPE_OK; /* The call has completed meanwhile. */
     }
-    err = connection_put(connection, line, frame, deadline_ns);
-    if (err == TROUPE_ENOENT && trp_rpc_connection_rest(connection, line)) {
+    err = connection_put(connection, epoch, frame, deadline_ns);
+    if (err == TROUPE_ENOENT && trp_rpc_connection_suspend(connection, epoch)) {
         return TROUPE_EAGAIN; /* The retry renegotiates first. */
     }
     if (err != TROUPE_EUNREACHABLE) {
@@ -282,7 +283,7 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
     if (id != 0) { /* Unmark the call, so that it does not fail with this socket. */
         (void)trp_pending_table_mark(connection->pending, id, 0);
     }
-    connection_hear_out(connection, line, deadline_ns != 0);
+    connection_read_to_end(connection, epoch, deadline_ns != 0);
     return TROUPE_EAGAIN;
 }
 
@@ -292,8 +293,8 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
     TRP_ASSERT(frame.size >= TRP_REQUEST_SIZE);
     bool is_cancel = frame.data[0] == TRP_REQUEST_CANCEL;
     uint64_t id = is_cancel ? 0 : trp_load_le64(frame.data + TRP_REQUEST_ID_OFFSET);
-    if (atomic_load(&connection->line) != 0) {
-        connection_look(connection);
+    if (atomic_load(&connection->epoch) != 0) {
+        connection_probe(connection);
     } else if (is_cancel) {
         return TROUPE_EUNREACHABLE; /* A lost socket has cancelled its calls. */
     }
@@ -306,8 +307,8 @@ TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connecti
 
 troupe_err_t trp_rpc_connection_reach(trp_rpc_connection_t *connection, uint64_t deadline_ns)
 {
-    uint64_t line = 0;
-    return connection_line(connection, deadline_ns, &line);
+    uint64_t epoch = 0;
+    return connection_epoch(connection, deadline_ns, &epoch);
 }
 
 troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t deadline_ns)

@@ -5,11 +5,11 @@
  *
  *     callers --send.c--> [out] --> socket --read.c, in the leader--> pending table --> callers
  *
- * A connection has one socket after another, and each has a number, its *epoch*. A call records the epoch in
- * which it was sent, so that losing a socket ends only that socket's calls.
+ * A connection has one socket after another, and each has a number, its *epoch*. A call records the epoch in which
+ * it was sent, so that losing a socket ends only that socket's calls.
  *
- * Thread rule: as the fields say. Locks are taken in this order: a shard of the pending table, `mutex`; never
- * while `leader`'s is held. */
+ * Thread rule: as the fields say. Locks are taken in this order: a shard of the pending table, `mutex`; never while
+ * `leader`'s is held. */
 
 #ifndef TROUPE_RPC_CONNECTION_STATE_H
 #define TROUPE_RPC_CONNECTION_STATE_H
@@ -44,7 +44,7 @@ typedef struct trp_goaway {
     trp_lazy_thread_t lazy_thread;
     trp_client_socket_t sock;
     trp_rpc_input_t in;
-    _Atomic uint64_t line; /* The epoch of its calls; 0: this entry is free. */
+    _Atomic uint64_t epoch; /* The epoch of its calls; 0: this entry is free. */
 } trp_goaway_t;
 
 /* The result of negotiation. */
@@ -62,30 +62,30 @@ struct trp_rpc_connection {
     uint64_t connect_ns;
     size_t answer_size_max; /* The largest frame accepted. */
     _Atomic bool is_closed;
-    _Atomic uint64_t line; /* 0: not ready to send. Written under the mutex. */
+    _Atomic uint64_t epoch; /* 0: not ready to send. Written under the mutex. */
     /* The socket is open but there is no servant, so the next call renegotiates. Written under the mutex. */
-    _Atomic bool is_resting;
-    _Atomic uint64_t heard_ns; /* Coarse time of the last read or probe. */
+    _Atomic bool is_suspended;
+    _Atomic uint64_t read_ns; /* Coarse time of the last read or probe. */
     trp_leader_t leader;
     /* Only the leader uses these fields. */
     trp_resolve_t target;
     trp_detached_job_t lookup; /* Resolves the target's name. */
-    uint32_t place;            /* Index of the target's address to try first. */
+    uint32_t address;          /* Index of the target's address to try first. */
     trp_rpc_input_t in;
-    uint64_t refused;     /* The first version refused in this negotiation; 0: none. */
-    uint32_t refused_len; /* How many versions were refused. */
-    bool is_asking;       /* A describe request is in flight among the calls. */
-    bool is_parted;       /* The current socket has delivered a goaway. */
-    uint64_t parting;     /* The epoch of the calls that it lists; 0: none. */
+    uint64_t refused;      /* The first version refused in this negotiation; 0: none. */
+    uint32_t refused_len;  /* How many versions were refused. */
+    bool is_asking;        /* A describe request is in flight among the calls. */
+    bool has_goaway;       /* The current socket has delivered a goaway. */
+    uint64_t goaway_epoch; /* The epoch of the calls that it lists; 0: none. */
     trp_backoff_t backoff;
     trp_random_t random;
     uint64_t next_ns;   /* Earliest time of the next connect. */
     troupe_err_t error; /* Why the last connect failed. */
-    uint64_t lines;
+    uint64_t last_epoch;
     /* Protected by the mutex. */
     pthread_mutex_t mutex;
-    trp_client_socket_t
-        sock; /* The leader opens, reads and closes the socket. Closing and writing need the mutex. */
+    /* The leader opens, reads and closes the socket. Closing and writing need the mutex. */
+    trp_client_socket_t sock;
     trp_rpc_connection_terms_t terms;
     trp_buf_t out; /* Unsent output. */
     uint64_t burst_ns;
@@ -107,11 +107,11 @@ struct trp_rpc_connection {
 troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_latch_t *latch,
                                         uint64_t deadline_ns);
 /* Reports that the socket of `epoch` is lost, which fails its calls. Any thread. */
-void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, troupe_err_t error);
+void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t epoch, troupe_err_t error);
 /* Closes the socket, on which sending must have stopped. Leader only. */
-void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection);
+void trp_rpc_connection_disconnect(trp_rpc_connection_t *connection);
 /* Slot predicate: the call was sent in the epoch that the context points to. */
-bool trp_slot_is_on_line(const troupe_slot_t *slot, const void *line);
+bool trp_slot_is_in_epoch(const troupe_slot_t *slot, const void *epoch);
 
 /* The endpoint is reachable, but has no compatible servant. */
 static inline bool trp_rpc_connection_is_unserved(troupe_err_t error)
@@ -126,25 +126,25 @@ static inline bool trp_rpc_connection_is_refusal(troupe_err_t error)
            error == TROUPE_EPROTOCOL;
 }
 
-/* ---- negotiation: negotiate.c ---------------------------------------------------------- */
+/* ---- negotiation: negotiate.c ------------------------------------------------------------ */
 
 /* Requests the service's description, preferably in our version. ENOMEM, EUNREACHABLE. Leader only. */
 troupe_err_t trp_rpc_connection_ask(trp_rpc_connection_t *connection);
 /* Requests the version after the incompatible `refused`. False: none is left. Leader only. */
 bool trp_rpc_connection_ask_next(trp_rpc_connection_t *connection, uint64_t refused);
 /* Checks that a describe answer is of a compatible version. ENOENT; EVERSION, with the reason. */
-troupe_err_t trp_rpc_connection_judge(const trp_rpc_connection_t *connection, trp_view_t frame,
+troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, trp_view_t frame,
                                       trp_rpc_connection_terms_t *ret_terms,
                                       char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE]);
 /* Handles a describe answer, notice or version refusal that arrives among the answers. Leader only. */
-void trp_rpc_connection_heed(trp_rpc_connection_t *connection, trp_view_t frame);
+void trp_rpc_connection_on_control(trp_rpc_connection_t *connection, trp_view_t frame);
 /* Sends the parked calls, if there is a connection. Any thread. */
 void trp_rpc_connection_resume(trp_rpc_connection_t *connection);
 /* Fails the parked calls whose dispatch timeout has passed, or all of them if `is_final`. Leader only. */
 void trp_rpc_connection_refuse(trp_rpc_connection_t *connection, troupe_err_t error, bool is_final,
                                const char *text);
 /* Suspends sending until the next negotiation. False: calls are still pending, so nothing changed. */
-bool trp_rpc_connection_rest(trp_rpc_connection_t *connection, uint64_t line);
+bool trp_rpc_connection_suspend(trp_rpc_connection_t *connection, uint64_t epoch);
 
 /* ---- endpoints that stop: goaway.c ----------------------------------------------------- */
 
@@ -153,16 +153,17 @@ void trp_goaways_init(trp_rpc_connection_t *connection);
 void trp_goaways_stop(trp_rpc_connection_t *connection);
 void trp_goaways_fini(trp_rpc_connection_t *connection);
 /* Handles a goaway frame. Calls that it does not list are parked for the next socket. Leader only. */
-void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame);
+void trp_rpc_connection_on_goaway(trp_rpc_connection_t *connection, trp_view_t frame);
 /* Moves the socket to a goaway thread, after the buffered answers have been delivered. Leader only. */
-void trp_rpc_connection_see_off(trp_rpc_connection_t *connection);
+void trp_rpc_connection_hand_off(trp_rpc_connection_t *connection);
 /* Whether all pending calls are on goaway sockets, so that no new socket is needed. Leader only. */
-bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection);
+bool trp_rpc_connection_is_draining(trp_rpc_connection_t *connection);
 
 /* ---- reading: read.c ----------------------------------------------------------------- */
 
 /* Reads once, and delivers the complete answers. Leader only. */
-void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns);
+void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t epoch,
+                             uint64_t deadline_ns);
 /* Waits for more bytes, and appends them. ETIMEOUT, EUNREACHABLE, ENOMEM. */
 troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
                                 uint64_t deadline_ns);
@@ -171,21 +172,21 @@ troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
 troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,
                                 trp_view_t *ret_frame);
 /* Delivers all buffered answers. EPROTOCOL. */
-troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_input_t *in);
+troupe_err_t trp_rpc_connection_parse(trp_rpc_connection_t *connection, trp_rpc_input_t *in);
 /* Delivers an answer to its pending call. */
-void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t frame,
-                             troupe_err_t error);
+void trp_rpc_connection_deliver(const trp_rpc_connection_t *connection, trp_view_t frame,
+                                troupe_err_t error);
 
 /* ---- sending: send.c ----------------------------------------------------------------- */
 
 /* Appends a frame to `out`, except for its first `sent` bytes. With the mutex held. */
-troupe_err_t trp_rpc_connection_keep(trp_rpc_connection_t *connection, trp_view_t head,
-                                     trp_view_t rest, size_t sent);
+troupe_err_t trp_rpc_connection_queue(trp_rpc_connection_t *connection, trp_view_t head,
+                                      trp_view_t rest, size_t sent);
 /* Writes as much of `out` as the kernel accepts. With the mutex held. */
 troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection);
 
 /* Flushes batched output, because a thread is about to wait for an answer. */
-void trp_rpc_connection_hurry(trp_rpc_connection_t *connection);
+void trp_rpc_connection_end_batch(trp_rpc_connection_t *connection);
 
 /* ---- waiting --------------------------------------------------------------------------------- */
 
@@ -194,10 +195,10 @@ void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latc
                              uint64_t deadline_ns);
 
 /* The background thread's work function. */
-bool trp_rpc_connection_do_duty(void *context);
+bool trp_rpc_connection_work(void *context);
 
 /* The hooks of the pending table. */
-bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t error);
+bool trp_rpc_connection_retry(void *context, troupe_slot_t *slot, troupe_err_t error);
 void trp_rpc_connection_await(void *context, trp_latch_t *latch, uint64_t deadline_ns);
 troupe_err_t trp_rpc_connection_attend(void *context);
 

@@ -25,20 +25,20 @@ static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_announce_init(trp_announce_t *tell)
+void trp_announce_init(trp_announce_t *announce)
 {
-    memset(tell, 0, sizeof(*tell));
-    tell->again.fn = announce_on_alarm;
-    (void)pthread_mutex_init(&tell->mutex, NULL);
-    trp_cond_init(&tell->changed);
+    memset(announce, 0, sizeof(*announce));
+    announce->retry.fn = announce_on_alarm;
+    (void)pthread_mutex_init(&announce->mutex, NULL);
+    trp_cond_init(&announce->changed);
 }
 
-void trp_announce_fini(trp_announce_t *tell)
+void trp_announce_fini(trp_announce_t *announce)
 {
-    trp_free(tell->own);
-    trp_free(tell->peers);
-    (void)pthread_cond_destroy(&tell->changed);
-    (void)pthread_mutex_destroy(&tell->mutex);
+    trp_free(announce->own);
+    trp_free(announce->peers);
+    (void)pthread_cond_destroy(&announce->changed);
+    (void)pthread_mutex_destroy(&announce->mutex);
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -46,20 +46,20 @@ void trp_announce_fini(trp_announce_t *tell)
 /* Encodes this node's announcement. NULL without memory. */
 static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
 {
-    trp_announce_t *tell = &rpc->tell;
-    (void)pthread_mutex_lock(&tell->mutex);
-    const trp_announcement_t offer = {
-        .servants = tell->own,
-        .len = tell->is_draining ? 0 : (uint32_t)tell->own_len,
+    trp_announce_t *announce = &rpc->announce;
+    (void)pthread_mutex_lock(&announce->mutex);
+    const trp_announcement_t list = {
+        .servants = announce->own,
+        .len = announce->is_draining ? 0 : (uint32_t)announce->own_len,
         .flags = TRP_ANNOUNCE_KNOWS_QUIET | TRP_ANNOUNCE_SHARDS |
-                 (tell->is_draining ? TRP_ANNOUNCE_STOPS : 0),
+                 (announce->is_draining ? TRP_ANNOUNCE_STOPS : 0),
     };
-    uint8_t *data = trp_announcement_write(&offer, ret_size);
-    (void)pthread_mutex_unlock(&tell->mutex);
+    uint8_t *data = trp_announcement_write(&list, ret_size);
+    (void)pthread_mutex_unlock(&announce->mutex);
     return data;
 }
 
-/* ---- sending: on the system dispatcher ------------------------------------------------------- */
+/* ---- sending: on the system dispatcher --------------------------------------------------- */
 
 /* False: the send must be retried. */
 static bool announce_peer(trp_rpc_t *rpc, uint64_t uid, const uint8_t *data, size_t size)
@@ -69,11 +69,11 @@ static bool announce_peer(trp_rpc_t *rpc, uint64_t uid, const uint8_t *data, siz
     return err != TROUPE_EFULL && err != TROUPE_ENOMEM;
 }
 
-static uint64_t announce_peer_at(trp_announce_t *tell, size_t index)
+static uint64_t announce_peer_at(trp_announce_t *announce, size_t index)
 {
-    (void)pthread_mutex_lock(&tell->mutex);
-    uint64_t uid = index < tell->peers_len ? tell->peers[index].uid : 0;
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_lock(&announce->mutex);
+    uint64_t uid = index < announce->peers_len ? announce->peers[index].uid : 0;
+    (void)pthread_mutex_unlock(&announce->mutex);
     return uid;
 }
 
@@ -81,20 +81,20 @@ static void announce_all(trp_dispatcher_t *d, trp_rpc_t *rpc)
 {
     size_t size = 0;
     uint8_t *data = announce_write(rpc, &size);
-    bool is_told = data != NULL;
+    bool is_sent = data != NULL;
     uint64_t uid = 0;
-    for (size_t i = 0; data != NULL && (uid = announce_peer_at(&rpc->tell, i)) != 0; i++) {
-        is_told = announce_peer(rpc, uid, data, size) && is_told;
+    for (size_t i = 0; data != NULL && (uid = announce_peer_at(&rpc->announce, i)) != 0; i++) {
+        is_sent = announce_peer(rpc, uid, data, size) && is_sent;
     }
     trp_free(data);
-    if (!is_told) {
-        trp_alarm_set(d, &rpc->tell.again, d->now + ANNOUNCE_AGAIN_NS);
+    if (!is_sent) {
+        trp_alarm_set(d, &rpc->announce.retry, d->now + ANNOUNCE_AGAIN_NS);
     }
 }
 
 static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    announce_all(d, TRP_CONTAINER_OF(alarm, trp_rpc_t, tell.again));
+    announce_all(d, TRP_CONTAINER_OF(alarm, trp_rpc_t, announce.retry));
 }
 
 static void announce_task(trp_dispatcher_t *d, void *payload, size_t size)
@@ -112,11 +112,11 @@ troupe_err_t trp_announce_everybody(trp_rpc_t *rpc)
 /* ---- own servants: any thread ---------------------------------------------------------------- */
 
 /* Locked. */
-static trp_servant_info_t *announce_find(const trp_announce_t *tell, troupe_ref_t servant)
+static trp_servant_info_t *announce_find(const trp_announce_t *announce, troupe_ref_t servant)
 {
-    for (size_t i = 0; i < tell->own_len; i++) {
-        if (troupe_ref_equal(tell->own[i].servant, servant)) {
-            return &tell->own[i];
+    for (size_t i = 0; i < announce->own_len; i++) {
+        if (troupe_ref_equal(announce->own[i].servant, servant)) {
+            return &announce->own[i];
         }
     }
     return NULL;
@@ -125,9 +125,9 @@ static trp_servant_info_t *announce_find(const trp_announce_t *tell, troupe_ref_
 /* Locked. Updates the local directory, and notifies the peers. */
 static troupe_err_t announce_changed(trp_rpc_t *rpc)
 {
-    const trp_announce_t *tell = &rpc->tell;
-    troupe_err_t err =
-        trp_service_directory_set_node(&rpc->known, rpc->runtime->uid, tell->own, tell->own_len);
+    const trp_announce_t *announce = &rpc->announce;
+    troupe_err_t err = trp_service_directory_set_node(&rpc->directory, rpc->runtime->uid,
+                                                      announce->own, announce->own_len);
     if (err == TROUPE_OK && rpc->link != NULL) {
         err = trp_announce_everybody(rpc);
     }
@@ -136,92 +136,95 @@ static troupe_err_t announce_changed(trp_rpc_t *rpc)
 
 troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
 {
-    trp_announce_t *tell = &rpc->tell;
+    trp_announce_t *announce = &rpc->announce;
     troupe_err_t err = TROUPE_OK;
-    (void)pthread_mutex_lock(&tell->mutex);
-    if (announce_find(tell, info->servant) == NULL) {
-        err = tell->own_len == TRP_ANNOUNCEMENT_LEN_MAX
+    (void)pthread_mutex_lock(&announce->mutex);
+    if (announce_find(announce, info->servant) == NULL) {
+        err = announce->own_len == TRP_ANNOUNCEMENT_LEN_MAX
                   ? TROUPE_EFULL
-                  : TRP_ARRAY_RESERVE(tell->own, tell->own_capacity, tell->own_len + 1, 8);
+                  : TRP_ARRAY_RESERVE(announce->own, announce->own_capacity, announce->own_len + 1,
+                                      8);
         if (err == TROUPE_OK) {
-            tell->own[tell->own_len++] = *info;
+            announce->own[announce->own_len++] = *info;
             err = announce_changed(rpc);
-            tell->own_len -= err != TROUPE_OK;
+            announce->own_len -= err != TROUPE_OK;
         }
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
     return err;
 }
 
 void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant)
 {
-    trp_announce_t *tell = &rpc->tell;
-    (void)pthread_mutex_lock(&tell->mutex);
-    trp_servant_info_t *info = announce_find(tell, servant);
+    trp_announce_t *announce = &rpc->announce;
+    (void)pthread_mutex_lock(&announce->mutex);
+    trp_servant_info_t *info = announce_find(announce, servant);
     if (info != NULL) {
-        *info = tell->own[--tell->own_len];
+        *info = announce->own[--announce->own_len];
         /* If this fails, callers find the servant gone and retry elsewhere. */
         (void)!announce_changed(rpc);
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
 }
 
 /* ---- peers ----------------------------------------------------------------------------------- */
 
 /* Locked. The peer's index, or `peers_len` if it is unknown. */
-static size_t announce_find_peer(const trp_announce_t *tell, uint64_t uid)
+static size_t announce_find_peer(const trp_announce_t *announce, uint64_t uid)
 {
     size_t i = 0;
-    while (i < tell->peers_len && tell->peers[i].uid != uid) {
+    while (i < announce->peers_len && announce->peers[i].uid != uid) {
         i++;
     }
     return i;
 }
 
-static void announce_add_peer(trp_announce_t *tell, uint64_t uid)
+static void announce_add_peer(trp_announce_t *announce, uint64_t uid)
 {
-    (void)pthread_mutex_lock(&tell->mutex);
-    if (announce_find_peer(tell, uid) == tell->peers_len &&
-        tell->peers_len < TRP_ANNOUNCE_PEERS_MAX &&
-        TRP_ARRAY_RESERVE(tell->peers, tell->peers_capacity, tell->peers_len + 1, 8) == TROUPE_OK) {
-        tell->peers[tell->peers_len++] = (trp_announce_peer_t){.uid = uid};
+    (void)pthread_mutex_lock(&announce->mutex);
+    if (announce_find_peer(announce, uid) == announce->peers_len &&
+        announce->peers_len < TRP_ANNOUNCE_PEERS_MAX &&
+        TRP_ARRAY_RESERVE(announce->peers, announce->peers_capacity, announce->peers_len + 1, 8) ==
+            TROUPE_OK) {
+        announce->peers[announce->peers_len++] = (trp_announce_peer_t){.uid = uid};
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
 }
 
-static void announce_set_knows_quiet(trp_announce_t *tell, uint64_t uid, bool knows)
+static void announce_set_knows_quiet(trp_announce_t *announce, uint64_t uid, bool knows)
 {
-    (void)pthread_mutex_lock(&tell->mutex);
-    size_t at = announce_find_peer(tell, uid);
-    if (at < tell->peers_len) {
-        tell->peers[at].knows_quiet = knows;
+    (void)pthread_mutex_lock(&announce->mutex);
+    size_t at = announce_find_peer(announce, uid);
+    if (at < announce->peers_len) {
+        announce->peers[at].knows_quiet = knows;
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
 }
 
 /* Stops waiting for the peer's QUIET. */
-static void announce_quiet(trp_announce_t *tell, uint64_t uid)
+static void announce_quiet(trp_announce_t *announce, uint64_t uid)
 {
-    (void)pthread_mutex_lock(&tell->mutex);
-    size_t at = announce_find_peer(tell, uid);
-    if (at < tell->peers_len) {
-        tell->peers[at].is_awaited = false;
-        (void)pthread_cond_broadcast(&tell->changed);
+    (void)pthread_mutex_lock(&announce->mutex);
+    size_t at = announce_find_peer(announce, uid);
+    if (at < announce->peers_len) {
+        announce->peers[at].is_awaited = false;
+        (void)pthread_cond_broadcast(&announce->changed);
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
 }
 
 void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node)
 {
-    trp_announce_t *tell = &rpc->tell;
-    (void)pthread_mutex_lock(&tell->mutex);
-    size_t at = announce_find_peer(tell, node);
-    if (at < tell->peers_len) {
-        tell->peers[at] = tell->peers[--tell->peers_len];
-        (void)pthread_cond_broadcast(&tell->changed);
+    trp_announce_t *announce = &rpc->announce;
+    (void)pthread_mutex_lock(&announce->mutex);
+    size_t at = announce_find_peer(announce, node);
+    if (at < announce->peers_len) {
+        announce->peers[at] = announce->peers[--announce->peers_len];
+        (void)pthread_cond_broadcast(&announce->changed);
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
-    (void)!trp_service_directory_set_node(&rpc->known, node, NULL, 0); /* Removing cannot fail. */
+    (void)pthread_mutex_unlock(&announce->mutex);
+    /* Removing cannot fail. */
+    (void)!trp_service_directory_set_node(&rpc->directory, node, NULL, 0);
 }
 
 void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
@@ -229,46 +232,47 @@ void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_ev
     trp_rpc_t *rpc = context;
     if (event->kind == TRP_LINK_EVENT_UP) {
         size_t size = 0;
-        announce_add_peer(&rpc->tell, event->uid);
+        announce_add_peer(&rpc->announce, event->uid);
         uint8_t *data = announce_write(rpc, &size);
         if (data == NULL || !announce_peer(rpc, event->uid, data, size)) {
-            trp_alarm_set(d, &rpc->tell.again, d->now + ANNOUNCE_AGAIN_NS);
+            trp_alarm_set(d, &rpc->announce.retry, d->now + ANNOUNCE_AGAIN_NS);
         }
         trp_free(data);
-        trp_service_directory_set_reachable(&rpc->known, event->uid, true);
-        trp_rpc_judge(rpc);
+        trp_service_directory_set_reachable(&rpc->directory, event->uid, true);
+        trp_rpc_check_versions(rpc);
     } else if (event->kind == TRP_LINK_EVENT_LOST) {
-        announce_set_knows_quiet(&rpc->tell, event->uid, false); /* It may never come back. */
-        announce_quiet(&rpc->tell, event->uid);
-        trp_service_directory_set_reachable(&rpc->known, event->uid, false);
+        announce_set_knows_quiet(&rpc->announce, event->uid, false); /* It may never come back. */
+        announce_quiet(&rpc->announce, event->uid);
+        trp_service_directory_set_reachable(&rpc->directory, event->uid, false);
     } else if (event->kind == TRP_LINK_EVENT_BYE || event->kind == TRP_LINK_EVENT_REPLACED ||
                event->kind == TRP_LINK_EVENT_GONE) {
         trp_announce_node_down(rpc, event->uid);
     }
 }
 
-/* ---- receiving ------------------------------------------------------------------------ */
+/* ---- receiving --------------------------------------------------------------------------- */
 
-static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
+static troupe_err_t announce_on_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid,
+                                       trp_view_t data)
 {
-    trp_announcement_t offer;
-    troupe_err_t err = trp_announcement_read(data, uid, &offer);
+    trp_announcement_t list;
+    troupe_err_t err = trp_announcement_read(data, uid, &list);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_service_directory_set_node(&rpc->known, uid, offer.servants, offer.len);
-    trp_free(offer.servants);
-    if (err == TROUPE_OK && (offer.flags & TRP_ANNOUNCE_KNOWS_QUIET) != 0) {
-        announce_set_knows_quiet(&rpc->tell, uid, true);
+    err = trp_service_directory_set_node(&rpc->directory, uid, list.servants, list.len);
+    trp_free(list.servants);
+    if (err == TROUPE_OK && (list.flags & TRP_ANNOUNCE_KNOWS_QUIET) != 0) {
+        announce_set_knows_quiet(&rpc->announce, uid, true);
     }
-    if (err == TROUPE_OK && (offer.flags & TRP_ANNOUNCE_STOPS) != 0) {
+    if (err == TROUPE_OK && (list.flags & TRP_ANNOUNCE_STOPS) != 0) {
         trp_drain_ack_begin(rpc, d, uid);
     }
     return err;
 }
 
 /* Logs why a peer has refused the version of a local service. */
-static troupe_err_t told_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_view_t data)
+static troupe_err_t announce_on_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_view_t data)
 {
     const uint8_t *head = NULL;
     char text[2 * TRP_SERVICE_DIRECTORY_TEXT_SIZE];
@@ -289,12 +293,12 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
     trp_rpc_t *rpc = context;
     troupe_err_t err = TROUPE_EPROTOCOL;
     if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_SERVES) {
-        err = told_serves(rpc, d, uid, data);
-        trp_rpc_judge(rpc);
+        err = announce_on_serves(rpc, d, uid, data);
+        trp_rpc_check_versions(rpc);
     } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_REFUSES) {
-        err = told_refuses(rpc, uid, data);
+        err = announce_on_refuses(rpc, uid, data);
     } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_QUIET) {
-        announce_quiet(&rpc->tell, uid);
+        announce_quiet(&rpc->announce, uid);
         err = TROUPE_OK;
     }
     TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
@@ -319,11 +323,11 @@ static uint8_t *announcement_put_item(uint8_t *out, const trp_servant_info_t *in
     return out + ANNOUNCEMENT_ITEM_SIZE + size;
 }
 
-uint8_t *trp_announcement_write(const trp_announcement_t *offer, size_t *ret_size)
+uint8_t *trp_announcement_write(const trp_announcement_t *list, size_t *ret_size)
 {
     size_t size = ANNOUNCEMENT_HEAD_SIZE;
-    for (uint32_t i = 0; i < offer->len; i++) {
-        size += ANNOUNCEMENT_ITEM_SIZE + strlen(offer->servants[i].name);
+    for (uint32_t i = 0; i < list->len; i++) {
+        size += ANNOUNCEMENT_ITEM_SIZE + strlen(list->servants[i].name);
     }
     uint8_t *data = trp_alloc(size);
     if (data == NULL) {
@@ -331,11 +335,11 @@ uint8_t *trp_announcement_write(const trp_announcement_t *offer, size_t *ret_siz
     }
     memset(data, 0, ANNOUNCEMENT_HEAD_SIZE);
     data[0] = TRP_ANNOUNCE_SERVES;
-    data[1] = offer->flags;
-    trp_store_le32(data + 4, offer->len);
+    data[1] = list->flags;
+    trp_store_le32(data + 4, list->len);
     uint8_t *at = data + ANNOUNCEMENT_HEAD_SIZE;
-    for (uint32_t i = 0; i < offer->len; i++) {
-        at = announcement_put_item(at, &offer->servants[i]);
+    for (uint32_t i = 0; i < list->len; i++) {
+        at = announcement_put_item(at, &list->servants[i]);
     }
     TRP_ASSERT(at == data + size);
     *ret_size = size;
@@ -363,7 +367,7 @@ static troupe_err_t announcement_read_item(trp_view_t *data, uint64_t uid,
     return TROUPE_OK;
 }
 
-troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_offer)
+troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_list)
 {
     const uint8_t *head = NULL;
     if (trp_view_take(&data, ANNOUNCEMENT_HEAD_SIZE, &head) != TROUPE_OK) {
@@ -384,6 +388,6 @@ troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announceme
         trp_free(servants);
         return err;
     }
-    *ret_offer = (trp_announcement_t){servants, len, head[1]};
+    *ret_list = (trp_announcement_t){servants, len, head[1]};
     return TROUPE_OK;
 }

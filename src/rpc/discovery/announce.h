@@ -23,8 +23,8 @@
 
 #define TRP_ANNOUNCE_PEERS_MAX 4096u
 
-void trp_announce_init(trp_announce_t *tell);
-void trp_announce_fini(trp_announce_t *tell);
+void trp_announce_init(trp_announce_t *announce);
+void trp_announce_fini(trp_announce_t *announce);
 
 /* Add and remove a local servant. Any thread. EFULL, ENOMEM. */
 troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info);
@@ -53,9 +53,9 @@ typedef struct trp_announcement {
 } trp_announcement_t;
 
 /* The caller frees the bytes. NULL without memory. */
-uint8_t *trp_announcement_write(const trp_announcement_t *offer, size_t *ret_size);
+uint8_t *trp_announcement_write(const trp_announcement_t *list, size_t *ret_size);
 
 /* Decodes an announcement from node `uid`. The caller frees `servants`. EPROTOCOL, ENOMEM. */
-troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_offer);
+troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_list);
 
 #endif

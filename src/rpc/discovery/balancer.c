@@ -120,16 +120,16 @@ static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
 }
 
 static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, uint32_t len,
-                                          const trp_wish_t *wish, bool is_sharded)
+                                          const trp_balancer_options_t *options, bool is_sharded)
 {
     uint32_t best = 0;
     uint32_t best_standing = 0;
     uint64_t best_rank = 0;
     for (uint32_t i = 0; i < len; i++) {
         trp_balancer_choice_t choice = cell_read(&row->cells[i]);
-        uint32_t standing = standing_after(wish->failed, choice.servant);
-        uint64_t rank = trp_key_rank(choice.servant, wish->key_hash, is_sharded);
-        if (rank == wish->home && standing > 0) { /* Even if a neighbor on its node failed. */
+        uint32_t standing = standing_after(options->failed, choice.servant);
+        uint64_t rank = trp_key_rank(choice.servant, options->key_hash, is_sharded);
+        if (rank == options->home && standing > 0) { /* Even if a neighbor on its node failed. */
             return i;
         }
         if (standing > best_standing || (standing == best_standing && rank >= best_rank)) {
@@ -142,16 +142,16 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
 }
 
 static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len,
-                              const trp_wish_t *wish)
+                              const trp_balancer_options_t *options)
 {
-    uint32_t best = len > 1 ? wish->turn % len : 0; /* A division is slow. */
+    uint32_t best = len > 1 ? options->turn % len : 0; /* A division is slow. */
     uint32_t best_standing = 0;
-    if (troupe_ref_is_none(wish->failed)) {
+    if (troupe_ref_is_none(options->failed)) {
         return best;
     }
     for (uint32_t i = 0; i < len; i++) {
-        uint32_t index = (uint32_t)(((uint64_t)wish->turn + i) % len);
-        uint32_t standing = standing_after(wish->failed, cell_read(&row->cells[index]).servant);
+        uint32_t index = (uint32_t)(((uint64_t)options->turn + i) % len);
+        uint32_t standing = standing_after(options->failed, cell_read(&row->cells[index]).servant);
         if (standing > best_standing) {
             best_standing = standing;
             best = index;
@@ -161,7 +161,7 @@ static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len
 }
 
 /* One read under the sequence lock. False: a write interfered. */
-static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
+static bool balancer_try(trp_balancer_t *choices, const trp_balancer_options_t *options,
                          trp_balancer_choice_t *ret_choice, uint32_t *ret_len)
 {
     /* Acquire: pairs with the release in trp_balancer_end. */
@@ -174,8 +174,8 @@ static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
         const trp_balancer_choice_row_t *row =
             atomic_load_explicit(&choices->row, memory_order_acquire);
         bool is_sharded = atomic_load_explicit(&choices->is_sharded, memory_order_relaxed);
-        uint32_t index = wish->key_hash != 0 ? row_find_key(row, len, wish, is_sharded)
-                                             : row_find_turn(row, len, wish);
+        uint32_t index = options->key_hash != 0 ? row_find_key(row, len, options, is_sharded)
+                                                : row_find_turn(row, len, options);
         *ret_choice = cell_read(&row->cells[index]);
     }
     *ret_len = len;
@@ -184,11 +184,11 @@ static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
     return (turn & 1u) == 0 && turn == atomic_load_explicit(&choices->turn, memory_order_relaxed);
 }
 
-bool trp_balancer_take(trp_balancer_t *choices, const trp_wish_t *wish,
+bool trp_balancer_take(trp_balancer_t *choices, const trp_balancer_options_t *options,
                        trp_balancer_choice_t *ret_choice)
 {
     uint32_t len = 0;
-    while (!balancer_try(choices, wish, ret_choice, &len)) {
+    while (!balancer_try(choices, options, ret_choice, &len)) {
         trp_cpu_relax();
     }
     return len > 0;

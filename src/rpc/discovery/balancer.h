@@ -64,15 +64,15 @@ static inline uint32_t trp_balancer_turn(const trp_balancer_t *choices)
 }
 
 /* How to choose a servant. */
-typedef struct trp_wish {
+typedef struct trp_balancer_options {
     uint64_t key_hash;   /* Nodes that know the same servants choose the same one; 0: no key. */
     uint32_t turn;       /* Without a key: the round-robin counter. */
     uint64_t home;       /* With a key: prefer the servant of this rank. 0: none. */
     troupe_ref_t failed; /* If set, avoid this servant, and preferably its node. */
-} trp_wish_t;
+} trp_balancer_options_t;
 
 /* False: there is no servant. */
-bool trp_balancer_take(trp_balancer_t *choices, const trp_wish_t *wish,
+bool trp_balancer_take(trp_balancer_t *choices, const trp_balancer_options_t *options,
                        trp_balancer_choice_t *ret_choice);
 
 /* Retries on the same host after an instance has ended. The host replaces the instance, but may learn of its end

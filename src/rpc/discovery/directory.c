@@ -16,11 +16,11 @@
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_service_directory_init(trp_service_directory_t *known)
+void trp_service_directory_init(trp_service_directory_t *directory)
 {
-    memset(known, 0, sizeof(*known));
-    (void)pthread_mutex_init(&known->mutex, NULL);
-    trp_cond_init(&known->changed);
+    memset(directory, 0, sizeof(*directory));
+    (void)pthread_mutex_init(&directory->mutex, NULL);
+    trp_cond_init(&directory->changed);
 }
 
 static void entry_free(trp_entry_t *entry)
@@ -36,16 +36,16 @@ static void entry_free(trp_entry_t *entry)
     trp_free(entry);
 }
 
-void trp_service_directory_fini(trp_service_directory_t *known)
+void trp_service_directory_fini(trp_service_directory_t *directory)
 {
-    while (known->entries != NULL) {
-        trp_entry_t *entry = known->entries;
-        known->entries = entry->next;
+    while (directory->entries != NULL) {
+        trp_entry_t *entry = directory->entries;
+        directory->entries = entry->next;
         entry_free(entry);
     }
-    trp_free(known->servants);
-    (void)pthread_cond_destroy(&known->changed);
-    (void)pthread_mutex_destroy(&known->mutex);
+    trp_free(directory->servants);
+    (void)pthread_cond_destroy(&directory->changed);
+    (void)pthread_mutex_destroy(&directory->mutex);
 }
 
 /* ---- verdicts: locked ------------------------------------------------------------------------ */
@@ -70,11 +70,11 @@ static trp_judgement_t entry_judgement(const trp_entry_t *entry, uint64_t contra
 
 /* ---- choices: locked ------------------------------------------------------------------------- */
 
-static void entry_add_all(const trp_service_directory_t *known, trp_entry_t *entry,
+static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t *entry,
                           bool is_reachable)
 {
-    for (size_t i = 0; i < known->servants_len; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        const trp_servant_info_t *info = &directory->servants[i];
         if (info->is_reachable == is_reachable && strcmp(info->name, entry->name) == 0 &&
             entry_judgement(entry, info->contract) == TRP_JUDGEMENT_GOOD) {
             const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
@@ -86,102 +86,104 @@ static void entry_add_all(const trp_service_directory_t *known, trp_entry_t *ent
     }
 }
 
-static uint32_t service_directory_count(const trp_service_directory_t *known, const char *name)
+static uint32_t service_directory_count(const trp_service_directory_t *directory, const char *name)
 {
     uint32_t len = 0;
-    for (size_t i = 0; i < known->servants_len; i++) {
-        len += strcmp(known->servants[i].name, name) == 0;
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        len += strcmp(directory->servants[i].name, name) == 0;
     }
     return len;
 }
 
-static void entry_renew(const trp_service_directory_t *known, trp_entry_t *entry)
+static void entry_renew(const trp_service_directory_t *directory, trp_entry_t *entry)
 {
     bool is_sharded = true;
-    for (size_t i = 0; i < known->servants_len && is_sharded; i++) {
-        is_sharded =
-            known->servants[i].is_sharded || strcmp(known->servants[i].name, entry->name) != 0;
+    for (size_t i = 0; i < directory->servants_len && is_sharded; i++) {
+        is_sharded = directory->servants[i].is_sharded ||
+                     strcmp(directory->servants[i].name, entry->name) != 0;
     }
-    trp_balancer_begin(&entry->choices, service_directory_count(known, entry->name), is_sharded);
-    entry_add_all(known, entry, true);
+    trp_balancer_begin(&entry->choices, service_directory_count(directory, entry->name),
+                       is_sharded);
+    entry_add_all(directory, entry, true);
     trp_balancer_mark(&entry->choices);
-    entry_add_all(known, entry, false);
+    entry_add_all(directory, entry, false);
     trp_balancer_end(&entry->choices);
 }
 
-static void service_directory_renew(trp_service_directory_t *known)
+static void service_directory_renew(trp_service_directory_t *directory)
 {
-    for (trp_entry_t *entry = known->entries; entry != NULL; entry = entry->next) {
-        entry_renew(known, entry);
+    for (trp_entry_t *entry = directory->entries; entry != NULL; entry = entry->next) {
+        entry_renew(directory, entry);
     }
-    (void)pthread_cond_broadcast(&known->changed);
+    (void)pthread_cond_broadcast(&directory->changed);
 }
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
 /* Locked. */
-static troupe_err_t servants_reserve(trp_service_directory_t *known, size_t len)
+static troupe_err_t servants_reserve(trp_service_directory_t *directory, size_t len)
 {
     if (len > TRP_SERVICE_DIRECTORY_SERVANTS_MAX) {
         return TROUPE_EFULL;
     }
-    return TRP_ARRAY_RESERVE(known->servants, known->servants_capacity, len, 2);
+    return TRP_ARRAY_RESERVE(directory->servants, directory->servants_capacity, len, 2);
 }
 
 /* Locked. */
-static void servants_remove(trp_service_directory_t *known, uint64_t node)
+static void servants_remove(trp_service_directory_t *directory, uint64_t node)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < known->servants_len; i++) {
-        if (known->servants[i].servant.node != node) {
-            known->servants[kept++] = known->servants[i];
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        if (directory->servants[i].servant.node != node) {
+            directory->servants[kept++] = directory->servants[i];
         }
     }
-    known->servants_len = kept;
+    directory->servants_len = kept;
 }
 
-troupe_err_t trp_service_directory_set_node(trp_service_directory_t *known, uint64_t node,
+troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, uint64_t node,
                                             const trp_servant_info_t *servants, size_t len)
 {
-    (void)pthread_mutex_lock(&known->mutex);
-    troupe_err_t err = servants_reserve(known, known->servants_len + len);
+    (void)pthread_mutex_lock(&directory->mutex);
+    troupe_err_t err = servants_reserve(directory, directory->servants_len + len);
     if (err == TROUPE_OK) {
-        servants_remove(known, node);
+        servants_remove(directory, node);
         if (len > 0) {
-            memcpy(known->servants + known->servants_len, servants, len * sizeof(*servants));
-            known->servants_len += len;
+            memcpy(directory->servants + directory->servants_len, servants,
+                   len * sizeof(*servants));
+            directory->servants_len += len;
         }
-        service_directory_renew(known);
+        service_directory_renew(directory);
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return err;
 }
 
-void trp_service_directory_set_reachable(trp_service_directory_t *known, uint64_t node,
+void trp_service_directory_set_reachable(trp_service_directory_t *directory, uint64_t node,
                                          bool is_reachable)
 {
     bool has_changed = false;
-    (void)pthread_mutex_lock(&known->mutex);
-    for (size_t i = 0; i < known->servants_len; i++) {
-        trp_servant_info_t *info = &known->servants[i];
+    (void)pthread_mutex_lock(&directory->mutex);
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        trp_servant_info_t *info = &directory->servants[i];
         if (info->servant.node == node && info->is_reachable != is_reachable) {
             info->is_reachable = is_reachable;
             has_changed = true;
         }
     }
     if (has_changed) {
-        service_directory_renew(known);
+        service_directory_renew(directory);
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
 }
 
-bool trp_service_directory_look_up(trp_service_directory_t *known, const char *name,
+bool trp_service_directory_look_up(trp_service_directory_t *directory, const char *name,
                                    trp_balancer_choice_t *choice)
 {
     bool is_found = false;
-    (void)pthread_mutex_lock(&known->mutex);
-    for (size_t i = 0; i < known->servants_len && !is_found; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
+    (void)pthread_mutex_lock(&directory->mutex);
+    for (size_t i = 0; i < directory->servants_len && !is_found; i++) {
+        const trp_servant_info_t *info = &directory->servants[i];
         is_found =
             troupe_ref_equal(info->servant, choice->servant) && strcmp(info->name, name) == 0;
         if (is_found) {
@@ -190,7 +192,7 @@ bool trp_service_directory_look_up(trp_service_directory_t *known, const char *n
             choice->service = info->service;
         }
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return is_found;
 }
 
@@ -213,43 +215,43 @@ static trp_entry_t *entry_new(const troupe_service_t *service)
     return entry;
 }
 
-troupe_err_t trp_service_directory_open(trp_service_directory_t *known,
+troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
                                         const troupe_service_t *service, trp_entry_t **ret_entry)
 {
     troupe_err_t err = TROUPE_OK;
-    (void)pthread_mutex_lock(&known->mutex);
-    trp_entry_t *entry = known->entries;
+    (void)pthread_mutex_lock(&directory->mutex);
+    trp_entry_t *entry = directory->entries;
     while (entry != NULL &&
            (entry->contract != service->hash || strcmp(entry->name, service->name) != 0)) {
         entry = entry->next;
     }
-    if (entry == NULL && known->entries_len == TRP_SERVICE_DIRECTORY_ENTRIES_MAX) {
+    if (entry == NULL && directory->entries_len == TRP_SERVICE_DIRECTORY_ENTRIES_MAX) {
         err = TROUPE_EFULL;
     } else if (entry == NULL) {
         entry = entry_new(service);
         err = entry != NULL ? TROUPE_OK : TROUPE_ENOMEM;
         if (entry != NULL) {
-            entry->next = known->entries;
-            known->entries = entry;
-            known->entries_len++;
-            entry_renew(known, entry);
+            entry->next = directory->entries;
+            directory->entries = entry;
+            directory->entries_len++;
+            entry_renew(directory, entry);
         }
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     if (err == TROUPE_OK) {
         *ret_entry = entry;
     }
     return err;
 }
 
-/* ---- version checks --------------------------------------------------------------------------------- */
+/* ---- version checks ---------------------------------------------------------------------- */
 
 /* Locked. */
-static bool service_directory_serves(const trp_service_directory_t *known, const char *name,
+static bool service_directory_serves(const trp_service_directory_t *directory, const char *name,
                                      uint64_t contract)
 {
-    for (size_t i = 0; i < known->servants_len; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        const trp_servant_info_t *info = &directory->servants[i];
         if (info->contract == contract && strcmp(info->name, name) == 0) {
             return true;
         }
@@ -258,7 +260,7 @@ static bool service_directory_serves(const trp_service_directory_t *known, const
 }
 
 /* Locked. Drops the verdicts on versions that are no longer served, so that the list stays bounded. */
-static void entry_forget(const trp_service_directory_t *known, trp_entry_t *entry)
+static void entry_forget(const trp_service_directory_t *directory, trp_entry_t *entry)
 {
     trp_verdict_on_t **link = &entry->verdicts;
     if (entry->verdicts_len < entry->verdicts_max) {
@@ -267,7 +269,7 @@ static void entry_forget(const trp_service_directory_t *known, trp_entry_t *entr
     while (*link != NULL) {
         trp_verdict_on_t *verdict = *link;
         if (verdict->judgement == TRP_JUDGEMENT_ASKED ||
-            service_directory_serves(known, entry->name, verdict->contract)) {
+            service_directory_serves(directory, entry->name, verdict->contract)) {
             link = &verdict->next;
         } else {
             *link = verdict->next;
@@ -279,10 +281,10 @@ static void entry_forget(const trp_service_directory_t *known, trp_entry_t *entr
 }
 
 /* Locked. */
-static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *known, trp_entry_t *entry,
-                                           uint64_t contract)
+static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *directory,
+                                           trp_entry_t *entry, uint64_t contract)
 {
-    entry_forget(known, entry);
+    entry_forget(directory, entry);
     trp_verdict_on_t *verdict = trp_calloc(1, sizeof(*verdict));
     if (verdict != NULL) {
         verdict->contract = contract;
@@ -294,18 +296,18 @@ static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *known,
 }
 
 /* Locked. */
-static bool entry_take_unjudged(trp_service_directory_t *known, trp_entry_t *entry,
+static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t *entry,
                                 trp_unjudged_t *ret_unjudged)
 {
-    for (size_t i = 0; i < known->servants_len; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        const trp_servant_info_t *info = &directory->servants[i];
         if (strcmp(info->name, entry->name) != 0 || !info->is_reachable ||
             entry_judgement(entry, info->contract) != TRP_JUDGEMENT_OPEN) {
             continue;
         }
         trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
         if (verdict == NULL) {
-            verdict = entry_add_verdict(known, entry, info->contract);
+            verdict = entry_add_verdict(directory, entry, info->contract);
         }
         if (verdict == NULL) {
             return false;
@@ -317,40 +319,40 @@ static bool entry_take_unjudged(trp_service_directory_t *known, trp_entry_t *ent
     return false;
 }
 
-bool trp_service_directory_take_unjudged(trp_service_directory_t *known,
+bool trp_service_directory_take_unjudged(trp_service_directory_t *directory,
                                          trp_unjudged_t *ret_unjudged)
 {
     bool is_found = false;
-    (void)pthread_mutex_lock(&known->mutex);
-    for (trp_entry_t *entry = known->entries; entry != NULL && !is_found; entry = entry->next) {
-        is_found = entry_take_unjudged(known, entry, ret_unjudged);
+    (void)pthread_mutex_lock(&directory->mutex);
+    for (trp_entry_t *entry = directory->entries; entry != NULL && !is_found; entry = entry->next) {
+        is_found = entry_take_unjudged(directory, entry, ret_unjudged);
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return is_found;
 }
 
-void trp_service_directory_judge(trp_service_directory_t *known, const trp_unjudged_t *unjudged,
+void trp_service_directory_judge(trp_service_directory_t *directory, const trp_unjudged_t *unjudged,
                                  trp_judgement_t judgement, const char *text)
 {
-    (void)pthread_mutex_lock(&known->mutex);
+    (void)pthread_mutex_lock(&directory->mutex);
     trp_verdict_on_t *verdict = entry_verdict(unjudged->entry, unjudged->contract);
     TRP_ASSERT(verdict != NULL);
     verdict->judgement = judgement;
     verdict->is_once = unjudged->is_once;
     trp_text_copy(verdict->text, sizeof(verdict->text), text != NULL ? text : "");
-    entry_renew(known, unjudged->entry);
-    (void)pthread_cond_broadcast(&known->changed);
-    (void)pthread_mutex_unlock(&known->mutex);
+    entry_renew(directory, unjudged->entry);
+    (void)pthread_cond_broadcast(&directory->changed);
+    (void)pthread_mutex_unlock(&directory->mutex);
 }
 
 /* Locked. */
-static troupe_err_t entry_explain(const trp_service_directory_t *known, const trp_entry_t *entry,
-                                  char *ret_text)
+static troupe_err_t entry_explain(const trp_service_directory_t *directory,
+                                  const trp_entry_t *entry, char *ret_text)
 {
     troupe_err_t err = TROUPE_ENOENT;
     trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, "nobody serves %s", entry->name);
-    for (size_t i = 0; i < known->servants_len; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        const trp_servant_info_t *info = &directory->servants[i];
         if (strcmp(info->name, entry->name) != 0) {
             continue;
         }
@@ -367,40 +369,41 @@ static troupe_err_t entry_explain(const trp_service_directory_t *known, const tr
     return err;
 }
 
-troupe_err_t trp_service_directory_explain(trp_service_directory_t *known, const trp_entry_t *entry,
+troupe_err_t trp_service_directory_explain(trp_service_directory_t *directory,
+                                           const trp_entry_t *entry,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
-    (void)pthread_mutex_lock(&known->mutex);
-    troupe_err_t err = entry_explain(known, entry, ret_text);
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_lock(&directory->mutex);
+    troupe_err_t err = entry_explain(directory, entry, ret_text);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return err;
 }
 
-troupe_err_t trp_service_directory_wait(trp_service_directory_t *known, trp_entry_t *entry,
+troupe_err_t trp_service_directory_wait(trp_service_directory_t *directory, trp_entry_t *entry,
                                         uint64_t deadline_ns)
 {
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     troupe_err_t err = TROUPE_OK;
-    (void)pthread_mutex_lock(&known->mutex);
+    (void)pthread_mutex_lock(&directory->mutex);
     while (trp_balancer_are_none(&entry->choices) &&
-           trp_cond_wait(&known->changed, &known->mutex, deadline_ns)) {
+           trp_cond_wait(&directory->changed, &directory->mutex, deadline_ns)) {
     }
     if (trp_balancer_are_none(&entry->choices)) {
-        err = entry_explain(known, entry, text);
+        err = entry_explain(directory, entry, text);
         err = err == TROUPE_EVERSION ? err : TROUPE_ETIMEOUT;
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return err;
 }
 
-/* ---- listing --------------------------------------------------------------------------------- */
+/* ---- listing ----------------------------------------------------------------------------- */
 
 /* Locked. The reason why all entries of that name refuse the servant's version; otherwise "". */
-static const char *service_directory_refused(const trp_service_directory_t *known,
+static const char *service_directory_refused(const trp_service_directory_t *directory,
                                              const trp_servant_info_t *info)
 {
     const char *refused = "";
-    for (const trp_entry_t *entry = known->entries; entry != NULL; entry = entry->next) {
+    for (const trp_entry_t *entry = directory->entries; entry != NULL; entry = entry->next) {
         if (strcmp(entry->name, info->name) != 0) {
             continue;
         }
@@ -413,22 +416,23 @@ static const char *service_directory_refused(const trp_service_directory_t *know
     return refused;
 }
 
-void trp_service_directory_visit(trp_service_directory_t *known, troupe_service_fn fn, void *user)
+void trp_service_directory_visit(trp_service_directory_t *directory, troupe_service_fn fn,
+                                 void *user)
 {
-    (void)pthread_mutex_lock(&known->mutex);
-    for (size_t i = 0; i < known->servants_len; i++) {
-        const trp_servant_info_t *servant = &known->servants[i];
+    (void)pthread_mutex_lock(&directory->mutex);
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        const trp_servant_info_t *servant = &directory->servants[i];
         const troupe_service_info_t info = {
             .name = servant->name,
             .hash = servant->contract,
             .servant = servant->servant,
             .instances = servant->instances,
             .is_reachable = servant->is_reachable,
-            .refused = service_directory_refused(known, servant),
+            .refused = service_directory_refused(directory, servant),
         };
         fn(user, &info);
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
 }
 
 /* ---- finding the nearest servant ------------------------------------------------------------- */
@@ -456,7 +460,8 @@ static uint64_t rank_by_name(const trp_servant_info_t *info, const trp_seek_t *s
 }
 
 /* Higher is better; 0: the servant does not match. */
-static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *seek, bool is_sharded)
+static uint64_t directory_rank(const trp_servant_info_t *info, const trp_seek_t *seek,
+                               bool is_sharded)
 {
     if (!info->is_reachable || troupe_ref_equal(info->servant, seek->failed)) {
         return 0;
@@ -474,39 +479,40 @@ static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *see
                                : rank_nearness(info->servant, seek->near);
 }
 
-bool trp_service_directory_find(trp_service_directory_t *known, const trp_seek_t *seek,
+bool trp_service_directory_find(trp_service_directory_t *directory, const trp_seek_t *seek,
                                 trp_balancer_choice_t *ret_choice)
 {
     uint64_t best = 0;
     uint64_t equals = 0;
-    (void)pthread_mutex_lock(&known->mutex);
-    uint64_t turn = known->finds[seek->purpose]++;
+    (void)pthread_mutex_lock(&directory->mutex);
+    uint64_t turn = directory->finds[seek->purpose]++;
     bool is_sharded = seek->key_hash != 0;
-    for (size_t i = 0; i < known->servants_len && is_sharded; i++) {
-        is_sharded = known->servants[i].is_sharded || known->servants[i].contract != seek->contract;
+    for (size_t i = 0; i < directory->servants_len && is_sharded; i++) {
+        is_sharded =
+            directory->servants[i].is_sharded || directory->servants[i].contract != seek->contract;
     }
-    for (size_t i = 0; i < known->servants_len; i++) {
-        uint64_t rank = known_rank(&known->servants[i], seek, is_sharded);
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        uint64_t rank = directory_rank(&directory->servants[i], seek, is_sharded);
         equals = rank > best ? 1 : equals + (rank == best);
         best = rank > best ? rank : best;
     }
     uint64_t left = best > 0 ? turn % equals + 1 : 0;
     for (size_t i = 0; left > 0; i++) {
-        const trp_servant_info_t *info = &known->servants[i];
-        left -= known_rank(info, seek, is_sharded) == best;
+        const trp_servant_info_t *info = &directory->servants[i];
+        left -= directory_rank(info, seek, is_sharded) == best;
         if (left == 0) {
             *ret_choice = (trp_balancer_choice_t){info->servant, info->contract, info->instances,
                                                   info->service, false};
         }
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return best > 0;
 }
 
 /* ---- comparing ------------------------------------------------------------------------------- */
 
 /* Locked. */
-static troupe_err_t known_compare(const trp_entry_t *entry, uint64_t contract, char *ret_text)
+static troupe_err_t directory_compare(const trp_entry_t *entry, uint64_t contract, char *ret_text)
 {
     const trp_verdict_on_t *verdict = entry->verdicts;
     while (verdict != NULL && verdict->contract != contract) {
@@ -522,16 +528,17 @@ static troupe_err_t known_compare(const trp_entry_t *entry, uint64_t contract, c
     return is_refused ? TROUPE_EVERSION : TROUPE_ENOTREADY;
 }
 
-troupe_err_t trp_service_directory_compare(trp_service_directory_t *known, const trp_entry_t *entry,
-                                           uint64_t contract, uint64_t deadline_ns,
+troupe_err_t trp_service_directory_compare(trp_service_directory_t *directory,
+                                           const trp_entry_t *entry, uint64_t contract,
+                                           uint64_t deadline_ns,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
-    (void)pthread_mutex_lock(&known->mutex);
-    troupe_err_t err = known_compare(entry, contract, ret_text);
+    (void)pthread_mutex_lock(&directory->mutex);
+    troupe_err_t err = directory_compare(entry, contract, ret_text);
     while (err == TROUPE_ENOTREADY && deadline_ns != 0 &&
-           trp_cond_wait(&known->changed, &known->mutex, deadline_ns)) {
-        err = known_compare(entry, contract, ret_text);
+           trp_cond_wait(&directory->changed, &directory->mutex, deadline_ns)) {
+        err = directory_compare(entry, contract, ret_text);
     }
-    (void)pthread_mutex_unlock(&known->mutex);
+    (void)pthread_mutex_unlock(&directory->mutex);
     return err;
 }

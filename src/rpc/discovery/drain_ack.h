@@ -4,9 +4,8 @@
 /* Notifies a stopping peer when this node has no more calls in flight to it. The peer has already withdrawn its
  * services, so no new call chooses it.
  *
- *     "it stops" --> each dispatcher: calls of actors there? --> the pending table: calls of threads there? -->
- * "quiet"
- *                        ^---------- a bit later, until there are none -------------------'
+ *     STOPS --> each dispatcher: any actor calls? --> the pending table: any thread calls? --> QUIET
+ *                   ^------------- poll until there are none -------------'
  *
  * Thread rule: the system dispatcher. */
 
@@ -17,7 +16,7 @@
 
 #include "rpc/internal.h"
 
-void trp_drain_ack_init(trp_quiet_t *quiet);
+void trp_drain_ack_init(trp_drain_ack_t *drain_ack);
 /* Call when node `uid` is stopping, after removing its servants from the directory. */
 void trp_drain_ack_begin(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid);
 

@@ -26,10 +26,10 @@ static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_
                                    troupe_slot_t **ret_slot)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
-    const trp_underway_t underway = {.proxy = NULL};
+    const trp_inflight_t inflight = {.proxy = NULL};
     const trp_attempt_t attempt = {.servant = servant, .deadline_ns = deadline_ns};
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_pending_table_take(rpc->pending, &underway, &attempt, &slot);
+    troupe_err_t err = trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -59,7 +59,7 @@ static trp_view_t describe_read(const troupe_slot_t *slot)
     return is_there ? body : trp_view_make(NULL, 0);
 }
 
-/* ---- checking --------------------------------------------------------------------------------- */
+/* ---- checking ---------------------------------------------------------------------------- */
 
 /* The context of the slot that waits for the description. */
 typedef struct version_check_job {
@@ -68,8 +68,8 @@ typedef struct version_check_job {
 } version_check_job_t;
 
 /* Sends the refusal to the servant's node, which logs it too. */
-static void version_check_tell(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
-                               const char *text)
+static void version_check_notify(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
+                                 const char *text)
 {
     uint8_t data[TRP_ANNOUNCE_REFUSAL_SIZE + TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     size_t size = strnlen(text, TRP_SERVICE_DIRECTORY_TEXT_SIZE);
@@ -95,8 +95,8 @@ static void version_check_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
                     (unsigned long long)unjudged->contract, reason);
     TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused", "peer=%016llx text=%s",
             (unsigned long long)unjudged->servant.node, text);
-    trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_REFUSED, text);
-    version_check_tell(rpc, unjudged, text);
+    trp_service_directory_judge(&rpc->directory, unjudged, TRP_JUDGEMENT_REFUSED, text);
+    version_check_notify(rpc, unjudged, text);
 }
 
 /* A method that only the caller declares idempotent is not retried, whichever version is newer. */
@@ -112,11 +112,11 @@ static void version_check_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged
     }
     const troupe_err_t err = trp_compatible_service(ours, theirs, reason, sizeof(reason));
     if (err == TROUPE_ENOMEM) { /* A transient error must not be cached. */
-        trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
+        trp_service_directory_judge(&rpc->directory, unjudged, TRP_JUDGEMENT_OPEN, NULL);
     } else if (err == TROUPE_OK) {
         trp_unjudged_t judged = *unjudged;
         judged.is_once = !trp_compatible_may_repeat(ours, theirs);
-        trp_service_directory_judge(&rpc->known, &judged, TRP_JUDGEMENT_GOOD, NULL);
+        trp_service_directory_judge(&rpc->directory, &judged, TRP_JUDGEMENT_GOOD, NULL);
     } else {
         version_check_refuse(rpc, unjudged, reason);
     }
@@ -129,7 +129,7 @@ static void version_check_answered(troupe_slot_t *slot)
     if (theirs.size > 0) {
         version_check_compare(job->rpc, &job->unjudged, theirs);
     } else {
-        trp_service_directory_judge(&job->rpc->known, &job->unjudged, TRP_JUDGEMENT_OPEN, NULL);
+        trp_service_directory_judge(&job->rpc->directory, &job->unjudged, TRP_JUDGEMENT_OPEN, NULL);
     }
     trp_free(job);
     trp_pending_table_put(slot);
@@ -154,20 +154,20 @@ static troupe_err_t version_check_begin(trp_rpc_t *rpc, const trp_unjudged_t *un
     return TROUPE_OK;
 }
 
-TRP_NOINLINE void trp_rpc_judge(trp_rpc_t *rpc)
+TRP_NOINLINE void trp_rpc_check_versions(trp_rpc_t *rpc)
 {
     trp_unjudged_t unjudged;
-    while (trp_service_directory_take_unjudged(&rpc->known, &unjudged)) {
+    while (trp_service_directory_take_unjudged(&rpc->directory, &unjudged)) {
         if (version_check_begin(rpc, &unjudged) != TROUPE_OK) {
             /* The next use repeats the check. */
-            trp_service_directory_judge(&rpc->known, &unjudged, TRP_JUDGEMENT_OPEN, NULL);
+            trp_service_directory_judge(&rpc->directory, &unjudged, TRP_JUDGEMENT_OPEN, NULL);
             return;
         }
     }
 }
 
 /* Fills in the tables and instance mode of a local servant that was never announced. Ignores other servants. */
-static void look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
+static void resolve_local(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
 {
     (void)pthread_mutex_lock(&rpc->mutex);
     const trp_served_t *served = rpc->served;
@@ -181,17 +181,18 @@ static void look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
     (void)pthread_mutex_unlock(&rpc->mutex);
 }
 
-void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice)
+void trp_rpc_resolve_servant(trp_rpc_t *rpc, const troupe_service_t *service,
+                             trp_balancer_choice_t *choice)
 {
     /* An unannounced servant is not checked here. It refuses all versions but its own. */
-    if (!trp_service_directory_look_up(&rpc->known, service->name, choice)) {
+    if (!trp_service_directory_look_up(&rpc->directory, service->name, choice)) {
         choice->contract = service->hash;
         choice->instances = TROUPE_INSTANCE_SINGLE;
-        look_at_own(rpc, choice);
+        resolve_local(rpc, choice);
     }
 }
 
-/* ---- describing --------------------------------------------------------------------------------- */
+/* ---- describing -------------------------------------------------------------------------- */
 
 troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out,
                                      size_t capacity, size_t *ret_size)

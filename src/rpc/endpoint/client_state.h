@@ -17,16 +17,16 @@
 #include "rpc/frame.h"
 
 /* An answer for the client: a rewritten head, and borrowed views of the rest. */
-typedef struct trp_passed {
+typedef struct trp_forward_answer {
     uint8_t head[TRP_ANSWER_SIZE];
     trp_view_t headers; /* Added by the endpoint; usually empty. */
     trp_view_t rest;
-} trp_passed_t;
+} trp_forward_answer_t;
 
 /* Called exactly once for each two-way call and each pull, unless the actor stops or restarts first. It may run
  * before trp_forward returns. Also called for notices, whose id is 0. */
 typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state,
-                                       const trp_passed_t *answer);
+                                       const trp_forward_answer_t *answer);
 
 #define TRP_GUEST_HOMES 4u /* Per-caller instances remembered for each client. */
 

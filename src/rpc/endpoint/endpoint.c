@@ -47,7 +47,7 @@ static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own);
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
-static troupe_err_t session_send(troupe_actor_t *self, const trp_passed_t *answer)
+static troupe_err_t session_send(troupe_actor_t *self, const trp_forward_answer_t *answer)
 {
     troupe_part_t parts[3] = {{answer->head, TRP_ANSWER_SIZE}};
     size_t len = 1;
@@ -63,14 +63,15 @@ static troupe_err_t session_send(troupe_actor_t *self, const trp_passed_t *answe
 static troupe_err_t session_refuse(troupe_actor_t *self, uint64_t id, troupe_err_t error,
                                    const char *text)
 {
-    trp_passed_t refusal = {.rest = trp_view_from_string(text)};
+    trp_forward_answer_t refusal = {.rest = trp_view_from_string(text)};
     const trp_answer_t head = {.status = (uint16_t)error, .id = id};
     trp_answer_put(refusal.head, &head);
     return session_send(self, &refusal);
 }
 
 /* If an answer cannot be sent, the session closes, so that its caller is not left waiting. */
-static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const trp_passed_t *answer)
+static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
+                                      const trp_forward_answer_t *answer)
 {
     const endpoint_session_t *session = state;
     troupe_err_t err = session_send(self, answer);
@@ -88,7 +89,7 @@ static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const t
     return TROUPE_OK;
 }
 
-/* ---- authentication ------------------------------------------------------------------------------- */
+/* ---- authentication ---------------------------------------------------------------------- */
 
 troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
 {
@@ -98,14 +99,14 @@ troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
                : none;
 }
 
-static troupe_err_t session_ask_who(const endpoint_session_t *session, const troupe_guest_t *guest,
-                                    troupe_text_t *ret_principal)
+static troupe_err_t session_authenticate(const endpoint_session_t *session,
+                                         const troupe_guest_t *guest, troupe_text_t *ret_principal)
 {
     if (session->rules.greet != NULL) {
         return session->rules.greet(session->rules.greet_context, guest, ret_principal);
     }
-    if (guest->tls !=
-        NULL) { /* The subject is set only if a client certificate was requested and verified. */
+    /* The subject is set only if a client certificate was requested and verified. */
+    if (guest->tls != NULL) {
         *ret_principal = troupe_text_from(guest->tls->subject);
     }
     return TROUPE_OK;
@@ -122,7 +123,7 @@ static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *sess
     const troupe_guest_t guest = {info.client, is_encrypted ? &tls : NULL, headers.data,
                                   headers.size};
     if (err == TROUPE_OK) {
-        err = session_ask_who(session, &guest, &principal);
+        err = session_authenticate(session, &guest, &principal);
     }
     if (err == TROUPE_OK && principal.size > 0) {
         session->principal = trp_memdup(principal.data, principal.size);
@@ -194,7 +195,7 @@ static troupe_err_t session_signal(troupe_actor_t *self, void *state, const trou
 {
     endpoint_session_t *session = state;
     if (signal->kind == TROUPE_SIGNAL_DRAINED) {
-        return trp_guest_part(&session->guest, self, state);
+        return trp_guest_send_goaway(&session->guest, self, state);
     }
     if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0) {
         trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_IDLE);
@@ -301,6 +302,6 @@ static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own)
     if (request.method == TRP_METHOD_DESCRIBE) {
         seek.name = body;
     }
-    (void)trp_service_directory_find(&rpc->known, &seek, &choice);
+    (void)trp_service_directory_find(&rpc->directory, &seek, &choice);
     return choice.servant.node == client.node ? trp_id_dispatcher(choice.servant.id) : own;
 }

@@ -20,13 +20,13 @@
 void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max);
 /* Sends a goaway, which lists the calls that will still be answered. The client may resend all others elsewhere.
  * Returns the callback's error. */
-troupe_err_t trp_guest_part(trp_guest_t *guest, troupe_actor_t *self, void *state);
+troupe_err_t trp_guest_send_goaway(trp_guest_t *guest, troupe_actor_t *self, void *state);
 /* Call from the actor's `stop`. Cancels the client's streams. */
 void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self);
 
 /* Forwards a request. EPROTOCOL: it is malformed, and the session should end. Also returns the callback's errors. */
 troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame);
 /* Whether this dispatcher has a forwarded call in flight to `node`. */
-bool trp_passes_are_at(trp_dispatcher_t *d, uint64_t node);
+bool trp_forwards_wait_for(trp_dispatcher_t *d, uint64_t node);
 
 #endif

@@ -11,7 +11,7 @@ uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, ui
     return servant.node == shard->d->uid ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
 }
 
-/* ---- per-caller instances ------------------------------------------------------------------ */
+/* ---- per-caller instances ---------------------------------------------------------------- */
 
 /* The host of the client's instance of that version, if it has one. */
 static troupe_ref_t guest_home(const trp_guest_t *guest, uint64_t contract)
@@ -38,14 +38,14 @@ static void guest_set_home(trp_guest_t *guest, const trp_balancer_choice_t *choi
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
-static troupe_err_t pass_choose_description(trp_service_directory_t *known, trp_seek_t *seek,
-                                            trp_forward_parts_t *parts)
+static troupe_err_t forward_choose_description(trp_service_directory_t *directory, trp_seek_t *seek,
+                                               trp_forward_parts_t *parts)
 {
     trp_balancer_choice_t choice;
     seek->purpose = TRP_SEEK_DESCRIPTION;
     seek->name = parts->body;
     seek->is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
-    if (!trp_service_directory_find(known, seek, &choice)) {
+    if (!trp_service_directory_find(directory, seek, &choice)) {
         return TROUPE_ENOENT;
     }
     parts->servant = choice.servant;
@@ -58,12 +58,12 @@ static troupe_err_t pass_choose_description(trp_service_directory_t *known, trp_
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts)
 {
-    trp_service_directory_t *known = &trp_rpc_shard_of(self->dispatcher)->rpc->known;
+    trp_service_directory_t *directory = &trp_rpc_shard_of(self->dispatcher)->rpc->directory;
     uint64_t contract = parts->head.contract;
     trp_seek_t seek = {.near = troupe_self(self), .contract = contract};
     if (parts->head.method == TRP_METHOD_DESCRIBE) {
         guest->unserved = 0; /* The client is renegotiating. */
-        return pass_choose_description(known, &seek, parts);
+        return forward_choose_description(directory, &seek, parts);
     }
     parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
     if (parts->key.size > TRP_FORWARD_KEY_SIZE_MAX) {
@@ -75,7 +75,7 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
         seek.home = guest_home(guest, contract);
     }
     trp_balancer_choice_t choice;
-    if (!trp_service_directory_find(known, &seek, &choice)) {
+    if (!trp_service_directory_find(directory, &seek, &choice)) {
         return TROUPE_EVERSION;
     }
     parts->has_own_key = choice.instances == TROUPE_INSTANCE_CALLER && parts->key.size == 0;
@@ -87,47 +87,49 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     return TROUPE_OK;
 }
 
-/* ---- retries ---------------------------------------------------------------------------- */
+/* ---- retries ----------------------------------------------------------------------------- */
 
 /* The rules of trp_attempt_retry: the call certainly never started, or it is idempotent. */
-static bool pass_may_repeat(const trp_forward_t *pass, troupe_err_t error)
+static bool forward_may_repeat(const trp_forward_t *forward, troupe_err_t error)
 {
     bool is_idempotent =
-        pass->request.size > 0 && (pass->request.data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
-    return pass->request.size > 0 && error != TROUPE_ETIMEOUT &&
-           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < pass->end_ns &&
-           trp_request_has_attempts(trp_view_make(pass->request.data, pass->request.size),
-                                    pass->tries, pass->repeats);
+        forward->request.size > 0 && (forward->request.data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
+    return forward->request.size > 0 && error != TROUPE_ETIMEOUT &&
+           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < forward->end_ns &&
+           trp_request_has_attempts(trp_view_make(forward->request.data, forward->request.size),
+                                    forward->tries, forward->repeats);
 }
 
-bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error)
+bool trp_forward_choose_retry(const troupe_actor_t *self, trp_forward_t *forward,
+                              troupe_err_t error)
 {
-    const trp_rpc_buffer_t *request = &pass->request;
-    bool stays = pass->key_size > 0 && trp_error_is_end(error) && pass->repeats < TRP_REPEATS_MAX;
-    pass->repeats += stays;
-    pass->tries += !stays;
-    if (!pass_may_repeat(pass, error)) {
+    const trp_rpc_buffer_t *request = &forward->request;
+    bool stays =
+        forward->key_size > 0 && trp_error_is_end(error) && forward->repeats < TRP_REPEATS_MAX;
+    forward->repeats += stays;
+    forward->tries += !stays;
+    if (!forward_may_repeat(forward, error)) {
         return false;
     }
     trp_seek_t seek = {.near = troupe_self(self),
                        .contract = trp_load_le64(request->data + TRP_REQUEST_CONTRACT_OFFSET)};
-    if (pass->has_own_key) {
-        seek.home = guest_home(pass->guest, seek.contract);
-        seek.home = troupe_ref_is_none(seek.home) ? pass->servant : seek.home; /* Evicted. */
-    } else if (pass->key_size > 0) {
-        seek.key_hash = trp_key_hash(pass->key, pass->key_size);
+    if (forward->has_own_key) {
+        seek.home = guest_home(forward->guest, seek.contract);
+        seek.home = troupe_ref_is_none(seek.home) ? forward->servant : seek.home; /* Evicted. */
+    } else if (forward->key_size > 0) {
+        seek.key_hash = trp_key_hash(forward->key, forward->key_size);
     }
-    if (pass->key_size == 0 || (pass->has_own_key && !stays && trp_error_is_loss(error))) {
-        seek.failed = pass->servant;
+    if (forward->key_size == 0 || (forward->has_own_key && !stays && trp_error_is_loss(error))) {
+        seek.failed = forward->servant;
     }
     trp_balancer_choice_t choice;
-    if (!trp_service_directory_find(&pass->shard->rpc->known, &seek, &choice) ||
-        (!stays && troupe_ref_equal(choice.servant, pass->servant))) {
+    if (!trp_service_directory_find(&forward->shard->rpc->directory, &seek, &choice) ||
+        (!stays && troupe_ref_equal(choice.servant, forward->servant))) {
         return false;
     }
-    if (pass->has_own_key) {
-        guest_set_home(pass->guest, &choice);
+    if (forward->has_own_key) {
+        guest_set_home(forward->guest, &choice);
     }
-    pass->servant = choice.servant;
+    forward->servant = choice.servant;
     return true;
 }

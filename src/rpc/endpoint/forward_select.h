@@ -31,7 +31,7 @@ struct trp_forward {
     uint64_t stream;          /* The servant's stream id; 0: not a stream. */
     uint64_t number;          /* The stream id that the client sees. */
     uint64_t idle_ns;         /* When the stream became idle. */
-    bool is_question;         /* A describe request. */
+    bool is_describe;         /* A describe request. */
     uint64_t end_ns;          /* The call's deadline. */
     trp_rpc_buffer_t request; /* Kept for retries; empty: no retry. */
     uint32_t tries;           /* Servants that have failed the call. */
@@ -55,7 +55,8 @@ typedef struct trp_forward_parts {
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts);
 /* Chooses the servant for a retry. False: there is none, or a retry is not allowed. */
-bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error);
+bool trp_forward_choose_retry(const troupe_actor_t *self, trp_forward_t *forward,
+                              troupe_err_t error);
 
 /* The value of a request's time field: a deadline for a local servant, or the time left for a remote one. */
 uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns);

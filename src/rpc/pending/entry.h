@@ -30,7 +30,7 @@
 #define TRP_PENDING_TABLE_SHARD_LEN_MAX (1u << 17) /* Slots of one shard. */
 #define TRP_PENDING_TABLE_CHUNKS (TRP_PENDING_TABLE_SHARD_LEN_MAX / TRP_PENDING_TABLE_CHUNK_LEN)
 #define TRP_PENDING_TABLE_SHARD_SHIFT (23u - TRP_PENDING_TABLE_SHARD_BITS) /* Below TRP_SLOT_ASK. */
-#define TRP_SLOT_ROOM 192u                /* Answers up to this size are stored inline. */
+#define TRP_SLOT_INLINE_SIZE 192u         /* Answers up to this size are stored inline. */
 #define TRP_SLOT_KEEP_MAX 16384u          /* A buffer up to this size stays with its slot. */
 #define TRP_PENDING_TABLE_COPY_MAX 65536u /* Larger answers are copied before locking. */
 
@@ -53,13 +53,13 @@ typedef struct trp_sleeper {
 } trp_sleeper_t;
 
 /* The caller's state of a call in flight. */
-typedef struct trp_underway {
+typedef struct trp_inflight {
     troupe_proxy_t *proxy; /* Reference. */
     const troupe_method_t *method;
     uint64_t begun_ns;
     trp_service_stats_t tally;
     trp_memos_t memos;
-} trp_underway_t;
+} trp_inflight_t;
 
 /* A call's current servant, and its retry state. */
 typedef struct trp_attempt {
@@ -91,12 +91,12 @@ struct troupe_slot {
     uint32_t size;        /* The answer's size. See trp_slot_data. */
     trp_rpc_buffer_t buffer;
     /* These fields belong to the slot's owner. */
-    trp_underway_t underway;
-    size_t place;        /* Its index in troupe_slots_wait, to detect duplicates. */
+    trp_inflight_t inflight;
+    size_t wait_index;   /* Its index in troupe_slots_wait, to detect duplicates. */
     troupe_slot_fn then; /* Set by troupe_slot_then. */
     void *then_context;
     struct trp_reply_stream_in *stream; /* Allocated by the first troupe_slot_next. */
-    TRP_ALIGNED(16) uint8_t room[TRP_SLOT_ROOM];
+    TRP_ALIGNED(16) uint8_t inline_data[TRP_SLOT_INLINE_SIZE];
 };
 
 struct trp_pending_table_shard {

@@ -58,7 +58,7 @@ static void shard_put(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
 {
     slot_set_state(slot, TRP_SLOT_FREE);
     slot->done = NULL;
-    slot->underway.proxy = NULL;
+    slot->inflight.proxy = NULL;
     slot->stream = NULL;
     trp_rpc_buffer_clear(&slot->buffer, TRP_SLOT_KEEP_MAX);
     trp_rpc_buffer_clear(&slot->attempt.request, TRP_SLOT_KEEP_MAX);
@@ -106,23 +106,23 @@ static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slo
 }
 
 /* Locked. Copies only the memos in use. */
-static bool slot_set(troupe_slot_t *slot, const trp_underway_t *underway,
+static bool slot_set(troupe_slot_t *slot, const trp_inflight_t *inflight,
                      const trp_attempt_t *attempt)
 {
     slot->servant = troupe_ref_none();
-    slot->underway.proxy = underway->proxy;
-    slot->underway.method = underway->method;
-    slot->underway.begun_ns = underway->begun_ns;
-    slot->underway.tally = underway->tally;
-    slot->underway.memos.len = underway->memos.len;
-    slot->underway.memos.headers = underway->memos.headers;
-    for (uint32_t i = 0; i < underway->memos.len; i++) {
-        slot->underway.memos.items[i] = underway->memos.items[i];
+    slot->inflight.proxy = inflight->proxy;
+    slot->inflight.method = inflight->method;
+    slot->inflight.begun_ns = inflight->begun_ns;
+    slot->inflight.tally = inflight->tally;
+    slot->inflight.memos.len = inflight->memos.len;
+    slot->inflight.memos.headers = inflight->memos.headers;
+    for (uint32_t i = 0; i < inflight->memos.len; i++) {
+        slot->inflight.memos.items[i] = inflight->memos.items[i];
     }
     return trp_attempt_set(&slot->attempt, attempt);
 }
 
-troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_underway_t *underway,
+troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_inflight_t *inflight,
                                     const trp_attempt_t *attempt, troupe_slot_t **ret_slot)
 {
     trp_pending_table_shard_t *shard = &pending->shards[pending_own_shard()];
@@ -138,7 +138,7 @@ troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_unde
         slot = shard_take_fresh(pending, shard);
     }
     bool is_full = slot == NULL && shard->fresh == TRP_PENDING_TABLE_SHARD_LEN_MAX;
-    if (slot != NULL && slot_set(slot, underway, attempt)) {
+    if (slot != NULL && slot_set(slot, inflight, attempt)) {
         slot_begin_wait(shard, slot, attempt->deadline_ns);
     } else if (slot != NULL) {
         shard_put(shard, slot);
@@ -176,20 +176,20 @@ uint64_t trp_pending_table_renew(troupe_slot_t *slot, troupe_ref_t servant, uint
     return id;
 }
 
-/* ---- completion ------------------------------------------------------------------------------------ */
+/* ---- completion -------------------------------------------------------------------------- */
 
-TRP_THREAD_LOCAL uint32_t trp_pending_table_telling;
+TRP_THREAD_LOCAL uint32_t trp_slot_callback_depth;
 
 /* The notifications for a completed slot, which are made after unlocking. */
-typedef struct pending_news {
+typedef struct pending_wakeup {
     troupe_slot_t *given;     /* Call this slot's `done`. */
     const trp_latch_t *latch; /* Wake this latch. */
-} pending_news_t;
+} pending_wakeup_t;
 
 /* Locked. */
-static pending_news_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
+static pending_wakeup_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
 {
-    pending_news_t news = {slot->done != NULL ? slot : NULL, NULL};
+    pending_wakeup_t wakeup = {slot->done != NULL ? slot : NULL, NULL};
     trp_sleeper_t *sleeper = slot->sleeper;
     slot_set_state(slot, TRP_SLOT_DONE);
     shard->waiting--;
@@ -197,20 +197,20 @@ static pending_news_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_t 
     if (sleeper != NULL &&
         atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1 &&
         trp_latch_set(&sleeper->latch)) {
-        news.latch = &sleeper->latch;
+        wakeup.latch = &sleeper->latch;
     }
-    return news;
+    return wakeup;
 }
 
-static void pending_tell(pending_news_t news)
+static void pending_notify(pending_wakeup_t wakeup)
 {
-    if (news.latch != NULL) {
-        trp_latch_wake(news.latch);
+    if (wakeup.latch != NULL) {
+        trp_latch_wake(wakeup.latch);
     }
-    if (news.given != NULL) {
-        trp_pending_table_telling++;
-        news.given->done(news.given);
-        trp_pending_table_telling--;
+    if (wakeup.given != NULL) {
+        trp_slot_callback_depth++;
+        wakeup.given->done(wakeup.given);
+        trp_slot_callback_depth--;
     }
 }
 
@@ -222,9 +222,9 @@ static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
     slot->servant = answer->sender;
     slot->type = answer->type;
     slot->size = (uint32_t)answer->size;
-    if (answer->size <= TRP_SLOT_ROOM) {
+    if (answer->size <= TRP_SLOT_INLINE_SIZE) {
         if (answer->size > 0) {
-            memcpy(slot->room, answer->data, answer->size);
+            memcpy(slot->inline_data, answer->data, answer->size);
         }
     } else if (copied->data != NULL) {
         trp_free(slot->buffer.data);
@@ -237,8 +237,8 @@ static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
 }
 
 /* Locked. Retries a failed call. True: it was resent. */
-static bool slot_goes_on(const trp_pending_table_t *pending, troupe_slot_t *slot,
-                         const trp_caller_answer_t *answer)
+static bool slot_retry(const trp_pending_table_t *pending, troupe_slot_t *slot,
+                       const trp_caller_answer_t *answer)
 {
     bool is_lost = answer->error == TROUPE_OK && slot->attempt.may_repeat &&
                    trp_answer_is_lost(answer->data, answer->size);
@@ -246,8 +246,8 @@ static bool slot_goes_on(const trp_pending_table_t *pending, troupe_slot_t *slot
         return false;
     }
     slot->buffer.size = 0; /* Discards an incomplete chunked answer. */
-    return pending->hooks.again != NULL &&
-           pending->hooks.again(pending->hooks.context, slot,
+    return pending->hooks.retry != NULL &&
+           pending->hooks.retry(pending->hooks.context, slot,
                                 is_lost ? TROUPE_ESTOPPED : answer->error);
 }
 
@@ -255,24 +255,24 @@ bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_ans
 {
     trp_pending_table_shard_t *shard = &pending->shards[trp_pending_table_id_shard(answer->id)];
     trp_rpc_buffer_t copied = {NULL, 0, 0};
-    pending_news_t news = {NULL, NULL};
+    pending_wakeup_t wakeup = {NULL, NULL};
     if (answer->size > TRP_PENDING_TABLE_COPY_MAX) {
         (void)trp_rpc_buffer_set(&copied, answer->data, answer->size);
     }
     (void)pthread_mutex_lock(&shard->mutex);
     troupe_slot_t *slot = trp_pending_table_shard_find(shard, answer->id);
-    bool must_wait = slot != NULL && slot_goes_on(pending, slot, answer);
+    bool must_wait = slot != NULL && slot_retry(pending, slot, answer);
     if (slot != NULL && answer_is_part(answer)) {
         must_wait = slot_add_part(slot, answer);
     } else if (slot != NULL && !must_wait) {
         slot_fill(slot, answer, &copied);
     }
     if (slot != NULL && !must_wait) {
-        news = slot_done(shard, slot);
+        wakeup = slot_done(shard, slot);
     }
     (void)pthread_mutex_unlock(&shard->mutex);
     trp_free(copied.data);
-    pending_tell(news);
+    pending_notify(wakeup);
     return slot != NULL;
 }
 
@@ -294,51 +294,51 @@ bool trp_slot_abandon(troupe_slot_t *slot, uint64_t *ret_id, troupe_ref_t *ret_s
 bool trp_slot_end(troupe_slot_t *slot, troupe_err_t error)
 {
     trp_pending_table_shard_t *shard = slot->shard;
-    pending_news_t news = {NULL, NULL};
+    pending_wakeup_t wakeup = {NULL, NULL};
     (void)pthread_mutex_lock(&shard->mutex);
     bool is_ours = slot->state == TRP_SLOT_WAITING;
     if (is_ours) {
         slot->error = error;
-        news = slot_done(shard, slot);
+        wakeup = slot_done(shard, slot);
     }
     (void)pthread_mutex_unlock(&shard->mutex);
-    pending_tell(news);
+    pending_notify(wakeup);
     return is_ours;
 }
 
 /* Completes or retries the next matching slot from `index` on. Returns the index after it, or UINT32_MAX if none. */
 static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_shard_t *shard,
                                uint32_t index, const trp_caller_answer_t *answer,
-                               trp_slot_is_one_fn is_one, const void *context)
+                               trp_slot_match_fn matches, const void *context)
 {
-    pending_news_t news = {NULL, NULL};
+    pending_wakeup_t wakeup = {NULL, NULL};
     trp_rpc_buffer_t none = {NULL, 0, 0};
     bool is_found = false;
     (void)pthread_mutex_lock(&shard->mutex);
     while (!is_found && shard->waiting > 0 && index < shard->fresh) {
         troupe_slot_t *slot = trp_pending_table_shard_at(shard, index++);
-        if (slot->state == TRP_SLOT_WAITING && is_one(slot, context)) {
+        if (slot->state == TRP_SLOT_WAITING && matches(slot, context)) {
             is_found = true;
             /* After the table has closed, nothing would complete a retry. */
-            bool must_wait = !shard->is_closed && slot_goes_on(pending, slot, answer);
+            bool must_wait = !shard->is_closed && slot_retry(pending, slot, answer);
             if (!must_wait) {
                 slot_fill(slot, answer, &none);
-                news = slot_done(shard, slot);
+                wakeup = slot_done(shard, slot);
             }
         }
     }
     (void)pthread_mutex_unlock(&shard->mutex);
-    pending_tell(news);
+    pending_notify(wakeup);
     return is_found ? index : UINT32_MAX;
 }
 
-void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches,
                                   const void *context, const trp_caller_answer_t *answer)
 {
     for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
         uint32_t index = 0;
         while (index != UINT32_MAX) {
-            index = shard_end_next(pending, &pending->shards[i], index, answer, is_one, context);
+            index = shard_end_next(pending, &pending->shards[i], index, answer, matches, context);
         }
     }
 }
@@ -569,8 +569,8 @@ uint64_t trp_pending_table_find_asker(troupe_slot_t *slot, uint64_t asker)
 {
     trp_pending_table_shard_t *shard = slot->shard;
     (void)pthread_mutex_lock(&shard->mutex);
-    bool is_his = slot->state == TRP_SLOT_WAITING && slot->attempt.asker == asker;
-    uint64_t id = is_his ? slot->id : 0;
+    bool is_match = slot->state == TRP_SLOT_WAITING && slot->attempt.asker == asker;
+    uint64_t id = is_match ? slot->id : 0;
     (void)pthread_mutex_unlock(&shard->mutex);
     return id;
 }
@@ -602,7 +602,7 @@ uint32_t trp_pending_table_waiting(trp_pending_table_t *pending)
 }
 
 typedef struct marks_search {
-    trp_slot_is_one_fn is_one;
+    trp_slot_match_fn matches;
     const void *context;
     bool is_found;
 } marks_search_t;
@@ -610,13 +610,13 @@ typedef struct marks_search {
 static void slot_match(troupe_slot_t *slot, void *context)
 {
     marks_search_t *search = context;
-    search->is_found = search->is_found || search->is_one(slot, search->context);
+    search->is_found = search->is_found || search->matches(slot, search->context);
 }
 
-bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches,
                            const void *context)
 {
-    marks_search_t search = {is_one, context, false};
+    marks_search_t search = {matches, context, false};
     trp_pending_table_visit(pending, slot_match, &search);
     return search.is_found;
 }
@@ -660,8 +660,9 @@ static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer
         return true;
     }
     slot->size = slot->error == TROUPE_OK ? slot->buffer.size : 0;
-    if (slot->size > 0 && slot->size <= TRP_SLOT_ROOM) { /* trp_slot_data expects it inline. */
-        memcpy(slot->room, slot->buffer.data, slot->size);
+    /* trp_slot_data expects it inline. */
+    if (slot->size > 0 && slot->size <= TRP_SLOT_INLINE_SIZE) {
+        memcpy(slot->inline_data, slot->buffer.data, slot->size);
     }
     return false;
 }

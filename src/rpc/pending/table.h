@@ -18,13 +18,13 @@
 
 /* The number of slot callbacks on this thread's stack. The thread may be the only one that delivers answers, so it
  * must not wait for one inside a callback. */
-extern TRP_THREAD_LOCAL uint32_t trp_pending_table_telling;
+extern TRP_THREAD_LOCAL uint32_t trp_slot_callback_depth;
 
 /* Callbacks into the table's owner. Each may be NULL. */
 typedef struct trp_pending_table_hooks {
     void *context;
     /* Called under the shard's lock when a call fails. True: it was resent, and the slot waits under a new id. */
-    bool (*again)(void *context, troupe_slot_t *slot, troupe_err_t error);
+    bool (*retry)(void *context, troupe_slot_t *slot, troupe_err_t error);
     /* Replaces a waiting thread's sleep. Returns when the latch is set or the deadline has passed. */
     void (*wait)(void *context, trp_latch_t *latch, uint64_t deadline_ns);
     /* Some calls have no thread in `wait`, so their answers must be read in the background. ENOMEM: they cannot be. */
@@ -45,7 +45,7 @@ void trp_pending_table_close(trp_pending_table_t *pending);
 void trp_pending_table_destroy(trp_pending_table_t **pending_p);
 
 /* Takes a slot, which waits under a new id. EFULL, ENOMEM; ESTOPPED: the table is closed. */
-troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_underway_t *underway,
+troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_inflight_t *inflight,
                                     const trp_attempt_t *attempt, troupe_slot_t **ret_slot);
 /* Returns a slot in any state to the table. Later answers for its id count as late. */
 void trp_pending_table_put(troupe_slot_t *slot);
@@ -66,16 +66,16 @@ bool trp_slot_abandon(troupe_slot_t *slot, uint64_t *ret_id, troupe_ref_t *ret_s
 uint64_t trp_pending_table_sweep(trp_pending_table_t *pending, uint64_t now_ns);
 
 /* Delivers `answer`, ignoring its id, to every waiting slot that matches. The predicate runs under the shard's lock. */
-typedef bool (*trp_slot_is_one_fn)(const troupe_slot_t *slot, const void *context);
-void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+typedef bool (*trp_slot_match_fn)(const troupe_slot_t *slot, const void *context);
+void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_match_fn matches,
                                   const void *context, const trp_caller_answer_t *answer);
 /* Fails every waiting slot that matches. */
 static inline void trp_pending_table_end_all(trp_pending_table_t *pending,
-                                             trp_slot_is_one_fn is_one, const void *context,
+                                             trp_slot_match_fn matches, const void *context,
                                              troupe_err_t error)
 {
     const trp_caller_answer_t failure = {.error = error};
-    trp_pending_table_answer_all(pending, is_one, context, &failure);
+    trp_pending_table_answer_all(pending, matches, context, &failure);
 }
 
 bool trp_slot_is_done(troupe_slot_t *slot);
@@ -88,7 +88,7 @@ void trp_slot_give(troupe_slot_t *slot, trp_slot_fn done);
 /* The answer's bytes. Only for the owner of a completed slot. */
 static inline const uint8_t *trp_slot_data(const troupe_slot_t *slot)
 {
-    return slot->size <= TRP_SLOT_ROOM ? slot->room : slot->buffer.data;
+    return slot->size <= TRP_SLOT_INLINE_SIZE ? slot->inline_data : slot->buffer.data;
 }
 
 /* Copies an attempt, reusing the target's request buffer. False without memory. */
@@ -113,7 +113,7 @@ void trp_pending_table_visit(trp_pending_table_t *pending, trp_slot_visit_fn fn,
 /* The number of waiting slots. */
 uint32_t trp_pending_table_waiting(trp_pending_table_t *pending);
 /* Whether any waiting slot matches. */
-bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_match_fn matches,
                            const void *context);
 /* Whether all slots are free. */
 bool trp_pending_table_is_unused(trp_pending_table_t *pending);

@@ -14,9 +14,9 @@
 #include "rpc/server/chunked_reply.h"
 #include "rpc/server/servant.h"
 
-#define ANSWER_ROOM 1024u /* The initial space for a reply's body. */
+#define ANSWER_INITIAL_SIZE 1024u /* The initial space for a reply's body. */
 
-/* ---- accessors -------------------------------------------------------------------- */
+/* ---- accessors --------------------------------------------------------------------------- */
 
 const troupe_method_t *troupe_call_method(const troupe_call_t *call)
 {
@@ -89,18 +89,18 @@ troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troup
 static troupe_err_t answer_write_body(trp_rpc_buffer_t *out, size_t headers_end,
                                       trp_payload_t *payload)
 {
-    size_t wanted = headers_end + ANSWER_ROOM;
+    size_t wanted = headers_end + ANSWER_INITIAL_SIZE;
     while (trp_rpc_buffer_reserve(out, wanted) != NULL) {
-        trp_payload_room_t room = {out->data, headers_end, out->capacity};
-        troupe_err_t err = trp_payload_write(payload, &room);
+        trp_payload_buffer_t buffer = {out->data, headers_end, out->capacity};
+        troupe_err_t err = trp_payload_write(payload, &buffer);
         if (err != TROUPE_OK) {
             return err;
         }
-        if (room.size <= room.capacity) {
-            out->size = (uint32_t)room.size;
+        if (buffer.size <= buffer.capacity) {
+            out->size = (uint32_t)buffer.size;
             return TROUPE_OK;
         }
-        wanted = room.size;
+        wanted = buffer.size;
     }
     return TROUPE_ENOMEM;
 }
@@ -186,8 +186,8 @@ void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
 troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_view_t answer)
 {
     trp_dispatcher_t *d = call->self->dispatcher;
-    bool is_far_caller = call->caller.node != d->uid && trp_id_is_caller(call->caller.id);
-    if (TRP_UNLIKELY(answer.size > TRP_LINK_ORDINARY_SIZE_MAX) && is_far_caller) {
+    bool is_remote_caller = call->caller.node != d->uid && trp_id_is_caller(call->caller.id);
+    if (TRP_UNLIKELY(answer.size > TRP_LINK_ORDINARY_SIZE_MAX) && is_remote_caller) {
         trp_chunked_reply_send(trp_rpc_shard_of(d), call, answer);
         return TROUPE_OK;
     }
@@ -196,12 +196,12 @@ troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_
 }
 
 /* Logs the answer, unless sending it failed. */
-static void call_show(troupe_call_t *call, const trp_reply_t *reply, troupe_err_t err)
+static void call_log_answer(troupe_call_t *call, const trp_reply_t *reply, troupe_err_t err)
 {
     if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
                                           memory_order_relaxed)) &&
         err == TROUPE_OK) {
-        trp_call_show(call, NULL, reply);
+        trp_call_log(call, NULL, reply);
     }
 }
 
@@ -210,7 +210,7 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
     if (call->due != NULL && call->due->stream != NULL) {
         troupe_err_t err = trp_reply_stream_end(call->due, reply);
-        call_show(call, reply, err);
+        call_log_answer(call, reply, err);
         return err;
     }
     if (!troupe_ref_is_none(call->caller)) {
@@ -227,7 +227,7 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
             trp_counter_add(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
         }
     }
-    call_show(call, reply, TROUPE_OK);
+    call_log_answer(call, reply, TROUPE_OK);
     trp_call_close(call, reply);
     if (call->due != NULL) {
         trp_due_end(call->due);
@@ -247,7 +247,7 @@ troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply)
     const trp_reply_t answer = {.layout = call->method->reply, .message = reply};
     if ((call->method->flags & TROUPE_METHOD_STREAM) != 0) {
         err = trp_reply_stream_put(call->due, reply);
-        call_show(call, &answer, err);
+        call_log_answer(call, &answer, err);
         return err;
     }
     return trp_call_answer(call, &answer);

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Cancelled calls that may still be queued. A cancel message waits behind its call in the servant's
- * mailbox, so the call is also marked here at once, and the servant skips it.
+/* Cancelled calls that may still be queued. A cancel message waits behind its call in the servant's mailbox, so the
+ * call is also marked here at once, and the servant skips it.
  *
  *     mailbox:  call | others ... | cancel            the call's turn:    takes the mark, is counted, and not run
  *                ^                     |               the cancel's turn:  takes the mark that is left
@@ -34,29 +34,29 @@ typedef struct trp_cancelled {
     trp_table_t marks; /* By caller, the oldest first. Under the mutex. */
 } trp_cancelled_t;
 
-void trp_cancelled_init(trp_cancelled_t *withdrawn);
-void trp_cancelled_fini(trp_cancelled_t *withdrawn);
+void trp_cancelled_init(trp_cancelled_t *cancelled);
+void trp_cancelled_fini(trp_cancelled_t *cancelled);
 
 /* Marks the call of `caller`. `end_ns` is its deadline, or 0 if unknown. */
-void trp_cancelled_add(trp_cancelled_t *withdrawn, troupe_ref_t caller, uint64_t end_ns);
+void trp_cancelled_add(trp_cancelled_t *cancelled, troupe_ref_t caller, uint64_t end_ns);
 /* Marks all calls from a lost node. */
-void trp_cancelled_add_node(trp_cancelled_t *withdrawn, uint64_t node);
+void trp_cancelled_add_node(trp_cancelled_t *cancelled, uint64_t node);
 
 /* The slow path of trp_cancelled_take. */
-bool trp_cancelled_take_mark(trp_cancelled_t *withdrawn, troupe_ref_t caller);
+bool trp_cancelled_take_mark(trp_cancelled_t *cancelled, troupe_ref_t caller);
 /* Removes the caller's mark, and returns whether there was one. */
-static inline bool trp_cancelled_take(trp_cancelled_t *withdrawn, troupe_ref_t caller)
+static inline bool trp_cancelled_take(trp_cancelled_t *cancelled, troupe_ref_t caller)
 {
     /* Relaxed: a concurrent mark may be missed, as if it came too late. */
-    return atomic_load_explicit(&withdrawn->len, memory_order_relaxed) != 0 &&
-           trp_cancelled_take_mark(withdrawn, caller);
+    return atomic_load_explicit(&cancelled->len, memory_order_relaxed) != 0 &&
+           trp_cancelled_take_mark(cancelled, caller);
 }
 
-static inline bool trp_cancelled_has_node(const trp_cancelled_t *withdrawn, uint64_t node)
+static inline bool trp_cancelled_has_node(const trp_cancelled_t *cancelled, uint64_t node)
 {
-    uint32_t len = atomic_load_explicit(&withdrawn->node_len, memory_order_relaxed);
+    uint32_t len = atomic_load_explicit(&cancelled->node_len, memory_order_relaxed);
     for (uint32_t i = 0; i < len && i < TRP_CANCELLED_NODES_MAX; i++) {
-        if (atomic_load_explicit(&withdrawn->nodes[i], memory_order_relaxed) == node) {
+        if (atomic_load_explicit(&cancelled->nodes[i], memory_order_relaxed) == node) {
             return true;
         }
     }

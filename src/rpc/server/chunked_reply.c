@@ -11,9 +11,9 @@
 
 #define PIECE_SIZE 32768u
 #define CHUNKED_REPLY_TURN_MAX 256u /* Pieces of one answer per turn. */
-#define CHUNKED_REPLY_REST_NS TRP_NS_PER_MS
-#define CHUNKED_REPLY_KEPT_MAX                                                                     \
-    ((size_t)512 * 1024 * 1024) /* Bytes of all answers that wait on a dispatcher. */
+#define CHUNKED_REPLY_POLL_NS TRP_NS_PER_MS
+/* Bytes of all answers that wait on a dispatcher. */
+#define CHUNKED_REPLY_KEPT_MAX ((size_t)512 * 1024 * 1024)
 
 /* A partly sent answer. */
 typedef struct chunked_reply {
@@ -80,7 +80,7 @@ static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_re
     return chunked_reply->at == chunked_reply->whole.size;
 }
 
-/* ---- the backlog ---------------------------------------------------------------------------- */
+/* ---- the backlog ------------------------------------------------------------------------- */
 
 static void chunked_reply_free(chunked_reply_t *chunked_reply)
 {
@@ -98,7 +98,7 @@ static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         }
     }
     if (!trp_list_is_empty(&shard->pieces)) {
-        trp_alarm_set(d, alarm, d->now + CHUNKED_REPLY_REST_NS);
+        trp_alarm_set(d, alarm, d->now + CHUNKED_REPLY_POLL_NS);
     }
 }
 
@@ -116,8 +116,8 @@ static size_t chunked_reply_kept(const trp_rpc_shard_t *shard)
 static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *sent)
 {
     size_t left = sent->whole.size - sent->at;
-    bool has_room = chunked_reply_kept(shard) + sent->whole.size <= CHUNKED_REPLY_KEPT_MAX;
-    chunked_reply_t *kept = has_room ? trp_alloc(sizeof(*kept) + sent->whole.size) : NULL;
+    bool has_space = chunked_reply_kept(shard) + sent->whole.size <= CHUNKED_REPLY_KEPT_MAX;
+    chunked_reply_t *kept = has_space ? trp_alloc(sizeof(*kept) + sent->whole.size) : NULL;
     if (kept == NULL) {
         return false;
     }
@@ -126,7 +126,7 @@ static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *se
     *kept = *sent;
     kept->whole.data = data;
     trp_list_push_back(&shard->pieces, &kept->link);
-    trp_alarm_set(shard->d, &shard->pieces_alarm, shard->d->now + CHUNKED_REPLY_REST_NS);
+    trp_alarm_set(shard->d, &shard->pieces_alarm, shard->d->now + CHUNKED_REPLY_POLL_NS);
     return true;
 }
 

@@ -16,19 +16,19 @@
 /* A drain waits for the deferred calls of other nodes, so they are counted. */
 static void drain_add_due(trp_rpc_t *rpc)
 {
-    atomic_fetch_add(&rpc->far_dues, 1);
+    atomic_fetch_add(&rpc->remote_dues, 1);
 }
 
 static void drain_end_due(trp_rpc_t *rpc)
 {
-    if (atomic_fetch_sub(&rpc->far_dues, 1) == 1 && rpc->tell.is_draining) {
-        (void)pthread_mutex_lock(&rpc->tell.mutex);
-        (void)pthread_cond_broadcast(&rpc->tell.changed);
-        (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    if (atomic_fetch_sub(&rpc->remote_dues, 1) == 1 && rpc->announce.is_draining) {
+        (void)pthread_mutex_lock(&rpc->announce.mutex);
+        (void)pthread_cond_broadcast(&rpc->announce.changed);
+        (void)pthread_mutex_unlock(&rpc->announce.mutex);
     }
 }
 
-/* ---- the pool ------------------------------------------------------------------------------ */
+/* ---- the pool ---------------------------------------------------------------------------- */
 
 static trp_due_t *dues_at(const trp_rpc_shard_t *shard, uint32_t index)
 {
@@ -155,8 +155,8 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
         return err;
     }
     due->is_open = true;
-    due->is_far = call->caller.node != shard->d->uid;
-    if (due->is_far) {
+    due->is_remote = call->caller.node != shard->d->uid;
+    if (due->is_remote) {
         drain_add_due(shard->rpc);
     }
     trp_list_push_back(&call->instance->dues, &due->link);
@@ -231,7 +231,7 @@ void trp_due_end(trp_due_t *due)
     if (instance->served->is_once || is_last) { /* This may run outside a callback. */
         trp_system_send(shard->d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
-    if (due->is_far) {
+    if (due->is_remote) {
         drain_end_due(shard->rpc);
     }
     dues_put(shard, due);

@@ -11,7 +11,7 @@
 #include "rpc/frame.h"
 #include "rpc/rpc.h"
 
-#define DRAIN_HEAR_MS 1000u /* Time for peers to see the empty announcement. */
+#define DRAIN_GRACE_MS 1000u /* Time for peers to see the empty announcement. */
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
@@ -38,12 +38,12 @@ bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
 /* Asks all peers to send QUIET once they have no calls in flight here. */
 static void drain_ask(trp_rpc_t *rpc)
 {
-    trp_announce_t *tell = &rpc->tell;
-    (void)pthread_mutex_lock(&tell->mutex);
-    for (size_t i = 0; i < tell->peers_len; i++) {
-        tell->peers[i].is_awaited = tell->peers[i].knows_quiet;
+    trp_announce_t *announce = &rpc->announce;
+    (void)pthread_mutex_lock(&announce->mutex);
+    for (size_t i = 0; i < announce->peers_len; i++) {
+        announce->peers[i].is_awaited = announce->peers[i].knows_quiet;
     }
-    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)pthread_mutex_unlock(&announce->mutex);
     (void)!trp_announce_everybody(rpc); /* On failure, the wait times out. */
 }
 
@@ -51,8 +51,8 @@ static void drain_ask(trp_rpc_t *rpc)
 static bool drain_awaits_peers(const trp_rpc_t *rpc)
 {
     bool is_awaited = false;
-    for (size_t i = 0; i < rpc->tell.peers_len; i++) {
-        is_awaited = is_awaited || rpc->tell.peers[i].is_awaited;
+    for (size_t i = 0; i < rpc->announce.peers_len; i++) {
+        is_awaited = is_awaited || rpc->announce.peers[i].is_awaited;
     }
     return is_awaited;
 }
@@ -60,13 +60,14 @@ static bool drain_awaits_peers(const trp_rpc_t *rpc)
 /* Locked. */
 static bool drain_awaits_dues(const trp_rpc_t *rpc)
 {
-    return atomic_load(&rpc->far_dues) > 0;
+    return atomic_load(&rpc->remote_dues) > 0;
 }
 
 /* Locked. False: the deadline has passed. */
 static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uint64_t deadline_ns)
 {
-    while (awaits(rpc) && trp_cond_wait(&rpc->tell.changed, &rpc->tell.mutex, deadline_ns)) {
+    while (awaits(rpc) &&
+           trp_cond_wait(&rpc->announce.changed, &rpc->announce.mutex, deadline_ns)) {
     }
     return !awaits(rpc);
 }
@@ -75,21 +76,21 @@ static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uin
  * pulls. So after such a stream ends, the peers must be asked again: its last answer may still be in flight. */
 static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns)
 {
-    (void)pthread_mutex_lock(&rpc->tell.mutex);
+    (void)pthread_mutex_lock(&rpc->announce.mutex);
     bool is_quiet = drain_wait(rpc, drain_awaits_peers, deadline_ns) && !drain_awaits_dues(rpc);
     if (!is_quiet) {
         (void)drain_wait(rpc, drain_awaits_dues, deadline_ns);
     }
-    (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    (void)pthread_mutex_unlock(&rpc->announce.mutex);
     return is_quiet;
 }
 
 void trp_rpc_begin_drain(trp_rpc_t *rpc)
 {
-    (void)pthread_mutex_lock(&rpc->tell.mutex);
-    bool is_needed = rpc->link != NULL && rpc->tell.own_len > 0;
-    atomic_store(&rpc->tell.is_draining, is_needed);
-    (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    (void)pthread_mutex_lock(&rpc->announce.mutex);
+    bool is_needed = rpc->link != NULL && rpc->announce.own_len > 0;
+    atomic_store(&rpc->announce.is_draining, is_needed);
+    (void)pthread_mutex_unlock(&rpc->announce.mutex);
     if (is_needed) {
         drain_ask(rpc);
     }
@@ -97,11 +98,11 @@ void trp_rpc_begin_drain(trp_rpc_t *rpc)
 
 troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns)
 {
-    if (!atomic_load(&rpc->tell.is_draining)) {
+    if (!atomic_load(&rpc->announce.is_draining)) {
         return TROUPE_OK;
     }
-    uint64_t heard = trp_clock_add(trp_clock_now(), trp_clock_from_ms(DRAIN_HEAR_MS));
-    bool is_done = drain_is_done(rpc, heard < deadline_ns ? heard : deadline_ns);
+    uint64_t grace_end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(DRAIN_GRACE_MS));
+    bool is_done = drain_is_done(rpc, grace_end < deadline_ns ? grace_end : deadline_ns);
     atomic_store(&rpc->is_closed, true);
     while (!is_done && trp_clock_now() < deadline_ns) {
         drain_ask(rpc);

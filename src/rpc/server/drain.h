@@ -5,8 +5,8 @@
  *
  *     announce an empty list -> callers go elsewhere -> all say "quiet" -> closed -> the node leaves
  *
- * At first the node still serves callers that have not seen the announcement. Once it is closed, calls fail as
- * not started, like mail left in a stopped actor's mailbox. Any method can then be retried elsewhere.
+ * At first the node still serves callers that have not seen the announcement. Once it is closed, calls fail as not
+ * started, like mail left in a stopped actor's mailbox. Any method can then be retried elsewhere.
  *
  * Thread rule: each function says. */
 

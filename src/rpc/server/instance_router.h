@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A host is a servant with one instance per call, caller or key. It forwards requests unchanged, and
- * the instance answers the caller itself.
+/* A host is a servant with one instance per call, caller or key. It forwards requests unchanged, and the instance
+ * answers the caller itself.
  *
  *     caller --> host: by key or caller --> child --> caller
  *                  `--> key_front.h, if the instances are entities
  *
- * An instance does not stop while its host may send to it. The host sends *leave* after all earlier requests,
- * and the instance ends with its last answer. Later requests go to a new instance.
+ * An instance does not stop while its host may send to it. The host sends *leave* after all earlier requests, and
+ * the instance ends with its last answer. Later requests go to a new instance.
  *
  * Thread rule: the host's dispatcher. */
 

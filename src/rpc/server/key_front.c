@@ -10,7 +10,7 @@
 #include "net/link/limits.h"
 #include "rpc/payload.h"
 
-/* Callers choose a front by the offers that they know. This long after a change, the calls that they had sent to the old
+/* Callers choose a front by the offers that they know. This long after a change, their calls to the old
  * owner have arrived, so those that wait at the new owner overtake none. */
 #define KEY_FRONT_LINGER_NS (100 * TRP_NS_PER_MS)
 

@@ -113,17 +113,17 @@ static trp_method_figures_t *call_figures(const troupe_call_t *call)
 static bool call_is_awaited(const troupe_call_t *call)
 {
     trp_rpc_t *rpc = call->instance->served->rpc;
-    trp_cancelled_t *withdrawn = &rpc->withdrawn;
+    trp_cancelled_t *cancelled = &rpc->cancelled;
     bool is_late = call->deadline_ns <= trp_dispatcher_now(call->self->dispatcher);
     bool is_foreign = call->caller.node != rpc->runtime->uid;
-    bool is_withdrawn = trp_cancelled_take(withdrawn, call->caller) ||
-                        (is_foreign && trp_cancelled_has_node(withdrawn, call->caller.node));
-    if (TRP_LIKELY(!is_late && !is_withdrawn)) {
+    bool is_cancelled = trp_cancelled_take(cancelled, call->caller) ||
+                        (is_foreign && trp_cancelled_has_node(cancelled, call->caller.node));
+    if (TRP_LIKELY(!is_late && !is_cancelled)) {
         return true;
     }
     trp_method_figures_t *row = call_figures(call);
     if (row != NULL) {
-        trp_counter_add(is_withdrawn ? &row->cancelled : &row->expired, 1);
+        trp_counter_add(is_cancelled ? &row->cancelled : &row->expired, 1);
     }
     return false;
 }
@@ -240,7 +240,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
     troupe_memory_t memory =
-        TROUPE_MEMORY_INIT(shard->room, sizeof(shard->room), trp_rpc_memory_max(body.size));
+        TROUPE_MEMORY_INIT(shard->arena, sizeof(shard->arena), trp_rpc_memory_max(body.size));
     uint8_t added[TROUPE_HEADERS_SIZE_MAX];
     const void *request = NULL;
     troupe_err_t err = TROUPE_OK;
@@ -259,7 +259,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
     } else {
         if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
                                               memory_order_relaxed))) {
-            trp_call_show(call, request, NULL);
+            trp_call_log(call, request, NULL);
         }
         call->added = (trp_headers_t){added, 0, sizeof(added)};
         /* Permission is checked after the interceptors, which may set the principal. */
@@ -334,7 +334,7 @@ static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_me
     call->added = (trp_headers_t){NULL, 0, 0};
     call->out = (trp_headers_t){NULL, 0, 0};
     call->is_answered = false;
-    call->is_shown = false;
+    call->is_logged = false;
     call->is_local = false;
     call->due = NULL;
     call->begun_ns = 0;
@@ -368,7 +368,7 @@ TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
     }
     call.id = request.id;
     if (request.kind == TRP_REQUEST_CANCEL) {
-        (void)trp_cancelled_take(&call.instance->served->rpc->withdrawn, message->sender);
+        (void)trp_cancelled_take(&call.instance->served->rpc->cancelled, message->sender);
         return trp_due_cancel(self, state, message->sender, request.contract);
     }
     if ((request.flags & TRP_REQUEST_ONEWAY) != 0) {

@@ -77,7 +77,7 @@ struct troupe_call {
     trp_headers_t added;  /* Added by interceptors; they take precedence. */
     trp_headers_t out;    /* For the answer. */
     bool is_answered;
-    bool is_shown;                /* The request is in the log. */
+    bool is_logged;               /* The request is in the log. */
     bool is_local;                /* The caller has the same tables, and accepts objects. */
     trp_due_t *due;               /* Set if the call is deferred. */
     uint64_t begun_ns;            /* 0: the call is not timed. */
@@ -93,7 +93,7 @@ struct trp_due {
     uint32_t generation;
     uint32_t next_free; /* Index + 1. */
     bool is_open;
-    bool is_far; /* The caller is on another node. */
+    bool is_remote; /* The caller is on another node. */
     trp_alarm_t alarm;
     trp_rpc_buffer_t headers; /* A copy, because the request's message is freed. */
     troupe_call_t call;
@@ -159,9 +159,9 @@ static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 }
 
 /* Writes the request to the node's log, or, with `reply`, its answer. */
-void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply);
+void trp_call_log(troupe_call_t *call, const void *request, const trp_reply_t *reply);
 
-/* ---- deferred calls ----------------------------------------------------------- */
+/* ---- deferred calls ---------------------------------------------------------------------- */
 
 /* Releases a call that was answered or cancelled. */
 void trp_due_end(trp_due_t *due);

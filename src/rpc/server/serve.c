@@ -150,7 +150,7 @@ static void servant_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     trp_dues_orphan(instance);
 }
 
-/* ---- served services -------------------------------------------------------------------------- */
+/* ---- served services --------------------------------------------------------------------- */
 
 static void served_set_behavior(trp_served_t *served, const troupe_servant_t *servant)
 {

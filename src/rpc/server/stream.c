@@ -13,9 +13,9 @@
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
 
-#define STREAM_SIZE_MAX 60000u  /* Bytes buffered between pulls; fits in one envelope. */
-#define STREAM_SILENT_MS 30000u /* A stream expires after this long without a pull. */
-#define ITEMS_ROOM 1024u        /* The initial capacity. */
+#define STREAM_SIZE_MAX 60000u   /* Bytes buffered between pulls; fits in one envelope. */
+#define STREAM_SILENT_MS 30000u  /* A stream expires after this long without a pull. */
+#define ITEMS_INITIAL_SIZE 1024u /* The initial capacity. */
 
 /* The stream state of a deferred call. */
 struct trp_reply_stream_out {
@@ -27,7 +27,7 @@ struct trp_reply_stream_out {
     bool is_wanted;       /* The caller waits. */
     bool has_ended;
     troupe_err_t error; /* The final status. */
-    bool wants_room;    /* The servant has got EFULL. */
+    bool wants_space;   /* The servant has got EFULL. */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -109,7 +109,7 @@ static void stream_flush_soon(trp_due_t *due)
     }
 }
 
-/* ---- timeouts ----------------------------------------------------------------------------------- */
+/* ---- timeouts ---------------------------------------------------------------------------- */
 
 /* Sends a keepalive to a waiting caller, or expires a stream that is no longer pulled. */
 static void stream_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -139,7 +139,7 @@ static void stream_watch(trp_due_t *due)
 TRP_NOINLINE troupe_err_t trp_reply_stream_open(trp_due_t *due)
 {
     struct trp_reply_stream_out *stream = trp_calloc(1, sizeof(*stream));
-    if (stream == NULL || trp_rpc_buffer_reserve(&stream->items, ITEMS_ROOM) == NULL) {
+    if (stream == NULL || trp_rpc_buffer_reserve(&stream->items, ITEMS_INITIAL_SIZE) == NULL) {
         trp_free(stream);
         return TROUPE_ENOMEM;
     }
@@ -171,24 +171,24 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
     if (TRP_ARRAY_RESERVE(items->data, items->capacity, at, 2 * at) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    trp_payload_room_t room = {items->data, at, items->capacity};
-    troupe_err_t err = trp_payload_write(payload, &room);
+    trp_payload_buffer_t buffer = {items->data, at, items->capacity};
+    troupe_err_t err = trp_payload_write(payload, &buffer);
     if (err != TROUPE_OK) {
         return err;
     }
     bool is_first = items->size == TRP_ANSWER_SIZE; /* The first reply may exceed the limit. */
-    if (!is_first && room.size > STREAM_SIZE_MAX) {
+    if (!is_first && buffer.size > STREAM_SIZE_MAX) {
         return TROUPE_EFULL;
     }
-    if (room.size > items->capacity) {
-        if (TRP_ARRAY_RESERVE(items->data, items->capacity, room.size, 2 * room.size) !=
+    if (buffer.size > items->capacity) {
+        if (TRP_ARRAY_RESERVE(items->data, items->capacity, buffer.size, 2 * buffer.size) !=
             TROUPE_OK) {
             return TROUPE_ENOMEM;
         }
-        room = (trp_payload_room_t){items->data, at, items->capacity};
-        err = trp_payload_write(payload, &room);
+        buffer = (trp_payload_buffer_t){items->data, at, items->capacity};
+        err = trp_payload_write(payload, &buffer);
     }
-    *ret_end = room.size;
+    *ret_end = buffer.size;
     return err;
 }
 
@@ -203,7 +203,7 @@ troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply)
         return TROUPE_EBUSY;
     }
     troupe_err_t err = items_write(items, &payload, &end);
-    stream->wants_room = stream->wants_room || err == TROUPE_EFULL;
+    stream->wants_space = stream->wants_space || err == TROUPE_EFULL;
     if (err != TROUPE_OK) {
         return err;
     }
@@ -254,14 +254,14 @@ TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *stat
     }
     trp_due_t *due = call->due;
     struct trp_reply_stream_out *stream = due->stream;
-    bool wants_room = stream->wants_room;
+    bool wants_space = stream->wants_space;
     call->id = request->id;
     call->deadline_ns = request->left_ns;
     stream->is_wanted = true;
-    stream->wants_room = false;
+    stream->wants_space = false;
     stream_watch(due);
     stream_flush(due, false);
     troupe_due_fn on_due = trp_instance_of(self)->served->servant.on_due;
-    bool must_tell = wants_room && on_due != NULL && troupe_call_due(self, id) != NULL;
+    bool must_tell = wants_space && on_due != NULL && troupe_call_due(self, id) != NULL;
     return must_tell ? on_due(self, state, id, TROUPE_DUE_ROOM) : TROUPE_OK;
 }

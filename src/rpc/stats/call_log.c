@@ -66,10 +66,10 @@ static void call_log_rest(call_log_t *call_log)
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
-static void call_show_request(troupe_call_t *call, call_log_t *call_log)
+static void call_log_request(troupe_call_t *call, call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
-    call->is_shown = true;
+    call->is_logged = true;
     TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call",
             "service=%s method=%s caller=%s request=%s", call->instance->served->service->name,
             call->method != NULL ? call->method->name : "?", call_log->id,
@@ -77,8 +77,8 @@ static void call_show_request(troupe_call_t *call, call_log_t *call_log)
     call_log_rest(call_log);
 }
 
-static void call_show_reply(const troupe_call_t *call, const trp_reply_t *reply,
-                            call_log_t *call_log)
+static void call_log_reply(const troupe_call_t *call, const trp_reply_t *reply,
+                           call_log_t *call_log)
 {
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_print(call_log, reply->layout, reply->message);
@@ -93,7 +93,7 @@ static void call_show_reply(const troupe_call_t *call, const trp_reply_t *reply,
     call_log_rest(call_log);
 }
 
-TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply)
+TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const trp_reply_t *reply)
 {
     char caller[TROUPE_REF_TEXT_SIZE];
     call_log_t call_log;
@@ -105,38 +105,38 @@ TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const 
     call_log.id = troupe_ref_format(call->caller, caller);
     if (reply == NULL) {
         call_log_print(&call_log, call->method->request, request);
-        call_show_request(call, &call_log);
+        call_log_request(call, &call_log);
         return;
     }
-    if (!call->is_shown) { /* Every logged answer gets a call record. */
+    if (!call->is_logged) { /* Every logged answer gets a call record. */
         call_log.at = 0;
         (void)trp_text_copy(call_log.text, sizeof(call_log.text),
                             call->due != NULL ? "(it came before)" : "(it was not read)");
-        call_show_request(call, &call_log);
+        call_log_request(call, &call_log);
     }
-    call_show_reply(call, reply, &call_log);
+    call_log_reply(call, reply, &call_log);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */
 
-static void call_log_begin(call_log_t *call_log, const trp_underway_t *underway, char ret_id[16])
+static void call_log_begin(call_log_t *call_log, const trp_inflight_t *inflight, char ret_id[16])
 {
-    (void)trp_text_format(ret_id, 16, "%u", underway->tally.dump);
-    call_log->log = underway->proxy->log;
+    (void)trp_text_format(ret_id, 16, "%u", inflight->tally.dump);
+    call_log->log = inflight->proxy->log;
     call_log->id = ret_id;
 }
 
-TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *message)
+TRP_NOINLINE void trp_inflight_log(trp_inflight_t *inflight, const void *message)
 {
-    const troupe_method_t *method = underway->method;
+    const troupe_method_t *method = inflight->method;
     char id[16];
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
-    underway->tally.dump = trp_client_stats_dump_number(underway->proxy->client_stats);
-    call_log_begin(&call_log, underway, id);
+    inflight->tally.dump = trp_client_stats_dump_number(inflight->proxy->client_stats);
+    call_log_begin(&call_log, inflight, id);
     call_log_print(&call_log, method->request, message);
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called",
-            "service=%s method=%s call=%s request=%s", underway->proxy->service->name, method->name,
+            "service=%s method=%s call=%s request=%s", inflight->proxy->service->name, method->name,
             id, call_log_next(&call_log, part));
     call_log_rest(&call_log);
 }
@@ -149,15 +149,15 @@ static const troupe_layout_t *result_layout(const troupe_method_t *method,
     return error != NULL ? error : method->reply;
 }
 
-TRP_NOINLINE void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
-                                           const troupe_result_t *result)
+TRP_NOINLINE void trp_inflight_log_result(const trp_inflight_t *inflight, troupe_err_t error,
+                                          const troupe_result_t *result)
 {
-    const troupe_method_t *method = underway->method;
+    const troupe_method_t *method = inflight->method;
     char id[16];
     char servant[TROUPE_REF_TEXT_SIZE];
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
-    call_log_begin(&call_log, underway, id);
+    call_log_begin(&call_log, inflight, id);
     call_log_print(&call_log, result != NULL ? result_layout(method, result) : NULL,
                    result != NULL ? result->reply : NULL);
     if (result != NULL && result->reply == NULL) {
@@ -165,7 +165,7 @@ TRP_NOINLINE void trp_underway_show_result(const trp_underway_t *underway, troup
     }
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
             "service=%s method=%s call=%s servant=%s error=%s reply=%s",
-            underway->proxy->service->name, method->name, id,
+            inflight->proxy->service->name, method->name, id,
             troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
             troupe_err_name(error), call_log_next(&call_log, part));
     call_log_rest(&call_log);

@@ -12,8 +12,8 @@
 #include "base/memory.h"
 #include "rpc/stats/server_stats.h"
 
-#define CLIENT_STATS_PLACE_BITS 6u
-#define CLIENT_STATS_PLACES (1u << CLIENT_STATS_PLACE_BITS)
+#define CLIENT_STATS_STRIPE_BITS 6u
+#define CLIENT_STATS_STRIPES (1u << CLIENT_STATS_STRIPE_BITS)
 #define CLIENT_STATS_PROBES 4u      /* Stripes that a thread tries. */
 #define CLIENT_STATS_CONDITIONS 48u /* Counters for error numbers below 100. */
 #define CLIENT_STATS_FAULTS 8u      /* Counters for error numbers from 100 up. */
@@ -27,10 +27,10 @@ typedef struct client_stats_row {
     _Atomic uint64_t failed[CLIENT_STATS_ERRORS];
 } client_stats_row_t;
 
-typedef struct client_stats_place {
+typedef struct client_stats_stripe {
     _Atomic uintptr_t owner;          /* A thread-local address; 0: unclaimed. */
     client_stats_row_t *_Atomic rows; /* By method; allocated on first use. */
-} client_stats_place_t;
+} client_stats_stripe_t;
 
 struct trp_client_stats {
     trp_client_stats_t *next;
@@ -39,8 +39,8 @@ struct trp_client_stats {
     char **methods;
     uint32_t method_len;
     _Atomic bool is_dumped;
-    _Atomic uint32_t dumped;                              /* The number of logged calls. */
-    client_stats_place_t places[CLIENT_STATS_PLACES + 1]; /* The last one is shared. */
+    _Atomic uint32_t dumped;                                 /* The number of logged calls. */
+    client_stats_stripe_t stripes[CLIENT_STATS_STRIPES + 1]; /* The last one is shared. */
 };
 
 /* ---- services -------------------------------------------------------------------------------- */
@@ -53,8 +53,8 @@ void trp_client_stats_table_init(trp_client_stats_table_t *client_stats_table)
 
 static void client_stats_free(trp_client_stats_t *client_stats)
 {
-    for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
-        trp_free(atomic_load_explicit(&client_stats->places[i].rows, memory_order_relaxed));
+    for (uint32_t i = 0; i <= CLIENT_STATS_STRIPES; i++) {
+        trp_free(atomic_load_explicit(&client_stats->stripes[i].rows, memory_order_relaxed));
     }
     for (uint32_t i = 0; client_stats->methods != NULL && i < client_stats->method_len; i++) {
         trp_free(client_stats->methods[i]);
@@ -146,16 +146,16 @@ bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, c
     return is_found;
 }
 
-/* ---- stripes ---------------------------------------------------------------------------------- */
+/* ---- stripes ----------------------------------------------------------------------------- */
 
-static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *place,
-                                                        uint32_t method_len)
+static TRP_NOINLINE client_stats_row_t *stripe_make_rows(client_stats_stripe_t *stripe,
+                                                         uint32_t method_len)
 {
     client_stats_row_t *rows = trp_calloc(method_len, sizeof(*rows));
     client_stats_row_t *others = NULL;
     /* Release: a reader of the pointer sees zeroed rows. Acquire: likewise for rows that another thread installed. */
     if (rows != NULL &&
-        !atomic_compare_exchange_strong_explicit(&place->rows, &others, rows, memory_order_acq_rel,
+        !atomic_compare_exchange_strong_explicit(&stripe->rows, &others, rows, memory_order_acq_rel,
                                                  memory_order_acquire)) {
         trp_free(rows);
         rows = others;
@@ -165,41 +165,41 @@ static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *pl
 
 /* This thread's stripe, or the shared one. When a thread ends, the next thread that reuses its thread-local memory
  * inherits the stripe. */
-static client_stats_place_t *client_stats_place(trp_client_stats_t *client_stats)
+static client_stats_stripe_t *client_stats_stripe(trp_client_stats_t *client_stats)
 {
     uintptr_t own = (uintptr_t)&trp_here;
-    uint32_t first = (uint32_t)(trp_hash_u64(own) >> (64u - CLIENT_STATS_PLACE_BITS));
+    uint32_t first = (uint32_t)(trp_hash_u64(own) >> (64u - CLIENT_STATS_STRIPE_BITS));
     for (uint32_t i = 0; i < CLIENT_STATS_PROBES; i++) {
-        client_stats_place_t *place = &client_stats->places[(first + i) % CLIENT_STATS_PLACES];
-        uintptr_t owner = atomic_load_explicit(&place->owner, memory_order_relaxed);
+        client_stats_stripe_t *stripe = &client_stats->stripes[(first + i) % CLIENT_STATS_STRIPES];
+        uintptr_t owner = atomic_load_explicit(&stripe->owner, memory_order_relaxed);
         if (TRP_LIKELY(owner == own) ||
-            (owner == 0 && atomic_compare_exchange_strong(&place->owner, &owner, own))) {
-            return place;
+            (owner == 0 && atomic_compare_exchange_strong(&stripe->owner, &owner, own))) {
+            return stripe;
         }
     }
-    return &client_stats->places[CLIENT_STATS_PLACES];
+    return &client_stats->stripes[CLIENT_STATS_STRIPES];
 }
 
 /* Where this thread counts calls of a method. */
-typedef struct client_stats_spot {
+typedef struct client_stats_writer {
     client_stats_row_t *row; /* NULL: they aren't counted. */
     bool is_shared;
-} client_stats_spot_t;
+} client_stats_writer_t;
 
-static client_stats_spot_t client_stats_spot(trp_client_stats_t *client_stats, uint32_t method)
+static client_stats_writer_t client_stats_writer(trp_client_stats_t *client_stats, uint32_t method)
 {
-    client_stats_place_t *place = client_stats_place(client_stats);
-    client_stats_row_t *rows = atomic_load_explicit(&place->rows, memory_order_acquire);
+    client_stats_stripe_t *stripe = client_stats_stripe(client_stats);
+    client_stats_row_t *rows = atomic_load_explicit(&stripe->rows, memory_order_acquire);
     if (TRP_UNLIKELY(rows == NULL)) {
-        rows = place_make_rows(place, client_stats->method_len);
+        rows = stripe_make_rows(stripe, client_stats->method_len);
     }
-    return (client_stats_spot_t){rows != NULL ? rows + method : NULL,
-                                 place == &client_stats->places[CLIENT_STATS_PLACES]};
+    return (client_stats_writer_t){rows != NULL ? rows + method : NULL,
+                                   stripe == &client_stats->stripes[CLIENT_STATS_STRIPES]};
 }
 
-static inline void spot_count(client_stats_spot_t spot, _Atomic uint64_t *counter, uint64_t n)
+static inline void writer_count(client_stats_writer_t writer, _Atomic uint64_t *counter, uint64_t n)
 {
-    if (TRP_LIKELY(!spot.is_shared)) {
+    if (TRP_LIKELY(!writer.is_shared)) {
         trp_counter_add(counter, n);
     } else {
         atomic_fetch_add_explicit(counter, n, memory_order_relaxed);
@@ -208,7 +208,7 @@ static inline void spot_count(client_stats_spot_t spot, _Atomic uint64_t *counte
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
-static uint32_t error_place(troupe_err_t error)
+static uint32_t error_index(troupe_err_t error)
 {
     uint32_t number = (uint32_t)error;
     return number < CLIENT_STATS_CONDITIONS
@@ -220,37 +220,37 @@ static uint32_t error_place(troupe_err_t error)
 void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
                             const trp_service_stats_t *tally, uint64_t begun_ns, troupe_err_t error)
 {
-    client_stats_spot_t spot = client_stats_spot(client_stats, method);
-    client_stats_row_t *row = spot.row;
+    client_stats_writer_t writer = client_stats_writer(client_stats, method);
+    client_stats_row_t *row = writer.row;
     if (TRP_UNLIKELY(row == NULL)) {
         return;
     }
     uint64_t calls = atomic_load_explicit(&row->figures.calls, memory_order_relaxed);
-    if (begun_ns != 0 && calls % TRP_SERVER_STATS_SAMPLE == 0 && !spot.is_shared) {
+    if (begun_ns != 0 && calls % TRP_SERVER_STATS_SAMPLE == 0 && !writer.is_shared) {
         trp_histogram_add(&row->figures.times, trp_clock_now() - begun_ns);
     }
-    spot_count(spot, &row->figures.calls, 1);
-    spot_count(spot, &row->figures.bytes_out, tally->bytes_out);
-    spot_count(spot, &row->figures.bytes_in, tally->bytes_in);
+    writer_count(writer, &row->figures.calls, 1);
+    writer_count(writer, &row->figures.bytes_out, tally->bytes_out);
+    writer_count(writer, &row->figures.bytes_in, tally->bytes_in);
     if (TRP_UNLIKELY(error != TROUPE_OK)) {
-        spot_count(spot, &row->figures.errors, 1);
-        spot_count(spot, &row->failed[error_place(error)], 1);
+        writer_count(writer, &row->figures.errors, 1);
+        writer_count(writer, &row->failed[error_index(error)], 1);
     }
     if (TRP_UNLIKELY(tally->retries > 0)) {
-        spot_count(spot, &row->retries, tally->retries);
+        writer_count(writer, &row->retries, tally->retries);
     }
 }
 
-/* ---- reading --------------------------------------------------------------------------------- */
+/* ---- reading ----------------------------------------------------------------------------- */
 
 static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
                              client_stats_row_t *ret_sum)
 {
     memset(ret_sum, 0, sizeof(*ret_sum));
-    for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
-        /* Acquire: pairs with the release in place_make_rows. */
+    for (uint32_t i = 0; i <= CLIENT_STATS_STRIPES; i++) {
+        /* Acquire: pairs with the release in stripe_make_rows. */
         client_stats_row_t *rows =
-            atomic_load_explicit(&client_stats->places[i].rows, memory_order_acquire);
+            atomic_load_explicit(&client_stats->stripes[i].rows, memory_order_acquire);
         if (rows == NULL) {
             continue;
         }

@@ -13,7 +13,7 @@ trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t 
         atomic_load_explicit(&counts->rows[dispatcher], memory_order_relaxed);
     if (TRP_UNLIKELY(row == NULL)) {
         row = trp_calloc(method_len, sizeof(*row));
-        /* Release: pairs with the acquire of who reads. */
+        /* Release: pairs with the acquire in served_sum. */
         atomic_store_explicit(&counts->rows[dispatcher], row, memory_order_release);
     }
     return row;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Counters of methods: each dispatcher has its own, which it alone writes.
+/* Servants' counters, by method. Each dispatcher writes only its own row.
  *
  * Thread rule: writing on the dispatcher, reading on any thread. */
 
@@ -17,31 +17,30 @@
 #include "actor/api/runtime.h"
 #include "base/histogram.h"
 
-#define TRP_SERVER_STATS_SAMPLE 8u /* One call of so many is timed. */
+#define TRP_SERVER_STATS_SAMPLE 8u /* One call in this many is timed. */
 
 typedef struct trp_method_figures {
     _Atomic uint64_t calls;
     _Atomic uint64_t errors;
     _Atomic uint64_t bytes_in;
     _Atomic uint64_t bytes_out;
-    _Atomic uint64_t cancelled; /* Never begun: the caller had given up, */
-    _Atomic uint64_t expired;   /* or its time was over. */
+    _Atomic uint64_t cancelled; /* Calls cancelled while queued. */
+    _Atomic uint64_t expired;   /* Calls that expired while queued. */
     trp_histogram_t times;
 } trp_method_figures_t;
 
-/* Of one service as it is served by one call of troupe_serve. */
+/* The counters of one call of troupe_serve. */
 typedef struct trp_server_stats {
     _Atomic bool is_dumped; /* Its messages are logged. */
-    trp_method_figures_t
-        *_Atomic rows[TRP_DISPATCHERS_MAX]; /* By method; NULL: none was called there. */
+    /* By method; NULL until used. */
+    trp_method_figures_t *_Atomic rows[TRP_DISPATCHERS_MAX];
 } trp_server_stats_t;
 
-/* The dispatcher's own row; NULL without memory: what is not counted is served all the same. */
+/* The dispatcher's own row. NULL without memory; the call is then served but not counted. */
 trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,
                                            uint32_t method_len);
 void trp_server_stats_free(trp_server_stats_t *counts);
 
-/* Adds one to the other. */
 void trp_server_stats_add(trp_method_figures_t *sum, trp_method_figures_t *row);
 
 /* The callbacks of troupe_service_stats and troupe_proxy_stats get the first member of this struct. */

@@ -182,7 +182,7 @@ static void who_cannot_be_counted_is_no_member_and_may_not_ask(void)
 {
     site_t site = site_open(NULL, NULL);
     troupe_hub_probe_t *guest = client_open(site, NULL);
-    trp_presence_lock(site.hub)->table.room = 0;
+    trp_presence_lock(site.hub)->table.space = 0;
     trp_presence_unlock(site.hub);
     CHECK_EQ_STR(call(guest, "@join", ROOM).error, "troupe:error:request-failed");
     CHECK_EQ_U64(site_info(site).refused, 1);

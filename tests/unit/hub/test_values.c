@@ -43,7 +43,7 @@ static void any_byte_is_seen_at_any_place_of_a_string(void)
 static void an_envelope_is_read_however_it_is_written(void)
 {
     trp_hub_envelope_t envelope;
-    char room[TRP_HUB_NAME_ROOM];
+    char room[TRP_HUB_QUOTED_SIZE];
     CHECK(trp_hub_envelope_parse(
         T(" { \"data\" : [1, {\"id\":2}] ,\"x\":1,\"\\u0069d\":\"7\",\"action\":\"a\\u003ab\"}\n"),
         &envelope));
@@ -127,7 +127,7 @@ static void a_cast_comes_back_whole_or_not_at_all(void)
     CHECK_TEXT(back.to.groups[1], "bc");
     CHECK_TEXT(back.to.except_session, "us");
     CHECK_TEXT(back.data, "[1]");
-    CHECK_EQ_U64(back.order.token, 3);
+    CHECK_EQ_U64(back.receipt_to.token, 3);
 }
 
 static troupe_err_t routes_build(void *user)

@@ -30,7 +30,7 @@ static void work_that_comes_while_it_looks_is_done(void)
     trp_lazy_thread_init(&helper.attendant, helper_work, &helper);
     for (uint32_t i = 1; i <= 20000; i++) {
         atomic_store(&helper.wanted, i);
-        REQUIRE_OK(trp_lazy_thread_rouse(&helper.attendant));
+        REQUIRE_OK(trp_lazy_thread_wake(&helper.attendant));
     }
     CHECK_EVENTUALLY(atomic_load(&helper.done) == 20000, 20000);
     trp_lazy_thread_stop(&helper.attendant);
@@ -53,7 +53,7 @@ static void a_busy_one_ends_wherever_it_is(void)
         for (uint32_t i = 0; i < HELPERS; i++) {
             trp_lazy_thread_init(&helpers[i].attendant, helper_toil, &helpers[i]);
             atomic_store(&helpers[i].done, 0);
-            REQUIRE_OK(trp_lazy_thread_rouse(&helpers[i].attendant));
+            REQUIRE_OK(trp_lazy_thread_wake(&helpers[i].attendant));
         }
         for (uint32_t i = 0; i < HELPERS; i++) {
             CHECK_EVENTUALLY(atomic_load(&helpers[i].done) > 0, 20000);

@@ -13,7 +13,7 @@
 
 static troupe_slot_t *desk_slot(trp_pending_table_t *desk)
 {
-    const trp_underway_t underway = {.proxy = NULL};
+    const trp_inflight_t underway = {.proxy = NULL};
     const trp_attempt_t attempt = {.deadline_ns = TRP_CLOCK_NEVER};
     troupe_slot_t *slot = NULL;
     REQUIRE_OK(trp_pending_table_take(desk, &underway, &attempt, &slot));
@@ -32,7 +32,7 @@ static bool always_again(void *context, troupe_slot_t *slot, troupe_err_t error)
 static void closing_ends_what_would_be_sent_again(void)
 {
     uint32_t agains = 0;
-    const trp_pending_table_hooks_t hooks = {.context = &agains, .again = always_again};
+    const trp_pending_table_hooks_t hooks = {.context = &agains, .retry = always_again};
     trp_pending_table_t *desk = NULL;
     REQUIRE_OK(trp_pending_table_create(&hooks, &desk));
     troupe_slot_t *slot = desk_slot(desk);
@@ -114,7 +114,7 @@ static void pieces_that_do_not_fit_are_refused(void)
 static void pieces_of_two_answers_are_not_put_together(void)
 {
     uint32_t agains = 0;
-    const trp_pending_table_hooks_t hooks = {.context = &agains, .again = always_again};
+    const trp_pending_table_hooks_t hooks = {.context = &agains, .retry = always_again};
     char expected[1000];
     trp_pending_table_t *desk = NULL;
     REQUIRE_OK(trp_pending_table_create(&hooks, &desk));

@@ -124,9 +124,9 @@ static void who_has_an_instance_is_left_only_when_it_fails_itself(void)
     trp_balancer_end(&choices);
     for (uint32_t home = 0; home < 3; home++) {
         for (uint32_t failed = 0; failed < 3; failed++) {
-            const trp_wish_t wish = {.key_hash = 1,
-                                     .home = trp_key_rank(all[home].servant, 1, false),
-                                     .failed = all[failed].servant};
+            const trp_balancer_options_t wish = {.key_hash = 1,
+                                                 .home = trp_key_rank(all[home].servant, 1, false),
+                                                 .failed = all[failed].servant};
             CHECK_TRUE(trp_balancer_take(&choices, &wish, &choice));
             CHECK_EQ_I64(troupe_ref_equal(choice.servant, all[home].servant), home != failed);
         }

@@ -90,7 +90,8 @@ typedef struct session {
     wire_t *wire; /* Of the call that was passed last. */
 } session_t;
 
-static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const trp_passed_t *answer)
+static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
+                                      const trp_forward_answer_t *answer)
 {
     wire_t *wire = ((session_t *)state)->wire;
     uint8_t frame[512];

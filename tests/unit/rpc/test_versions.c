@@ -183,7 +183,7 @@ static void who_could_not_be_judged_is_judged_later(void)
     trp_entry_t *entry = NULL;
     scene_begin(&scene, &version_two, &version_one);
     scene_check_add(&scene, &version_one);
-    trp_service_directory_t *known = &trp_rpc_of(scene.client)->known;
+    trp_service_directory_t *known = &trp_rpc_of(scene.client)->directory;
     REQUIRE_OK(trp_service_directory_open(known, &version_one.service, &entry));
     const trp_unjudged_t servant = {entry, scene.servant, version_two.service.hash, false};
     trp_service_directory_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
