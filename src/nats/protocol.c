@@ -404,6 +404,21 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
     }
 }
 
+bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b)
+{
+    while (a.data != NULL && b.data != NULL) {
+        const trp_view_t x = protocol_cut(&a, '.');
+        const trp_view_t y = protocol_cut(&b, '.');
+        if (protocol_token_is(x, '>') || protocol_token_is(y, '>')) {
+            return true;
+        }
+        if (!protocol_token_is(x, '*') && !protocol_token_is(y, '*') && !trp_view_equal(x, y)) {
+            return false;
+        }
+    }
+    return a.data == NULL && b.data == NULL;
+}
+
 bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other)
 {
     while (pattern.data != NULL && other.data != NULL) {

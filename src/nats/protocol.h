@@ -130,6 +130,8 @@ typedef enum trp_nats_subject_kind {
 trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject);
 /* Whether the pattern matches every subject that `other` matches. */
 bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other);
+/* Whether some subject matches both. */
+bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b);
 
 static inline bool trp_nats_has_prefix(trp_view_t text, trp_view_t prefix)
 {

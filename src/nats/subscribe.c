@@ -125,6 +125,15 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     return TROUPE_OK;
 }
 
+/* A member of a group cannot skip a subject, because the group would lose that job. */
+static bool subscribe_is_allowed(const trp_nats_client_t *client, trp_view_t subject,
+                                 trp_view_t group)
+{
+    return trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject) &&
+           (group.size == 0 || client->user == NULL ||
+            !trp_nats_user_must_skip(client->user, subject));
+}
+
 void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
 {
     const trp_nats_subject_kind_t kind = trp_nats_subject_kind(op->message.subject);
@@ -132,7 +141,7 @@ void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
     troupe_err_t err = TROUPE_OK;
     if (kind == TRP_NATS_SUBJECT_INVALID) {
         err = TROUPE_EINVAL;
-    } else if (!trp_nats_may(client, TRP_NATS_SUBSCRIBE, op->message.subject)) {
+    } else if (!subscribe_is_allowed(client, op->message.subject, op->queue)) {
         trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, op->message.subject);
     } else if (same == NULL || same->is_ending) {
         err = client->subscription_len < SUBSCRIBE_LEN_MAX
@@ -195,7 +204,7 @@ void trp_nats_subscriptions_review(trp_nats_client_t *client)
     {
         subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
         if (subscription->deliveries_max > 0 &&
-            !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subscription->subject)) {
+            !subscribe_is_allowed(client, subscription->subject, subscription->group)) {
             trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, subscription->subject);
             subscription->deliveries_max = 0;
             subscribe_end(client, subscription);

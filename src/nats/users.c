@@ -104,6 +104,16 @@ bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, tr
     return is_allowed;
 }
 
+bool trp_nats_user_must_skip(const trp_nats_user_t *user, trp_view_t pattern)
+{
+    const trp_nats_rule_t *rule = user->rules[TRP_NATS_SUBSCRIBE];
+    while (rule != NULL &&
+           !(rule->is_denial && trp_nats_subjects_overlap(rule->pattern, pattern))) {
+        rule = rule->next;
+    }
+    return rule != NULL;
+}
+
 /* ---- reading: each function returns the problem, or NULL ------------------------------------- */
 
 /* Also takes the quotes off a word. NULL at the end of the line, or at a comment. */

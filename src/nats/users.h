@@ -63,5 +63,7 @@ const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
 
 /* Whether a rule allows all of `subject`, which may be a pattern, and no rule denies all of it. */
 bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject);
+/* Whether a subscription to `pattern` would have to skip some subjects. */
+bool trp_nats_user_must_skip(const trp_nats_user_t *user, trp_view_t pattern);
 
 #endif

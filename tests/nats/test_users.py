@@ -100,6 +100,13 @@ def test_a_reload_applies_to_connected_clients():
     equal(Client(node, auth_token="new").flush(), [])
 
 
+def test_a_queue_group_loses_no_job_to_a_member_that_may_not_read_it():
+    node = Node(f"--nats.users_file={scratch_file(USERS.replace('w0rk', 'w0rk' + os.linesep + 'deny-subscribe *.x'))}")
+    worker, root = Client(node, auth_token="w0rk"), Client(node, auth_token="r00t")
+    equal(worker.flush("SUB work.* q 1\r\nSUB work.y q 2\r\n"), [denied("Subscription to", "work.*")])
+    equal(len(root.flush("SUB work.* q 1\r\n" + pub("work.x") * 50)), 50)
+
+
 def complaint(*flags):
     """--check opens no socket."""
     done = subprocess.run([TOOL, "node", "--check", *flags], capture_output=True, text=True)

@@ -317,7 +317,8 @@ static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_
     }
     if (err == TROUPE_EADDRINUSE) {
         trp_program_complain(program->name,
-                             "node.bind %s or admin.socket %s is in use by another process",
+                             "node.bind %s, admin.socket %s, or a listener's address that the log "
+                             "names, is in use by another process",
                              options->bind != NULL ? options->bind : "-",
                              options->admin_socket != NULL ? options->admin_socket : "-");
     } else {
