@@ -20,7 +20,7 @@
 #include "rpc/connection/connection.h"
 #include "rpc/discovery/version_check.h"
 
-#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For an unpacked description. */
+#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For a description, request or answer. */
 
 /* Copies and loads a description. EBODY, with the reason; ETOOBIG; ENOMEM. Call _fini only after success. */
 static troupe_err_t dynamic_service_init(trp_dynamic_service_t *service, trp_view_t description,
@@ -175,9 +175,8 @@ troupe_err_t trp_dynamic_list(const troupe_proxy_options_t *where, uint32_t time
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
-#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* For a request, or a JSON answer. */
-#define DYNAMIC_NAMES_MAX 64u                         /* Methods considered for a spelling hint. */
-#define DYNAMIC_POLL_MS 100u                          /* Polling interval of `is_over`. */
+#define DYNAMIC_NAMES_MAX 64u  /* Methods considered for a spelling hint. */
+#define DYNAMIC_POLL_MS 100u   /* Polling interval of `is_over`. */
 #define DYNAMIC_GRACE_MS 5000u /* Extra time for streams, so our clearer timeout comes first. */
 
 /* A call in flight. */

@@ -349,6 +349,8 @@ static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_
     parts->head.left_ns = 0;
     troupe_err_t err = trp_forward_choose(self, guest, parts);
     if (err != TROUPE_OK) {
+        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_NO_ACTOR, troupe_ref_none(),
+                     troupe_self(self), shard->rpc->request_type.id);
         bool is_new = err == TROUPE_EVERSION && guest->unserved != parts->head.contract;
         guest->unserved = parts->head.contract;
         return is_new ? forward_refuse(self, state, guest, 0, err) : TROUPE_OK;
@@ -358,6 +360,9 @@ static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_
                                       frame.data, frame.size};
     if (frame.size > 0) {
         (void)!trp_send(self->dispatcher, &letter); /* A failure is counted as a dead letter. */
+    } else {
+        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_OVERSIZE, parts->servant,
+                     troupe_self(self), shard->rpc->request_type.id);
     }
     return TROUPE_OK;
 }

@@ -97,6 +97,9 @@ static void one_way_calls_learn_that_their_servant_has_gone(void)
     REQUIRE_OK(troupe_port_open(booth.node, &port));
     troupe_port_kill(port, servant);
     CHECK_EVENTUALLY(troupe_proxy_send(&note) == TROUPE_ENOENT, PATIENCE_MS);
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    CHECK_OK(troupe_node_stats(booth.node, PATIENCE_MS, &stats));
+    CHECK_NE_U64(stats.user.dropped[TROUPE_DROP_NO_ACTOR], 0);
     troupe_port_close(&port);
     troupe_proxy_close(&proxy);
     booth_close(&booth);
