@@ -61,7 +61,7 @@ compile() {
 
 # Each of the following takes COMPILER OPTION...
 cases_pass() {
-    compile "$here/cases.cpp" "$@" "${library[@]}" && run 0 ./cases
+    compile "$here/cases.cpp" "$@" "${library[@]}" && run 0 ./cases && has ERR thrown
 }
 
 structs_round_trip() {

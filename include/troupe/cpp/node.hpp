@@ -6,6 +6,8 @@
 #ifndef TROUPE_CPP_NODE_HPP
 #define TROUPE_CPP_NODE_HPP
 
+#include <cstdio>
+
 #include <troupe/cpp/inbox.hpp>
 #include <troupe/cpp/servant.hpp>
 
@@ -25,7 +27,7 @@ public:
     static constexpr duration join_timeout{30000};
     static constexpr duration stop_timeout{10000};
 
-    /* Starts a node, and waits until it is up, unless `timeout` is 0. */
+    /* Starts a node, and waits until it is up, unless `timeout` is 0. Without `options.log`, warnings go to stderr. */
     explicit node(const troupe_node_options_t &options = TROUPE_NODE_OPTIONS_INIT,
                   duration timeout = join_timeout)
         : node(start(options, timeout), true)
@@ -153,8 +155,19 @@ private:
     {
     }
 
-    static detail::shared_node start(const troupe_node_options_t &options, duration timeout)
+    static void print(const troupe_log_record_t *record, void *)
     {
+        char line[1024];
+        troupe_log_format_text(record, line, sizeof(line));
+        (void)std::fprintf(stderr, "%s\n", line);
+    }
+
+    static detail::shared_node start(troupe_node_options_t options, duration timeout)
+    {
+        if (options.log == nullptr) {
+            options.log = print;
+            options.log_level = options.log_level != 0 ? options.log_level : TROUPE_LOG_WARN;
+        }
         troupe_node_t *made = nullptr;
         check(troupe_node_create(&options, &made));
         auto handle = detail::share(made, troupe_node_destroy);
@@ -168,6 +181,7 @@ private:
         troupe_config_t *config = nullptr;
         check(troupe_config_create(&config));
         const auto owner = detail::share(config, troupe_config_destroy);
+        check(troupe_config_set(config, TROUPE_CONFIG_FILE, "log.level", "warn"));
         for (const auto &[key, value] : settings) {
             if (auto err = troupe_config_set(config, TROUPE_CONFIG_FLAG, std::string(key).c_str(),
                                              std::string(value).c_str())) {
