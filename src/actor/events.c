@@ -120,7 +120,7 @@ void trp_event_set_path(troupe_event_t *event, const troupe_actor_t *cell)
     }
 }
 
-/* An overload must be told though user messages are refused: it takes of the system's reserve. */
+/* An overload event uses the system's reserve, since user messages are being refused. */
 static void event_send(trp_dispatcher_t *d, const troupe_event_t *event, uint64_t to)
 {
     bool is_overload = event->kind == TROUPE_EVENT_OVERLOAD;
@@ -182,7 +182,8 @@ void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_inci
     pthread_mutex_unlock(&hub->mutex);
 }
 
-/* Any client can make its session fail, so that is no incident. One record a second has a level above info. */
+/* A session's failure is not an incident, because any client can cause it. At most one log record a second for each
+ * kind has a level above info. */
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error)
 {
     static const char *const names[] = {NULL, "actor.stopped", "actor.failed", "actor.restarted"};

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The event stream of a node: who wants which kinds, and raising them. Raising a kind that nobody wants
- * costs one relaxed load. Thread rule: raising belongs to dispatchers; the hub has a mutex. */
+/* A node's event stream. Raising a kind without subscribers costs one relaxed load. Thread rule: only dispatchers
+ * raise events. The hub has a mutex. */
 
 #ifndef TROUPE_ACTOR_EVENTS_H
 #define TROUPE_ACTOR_EVENTS_H
@@ -23,7 +23,7 @@ typedef struct trp_event_subscriber {
 } trp_event_subscriber_t;
 
 struct trp_event_hub {
-    _Atomic uint32_t mask; /* Kinds that anybody wants. */
+    _Atomic uint32_t mask; /* Kinds with a subscriber. */
     pthread_mutex_t mutex;
     uint32_t len;
     trp_event_subscriber_t subscribers[TRP_EVENT_SUBSCRIBERS_MAX];
@@ -32,22 +32,22 @@ struct trp_event_hub {
     trp_log_limit_t dead_letter_limit;
     trp_log_limit_t refusal_limit;
     trp_log_limit_t stall_limit;
-    _Atomic uint64_t overload_episode; /* The last one that was told. */
-    uint64_t overload_ended;           /* The last one whose end was told: the watchdog's. */
+    _Atomic uint64_t overload_episode; /* The last episode that was reported. */
+    uint64_t overload_ended;           /* The last one whose end was reported. Watchdog only. */
 };
 
 troupe_err_t trp_events_create(trp_event_hub_t **ret_hub);
 void trp_events_destroy(trp_event_hub_t **hub);
 
-/* Logs and records what has happened to the actor. */
+/* Logs and records an incident of the actor. */
 void trp_events_incident(const troupe_actor_t *cell, trp_incident_kind_t kind, troupe_err_t error);
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell);
-/* A receiver has stopped holding its senders. `text` may come from another node. */
+/* Reports a stalled receiver, for which senders no longer wait. `text` may come from another node. */
 void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text);
-/* Tells that an episode is over. The watchdog looks now and then. */
+/* Reports the end of an overload, if there is one. The watchdog calls it periodically. */
 void trp_events_overload_end(trp_dispatcher_t *d);
-/* An actor ends: it wants nothing any more. */
+/* Unsubscribes an actor that ends. */
 void trp_events_forget(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Writes the actor's path into the event's text. */

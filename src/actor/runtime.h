@@ -29,7 +29,7 @@
 
 /* See threads/link_wait.h. */
 typedef struct trp_link_wait {
-    trp_waker_t waker;     /* Of the thread that waits. */
+    trp_waker_t waker;     /* Wakes the waiting thread. */
     pthread_mutex_t mutex; /* Held while `read` is called or changed. */
     trp_link_read_fn read; /* NULL: there is no link now. */
     void *context;
@@ -48,8 +48,8 @@ typedef struct trp_runtime_core {
     trp_runtime_t api;
     _Atomic uint32_t watchdog_state; /* TRP_WATCHDOG_*. Every round reads it. */
     trp_channel_t *channels[TRP_CHANNEL_SETS_MAX][TRP_DISPATCHERS_MAX];
-    trp_channel_set_t *channel_sets[TRP_CHANNEL_SETS_MAX]; /* Of other threads at len and above. */
-    _Atomic uint32_t channel_sets_len;                     /* Channels below may exist. */
+    trp_channel_set_t *channel_sets[TRP_CHANNEL_SETS_MAX]; /* The dispatchers' come first. */
+    _Atomic uint32_t channel_sets_len;                     /* Higher indexes have no channels. */
     pthread_mutex_t channel_sets_mutex;
     trp_depot_t depot;
     trp_names_t names;
@@ -70,7 +70,7 @@ typedef struct trp_runtime_core {
     uint32_t started;
     bool is_user_ended;
     bool is_system_ended;
-    trp_shared_counters_t external; /* Of application threads and offloaded jobs. */
+    trp_shared_counters_t external; /* For application threads and offloaded jobs. */
     _Atomic uint64_t expired;       /* Requests that were skipped. */
     _Atomic uint32_t refs;          /* The node's, and one for each letter, port and inbox. */
     _Atomic uint32_t handles;       /* The same without the letters. */
@@ -84,10 +84,10 @@ static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)
     return (trp_runtime_core_t *)(uintptr_t)runtime;
 }
 
-/* Whoever has a reference may use the depot, and nothing else, after the runtime was destroyed. Any thread. */
+/* After trp_runtime_destroy, a reference permits only the use of the depot. Any thread. */
 trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime);
 void trp_runtime_unref(trp_runtime_t *runtime);
-/* The same for letters, which a stop takes for work in progress. */
+/* The same for letters, which a stop counts as work in progress. */
 void trp_runtime_ref_letters(trp_runtime_t *runtime, uint32_t len);
 void trp_runtime_unref_letters(trp_runtime_t *runtime, uint32_t len);
 

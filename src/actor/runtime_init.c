@@ -287,7 +287,7 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
     troupe_err_t err =
         trp_offload_create(runtime, runtime->options.offload_threads,
                            runtime->options.offload_queue_max, &trp_runtime_core(runtime)->offload);
-    /* The system's first: the guardians are there before any other dispatcher runs. */
+    /* Start the system dispatcher first, since it spawns the guardians. */
     for (uint32_t i = runtime->len; i-- > 0 && err == TROUPE_OK;) {
         err = dispatcher_start(runtime->dispatchers[i]);
     }
@@ -304,8 +304,8 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 
 /* ---- stopping -------------------------------------------------------------------------------- */
 
-/* Frees what a dispatcher that has ended will not take any more, so that bodies and jobs in it end and
- * whoever waits for a task is told. The outboxes of `producers` channel sets have no owner any more. */
+/* Frees the undelivered messages of a dispatcher that has ended. That releases their bodies and jobs, and notifies
+ * threads that wait for a task. The first `producers` channel sets have ended too, so their outboxes are included. */
 static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -407,10 +407,6 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
 
 /* ---- the public calls ------------------------------------------------------------------------ */
 
-/* What the runtime offers to plain threads: spawning, look-up, types, the news that a node has gone. */
-
-/* ---- spawning ---------------------------------------------------------------------------- */
-
 typedef struct external_spawn {
     uint64_t guardian;
     const troupe_behavior_t *behavior;
@@ -487,8 +483,7 @@ troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *beh
     return trp_runtime_spawn(runtime, runtime->guardian_user, behavior, options, ret_ref);
 }
 
-/* For the directory, which doesn't keep actors without a name: whether that one is a living child of that
- * parent. The context is the runtime. Any thread. */
+/* Implements trp_names_t.has_unnamed. Any thread. */
 static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
 {
     trp_runtime_t *runtime = context;

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Statistics: each dispatcher reports its own counters and walks what is in flight on it; the caller
- * adds up. Nothing in flight is computed from a difference. */
+/* Statistics. Each dispatcher adds its counters, and walks its messages in flight. That number is never computed as
+ * a difference. */
 
 #include "actor/api/stats.h"
 #include "actor/delivery/early_mail.h"
@@ -25,7 +25,7 @@ static void count_message(troupe_stats_t *stats, const trp_message_t *message)
         return;
     }
     if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
-        return; /* Makes its messages where it is expanded. */
+        return; /* A publish is counted when it is expanded. */
     }
     (is_system ? &stats->system : &stats->user)->in_flight++;
 }
@@ -60,7 +60,7 @@ static void count_cell(troupe_stats_t *stats, const troupe_actor_t *cell)
     stats->actors++;
 }
 
-/* What lies in the channels towards this dispatcher, and in its own outboxes. */
+/* Counts the messages in the dispatcher's incoming channels and in its outboxes. */
 static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
     trp_runtime_t *runtime = d->runtime;
@@ -226,7 +226,7 @@ void trp_balance_sum_external(trp_runtime_t *runtime, troupe_flow_t *user, troup
     trp_balance_sum_shared(&trp_runtime_core(runtime)->external, user, system);
 }
 
-/* What belongs to no dispatcher. */
+/* Adds the figures that belong to no dispatcher. */
 static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
                                  troupe_stats_t *stats)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An actor and its life. Its memory is a *cell*:
+/* Actors and their life cycle. An actor's memory is a *cell*:
  *
  *     line 0: what a tell and an activation touch      line 1: the rest      line 2...: state
  *
@@ -21,24 +21,24 @@
 enum {
     TRP_CELL_SCHEDULED = 1 << 0,   /* In the run queue. */
     TRP_CELL_RUNNING = 1 << 1,     /* Inside an activation. */
-    TRP_CELL_NEWBORN = 1 << 2,     /* Its init is still to run. */
+    TRP_CELL_NEWBORN = 1 << 2,     /* Its init has not run yet. */
     TRP_CELL_PARKED = 1 << 3,      /* Waits in `parking`. */
     TRP_CELL_HELD = 1 << 4,        /* Takes replies, results and signals only. */
-    TRP_CELL_SUSPENDED = 1 << 5,   /* Failed, or a sibling did: waits for its supervisor. */
+    TRP_CELL_SUSPENDED = 1 << 5,   /* It or a sibling has failed; waits for its supervisor. */
     TRP_CELL_RESTARTING = 1 << 6,  /* Waits for its children to end, or for its back-off. */
-    TRP_CELL_STOPPING = 1 << 7,    /* Takes nothing any more; waits for its children to end. */
+    TRP_CELL_STOPPING = 1 << 7,    /* Takes no more mail; waits for its children to end. */
     TRP_CELL_BOUNDED = 1 << 8,     /* Has mailbox limits of its own in `extra`. */
     TRP_CELL_FULL = 1 << 9,        /* Its mailbox has overflowed, and has not drained since. */
     TRP_CELL_IDLE_TIMER = 1 << 10, /* Has a receive timeout. */
     TRP_CELL_NAMED = 1 << 11,      /* `name` is its own, not its parent's. */
-    TRP_CELL_PENDING = 1 << 12,    /* Has a step of its own to take: `extra->pending`. */
+    TRP_CELL_PENDING = 1 << 12,    /* Has a life-cycle step to run: `extra->pending`. */
     TRP_CELL_NO_INIT = 1 << 13,    /* Its init failed: there is no state to stop. */
-    TRP_CELL_ARGS = 1 << 14,       /* The spawner's args lie behind the state. */
+    TRP_CELL_ARGS = 1 << 14,       /* The spawn args follow the state. */
     TRP_CELL_STATEFUL = 1 << 15,   /* An entity that can save its state. */
     TRP_CELL_AWAITED = 1 << 16,    /* See trp_cell_set_awaited. */
     TRP_CELL_TIMED = 1 << 17,      /* Suspected of slow callbacks, so each one is timed. */
     TRP_CELL_GAUGED = 1 << 18,     /* Other dispatchers read the length of its mailbox. */
-    TRP_CELL_KILLED = 1 << 19,     /* Not by its parent. Its remaining work is discarded. */
+    TRP_CELL_KILLED = 1 << 19,     /* Killed by a non-parent: its remaining work is discarded. */
     TRP_CELL_SLOW = 1 << 20,       /* Timed, and found to be slow. */
     TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may limit its senders. */
     TRP_CELL_PAUSED = 1 << 22,     /* Waits for credit of a congested receiver. */
@@ -47,13 +47,13 @@ enum {
     TRP_CELL_ATTACHED = 1 << 25,   /* See trp_cell_attach. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
 
-    /* Nothing of the mailbox is taken while one of these is set. */
+    /* The actor takes no mail while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
                        TRP_CELL_STOPPING | TRP_CELL_PAUSED | TRP_CELL_LOADING,
     /* Appending to the mailbox takes the slow path when one of these is set. */
     TRP_CELL_SPECIAL =
         TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,
-    /* An activation ends with more to do when one of these is set. */
+    /* The end of an activation takes the slow path when one of these is set. */
     TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
                         TRP_CELL_CONGESTED,
 };
@@ -64,7 +64,7 @@ typedef struct trp_name trp_name_t;
 struct troupe_actor {
     uint64_t id;
     trp_dispatcher_t *dispatcher;
-    troupe_receive_fn receive; /* The behavior's, or what become set. */
+    troupe_receive_fn receive; /* The behavior's, or the one set by troupe_become. */
     trp_message_t *head;       /* Mailbox, oldest first. */
     trp_message_t *tail;
     uint32_t mail_len;
@@ -76,7 +76,7 @@ struct troupe_actor {
     trp_message_t *urgent; /* Last of a ring of messages that overtake the mailbox. */
     trp_parking_t *parking;
     trp_extra_t *extra;
-    trp_name_t *name; /* Its own, or its parent's (NULL: the root) while it has none. */
+    trp_name_t *name; /* Its own, or its parent's if it is unnamed. NULL is the root. */
     uint64_t parent;  /* Id; 0 for guardians. */
     uint32_t child_index;
     uint32_t cell_size; /* Bytes of the whole cell. */
@@ -102,7 +102,7 @@ static inline void *trp_cell_args(troupe_actor_t *cell)
 
 /* The bytes of the cell and its extra part. `ret_stash_size` gets the bytes of stashed bodies. */
 size_t trp_cell_size(const troupe_actor_t *cell, size_t *ret_stash_size);
-/* Makes the `taken` of the actor's backlog advance from now on, if there is memory. */
+/* Starts counting trp_backlog_t.taken for the actor. Does nothing without memory. */
 void trp_cell_count_taken(troupe_actor_t *cell);
 uint32_t trp_cell_children(const troupe_actor_t *cell);
 bool trp_cell_has_asks(const troupe_actor_t *cell);
@@ -115,7 +115,7 @@ bool trp_cell_is_idle(const troupe_actor_t *cell);
 
 /* ---- finding actors -------------------------------------------------------------------------- */
 
-/* The entry of a slot; NULL when no such slot was ever leased. Owner. */
+/* NULL if the slot's chunk has not been allocated. */
 static inline trp_slot_t *trp_slot_table_entry(trp_slots_t *slots, uint32_t slot)
 {
     if (slot >= TRP_SLOT_TABLE_MAX) {
@@ -133,7 +133,7 @@ static TRP_ALWAYS_INLINE bool trp_cell_was_found(const trp_dispatcher_t *d, uint
     return TRP_LIKELY(d->found != NULL && d->found->id == id);
 }
 
-/* The living actor of that id; NULL otherwise. */
+/* NULL if no living actor has that id. */
 static TRP_ALWAYS_INLINE troupe_actor_t *trp_cell_find(trp_dispatcher_t *d, uint64_t id)
 {
     if (trp_cell_was_found(d, id)) {
@@ -159,7 +159,7 @@ static inline bool trp_is_here(const troupe_actor_t *self)
     return TRP_LIKELY(*trp_here == self) && TRP_LIKELY(self != NULL);
 }
 
-/* The error to return if it is not. */
+/* The error to return when trp_is_here fails. */
 static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
 {
     return self == NULL ? TROUPE_EINVAL : TROUPE_ETHREAD;
@@ -179,7 +179,7 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
 /* Spawns under /system on the system dispatcher. Any thread but a dispatcher's; waits for its init. */
 troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behavior_t *behavior,
                                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
-/* Spawns under the guardian; as above. */
+/* The same under any guardian. */
 troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
                                const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
@@ -196,8 +196,8 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 /* troupe_offload, also outside the actor's callbacks. */
 troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
                          void *context);
-/* The same as a detached job (threads.h), which takes no thread of the pool. If the node stops
- * first, `done` gets TROUPE_ECANCELED and the unchanged context. */
+/* Like trp_offload, but runs as a detached job (threads.h) and takes no thread of the pool. If the node stops first,
+ * `done` gets TROUPE_ECANCELED and the unchanged context. */
 troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
                              void *context, size_t size);
 
@@ -253,7 +253,7 @@ static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
     return TRP_UNLIKELY((int16_t)cell->flags < 0);
 }
 
-/* Has the hook `settle` called when the current callback returns. */
+/* Requests a call of the hook `settle` when the current callback returns. */
 static inline void trp_activation_request_settle(trp_dispatcher_t *d)
 {
     d->attention = true;

@@ -19,8 +19,8 @@
 #define TRP_SYSTEM true
 
 typedef enum trp_origin {
-    TRP_MADE,     /* Counted as made here. */
-    TRP_RECEIVED, /* Counted as received from a link. */
+    TRP_MADE,     /* Created on this node. */
+    TRP_RECEIVED, /* Received from a link. */
 } trp_origin_t;
 
 /* A message starts to exist on this node. */
@@ -30,20 +30,20 @@ static inline void trp_balance_enter(trp_dispatcher_t *d, bool is_system, trp_or
     ++*(origin == TRP_RECEIVED ? &counters->received : &counters->made);
 }
 
-/* So many publishes have come from a link, and each was replaced by a message for its subscriber. */
+/* Counts `len` publishes from a link, each of which was replaced by a message for its subscriber. */
 static inline void trp_balance_pass_many(trp_dispatcher_t *d, uint32_t len)
 {
     d->counters[TRP_USER].received += len;
     d->counters[TRP_USER].taken += len;
 }
 
-/* Its receiver gets it. */
+/* A message reaches its receiver. */
 static inline void trp_balance_take(trp_dispatcher_t *d, bool is_system)
 {
     d->counters[is_system].taken++;
 }
 
-/* An inbox's readers have taken so many user messages. */
+/* An inbox's readers have taken `len` user messages. */
 static inline void trp_balance_take_many(trp_dispatcher_t *d, uint32_t len)
 {
     d->counters[TRP_USER].taken += len;
@@ -57,7 +57,7 @@ static inline void trp_balance_requeue(trp_dispatcher_t *d)
     d->turn_base--;
 }
 
-/* `len` more user messages, or fewer, are in flight in a queue outside the core. */
+/* Adjusts the number of user messages that are in flight in queues outside the core. */
 static inline void trp_balance_keep(trp_dispatcher_t *d, int len)
 {
     d->kept += (uint64_t)len;
@@ -94,7 +94,7 @@ void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event);
 
 /* ---- threads other than dispatchers ---------------------------------------------------------- */
 
-/* The entries below these are the reasons for a drop. */
+/* Indexes of shared counters. Lower indexes are troupe_drop_t. */
 enum {
     TRP_SHARED_MADE = TROUPE_DROP_LEN,
     TRP_SHARED_RECEIVED,

@@ -25,12 +25,12 @@ typedef enum trp_ext {
     TRP_EXT_LEN,
 } trp_ext_t;
 
-/* What happens to the message being handled, instead of being freed. */
+/* The action taken on the current message when its callback returns. */
 typedef enum trp_message_fate {
     TRP_FATE_FREE,
     TRP_FATE_FORWARD,
     TRP_FATE_STASH,
-    TRP_FATE_KEPT, /* Somebody else owns it now. */
+    TRP_FATE_KEPT, /* The callback has taken ownership. */
 } trp_message_fate_t;
 
 /* See balance.h. */
@@ -49,8 +49,7 @@ typedef struct trp_counters {
 typedef struct trp_slot {
     troupe_actor_t *actor;
     _Atomic uint32_t generation;
-    _Atomic uint32_t
-        next; /* Free: slot number; 0 ends the list. Else see trp_slot_table_set_parent. */
+    _Atomic uint32_t next; /* The next free slot, or 0. In use: see trp_slot_table_set_parent. */
 } trp_slot_t;
 
 /* Maps the slot of an id to its actor. */
@@ -64,7 +63,7 @@ struct trp_dispatcher {
     trp_types_t *types;
     uint64_t uid; /* The node's. */
     uint32_t index;
-    uint32_t throughput; /* The messages of one turn. */
+    uint32_t throughput; /* The maximum number of messages in one activation. */
     uint64_t now;        /* Nanoseconds, read once a round. */
     int ready_len;       /* The descriptors that the last poll found ready. */
     trp_random_t random;
@@ -85,12 +84,12 @@ struct trp_dispatcher {
     uint64_t source_node;  /* See trp_deliver_set_source. */
     trp_counters_t counters[2];
     uint64_t kept;
-    uint64_t turn_base; /* `taken` less this is what the current activation has taken. */
+    uint64_t turn_base; /* `taken` minus this is the count of the current activation. */
     trp_slots_t slots;
 };
 
-/* The time from which a callback counts a delay. A round may be long, and its time old: reading the
- * coarse clock tells, at a fraction of what the exact one costs. */
+/* The time from which a callback counts a delay. `now` gets stale in a long round, and the coarse clock detects that
+ * much more cheaply than the exact one. */
 static inline uint64_t trp_dispatcher_now(trp_dispatcher_t *d)
 {
     if (TRP_UNLIKELY(trp_clock_coarse() > d->now)) {
@@ -120,7 +119,7 @@ static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
 bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
                           uint64_t *end_ns);
 
-/* Says that the next work will come from a socket, so the dispatcher does not wait awake for another one. */
+/* Makes the dispatcher sleep without spinning first, because its next work will come from a socket. */
 void trp_dispatcher_skip_spin(trp_dispatcher_t *d);
 
 /* ---- tasks ----------------------------------------------------------------------------------- */
@@ -151,11 +150,10 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
                                    const trp_task_t *task);
 /* Whether another dispatcher has taken all messages and tasks that this one has sent to it. */
 bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
-/* Whether another dispatcher is so far behind that a sender who does not wait must drop a message
- * of that size. */
+/* Whether another dispatcher is so far behind that a non-blocking sender must drop a message of that size. */
 bool trp_dispatcher_is_jammed(trp_dispatcher_t *d, uint32_t target_index, size_t size);
-/* Takes back the oldest message that matches and still waits for that dispatcher; NULL if there is none near the
- * front. The caller must send another in its place, since places in the channel are counted. */
+/* Removes the oldest matching message from the outbox to that dispatcher. NULL if none is near the front. The caller
+ * must send a replacement, because others have recorded positions in the channel. */
 trp_message_t *trp_dispatcher_take_unsent(trp_dispatcher_t *d, uint32_t target_index,
                                           bool (*matches)(trp_message_t *, const void *),
                                           const void *context);
@@ -184,8 +182,9 @@ troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint
 troupe_err_t trp_dispatcher_poll_set(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);
 void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll);
 
-/* Adds the descriptor to a dispatcher's set with EPOLLEXCLUSIVE, or removes it. The dispatcher looks at it only when it
- * would sleep, and then first. A runtime has one such descriptor, whose `poll` outlives the dispatchers. Any thread. */
+/* Adds the descriptor to a dispatcher's set with EPOLLEXCLUSIVE, or removes it. The dispatcher serves it only when
+ * it would otherwise sleep, and then before the others. A runtime has one such descriptor, whose `poll` outlives the
+ * dispatchers. Any thread. */
 void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll,
                                bool is_added);
 
@@ -196,11 +195,11 @@ void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_
 trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index);
 /* The same, but also NULL within a burst of sends, which the dispatcher would batch. */
 trp_dispatcher_t *trp_dispatcher_borrow_to_send(trp_runtime_t *runtime, uint32_t index);
-/* Sends what was written, and wakes the dispatcher if work is left. */
+/* Flushes the borrower's sends, and wakes the dispatcher if work is left. */
 void trp_dispatcher_give_back(trp_dispatcher_t *d);
-/* Runs the tasks with that function that are next in the channel from that channel set. */
+/* Runs the tasks at the front of the channel from channel set `from`, as long as their function is `fn`. */
 void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn fn);
-/* Runs an actor of the library, as long as it is next. */
+/* Runs one of the library's actors for as long as it is first in the run queue. */
 void trp_dispatcher_run_only(trp_dispatcher_t *d, uint64_t actor);
 
 /* ---- parking --------------------------------------------------------------------------------- */
@@ -210,7 +209,7 @@ struct trp_parking {
     troupe_actor_t *first; /* Linked through park_next. */
     troupe_actor_t *last;
     uint32_t len;
-    uint64_t node; /* Whose link they wait for, or 0. */
+    uint64_t node; /* The node whose link they wait for, or 0. */
 };
 
 static inline void trp_parking_init(trp_parking_t *parking)

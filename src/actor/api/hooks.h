@@ -28,11 +28,11 @@ typedef struct trp_runtime_hook {
 
 /* ---- flow control ---------------------------------------------------------------------------- */
 
-/* The numbers cross links. */
+/* These values are part of the wire format. */
 typedef enum trp_flow_space {
     TRP_FLOW_KEY,     /* Within a node: `ref.id` is the key of a destination. */
     TRP_FLOW_ACTOR,   /* `ref` */
-    TRP_FLOW_SENDER,  /* Everywhere, for the sender `ref.id`. */
+    TRP_FLOW_SENDER,  /* All sends of the actor `ref.id`. */
     TRP_FLOW_TOPIC,   /* `name` */
     TRP_FLOW_PATTERN, /* Every topic that matches `name`. */
     TRP_FLOW_PATH,    /* `name` */
@@ -42,10 +42,10 @@ typedef enum trp_flow_space {
 /* With these bits set in its key, a group limits plain publishes too. */
 #define TRP_FLOW_QUEUE_GROUP UINT64_C(0xffffff0000000000)
 
-/* Where a message goes, as its sender says it. Flow control limits the sends to each. */
+/* A message's destination as the sender names it. Flow control limits sends per destination. */
 typedef struct trp_destination {
     trp_flow_space_t space;
-    troupe_publish_to_t to; /* Of a topic. */
+    troupe_publish_to_t to; /* Topics only. */
     troupe_ref_t ref;
     trp_view_t name;
 } trp_destination_t;
@@ -59,15 +59,15 @@ typedef enum trp_notice_level {
     TRP_NOTICES_CREDITS,
 } trp_notice_level_t;
 
-/* Takes what another node has passed to `send_notice`. `context` is unused. */
+/* Handles the bytes that another node has passed to `send_notice`. `context` is unused. */
 void trp_notice_receive(void *context, trp_dispatcher_t *d, uint64_t node, trp_view_t bytes);
 
 /* ---- links ----------------------------------------------------------------------------------- */
 
-/* A message on its way out. Borrowed for the call. */
+/* A message for another node. Borrowed for the call. */
 typedef struct trp_outgoing {
     troupe_ref_t to;
-    troupe_ref_t sender; /* May be none, and may be of a third node (forwarded). */
+    troupe_ref_t sender; /* May be none, or on a third node if the message is forwarded. */
     const void *data;    /* Bytes of the body; NULL when `shared` holds it. */
     size_t size;
     trp_body_t *shared; /* A shared body: bytes, or an object that must be encoded. */
@@ -96,7 +96,7 @@ typedef struct trp_remote_port {
                             troupe_flow_t *system);
     /* Whether a message would wait now, because the node is slow or not connected. May be NULL. */
     bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
-    /* Where an actor would be parked that sent to the node now, or NULL. */
+    /* The queue in which a sender to the node would be parked now, or NULL. */
     trp_parking_t *(*parking)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Whether the node understands a report of how many copies were made of its ask. */
     bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
@@ -118,8 +118,8 @@ typedef struct trp_topic_hooks {
     /* Takes over a TRP_MESSAGE_TOPIC message, and delivers it to this dispatcher's subscribers. The
      * topic is the low half of its target. */
     void (*expand)(void *context, trp_dispatcher_t *d, trp_message_t *message);
-    /* The only subscriber of such a target, if it takes plain publishes as they are; else NULL. The caller has put `len`
-     * of them into its mailbox since it asked last. */
+    /* Returns the only subscriber of such a target if it takes plain publishes unchanged, else NULL. `len` is the
+     * number of publishes that the caller has put into its mailbox since the previous call. */
     troupe_actor_t *(*expand_row)(void *context, trp_dispatcher_t *d, uint64_t target,
                                   uint32_t len);
     /* An actor has ended. May be NULL. */
@@ -131,7 +131,7 @@ typedef struct trp_topic_hooks {
     /* An actor's backlog has become long, or short again. Its groups prefer other members meanwhile.
      * May be called inside an append or a fan-out, and delivers nothing itself. May be NULL. */
     void (*busy)(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
-    /* A sample has found an actor's backlog long. Jobs may be taken out of it for other members. May be NULL. */
+    /* Called when a sample finds a long backlog. The hook may move jobs to other members of a group. May be NULL. */
     void (*shed)(void *context, trp_dispatcher_t *d, troupe_actor_t *cell);
     /* An actor ends with this user message unread. True: it was a group's job, and has been taken over for another
      * member. May be NULL. */
@@ -185,19 +185,19 @@ typedef struct trp_entity_hooks {
 #define TRP_CALLER_DISPATCHER 255u
 
 typedef struct trp_caller_answer {
-    uint64_t id;         /* Of the caller. */
-    troupe_err_t error;  /* Not OK: there is no message. */
-    troupe_ref_t sender; /* Of the message. */
-    const void *data;    /* Its body; borrowed. */
+    uint64_t id;        /* The caller's. */
+    troupe_err_t error; /* Not OK: there is no message. */
+    troupe_ref_t sender;
+    const void *data; /* The body; borrowed. */
     size_t size;
     uint16_t type;
 } trp_caller_answer_t;
 
 typedef struct trp_caller_port {
     void *context; /* NULL: there are no callers. */
-    /* False: nobody waits under that id any more. */
+    /* Returns false if the caller no longer waits. */
     bool (*answer)(void *context, const trp_caller_answer_t *answer);
-    /* A node has gone for good: whoever waits for an answer of it gets none. */
+    /* A node has gone for good. Fails the callers that wait for it. */
     void (*node_down)(void *context, uint64_t uid, troupe_err_t reason);
 } trp_caller_port_t;
 

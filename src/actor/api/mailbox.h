@@ -13,15 +13,15 @@
 #include "actor/api/balance.h"
 #include "base/copy.h"
 
-#define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default mark, messages. */
-#define TRP_MAILBOX_SIZE_MAX ((size_t)64 * 1024 * 1024) /* Default mark, bytes of bodies. */
-#define TRP_INBOX_MARK_LEN 65536u /* An inbox takes so much before it pushes back. */
+#define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default bound, in messages. */
+#define TRP_MAILBOX_SIZE_MAX ((size_t)64 * 1024 * 1024) /* Default bound, in bytes of bodies. */
+#define TRP_INBOX_MARK_LEN 65536u /* An inbox applies back-pressure from here on. */
 #define TRP_INBOX_MARK_SIZE ((size_t)64 * 1024 * 1024)
 
 /* The first member of a cell's `extra`. */
 typedef struct trp_mailbox_bounds {
     uint32_t stash_len;
-    uint32_t len_max; /* Valid with TRP_CELL_BOUNDED and for an inbox, as is the next. */
+    uint32_t len_max; /* Both maximums are valid only with TRP_CELL_BOUNDED or for an inbox. */
     size_t size_max;
     uint32_t stashed_frames; /* The part of the stash that a session's client has sent. */
     size_t stashed_frames_size;
@@ -41,7 +41,7 @@ static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
            TRP_LIKELY(cell->mail_size < bounds->size_max);
 }
 
-/* What user code has not taken yet: the mailbox, and an inbox's queue. The stash is no part of it. */
+/* The messages that user code has not taken yet: the mailbox and an inbox's queue, but not the stash. */
 typedef struct trp_backlog {
     uint32_t len;
     /* Messages taken so far, forwarded and stashed ones included. It wraps, and only differences mean anything. For an
@@ -50,10 +50,10 @@ typedef struct trp_backlog {
     size_t size;
 } trp_backlog_t;
 
-/* Takes no lock. Also enters what an inbox's readers have taken into the dispatcher's balance. */
+/* Takes no lock. Also adds the messages that an inbox's readers have taken to the dispatcher's balance. */
 trp_backlog_t trp_mailbox_backlog(const troupe_actor_t *cell);
 
-/* A job is about to be appended. If it may have to wait, the backlog is measured, however short it is. */
+/* Call before appending a group's job. Starts measuring the backlog, however short, if the job may have to wait. */
 void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Whether the backlog has reached 1/divisor of the limit of flow control, or is at its bound. */
@@ -99,20 +99,20 @@ static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor
     d->backlog += TRP_MESSAGE_WEIGHT + size;
 }
 
-/* Appending to a mailbox that isn't plain. */
+/* The slow path of trp_mailbox_append. */
 void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
-/* How a message that is no tell has come, so that flow control can limit that way. */
+/* The destination by which a message other than a tell has arrived, so that flow control can limit it. */
 typedef struct trp_arrival {
     trp_destination_t by;
-    trp_view_t pattern; /* Of the subscription, or empty. */
-    uint64_t group;     /* Its key, or 0. */
-    uint32_t members;   /* Of the group, if the job could have gone to any of them; or 0. */
+    trp_view_t pattern; /* The subscription's pattern, or empty. */
+    uint64_t group;     /* The group's key, or 0. */
+    uint32_t members;   /* The group's size if any member could have taken the job, else 0. */
     bool is_lossy;      /* Its sender is never slowed. */
 } trp_arrival_t;
 
-/* The same with an arrival, which may be NULL. Returns TROUPE_DROP_LEN, or the reason for which the
- * caller must drop the message. */
+/* Appends within the bounds. `arrival` may be NULL. Returns TROUPE_DROP_LEN, or the reason for which the caller must
+ * drop the message. */
 troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
                                 const trp_arrival_t *arrival);
 
@@ -142,7 +142,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
 
 typedef bool (*trp_message_match_fn)(trp_message_t *message, const void *context);
 
-/* Gives the oldest message of the backlog that matches to the caller. NULL: there is none. */
+/* Removes and returns the oldest matching message of the backlog, or NULL. */
 trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
                                        trp_message_match_fn matches, const void *context);
 /* Adds one to the drops that the actor's inbox reports. */
@@ -150,7 +150,7 @@ void trp_mailbox_note_drop(troupe_actor_t *cell);
 
 /* ---- delivering by id ------------------------------------------------------------------------ */
 
-/* Everything that is not a plain message to a living actor. Takes the message over. */
+/* Delivers everything except a plain message to a living actor. */
 void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message);
 
 static TRP_ALWAYS_INLINE void trp_deliver(trp_dispatcher_t *d, trp_message_t *message)
@@ -167,7 +167,7 @@ static TRP_ALWAYS_INLINE void trp_deliver(trp_dispatcher_t *d, trp_message_t *me
 typedef struct trp_incoming {
     uint64_t target; /* Id of an actor or ask of this dispatcher. */
     troupe_ref_t sender;
-    const void *data; /* Bytes, copied; or NULL: `shared`, of which a reference is taken. */
+    const void *data; /* Copied. If it is NULL, the message takes a reference to `shared`. */
     size_t size;
     trp_body_t *shared;
     uint16_t type;
@@ -200,7 +200,7 @@ static inline troupe_ref_t trp_message_sender(const trp_dispatcher_t *d, trp_mes
     return trp_dispatcher_ref(d, message->sender);
 }
 
-/* A message as its receiver sees it. */
+/* Fills in the receiver's view of a message. */
 static TRP_ALWAYS_INLINE void trp_message_show(const trp_dispatcher_t *d, trp_message_t *message,
                                                troupe_message_t *ret_view)
 {
@@ -238,15 +238,15 @@ static inline trp_message_t *trp_message_detach(trp_dispatcher_t *d)
 /* If nothing waits in the mailbox, an actor handles a client's frames in the read buffer:
  *
  *     if (trp_spot_is_free(cell)) {
- *         trp_spot_begin(d, cell, &spot);
- *         while (there is a frame && trp_spot_take(d, cell, &spot, body)) {}
+ *         trp_spot_begin(d, cell, &batch);
+ *         while (there is a frame && trp_spot_take(d, cell, &batch, body)) {}
  *         trp_spot_end(d, cell);        the cell may be gone
  *     } */
 typedef struct trp_spot {
     trp_message_t header;
     troupe_message_t view;
-    uint32_t left; /* Messages to be taken before a look at the clock, */
-    uint32_t rest; /* and after it. */
+    uint32_t left; /* Messages until the next clock check. */
+    uint32_t rest; /* Messages allowed after that check. */
 } trp_spot_t;
 
 static inline bool trp_spot_is_free(const troupe_actor_t *cell)

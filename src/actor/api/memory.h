@@ -25,7 +25,7 @@ typedef struct trp_depot trp_depot_t;
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system);
 void trp_depot_discharge(trp_depot_t *depot, size_t size);
 size_t trp_depot_used(const trp_depot_t *depot);
-/* The used bytes that wait for the clients of gateways. `more` wraps around to subtract. */
+/* The part of the used bytes that is queued for gateway clients. To subtract, let `more` wrap around. */
 size_t trp_depot_output(const trp_depot_t *depot);
 void trp_depot_count_output(trp_depot_t *depot, size_t more);
 
@@ -34,20 +34,21 @@ void trp_depot_count_output(trp_depot_t *depot, size_t more);
 #define TRP_POOL_CLASSES 11u       /* 64 B, 128 B, ... 64 KiB. */
 #define TRP_POOL_BLOCK_MIN_BITS 6u /* Class 0 is one cache line. */
 #define TRP_POOL_BLOCK_MAX (1u << (TRP_POOL_BLOCK_MIN_BITS + TRP_POOL_CLASSES - 1))
-#define TRP_POOL_PREFETCH 16u /* Blocks ahead that taking warms: they lie in the freer's cache. */
+#define TRP_POOL_PREFETCH 16u /* Prefetch distance: free blocks are in another core's cache. */
 
 typedef struct trp_magazine trp_magazine_t;
 
 typedef struct trp_shelf {
     trp_magazine_t *full;
-    trp_magazine_t *empty; /* Those that the thread has emptied, to be filled by it again. */
-    uint32_t room;         /* For more magazines. */
-    uint32_t drawn; /* From the depot, at most `room`: so many may stay when they are full again. */
+    trp_magazine_t *empty; /* Emptied by this thread, and kept for refilling. */
+    uint32_t room;         /* How many more magazines fit. */
+    /* Magazines taken from the depot, at most `space`. That many may be shelved. */
+    uint32_t drawn;
 } trp_shelf_t;
 
 /* A pool's position in its loaded magazine. Keeping it here saves two loads for each message. */
 typedef struct trp_hand {
-    void **top; /* Behind the last block. */
+    void **top; /* One past the last block. */
     void **begin;
     void **end;
     trp_magazine_t *magazine;
@@ -80,7 +81,7 @@ static inline size_t trp_pool_block_size(uint32_t class_index)
     return (size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + class_index);
 }
 
-/* Whether a block of the class is at hand. */
+/* Whether the loaded magazine has a block. */
 static inline bool trp_pool_has(const trp_pool_t *pool, uint32_t class_index)
 {
     return pool->loaded[class_index].top != pool->loaded[class_index].begin;
@@ -95,7 +96,7 @@ static inline void trp_pool_prefetch(const void *block, uint32_t class_index)
     }
 }
 
-/* Takes the block that is at hand. */
+/* Call only after trp_pool_has. */
 static inline void *trp_pool_pop(trp_pool_t *pool, uint32_t class_index)
 {
     trp_hand_t *hand = &pool->loaded[class_index];
@@ -131,27 +132,28 @@ typedef struct troupe_body trp_body_t;
 struct troupe_body {
     _Atomic uint32_t refs;
     uint16_t type;
-    bool is_object;     /* `object` holds the value and `free_object` ends it. */
-    trp_depot_t *depot; /* Whose ceiling it is charged to. */
+    bool is_object;     /* `object` holds the value, and `free_object` frees it. */
+    trp_depot_t *depot; /* The depot that is charged. */
     size_t size;        /* Bytes of `data`; 0 for objects. */
     size_t charge;      /* Bytes charged. */
     union {
         troupe_free_fn free_object;
-        _Atomic uint32_t clients; /* Of bytes: outputs of gateways that refer to them. */
+        _Atomic uint32_t clients; /* Bytes only: gateway outputs that refer to the body. */
     };
     union {
         void *object;
-        size_t headers_size; /* Of bytes: a publish's headers, which follow them in `data`. */
+        size_t headers_size; /* Bytes only: a publish's headers, which follow in `data`. */
     };
-    void (*release)(void *context); /* Not NULL: `external` is foreign memory, ended by this. */
+    void (*release)(void *context); /* Releases `external`. May be NULL. */
     union {
         void *release_context;
-        size_t weight; /* Of an object: its own bytes, charged besides. */
+        size_t weight; /* Objects only: their size, which is charged in addition. */
     };
-    /* An object's encoding, or the object that bytes stand for, once it was needed: a reference. Whoever makes
-     * them sees to the locking (net/link/wire/object_codec.h). */
+    /* A reference to the cached encoding of an object, or to the decoded object of bytes.
+     * net/link/wire/object_codec.h sets it and does the locking. */
     trp_body_t *twin;
-    const uint8_t *external; /* Bytes that lie elsewhere (a link's frame); NULL: in `data`. */
+    /* Bytes stored elsewhere, such as in a link's frame; NULL: in `data`. */
+    const uint8_t *external;
     uint8_t data[];
 };
 
@@ -173,11 +175,10 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
     return body;
 }
 
-/* A new body with one reference and room for `size` bytes, all else zero. NULL at the ceiling or
- * without memory. Any thread. */
+/* Allocates a body of `size` bytes with one reference. NULL at the ceiling or without memory. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
-/* The same for more than TRP_POOL_BLOCK_MAX bytes that lie elsewhere, and count towards the ceiling all the same. `data`
- * has `own_size` bytes for whoever sets `release`. */
+/* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.
+ * `data` gets `own_size` bytes for use by `release`. */
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);
 /* The same with a copy of a user message's bytes. */
 trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size);
@@ -188,7 +189,7 @@ bool trp_body_set_object(trp_body_t *body, void *object, size_t weight);
  * many clients wait. Entering returns true for the first client. */
 bool trp_body_enter_output(trp_body_t *body);
 void trp_body_leave_output(trp_body_t *body);
-/* Drops one reference; the last one ends the body. NULL is allowed. */
+/* The last reference frees the body. NULL is allowed. */
 void trp_body_unref(trp_body_t *body);
 
 #endif

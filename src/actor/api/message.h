@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The message cell: what mailboxes, channels and pools hold.
+/* The message cell: the unit of mailboxes, channels and pools.
  *
  *   0        8        16       24     28   30    31    32              32 + 8 * words
  *   | next   | target | sender | size |type|flags|shape| extension ... | body (inline or pointer)
@@ -23,24 +23,23 @@
 #include "base/assert.h"
 #include "base/clock.h"
 
-/* Flags of a message. */
 enum {
     TRP_MESSAGE_SYSTEM = 1 << 0,   /* `type` is a trp_system_kind, not a user's type. */
     TRP_MESSAGE_FOREIGN = 1 << 1,  /* The sender is on another node: its uid is extension word 0. */
     TRP_MESSAGE_SHARED = 1 << 2,   /* The body is a pointer to a trp_body. */
     TRP_MESSAGE_TOPIC = 1 << 3,    /* For a dispatcher: to be expanded to a topic's subscribers. */
     TRP_MESSAGE_TIMER = 1 << 4,    /* Fired by a timer; extension words 0 and 1 are key and turn. */
-    TRP_MESSAGE_FRAME = 1 << 5,    /* A gateway's, from the client of the session: never sent on. */
+    TRP_MESSAGE_FRAME = 1 << 5,    /* From a session's client. Cleared on forwarding. */
     TRP_MESSAGE_FAILED = 1 << 6,   /* A failed ask: `size` is its error. */
-    TRP_MESSAGE_DEADLINE = 1 << 6, /* The same bit of a user message: see trp_deadline_t. */
+    TRP_MESSAGE_DEADLINE = 1 << 6, /* The same bit in a user message: see trp_deadline_t. */
     TRP_MESSAGE_PUBLISHED = 1 << 7, /* The last extension word is the topic it was published to. */
 };
 
 typedef struct trp_message {
     struct trp_message *next;
     uint64_t target; /* Id part of the receiver's reference. */
-    uint64_t sender; /* Id part of the sender's; 0 is nobody. */
-    uint32_t size;   /* Bytes of the body; of an object what it weighs. */
+    uint64_t sender; /* Id part of the sender's reference, or 0. */
+    uint32_t size;   /* Bytes of the body, or an object's weight. */
     uint16_t type;
     uint8_t flags;
     uint8_t shape; /* Low nibble: pool class; high nibble: extension words. */
@@ -53,7 +52,7 @@ static inline uint32_t trp_message_words(const trp_message_t *message)
     return (uint32_t)message->shape >> 4;
 }
 
-/* What a message weighs in a dispatcher's backlog: a small one as much as 4 KiB of a large one's body. */
+/* In a dispatcher's backlog, a message weighs this much plus its body. */
 #define TRP_MESSAGE_WEIGHT 4096u
 
 static inline size_t trp_message_weight(const trp_message_t *message)
@@ -66,7 +65,7 @@ static inline uint64_t *trp_message_extension(trp_message_t *message)
     return (uint64_t *)(void *)(message + 1);
 }
 
-/* Where the inline body, or the pointer to the shared one, lies. */
+/* The inline body, or the pointer to the shared one. */
 static inline void *trp_message_payload(trp_message_t *message)
 {
     return trp_message_extension(message) + trp_message_words(message);
@@ -82,7 +81,7 @@ static inline void *trp_payload_copy(void *to, size_t to_size, const void *paylo
     return memcpy(to, payload, to_size);
 }
 
-/* Of a message with TRP_MESSAGE_SHARED. */
+/* Requires TRP_MESSAGE_SHARED. */
 static inline trp_body_t *trp_message_body(trp_message_t *message)
 {
     return *(trp_body_t **)trp_message_payload(message);
@@ -126,7 +125,7 @@ static inline bool trp_id_is_ask(uint64_t id)
 
 /* ---- allocation ------------------------------------------------------------------------------ */
 
-/* Bodies up to this size lie in their cell; larger ones in a shared body. */
+/* Bodies up to this size are stored in the cell, and larger ones in a shared body. */
 #define TRP_INLINE_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t))
 
 /* Allocates a message with `words` of extension and `size` bytes of body, which together must fit
@@ -151,7 +150,7 @@ static inline void trp_message_free(trp_pool_t *pool, trp_message_t *message)
     if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
         trp_message_drop_body(message);
     }
-    /* A branch is predicted, where an index would be waited for. */
+    /* A predicted branch is faster than waiting for the load of the index. */
     if (TRP_LIKELY(message->shape == 0)) {
         trp_pool_put(pool, 0, message);
     } else {
@@ -217,29 +216,29 @@ static inline void trp_message_set_deadline(trp_message_t *message, trp_deadline
 
 /* The `type` of a message with TRP_MESSAGE_SYSTEM. */
 typedef enum trp_system_kind {
-    /* To a dispatcher (slot 0): run a function. Tasks are no messages: they aren't counted. */
+    /* Runs a function on a dispatcher (slot 0). Tasks are not counted as messages. */
     TRP_SYSTEM_TASK = 1,
-    /* Acted on as they are delivered. */
+    /* These are handled on delivery. */
     TRP_SYSTEM_WATCH, /* The sender wants to be told of the target's end. */
     TRP_SYSTEM_UNWATCH,
-    TRP_SYSTEM_GAUGE,       /* Others want to know how full the target's mailbox is. */
+    TRP_SYSTEM_GAUGE,       /* Asks the target to publish its mailbox depth. */
     TRP_SYSTEM_CHILD_ENDED, /* Body: trp_child_ended_t. Then queued as a signal. */
-    /* Overtake the mailbox. */
+    /* These overtake the mailbox. */
     TRP_SYSTEM_KILL,
     TRP_SYSTEM_SUSPEND,   /* Body: token. Answered with SUSPENDED. */
     TRP_SYSTEM_SUSPENDED, /* Body: trp_suspended_t. */
     TRP_SYSTEM_RESUME,
     TRP_SYSTEM_RESTART,      /* Body: uint64_t delay in ns. */
     TRP_SYSTEM_CHILD_FAILED, /* Body: trp_child_failed_t. */
-    /* Keep their place. */
+    /* These stay in order with user mail. */
     TRP_SYSTEM_POISON,
     TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
     TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
     TRP_SYSTEM_OFFLOADED,    /* Body: trp_job_t pointer. */
-    TRP_SYSTEM_SELECT,       /* Body: a selection's rest of the path and its message. */
+    TRP_SYSTEM_SELECT,       /* Body: selection_t. */
     TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
     TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */
-    /* Only to and from nodes of release 0.2, for a sender that may be no actor: see flow/notice.h. */
+    /* Exchanged only with nodes of release 0.2. The target need not be an actor. See flow/notice.h. */
     TRP_SYSTEM_NOTICE,
     TRP_SYSTEM_KIND_LEN,
 } trp_system_kind_t;

@@ -30,14 +30,14 @@ typedef struct trp_group_options {
 
 typedef struct trp_runtime_options {
     uint64_t uid;                      /* Not 0. */
-    uint32_t dispatchers;              /* Of the default group; 0: one for each processor. */
+    uint32_t dispatchers;              /* In the default group; 0: one for each processor. */
     const trp_group_options_t *groups; /* Further groups. */
     size_t groups_len;
     size_t ceiling;             /* Bytes of message memory; 0: 1 GiB. */
     uint32_t throughput;        /* Messages an activation handles; 0: 64. */
     uint64_t slice_ns;          /* Time an activation may take; 0: 1 ms. */
     uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
-    uint32_t stall_ms;          /* A receiver without progress holds its senders; 0: 10 s. */
+    uint32_t stall_ms;          /* How long a stuck receiver may block its senders; 0: 10 s. */
     uint32_t offload_threads;   /* 0: 4. */
     uint32_t offload_queue_max; /* 0: 4,096 jobs. */
     bool pin_threads;           /* Dispatcher i stays on the i-th processor that is allowed. */
@@ -50,11 +50,11 @@ typedef struct trp_node_cleanup {
     void (*destroy)(struct trp_node_cleanup *cleanup);
 } trp_node_cleanup_t;
 
-/* What fails with ESTOPPED near the end of a node. */
+/* Operations that fail with ESTOPPED while a node shuts down. */
 enum {
     TRP_CLOSED_PORTS = 1 << 0,   /* Threads' publishes, and their messages to other nodes. */
     TRP_CLOSED_THREADS = 1 << 1, /* Threads' messages within the node. */
-    TRP_CLOSED_NODES = 1 << 2,   /* What the program's actors send to other nodes. */
+    TRP_CLOSED_NODES = 1 << 2,   /* Messages from the program's actors to other nodes. */
 };
 
 /* After the start, only the atomic fields and `types` change. */
@@ -72,9 +72,9 @@ typedef struct trp_runtime {
     uint64_t guardian_system;
     _Atomic uint64_t throttled; /* A Bloom filter of the destinations that flow control limits. */
     _Atomic bool is_running;
-    _Atomic uint8_t closed;      /* TRP_CLOSED_*. Bits are only added. */
-    _Atomic uint32_t fork_depth; /* Of the process that started it; before that UINT32_MAX. */
-    sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
+    _Atomic uint8_t closed;               /* TRP_CLOSED_*. Bits are only added. */
+    _Atomic uint32_t fork_depth;          /* trp_fork_depth at the start; UINT32_MAX before. */
+    sigset_t program_signals;             /* These stay blocked in offloaded jobs. */
     trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
     trp_remote_port_t remote;             /* All NULL: there are no other nodes. */
     trp_topic_hooks_t topics;
@@ -84,7 +84,7 @@ typedef struct trp_runtime {
     trp_types_t types;
 } trp_runtime_t;
 
-/* The node begins with its runtime (see src/node). */
+/* The first member of the full node struct in src/node. */
 struct troupe_node {
     trp_runtime_t *runtime;
 };
@@ -136,20 +136,20 @@ uint32_t trp_cpu_set_len(void);
 
 /* ---- starting and stopping ------------------------------------------------------------------- */
 
-/* Reserves everything and starts nothing. */
+/* Allocates everything, but starts no thread. */
 troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtime_t **ret_runtime);
 /* Before the start. */
 troupe_err_t trp_runtime_add_hook(trp_runtime_t *runtime, const trp_runtime_hook_t *hook);
 void trp_runtime_add_cleanup(trp_runtime_t *runtime, trp_node_cleanup_t *cleanup);
 /* Starts the dispatchers and the guardians. */
 troupe_err_t trp_runtime_start(trp_runtime_t *runtime);
-/* Stops the tree below /user, then that below /system; ETIMEOUT when the deadline passed first (the
- * rest is then ended hard by trp_runtime_stop). Any thread but a dispatcher's. */
+/* These stop the trees below /user and /system. After ETIMEOUT, trp_runtime_stop ends the remaining actors by force.
+ * Any thread but a dispatcher's. */
 troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns);
 troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns);
 /* Begins to stop the tree below /user, and doesn't wait. On a dispatcher. */
 void trp_runtime_end_users(trp_dispatcher_t *d);
-/* Ends the dispatchers. A receive that does not return holds it up. */
+/* Ends the dispatchers. Blocks until their running callbacks have returned. */
 void trp_runtime_stop(trp_runtime_t *runtime);
 void trp_runtime_destroy(trp_runtime_t **runtime);
 /* Calls `fn` with the node as soon as no port or inbox is open: at once, or in the last close. Call it once. */
@@ -159,7 +159,7 @@ void trp_runtime_when_unused(trp_runtime_t *runtime, void (*fn)(troupe_node_t *n
 
 /* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
-/* Its two parts, for a thread that must keep them in order with its own messages: one for the
+/* The two parts of trp_runtime_node_down, for a thread that must order them with its own messages: a call for the
  * blocking callers, and a task for each dispatcher. */
 void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
 typedef struct trp_node_down {

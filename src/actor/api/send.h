@@ -16,7 +16,7 @@
 /* A message to be made and sent. */
 typedef struct trp_letter_spec {
     troupe_ref_t to;
-    uint64_t sender; /* Id; 0: nobody. */
+    uint64_t sender; /* An id, or 0. */
     troupe_type_t type;
     const void *body;
     size_t size;
@@ -24,9 +24,9 @@ typedef struct trp_letter_spec {
 
 /* Makes the message and sends it to this or another node. Errors as troupe_tell. */
 troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
-/* Counts a message that does not fit its type and says why. */
+/* Counts a message that does not fit its type as dropped, and returns the error. */
 troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
-/* Sends one more reference of a shared body, of which the caller keeps its own. */
+/* Sends a shared body. The caller keeps its reference. */
 troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
                              trp_body_t *body);
 /* Takes over a message and forwards it, with its sender. A client's frame becomes a plain message,
@@ -67,8 +67,8 @@ void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender)
 _Static_assert(sizeof(trp_message_t) + TRP_COPY_SHORT_MAX == 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a short body fills a cell of the smallest class");
 
-/* Whether the body is short and fits its type, and the pool has a block. The only address below a
- * short size is NULL. */
+/* Whether the body is short and fits its type, and the pool has a block. Comparing the address with the size rejects
+ * a NULL body unless it is empty. */
 static TRP_ALWAYS_INLINE bool trp_short_fits(const trp_dispatcher_t *d, troupe_type_t type,
                                              const void *body, size_t size)
 {
@@ -105,7 +105,7 @@ troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t
  * fails when `node` goes down, unless that is 0. EFULL, ENOMEM, ESTOPPED. */
 troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id);
-/* The deadline of an open ask of this dispatcher, which begins now. */
+/* The deadline of an open ask of this dispatcher, with the remaining time as its timeout. */
 trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id);
 /* trp_send for the question of such an ask. The question carries the deadline. */
 troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
@@ -125,9 +125,9 @@ typedef struct trp_message_run {
     trp_origin_t origin;
 } trp_message_run_t;
 
-/* Delivers and counts as many as one turn allows, and returns their number. An inbox, or with `may_run` an idle actor,
- * may take them at once, and be gone afterwards. 0: the mailbox needs a closer look, or memory is short. Outside
- * callbacks. */
+/* Delivers and counts as many messages as one activation allows, and returns their number. An inbox, or with
+ * `may_run` an idle actor, may take them at once, so the cell may be gone afterwards. Returns 0 if the mailbox needs
+ * the slow path or memory is short. Outside callbacks. */
 uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
                                  const trp_message_run_t *run, bool may_run);
 

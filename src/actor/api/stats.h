@@ -25,12 +25,12 @@ trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d);
 /* Unfinished work besides the mail that can be handled now. */
 typedef struct trp_work {
     pthread_t waiter; /* Set by the caller: the thread that waits, and so does no work. */
-    /* Mail that is held or stashed, asks that were made to handle a message, and what other threads are handling. */
+    /* Held or stashed mail, asks that were made to handle a message, and messages that other threads are handling. */
     uint64_t owed;
     uint64_t open;   /* Offloads, holds and other asks. Some never end, such as long polls. */
     uint64_t unread; /* Messages in inboxes that `waiter` does not read. */
-    uint64_t owed_until_ns;    /* The earliest time-out of what is owed. */
-    uint64_t offload_since_ns; /* Since when an actor has had offloads without a break. */
+    uint64_t owed_until_ns;    /* The earliest timeout of the owed work. */
+    uint64_t offload_since_ns; /* The start of an actor's unbroken series of offloads. */
 } trp_work_t;
 
 /* Adds the work of the program's actors. Walks all actors of the dispatcher. */
@@ -39,8 +39,8 @@ void trp_dispatcher_add_work(trp_dispatcher_t *d, trp_work_t *work);
 uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d);
 /* The id of the actor that runs now or ran a moment ago, or 0. Any thread. */
 uint64_t trp_dispatcher_sample(const trp_dispatcher_t *d);
-/* For how long that dispatcher is known to be in its present activation. Unless that is 0, `ret_path` names the actor.
- * `d` is the system dispatcher. */
+/* How long dispatcher `index` is known to have been in its current activation. Unless that is 0, `ret_path` names
+ * the actor. `d` is the system dispatcher. */
 uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
                               char ret_path[TROUPE_PATH_SIZE_MAX]);
 
@@ -105,7 +105,7 @@ void trp_events_copy_incidents(trp_runtime_t *runtime, trp_incidents_t *ret_inci
 bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind);
 /* An event with its kind set, all else zero, and `text` (may be NULL) escaped into it. */
 void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size_t size);
-/* Sends the event to all that want its kind. */
+/* Sends the event to all subscribers of its kind. */
 void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event);
 /* Reports that the memory limit has refused a message, once for each overload. */
 void trp_events_overload(trp_dispatcher_t *d);

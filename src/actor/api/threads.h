@@ -16,7 +16,8 @@
 
 /* ---- handles --------------------------------------------------------------------------------- */
 
-/* What ports and inboxes share. A handle outlives its close (trp_runtime_retire), so that a call that races with the
+/* The common part of ports and inboxes. A handle outlives its close (trp_runtime_retire), so that a call that races
+ * with the
  * close returns ESTOPPED. A call that waits holds a reference. */
 typedef struct trp_handle {
     trp_node_cleanup_t retired;
@@ -26,7 +27,7 @@ typedef struct trp_handle {
     _Atomic uint8_t link_tries; /* Not 0: its mail comes from other nodes (link_wait.h). */
 } trp_handle_t;
 
-/* The one reference is given away by trp_handle_close. */
+/* Starts with one reference, which trp_handle_close hands to the runtime. */
 void trp_handle_init(trp_handle_t *handle, void (*destroy)(trp_handle_t *handle));
 void trp_handle_ref(trp_handle_t *handle);
 void trp_handle_unref(trp_handle_t *handle);
@@ -37,12 +38,12 @@ static inline bool trp_handle_is_closed(const trp_handle_t *handle)
     return TRP_UNLIKELY(atomic_load(&handle->is_closed));
 }
 
-#define TRP_HANDLE_LOOK_NS (100 * TRP_NS_PER_MS) /* How often a waiting call looks for a close. */
+#define TRP_HANDLE_LOOK_NS (100 * TRP_NS_PER_MS) /* How often a waiting call checks for a close. */
 
-/* Tries something that waits for room until the deadline (0: not at all), and then returns EFULL. */
+/* An operation that waits for space until the deadline (0: not at all), and then returns EFULL. */
 typedef troupe_err_t (*trp_attempt_fn)(void *context, uint64_t deadline_ns);
 
-/* Repeats an attempt that has found no room, until the time is over or the handle is closed. */
+/* Repeats an attempt that has returned EFULL, until the timeout or until the handle is closed. */
 troupe_err_t trp_handle_retry(trp_handle_t *handle, uint32_t timeout_ms, trp_attempt_fn attempt,
                               void *context);
 
@@ -60,11 +61,11 @@ static TRP_ALWAYS_INLINE troupe_err_t trp_handle_try(trp_handle_t *handle, uint3
 
 typedef struct trp_external_letter {
     troupe_ref_t to;
-    troupe_ref_t from; /* May be none; else of this node. */
+    troupe_ref_t from; /* None, or an actor of this node. */
     troupe_type_t type;
     const void *body;
     size_t size;
-    uint64_t deadline_ns; /* Until when to wait for room. */
+    uint64_t deadline_ns; /* Limits the wait for space. */
     trp_body_t *shared;   /* Not NULL: holds the same bytes and their headers. Borrowed. */
 } trp_external_letter_t;
 
@@ -81,16 +82,17 @@ bool trp_external_is_inside(const trp_runtime_t *runtime);
 troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender,
                                uint64_t deadline_ns);
 
-/* Whether that would return at once. Charges nothing. */
+/* Whether trp_external_pace would return at once. Charges nothing. */
 bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
 /* Charges a reply, which never waits for credit. If replies fill an inbox, its own threads wait instead. */
 void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker);
 
-/* What this thread has read last. It shows flow control the cycles that lead through threads. */
+/* The inbox that this thread has read last. Flow control uses it to find cycles that lead through threads. */
 typedef struct trp_inbox_reader {
     troupe_ref_t inbox;
     int64_t unanswered; /* The messages of that read, less the throttled sends since. */
-    /* What is left of its turn at a throttle. Without turns, a thread that reads between its sends would get one send
+    /* The rest of the thread's turn at a throttle. Without turns, a thread that reads between its sends would get one
+     * send
      * of each grant, and a thread that floods would get the rest. */
     uint64_t turn_key;
     uint32_t turn_left;
@@ -100,7 +102,7 @@ extern TRP_THREAD_LOCAL trp_inbox_reader_t trp_inbox_reader;
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-/* Asked ten times a second while the thread waits. */
+/* Polled ten times a second while the thread waits. */
 typedef struct trp_wait_cancel {
     bool (*is_canceled)(const void *context); /* NULL: never. */
     const void *context;
@@ -140,12 +142,12 @@ typedef struct trp_port_hooks {
                     const trp_external_letter_t *letter); /* A tell has got EFULL. */
 } trp_port_hooks_t;
 
-/* A port's tells take the receiver's injector, whose order is that of the calls. So it keeps nothing for them. */
+/* A port needs no queue for tells: they go into the receiver's injector, which keeps their order. */
 struct troupe_port {
     trp_handle_t handle;
     trp_runtime_t *runtime;   /* A reference, until the close. */
-    trp_wait_cancel_t cancel; /* Of the wait for a confirmation. */
-    /* The pub/sub module's, made on first use. */
+    trp_wait_cancel_t cancel; /* Cancels the wait for a confirmation. */
+    /* Created by the pub/sub module on first use. */
     void *_Atomic publisher;
     const trp_port_hooks_t *_Atomic hooks;
 };
@@ -161,15 +163,15 @@ trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
 troupe_err_t trp_inbox_reply_shared(troupe_inbox_t *inbox, troupe_ref_t to, trp_body_t *body,
                                     uint32_t timeout_ms);
 trp_handle_t *trp_inbox_handle(troupe_inbox_t *inbox);
-/* If the cell is an inbox whose last message a policy has dropped, queues the newer one at once. Under a flood the queue
- * would else be empty whenever a reader looks. On the cell's dispatcher. */
+/* If a policy has dropped the last message of an inbox's queue, moves the newer one there at once. Otherwise readers
+ * would always find the queue empty under a flood. On the cell's dispatcher. */
 void trp_inbox_refill(troupe_actor_t *cell);
 
 /* ---- spawning -------------------------------------------------------------------------------- */
 
-/* Who waits for an init. Exactly one result comes, also if the node stops. */
+/* Receives the result of an init: exactly once, even if the node stops. */
 typedef struct trp_spawn_waiter {
-    trp_latch_t done; /* Needs no deadline: a dispatcher that lives always answers. */
+    trp_latch_t done; /* Needs no deadline, because a running dispatcher always answers. */
     troupe_err_t err;
     troupe_ref_t ref; /* The actor's, also when its init fails. */
     /* If set, it is called instead of opening the latch: on a dispatcher, or on the thread that has ended `d`. */
@@ -188,7 +190,7 @@ troupe_err_t trp_runtime_spawn_begin(trp_runtime_t *runtime, uint64_t guardian,
  * its caller can give up and ask again later. One thread uses a job at a time. */
 typedef struct trp_detached_job {
     struct trp_detached_work *work; /* Started, and its result is not taken yet; or NULL. */
-    const _Atomic bool *is_over;    /* Once this is true, nobody waits. */
+    const _Atomic bool *is_over;    /* Cancels all waits once it is true. */
     uint64_t keep_ns;               /* How long a result stays valid if nobody waited for it. */
 } trp_detached_job_t;
 
@@ -213,14 +215,14 @@ typedef struct trp_waker {
 
 troupe_err_t trp_waker_init(trp_waker_t *waker);
 void trp_waker_fini(trp_waker_t *waker);
-/* Writes the eventfd if the thread sleeps; of several wakers one does. */
+/* Writes the eventfd if the thread sleeps. Only one of several concurrent callers does. */
 void trp_waker_write(trp_waker_t *waker);
 
-/* Wakes the thread if it sleeps. The caller has published what it is to see. Any thread. */
+/* Wakes the thread if it sleeps. The caller must have published its data. Any thread. */
 static inline void trp_waker_wake(trp_waker_t *waker)
 {
-    /* The fence orders the caller's publishing before the look at the flag; it pairs with the fence of
-     * the sleeper between setting the flag and its last look at the channels (Dekker's scheme). */
+    /* Orders the caller's stores before the load of the flag. Pairs with the sleeper's fence between setting the
+     * flag and its last check of the channels (Dekker's scheme). */
     atomic_thread_fence(memory_order_seq_cst);
     if (atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed)) {
         trp_waker_write(waker);
@@ -250,8 +252,8 @@ typedef struct trp_channel_set {
     trp_pool_t *pool;
     trp_waker_t waker;
     trp_channel_t *out[TRP_DISPATCHERS_MAX]; /* By dispatcher; NULL to itself. */
-    uint32_t dirty[TRP_DISPATCHERS_MAX];     /* Channels with something unpublished or parked. */
-    uint32_t unfenced[TRP_DISPATCHERS_MAX];  /* Channels published without a fence since. */
+    uint32_t dirty[TRP_DISPATCHERS_MAX];     /* Channels with unpublished messages or waiters. */
+    uint32_t unfenced[TRP_DISPATCHERS_MAX];  /* Channels published since the last fence. */
 } trp_channel_set_t;
 
 /* Also opens the thread's pool, which closing the set closes. The waker's fd becomes readable when
@@ -266,7 +268,7 @@ bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
                          trp_message_t *message);
 /* Hands a message to its dispatcher, ahead of those that wait in channels. Any thread. */
 void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message);
-/* Publishes what was put, and wakes the receivers. Returns true if something waits for space. */
+/* Publishes pending messages and wakes the receivers. Returns true if a message or sender still waits for space. */
 bool trp_channel_set_flush(trp_channel_set_t *channel_set);
 /* Call before sleeping, with the waker's flag set. Returns true if a full channel has space now. */
 bool trp_channel_set_wants_room(trp_channel_set_t *channel_set);

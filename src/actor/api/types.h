@@ -26,13 +26,13 @@ typedef struct trp_type {
     troupe_encode_fn encode;
     troupe_decode_fn decode;
     troupe_free_fn free_object;
-    troupe_weigh_fn weigh;         /* NULL: nobody knows. */
-    const troupe_layout_t *layout; /* Of a contract's message; else NULL. */
+    troupe_weigh_fn weigh;         /* May be NULL. */
+    const troupe_layout_t *layout; /* NULL unless the type is a contract's message. */
     uint16_t id;
-    bool is_local; /* Nobody finds it by its name. */
+    bool is_local; /* Cannot be looked up by name. */
 } trp_type_t;
 
-/* What sending has to know, in one load: `len` sizes from size_min on fit; 0: none does. */
+/* The valid body sizes, readable in one load: `len` sizes starting at size_min. */
 typedef struct trp_type_rule {
     uint32_t size_min;
     uint32_t len;
@@ -47,12 +47,12 @@ typedef struct trp_types {
     trp_type_t *types[TROUPE_TYPES_MAX];
 } trp_types_t;
 
-/* What fails is ended by trp_types_fini like what has succeeded. */
+/* Call trp_types_fini even if this fails. */
 troupe_err_t trp_types_init(trp_types_t *types, uint64_t seed);
 void trp_types_fini(trp_types_t *types);
 troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
                                 troupe_type_t *ret_type);
-/* A type of bytes that nobody finds by its name: neither another node nor people can send it. */
+/* Registers a type of bytes that cannot be looked up by name, so other nodes and operators cannot send it. */
 troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,
                                       troupe_type_t *ret_type);
 troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,
@@ -65,7 +65,7 @@ static inline const trp_type_t *trp_types_at(trp_types_t *types, uint16_t id)
     return id < atomic_load_explicit(&types->len, memory_order_acquire) ? types->types[id] : NULL;
 }
 
-/* Bytes that an object counts for; `known` when its type can't tell. */
+/* The bytes that an object counts for. */
 static inline size_t trp_type_weigh(const trp_type_t *type, const void *object, size_t known)
 {
     return type->weigh != NULL ? type->weigh(object) : known;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What an actor can ask about itself, how it ends others, and how it changes its behavior. */
+/* The public functions by which an actor inspects itself, ends actors, and changes its behavior. */
 
 #include <troupe/actor.h>
 
@@ -104,8 +104,6 @@ void troupe_kill(troupe_actor_t *self, troupe_ref_t who)
 }
 
 /* ---- changing the behavior ------------------------------------------------------------------- */
-
-/* Behavior changes: a short stack of receive functions. */
 
 troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn receive)
 {

@@ -19,7 +19,7 @@ static trp_ask_t *ask_of_link(trp_node_link_t *link)
     return TRP_CONTAINER_OF(link, trp_ask_t, owner_link);
 }
 
-/* Takes an ask out of everything and makes its id stale. */
+/* Unlinks and frees an ask, which makes its id stale. */
 static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
 {
     trp_wheel_cancel(&trp_core(d)->wheel, &ask->alarm.timer);
@@ -27,7 +27,7 @@ static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
     trp_ask_table_put(&trp_core(d)->asks, ask);
 }
 
-/* ---- answers come in ------------------------------------------------------------------------- */
+/* ---- answers -------- ------------------------------------------------------------------------- */
 
 static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *message)
 {
@@ -35,7 +35,7 @@ static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *mes
     ask->is_answered = true;
     trp_ask_table_warm_later(&trp_core(d)->asks, ask);
     troupe_actor_t *owner = ask->owner;
-    __builtin_prefetch(&owner->urgent); /* What its activation will need. */
+    __builtin_prefetch(&owner->urgent); /* For the owner's activation. */
     __builtin_prefetch(owner->state);
     __builtin_prefetch(ask->owner_link.next);
     trp_mailbox_append_answer(d, owner, message);
@@ -68,10 +68,10 @@ static void ask_timed_out(trp_dispatcher_t *d, trp_alarm_t *alarm)
     ask_failed(d, TRP_CONTAINER_OF(alarm, trp_ask_t, alarm), TROUPE_ETIMEOUT);
 }
 
-/* What ASK_FAILED says: an error, or (above an error of 0) how many copies there are of the question. */
+/* The body of ASK_FAILED holds either an error in its low half, or the number of copies in its high half. */
 #define COPIES_SHIFT 32u
 
-/* Nodes of earlier versions don't: there the first refusal ends the ask. */
+/* Older releases do not count copies, so the first refusal ends their asks. */
 static bool asker_counts_copies(trp_dispatcher_t *d, troupe_ref_t asker)
 {
     const trp_remote_port_t *port = &d->runtime->remote;
@@ -98,8 +98,8 @@ void trp_ask_reply_count_copies(trp_dispatcher_t *d, trp_message_t *message, siz
     message->sender = id | TRP_ASK_COPY;
 }
 
-/* Takes note of how many copies there are, or of the end of one: these may come in any order. False: the ask has
- * failed, and the message says why. */
+/* Records the number of copies, or the refusal of one. These may arrive in any order. Returns false if the ask has
+ * failed; the message then holds the error. */
 static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
 {
     uint64_t body = 0;
@@ -120,7 +120,7 @@ static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
     return ask->copies == 0 || ask->refusals < ask->copies;
 }
 
-/* The failure that another node or dispatcher reports, as a local one. */
+/* Converts an ASK_FAILED message into a local failure. */
 static void failure_unpack(trp_message_t *message)
 {
     uint64_t error = TROUPE_EFAILED;
@@ -274,7 +274,7 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     return TROUPE_OK;
 }
 
-/* The asks of one round mostly have the same. */
+/* The asks of one round mostly share a deadline, so the timer can be linked behind the previous one. */
 static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadline_ns)
 {
     trp_ask_t *last = trp_ask_table_last(&trp_core(d)->asks);

@@ -32,7 +32,7 @@ static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
     }
     trp_ask_t **chunk = &asks->chunks[asks->fresh >> TRP_ASK_CHUNK_BITS];
     if (*chunk == NULL) {
-        /* Of the first, few pages are ever touched in most nodes. */
+        /* No huge page for the first chunk: most nodes touch little of it. */
         const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
         *chunk =
             asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
@@ -75,7 +75,7 @@ void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
     if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
         return; /* Retired. */
     }
-    ask->id++; /* Its generation. */
+    ask->id++; /* Advances the generation. */
     ask->next_free = NULL;
     if (asks->free_first == NULL) {
         asks->free_first = ask;

@@ -2,16 +2,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Asks that wait for their reply. An ask is the sender of its message: its id has the bit TRP_SLOT_ASK
- * in the slot and a generation, so that a late reply is recognised and never meets a stranger. Slots
+ * in the slot and a generation, so that a late reply is recognised and never reaches another ask. Slots
  * are reused first-in-first-out and retired when their generations are used up.
  *
  *     slot of an ask:  | 1 | again | copy | 0 | index: 20 bits |
  *
- * A broadcast gives the question to several, in the name of the same ask with a mark: so it can be told that one of
- * them has refused from that nobody will answer (see trp_ask_reply_count_copies).
+ * A broadcast marks the sender id of its copies. That distinguishes one receiver's refusal from a failure of the
+ * whole ask (see trp_ask_reply_count_copies).
  *
- * Tens of thousands of asks don't fit the caches, and question, ask and asker would be three misses in a row. But they
- * are mostly answered in the order in which they were made, so each knows a *later* one, which is fetched meanwhile
+ * Tens of thousands of asks don't fit the caches, and question, ask and asker would be three misses in a row. But
+ * they
+ * are mostly answered in the order in which they were made, so each points to a *later* one, which is prefetched
  * (Roth, Sohi: "Effective Jump-Pointer Prefetching for Linked Data Structures", 1999).
  *
  * Thread rule: owner dispatcher. */
@@ -31,9 +32,9 @@
 
 #define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
 #define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
-#define TRP_ASK_TABLE_MAX (1u << 20) /* Waiting at once on one dispatcher. */
+#define TRP_ASK_TABLE_MAX (1u << 20) /* Open asks on one dispatcher. */
 #define TRP_ASK_CHUNKS (TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN)
-#define TRP_ASK_LATER 8u /* So many asks after another comes its later one. */
+#define TRP_ASK_LATER 8u /* Prefetch distance, in asks. */
 
 typedef enum trp_ask_kind {
     TRP_ASK_PLAIN,
@@ -45,28 +46,28 @@ typedef enum trp_ask_kind {
 /* Decides how long a stop waits for the ask. */
 typedef enum trp_ask_purpose {
     TRP_ASK_OWN,  /* Made in an init, for a timer or after a reply. */
-    TRP_ASK_OWED, /* Made to handle another's message. */
+    TRP_ASK_OWED, /* Made to handle another actor's message. */
     TRP_ASK_POLL, /* Known to wait for new work. */
 } trp_ask_purpose_t;
 
 typedef struct trp_ask {
-    uint64_t id;           /* Present id; its generation moves on as the ask ends. */
-    troupe_actor_t *owner; /* NULL: free. An actor that ends takes its asks with it. */
+    uint64_t id;           /* Its generation advances when the ask ends. */
+    troupe_actor_t *owner; /* NULL: free. Asks end with their owner. */
     troupe_reply_fn on_reply;
-    trp_ask_abandon_fn on_abandon; /* NULL: nothing to be ended. */
+    trp_ask_abandon_fn on_abandon; /* May be NULL. */
     void *context;
     uint64_t target_node;
     trp_alarm_t alarm;          /* Its deadline. */
     trp_node_link_t owner_link; /* In the asker's list. */
     union {
         struct trp_ask *next_free;
-        const void *later_owner; /* Of the later ask. Hints: never followed. */
+        const void *later_owner; /* This and the next are only prefetched, and may dangle. */
     };
     const void *later_question;
-    uint32_t later;    /* Its index + 1; 0: there is none. */
-    uint32_t copies;   /* That a broadcast has made of the question; 0: none is known of. */
-    uint32_t refusals; /* Of these. */
-    uint8_t refusal;   /* The last; a troupe_err_t. */
+    uint32_t later;    /* The later ask's index + 1, or 0. */
+    uint32_t copies;   /* Copies of the question, or 0 if unknown. */
+    uint32_t refusals; /* Copies that were refused. */
+    uint8_t refusal;   /* The troupe_err_t of the last refusal. */
     uint8_t purpose;   /* trp_ask_purpose_t */
     bool is_answered;  /* Its answer is in the asker's mailbox. */
     uint8_t kind;      /* trp_ask_kind_t */
@@ -79,12 +80,12 @@ typedef struct trp_ask_table {
     uint32_t dispatcher;
     uint32_t fresh; /* Lowest index never used. */
     trp_ask_t *free_first;
-    trp_ask_t *free_last; /* If there is a first. */
+    trp_ask_t *free_last; /* Valid only if free_first is not NULL. */
     size_t len;           /* In use. */
     size_t trail_len;
-    trp_ask_t *trail[TRP_ASK_LATER]; /* Those made last; a ring. */
-    trp_ask_t *earlier;   /* The newest ask is the later one of this, which may be NULL. */
-    uint64_t *started_ns; /* By index, because an ask has no space left. */
+    trp_ask_t *trail[TRP_ASK_LATER]; /* A ring of the newest asks. */
+    trp_ask_t *earlier;              /* The ask whose `later` is the newest one, or NULL. */
+    uint64_t *started_ns;            /* By index, because an ask has no space left. */
     uint32_t started_capacity;
     trp_histogram_t request_times;
 } trp_ask_table_t;
@@ -92,9 +93,9 @@ typedef struct trp_ask_table {
 void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher);
 void trp_ask_table_fini(trp_ask_table_t *asks);
 
-/* A new ask with its id set, all else zero or empty. NULL when all are in use or without memory. */
+/* Allocates an ask and its id. NULL if the table is full, or without memory. */
 trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks);
-/* Ends an ask whose timer and link are out of use: its id is stale from now on. */
+/* Frees an ask whose timer and link are unlinked. Its id becomes stale. */
 void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask);
 
 static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
@@ -102,13 +103,13 @@ static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
     return &asks->chunks[index >> TRP_ASK_CHUNK_BITS][index & (TRP_ASK_CHUNK_LEN - 1)];
 }
 
-/* The ask that was made last, which may have ended; NULL: none ever was. */
+/* The newest ask, which may have ended. NULL before the first. */
 static inline trp_ask_t *trp_ask_table_last(const trp_ask_table_t *asks)
 {
     return asks->trail[(asks->trail_len - 1) % TRP_ASK_LATER];
 }
 
-/* Makes a new ask the later one of another. `question`: where that lies, or NULL. */
+/* Makes a new ask the `later` of an earlier one. `question` is the expected address of its message, or NULL. */
 static inline void trp_ask_table_trail(trp_ask_table_t *asks, trp_ask_t *ask, const void *question)
 {
     trp_ask_t **place = &asks->trail[asks->trail_len++ % TRP_ASK_LATER];
@@ -122,7 +123,7 @@ static inline void trp_ask_table_trail(trp_ask_table_t *asks, trp_ask_t *ask, co
     }
 }
 
-/* Corrects where the question of the newest ask lies. */
+/* Corrects the address of the newest ask's question. */
 static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void *question)
 {
     if (asks->earlier != NULL) {
@@ -130,7 +131,6 @@ static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void 
     }
 }
 
-/* Fetches what the later one of an ask will need. */
 static TRP_ALWAYS_INLINE void trp_ask_table_warm_later(trp_ask_table_t *asks, const trp_ask_t *ask)
 {
     if (ask->later != 0) {

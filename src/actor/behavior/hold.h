@@ -10,7 +10,7 @@
 
 #define TRP_HOLD_MS_DEFAULT 30000u
 
-/* Ends a hold without a word. */
+/* Ends a hold without a signal. */
 void trp_hold_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* A hold reached its deadline: ends it and raises the signal. Inside an activation. */
 void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell);

@@ -41,7 +41,7 @@ void trp_mailbox_depth_begin(trp_mailbox_depths_t *gauges, troupe_actor_t *cell)
 
 void trp_mailbox_depth_write(trp_mailbox_depths_t *gauges, const troupe_actor_t *cell)
 {
-    /* Relaxed: it is ordered for its reader by the channel that brought the messages, see router.c. */
+    /* Relaxed: the channel that brought the messages orders this store for the reader (see router.c). */
     atomic_store_explicit(mailbox_depth_at(gauges, cell->id), cell->mail_len, memory_order_relaxed);
 }
 

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gauges: how full the mailboxes of some actors are, for other dispatchers of the node to read. An actor whose
- * gauge is wished for (TRP_SYSTEM_GAUGE) has TRP_CELL_GAUGED from then on: each append and the end of each
- * activation write it. The others pay nothing.
+/* Gauges publish mailbox lengths to other dispatchers. TRP_SYSTEM_GAUGE sets an actor's TRP_CELL_GAUGED, and from
+ * then on each append and the end of each activation update its gauge. Other actors pay nothing.
  *
  *     chunks[slot >> 12] -> [slot & 4095] = messages
  *
@@ -25,9 +24,9 @@ typedef struct trp_mailbox_depths {
 
 void trp_mailbox_depths_fini(trp_mailbox_depths_t *gauges);
 
-/* From now on the actor has a gauge; without memory it has none. */
+/* Gives the actor a gauge. Does nothing without memory. */
 void trp_mailbox_depth_begin(trp_mailbox_depths_t *gauges, troupe_actor_t *cell);
-/* Of an actor with TRP_CELL_GAUGED. */
+/* Requires TRP_CELL_GAUGED. */
 void trp_mailbox_depth_write(trp_mailbox_depths_t *gauges, const troupe_actor_t *cell);
 /* 0 without a gauge. */
 uint32_t trp_mailbox_depth_read(const trp_mailbox_depths_t *gauges, uint64_t id);

@@ -1,12 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Routers: ordinary actors that forward what they get. Orders to a router come as messages of a type of
- * their own.
+/* Routers are ordinary actors that forward their mail. Commands to a router have their own message type.
  *
- * The smallest mailbox is looked for among the routees of this node. One of the router's own dispatcher is looked
- * at; one of another has a gauge (mailbox_depth.h), to which is added what the router has sent and the channel has not
- * brought yet. Nothing is known of other nodes: their routees have their turn as in a round robin. */
+ * The smallest-mailbox route compares only the routees of this node. For one on another dispatcher it adds the
+ * messages still in the channel to the gauge (mailbox_depth.h). Routees on other nodes get their round-robin share. */
 
 #include <troupe/router.h>
 
@@ -33,13 +31,13 @@ typedef struct router_plan {
     troupe_hash_key_fn hash_key;
     const troupe_behavior_t *behavior;
     size_t args_size;
-    size_t routees_len; /* References behind this struct, or, for a pool, children to spawn. */
+    size_t routees_len; /* References that follow this struct, or children that a pool spawns. */
 } router_plan_t;
 
 typedef struct routee {
     troupe_ref_t ref;
-    uint32_t sent;      /* Messages on their way to another dispatcher, at most. */
-    uint32_t last_sent; /* Where in the channel the last of them went. */
+    uint32_t sent;      /* An upper bound of its messages that are still in the channel. */
+    uint32_t last_sent; /* The channel position of the last one. */
 } routee_t;
 
 typedef struct router {
@@ -70,7 +68,7 @@ static bool routee_is_beside(const trp_dispatcher_t *d, troupe_ref_t routee)
     return routee.node == d->uid && index != d->index && index < d->runtime->len;
 }
 
-/* A routee that isn't there yet. On an error the router is as it was. */
+/* Adds a new routee. An error leaves the router unchanged. */
 static troupe_err_t router_put(troupe_actor_t *self, router_t *router, troupe_ref_t routee)
 {
     if (router->len >= TROUPE_ROUTEES_MAX) {
@@ -97,7 +95,7 @@ static troupe_err_t router_enter(troupe_actor_t *self, router_t *router, troupe_
     return is_there ? TROUPE_OK : router_put(self, router, routee);
 }
 
-/* Keeps the order of the others, so that a round robin stays one. */
+/* Keeps the order of the others, so that the round robin skips none. */
 static void router_leave(router_t *router, troupe_ref_t routee)
 {
     size_t at = router_find(router, routee);
@@ -112,7 +110,7 @@ static void router_leave(router_t *router, troupe_ref_t routee)
 
 /* ---- choosing -------------------------------------------------------------------------------- */
 
-/* Rendezvous hashing: the routee whose hash with the key is the highest. A routee that goes moves only
+/* Rendezvous hashing: the routee whose hash with the key is the highest. Removing a routee moves only
  * its own keys (Thaler, Ravishankar, "A name-based mapping scheme for rendezvous", 1998). */
 static size_t choose_by_hash(const router_t *router, uint64_t key)
 {
@@ -129,13 +127,13 @@ static size_t choose_by_hash(const router_t *router, uint64_t key)
     return best;
 }
 
-/* What the routee has to do before it comes to the next message. */
+/* The number of messages that wait for the routee. */
 static uint64_t routee_len(trp_dispatcher_t *d, routee_t *routee)
 {
     uint64_t id = routee->ref.id;
     if (routee_is_beside(d, routee->ref)) {
         uint32_t index = trp_id_dispatcher(id);
-        /* Before the gauge is read: what has arrived is seen there. */
+        /* Check this before reading the gauge, so that the gauge includes all delivered messages. */
         if (trp_channel_has_passed(trp_core(d)->channel_set.out[index], routee->last_sent)) {
             routee->sent = 0;
         }
@@ -144,10 +142,10 @@ static uint64_t routee_len(trp_dispatcher_t *d, routee_t *routee)
                routee->sent;
     }
     const troupe_actor_t *cell = trp_id_dispatcher(id) == d->index ? trp_cell_find(d, id) : NULL;
-    return cell == NULL ? UINT32_MAX : cell->mail_len; /* It has ended, or is still to come. */
+    return cell == NULL ? UINT32_MAX : cell->mail_len; /* NULL: ended, or not spawned yet. */
 }
 
-/* The search begins with whose turn it is, so that equals take turns. */
+/* Starts at the round-robin position, so that ties take turns. */
 static size_t choose_smallest(trp_dispatcher_t *d, router_t *router)
 {
     size_t best = router->next % router->len;
@@ -167,7 +165,7 @@ static size_t choose_smallest(trp_dispatcher_t *d, router_t *router)
     return best;
 }
 
-/* A message is about to go there. */
+/* Counts a message that is about to be sent to the routee. */
 static void routee_expect(const trp_dispatcher_t *d, routee_t *routee)
 {
     if (routee_is_beside(d, routee->ref)) {
@@ -244,8 +242,8 @@ static troupe_err_t router_init(troupe_actor_t *self, void *state, const void *a
     return err;
 }
 
-/* An order that can't be carried out is a dead letter. It is no failure: that would begin anew with the first
- * routees, and forget who was added since. */
+/* A command that cannot be carried out becomes a dead letter. Failing would restart the router, which would forget
+ * the routees added since its spawn. */
 static void order_refuse(troupe_actor_t *self, const troupe_message_t *message, troupe_err_t err)
 {
     troupe_drop_t reason = err == TROUPE_EFULL    ? TROUPE_DROP_MAILBOX_FULL

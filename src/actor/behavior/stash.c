@@ -55,7 +55,6 @@ void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_mailbox_kick(d, cell);
 }
 
-/* The handled message still counts against the bounds as long as it is in its callback. */
 troupe_err_t troupe_stash(troupe_actor_t *self)
 {
     if (!trp_is_here(self)) {
@@ -82,7 +81,7 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
-/* A message that is stashed in the same callback is put aside after it, and so stays there. */
+/* A message that the same callback stashes is added only afterwards, and so stays in the stash. */
 void troupe_unstash_all(troupe_actor_t *self)
 {
     if (!trp_is_here(self)) {

@@ -8,11 +8,11 @@
 
 #include "actor/memory/cell_extra.h"
 
-/* Keeps the message that was handled; the extra part is there. */
+/* Stashes the message that was just handled. Requires `cell->extra`. */
 void trp_stash_put(troupe_actor_t *cell, trp_message_t *message);
 /* The oldest; NULL when there is none. */
 trp_message_t *trp_stash_pop(troupe_actor_t *cell);
-/* Puts all back in front of the mailbox. */
+/* Moves all messages back to the front of the mailbox. */
 void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 #endif

@@ -24,7 +24,7 @@ typedef struct trp_actor_timer {
     uint64_t turn;
     uint64_t period_ns; /* 0: once. */
     uint64_t due_ns;
-    bool is_queued; /* A firing lies in the mailbox; the next ones wait for it. */
+    bool is_queued; /* A firing is in the mailbox, so further ones are skipped. */
     troupe_type_t type;
     size_t size;
     unsigned char body[];
@@ -88,11 +88,11 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (message != NULL) {
         timer->is_queued = true;
         trp_balance_enter(d, TRP_USER, TRP_MADE);
-        /* Not by trp_deliver: a full mailbox must not make a timer go silent for good. */
+        /* Bypasses the bounds: dropping a firing would silence the timer for good. */
         trp_mailbox_push(d, timer->cell, message);
         trp_mailbox_kick(d, timer->cell);
     } else if (!timer->is_queued && timer->period_ns == 0) {
-        trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS); /* No memory: again a tick later. */
+        trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS); /* No memory: retry in a tick. */
         return;
     }
     if (timer->period_ns != 0) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A channel: the one way by which one thread hands messages to one dispatcher.
+/* A channel carries messages from one thread to one dispatcher.
  *
  *     producer's outbox (list, only when the ring is full)
  *        |
@@ -9,16 +9,15 @@
  *     [ .. | m | m | m | m | .. ]   ring of TRP_CHANNEL_LEN cells
  *            ^ head
  *
- * Single producer, single consumer. A ring of pointers and not a chain of cells: the consumer knows the
- * addresses of the next cells and warms them, where a chain costs one cache miss after the other. About
- * a thousand messages a pair stay in the cache, so the ring is that long and its being full is the
- * high-water mark: senders are parked, what they send until then waits in the outbox.
+ * Single producer, single consumer. A ring of pointers lets the consumer prefetch the next cells, whereas a list
+ * costs one cache miss after another. The ring holds about as many messages as stay in the cache. Senders are
+ * parked at the high mark, and messages that do not fit wait in the outbox.
  *
- * Behind a message with a large body places stay empty, NULL, as if its body were messages of 64 KiB:
+ * A large message is followed by one NULL entry for each 64 KiB of its body:
  *
  *     [ .. | 200 KiB | - | - | - | m | .. ]
  *
- * Thread rule: functions say producer or consumer; each side's fields lie on lines of their own. */
+ * Thread rule: see the sections. Each side's fields have their own cache lines. */
 
 #ifndef TROUPE_ACTOR_DELIVERY_CHANNEL_H
 #define TROUPE_ACTOR_DELIVERY_CHANNEL_H
@@ -33,27 +32,26 @@
 #include "base/tsan.h"
 
 #define TRP_CHANNEL_LEN 1024u /* Power of two. */
-#define TRP_CHANNEL_HIGH 768u /* Messages in the ring that park the sender. */
-#define TRP_CHANNEL_LOW 256u  /* Messages in the ring at which parked senders go on. */
+#define TRP_CHANNEL_HIGH 768u /* Senders are parked at this many entries. */
+#define TRP_CHANNEL_LOW 256u  /* They resume at this many. */
 #define TRP_CHANNEL_CHAIN 64u /* Messages after which a long activation publishes. */
-#define TRP_CHANNEL_AHEAD                                                                          \
-    32u /* Places before the tail that the producer takes back into its cache. */
-/* A message takes one place more for each so many bytes of its body: the marks bound bytes, too. */
+#define TRP_CHANNEL_AHEAD 32u /* The producer's prefetch distance. */
+/* A message takes one more entry per this many bytes of body, so the marks also bound bytes. */
 #define TRP_CHANNEL_PLACE_SIZE (64u * 1024u)
 
 struct trp_channel {
-    /* Producer's own. */
+    /* Private to the producer. */
     uint32_t tail;      /* Where the next message goes. */
     uint32_t published; /* Last value stored to tail_shared. */
     uint32_t head_seen; /* Last value read from head_shared. */
     uint32_t outbox_len;
     trp_message_t *outbox_head;
     trp_message_t *outbox_tail;
-    trp_parking_t parking; /* Actors that wait for room. */
+    trp_parking_t parking; /* Actors that wait for space. */
     bool is_dirty;         /* In its channel set's list of channels to flush. */
     bool is_unfenced;      /* Published since the channel set's last fence. */
-    bool is_shut;          /* Ports wait before it, too (injector.h). */
-    bool is_stalled;       /* See flow/channel_stall.h, as for the next three. */
+    bool is_shut;          /* Ports wait for it too (injector.h). */
+    bool is_stalled;       /* For this and the next three, see flow/channel_stall.h. */
     uint32_t idle_checks;
     uint32_t head_checked;
     uint32_t stalled_size; /* Bytes of bodies put since it stalled. */
@@ -63,14 +61,14 @@ struct trp_channel {
     _Atomic bool wants_room;
     /* Written by the consumer, read by the producer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t head_shared;
-    /* Consumer's own. */
+    /* Private to the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint32_t head;
     TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *ring[TRP_CHANNEL_LEN];
 };
 
 /* ---- producer -------------------------------------------------------------------------------- */
 
-/* Messages in the ring as far as the producer knows; asks the consumer's line when it seems full. */
+/* An upper bound of the used entries. Reloads the consumer's head only if the ring seems full. */
 static inline uint32_t trp_channel_len(trp_channel_t *channel)
 {
     uint32_t len = channel->tail - channel->head_seen;
@@ -82,7 +80,7 @@ static inline uint32_t trp_channel_len(trp_channel_t *channel)
     return len;
 }
 
-/* Makes all that was put so far visible to the consumer. True when there was something new. */
+/* Makes the pending messages visible to the consumer. Returns true if there were any. */
 static inline bool trp_channel_publish(trp_channel_t *channel)
 {
     if (channel->published == channel->tail) {
@@ -96,13 +94,13 @@ static inline bool trp_channel_publish(trp_channel_t *channel)
 }
 
 void trp_channel_outbox_add(trp_channel_t *channel, trp_message_t *message);
-/* Moves from the outbox to the ring what finds room. True when the outbox is empty. */
+/* Moves messages from the outbox to the ring while they fit. Returns true if the outbox is empty. */
 bool trp_channel_outbox_move(trp_channel_t *channel);
 
-/* Leaves places empty behind a message with a body of that size. True as trp_channel_put. */
+/* Adds the NULL entries for a body of that size. Returns true past the high mark. */
 bool trp_channel_leave(trp_channel_t *channel, uint32_t size);
 
-/* Into the ring, which has room. */
+/* The ring must have space. */
 static inline void trp_channel_append(trp_channel_t *channel, trp_message_t *message)
 {
     channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = message;
@@ -110,7 +108,7 @@ static inline void trp_channel_append(trp_channel_t *channel, trp_message_t *mes
     trp_prefetch_write(&channel->ring[(channel->tail + TRP_CHANNEL_AHEAD) & (TRP_CHANNEL_LEN - 1)]);
 }
 
-/* Most messages of a flow only lengthen a chain that is begun. */
+/* Whether trp_channel_append suffices, because the message only extends an open batch. */
 static inline bool trp_channel_may_chain(const trp_channel_t *channel, const trp_message_t *message)
 {
     return channel->is_dirty && channel->outbox_len == 0 &&
@@ -134,27 +132,26 @@ static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *messag
     return len >= TRP_CHANNEL_HIGH;
 }
 
-/* Where a message goes that is put next; later when it has to wait in the outbox for a large body. */
+/* The position of the next message. It is too low if a large body waits in the outbox. */
 static inline uint32_t trp_channel_next(const trp_channel_t *channel)
 {
     return channel->tail + channel->outbox_len;
 }
 
-/* Whether the consumer has taken what went there. */
+/* Whether the consumer has taken the entry at that position. */
 static inline bool trp_channel_has_passed(trp_channel_t *channel, uint32_t place)
 {
-    /* Acquire: pairs with the release in trp_channel_release; what the consumer did with it is seen. */
+    /* Acquire: pairs with trp_channel_release, and makes the effects of the delivery visible. */
     uint32_t head = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
     return (int32_t)(head - place) > 0;
 }
 
-/* True when somebody waits for room. */
 static inline bool trp_channel_is_awaited(const trp_channel_t *channel)
 {
     return channel->parking.len > 0 || channel->is_shut;
 }
 
-/* True when parked senders may go on. */
+/* Whether parked senders may resume. */
 static inline bool trp_channel_has_room(trp_channel_t *channel)
 {
     channel->head_seen = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
@@ -163,13 +160,13 @@ static inline bool trp_channel_has_room(trp_channel_t *channel)
 
 /* ---- consumer -------------------------------------------------------------------------------- */
 
-/* Places ready to be taken. */
+/* The number of entries that are ready. */
 static inline uint32_t trp_channel_poll(trp_channel_t *channel)
 {
     return atomic_load_explicit(&channel->tail_shared, memory_order_acquire) - channel->head;
 }
 
-/* Asks for the lines of the first `len` places at once. */
+/* Prefetches the first `len` entries of the ring. */
 static inline void trp_channel_warm(const trp_channel_t *channel, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i += TRP_CACHE_LINE / (uint32_t)sizeof(void *)) {
@@ -177,13 +174,13 @@ static inline void trp_channel_warm(const trp_channel_t *channel, uint32_t len)
     }
 }
 
-/* NULL: the place is empty. */
+/* NULL for a padding entry. */
 static inline trp_message_t *trp_channel_peek(trp_channel_t *channel, uint32_t ahead)
 {
     return channel->ring[(channel->head + ahead) & (TRP_CHANNEL_LEN - 1)];
 }
 
-/* Gives the first `len` places back to the producer. */
+/* Gives the first `len` entries back to the producer. */
 static inline void trp_channel_release(trp_channel_t *channel, uint32_t len)
 {
     channel->head += len;

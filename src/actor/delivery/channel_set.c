@@ -12,8 +12,8 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define CLOSE_WAIT_MS 10    /* Of one wait for room. */
-#define CLOSE_WAITS_MAX 100 /* Then the rest is left. */
+#define CLOSE_WAIT_MS 10 /* One wait for space. */
+#define CLOSE_WAITS_MAX 100
 
 /* ---- waker ----------------------------------------------------------------------------------- */
 
@@ -36,12 +36,12 @@ void trp_waker_fini(trp_waker_t *waker)
 void trp_waker_write(trp_waker_t *waker)
 {
     uint64_t one = 1;
-    /* Relaxed: what the sleeper is to see was ordered by the fence before. */
+    /* Relaxed: the preceding fence has ordered the data. */
     if (!atomic_exchange_explicit(&waker->is_sleeping, false, memory_order_relaxed)) {
         return;
     }
     atomic_fetch_add_explicit(&waker->wakeups, 1, memory_order_relaxed);
-    /* The only possible failure, a counter at its maximum, is a descriptor that is readable already. */
+    /* This fails only if the counter is at its maximum, and then the descriptor is readable already. */
     ssize_t written = write(waker->fd, &one, sizeof(one));
     (void)written;
 }
@@ -153,7 +153,7 @@ bool trp_channel_set_wants_room(trp_channel_set_t *channel_set)
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
         atomic_store_explicit(&channel->wants_room, true, memory_order_relaxed);
     }
-    /* Pairs with the fence in channel_drain: either it sees the wish, or we see the room. */
+    /* Pairs with the fence in channel_drain: either the consumer sees the flag, or we see the space. */
     atomic_thread_fence(memory_order_seq_cst);
     for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
@@ -178,9 +178,9 @@ void trp_task_fill(trp_message_t *message, const trp_task_t *task)
     }
 }
 
-/* Never in a cell of one line. A task leaves its thread, and the cell with it: a trickle of them would deal out the
- * lines in which dispatchers keep their own short messages, until neighbours are different cores', whose prefetchers
- * take them from each other. That halves the rate of actors that have nothing to do with the tasks. */
+/* Tasks avoid the smallest class. A task's cell moves to another thread, so even a few would mix the dispatchers'
+ * one-line cells until adjacent lines belong to different cores. Hardware prefetchers then steal those lines from
+ * each other, which halves the rate of unrelated actors. */
 trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
 {
     TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX);
@@ -212,7 +212,7 @@ troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
         if (to == channel_set->index) {
             continue;
         }
-        /* A channel stays when its producer goes: what is in it is still delivered. */
+        /* A channel outlives its producer, so its messages are still delivered. */
         if (core->channels[channel_set->index][to] == NULL) {
             trp_channel_t *channel = trp_calloc_aligned(sizeof(*channel));
             if (channel == NULL) {
@@ -223,7 +223,7 @@ troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
         }
         channel_set->out[to] = core->channels[channel_set->index][to];
         channel_set->out[to]->is_dirty = false;
-        if (channel_set->out[to]->outbox_len > 0) { /* Left by the one before. */
+        if (channel_set->out[to]->outbox_len > 0) { /* Left by the previous producer. */
             channel_set_mark_dirty(channel_set, to);
         }
     }
@@ -285,11 +285,11 @@ static void channel_set_wait_for_room(trp_channel_set_t *channel_set)
     }
     atomic_store_explicit(&channel_set->waker.is_sleeping, false, memory_order_relaxed);
     ssize_t got = read(channel_set->waker.fd, &count, sizeof(count));
-    (void)got; /* Nothing to read is as good. */
+    (void)got; /* EAGAIN is fine. */
 }
 
-/* What finds no room in time stays in the outbox: the next channel set of the same index sends it, or the
- * end of the node frees it. */
+/* Messages that find no space in time stay in the outbox. The next channel set with this index sends them, or the
+ * node frees them when it ends. */
 void trp_channel_set_close(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Dead letters: every message that is not delivered is counted here by its reason, reported to whom it
- * may concern, and, when it was an ask, answered. */
+/* Dead letters. Every undelivered message is counted by reason and reported. If it was a question, its ask fails. */
 
 #include <string.h>
 
@@ -85,7 +84,7 @@ TRP_NOINLINE void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason,
         trp_ask_reply_fail(d, sender, trp_drop_error(reason));
     }
     if (type == TROUPE_TYPE_EVENT.id) {
-        return; /* A notice never makes another. */
+        return; /* A dropped event must not raise another. */
     }
     if (!trp_dead_letters_are_told(d)) {
         return;
@@ -153,7 +152,7 @@ void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
 void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner)
 {
     if (has_no_owner) {
-        (void)trp_channel_publish(channel); /* What the owner put there as it ended. */
+        (void)trp_channel_publish(channel); /* The producer's last messages. */
     }
     while (trp_channel_poll(channel) > 0) {
         trp_message_t *message = trp_channel_peek(channel, 0);

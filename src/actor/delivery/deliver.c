@@ -53,8 +53,8 @@ troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index
     return TROUPE_OK;
 }
 
-/* A task that is posted inside a callback or another task waits for its end: tasks never nest. Only
- * tasks and topics are for dispatchers: a reference that names one may come from anywhere. */
+/* Tasks never nest: one that is posted inside a callback or task runs after it. Anything but a task or a publish is
+ * dropped, since any sender can make up a reference to slot 0. */
 static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
 {
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
@@ -78,7 +78,7 @@ static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
     }
 }
 
-/* Up to the last that is there now: one that posts itself again has its next turn in the next round. */
+/* Runs only the tasks that are queued now, so a task that reposts itself waits for the next round. */
 void trp_dispatcher_run_tasks(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -129,7 +129,7 @@ TRP_NOINLINE void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     if ((slot & TRP_SLOT_ASK) != 0) {
         if (is_system && message->type == TRP_SYSTEM_WATCH) {
-            trp_deliver_system_dead(d, message); /* An ask is no actor: it has ended, as it were. */
+            trp_deliver_system_dead(d, message); /* Asks cannot be watched. */
         } else {
             trp_ask_reply_deliver(d, message);
         }
@@ -160,7 +160,7 @@ TRP_NOINLINE void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
 
 /* ---- to callers ------------------------------------------------------------------------------ */
 
-/* Whether a message ends what a caller waits for. */
+/* Whether the message is a reply or a failure for a blocking caller. */
 static bool caller_is_answer(const trp_message_t *message)
 {
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
@@ -169,7 +169,7 @@ static bool caller_is_answer(const trp_message_t *message)
             (message->type == TRP_SYSTEM_ASK_FAILED && message->size == sizeof(uint64_t)));
 }
 
-/* Gives it to the port, counts it and frees it. */
+/* Passes the message to the callers' hook, counts it and frees it. */
 static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 {
     const trp_caller_port_t *port = &d->runtime->callers;
@@ -197,7 +197,7 @@ static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 
 /* ---- to any dispatcher ----------------------------------------------------------------------- */
 
-/* A channel is past its mark: who has sent waits. Without an actor, who may be sending are plain threads. */
+/* The channel is past its high mark. Parks the sending actor, or blocks the ports if no actor is running. */
 static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
 {
     trp_channel_t *channel = trp_core(d)->channel_set.out[index];
@@ -210,8 +210,8 @@ static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
     }
 }
 
-/* Nobody waits for a stalled channel, so its outbox is bounded like a mailbox. False: the channel
- * has moved again, and the message is still the caller's. */
+/* Senders do not wait for a stalled channel, so its outbox is bounded like a mailbox. Returns false if the channel
+ * has moved again; the caller then keeps the message. */
 static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
                                           trp_message_t *message)
 {
@@ -228,7 +228,8 @@ static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
         (void)trp_channel_set_put(&trp_core(d)->channel_set, index, message);
         return true;
     }
-    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) { /* It is counted where it is expanded. */
+    /* Not counted yet: that happens on expansion. */
+    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
         trp_balance_enter(d, TRP_USER, TRP_MADE);
         message->target = 0;
         message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
@@ -339,7 +340,7 @@ TRP_NOINLINE void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_syst
 
 /* ---- from links ------------------------------------------------------------------------------ */
 
-/* Bytes that are too many for a cell go into a body of their own. */
+/* A body that is too large for a cell becomes a shared body. */
 static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
 {
     trp_body_t *body = trp_body_new(d->runtime->depot, in->size, is_system);

@@ -20,20 +20,21 @@
 
 /* Drops a system message whose target has ended or never existed. A watch is answered first. */
 void trp_deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message);
-/* Runs what was posted to this dispatcher. Outside callbacks. */
+/* Runs the queued tasks. Outside callbacks. */
 void trp_dispatcher_run_tasks(trp_dispatcher_t *d);
 
 /* ---- system messages ------------------------------------------------------------------------- */
 
-/* Offers one to another node's link. TROUPE_DROP_LEN: it was taken; else why not, and it was never made. */
+/* Offers a system message to a link. Returns TROUPE_DROP_LEN on success. Otherwise returns the reason, and counts
+ * nothing. */
 troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
                                uint64_t sender, trp_view_t body);
 
 /* ---- dead letters ---------------------------------------------------------------------------- */
 
-/* Frees a message that nobody will take as the node ends, with what it carries. */
+/* Frees an undelivered message and its payload at shutdown. */
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message);
-/* The same of all in a channel to it and, when nobody sends through that any more, in its outbox. */
+/* The same for a whole channel, including its outbox if the producer has gone. */
 void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner);
 
 #endif

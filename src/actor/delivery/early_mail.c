@@ -6,7 +6,7 @@
 #include "base/fair_share.h"
 #include "base/memory.h"
 
-/* A node whose mail waits; this one is 0. */
+/* A node with mail waiting. The local node is 0. */
 typedef struct early_mail_source {
     trp_table_entry_t entry;
     uint64_t node;
@@ -19,7 +19,7 @@ typedef struct early_mail_key {
     uint64_t node;
 } early_mail_key_t;
 
-/* In order; messages of different nodes have none between them. Never empty. */
+/* Never empty. Order is kept within a queue, but not between nodes. */
 typedef struct early_mail_queue {
     trp_table_entry_t entry;
     early_mail_key_t key;
@@ -52,7 +52,7 @@ static early_mail_source_t *source_of(trp_table_entry_t *entry)
     return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, early_mail_source_t, entry);
 }
 
-/* Takes the queue out and frees it, and its source when it was the last; returns its messages. */
+/* Frees the queue, and its source if that has no other. Returns the queue's messages. */
 static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t *queue)
 {
     early_mail_source_t *source = queue->source;
@@ -102,7 +102,7 @@ static uint64_t early_mail_node(trp_dispatcher_t *d, trp_message_t *message)
     return node == d->uid ? 0 : node;
 }
 
-/* The source of that node, made when there is none; NULL without memory. */
+/* Finds or creates the source. NULL without memory. */
 static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t node)
 {
     early_mail_source_t *source =
@@ -123,7 +123,7 @@ static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t no
     return source;
 }
 
-/* The queue for that actor, made when there is none; NULL without memory. */
+/* Finds or creates the queue. NULL without memory. */
 static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_source_t *source,
                                      uint64_t id)
 {
@@ -152,7 +152,7 @@ static bool source_has_room(const trp_early_mail_t *early_mail, const early_mail
            trp_fair_share_allows(source->messages, early_mail->messages, TRP_EARLY_MAIL_LEN_MAX, 1);
 }
 
-/* Where the message is to be put; NULL: there is no room for it. */
+/* The queue for the message, or NULL if there is no space. */
 static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_early_mail_t *early_mail = trp_core(d)->early_mail;
@@ -190,8 +190,8 @@ void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
 
 /* ---- taking ---------------------------------------------------------------------------------- */
 
-/* All queues of that actor as one. Delivering may bring more mail for others, so nothing is delivered
- * before the tables are as they should be. */
+/* Removes all of the actor's queues and joins them. Delivery can add early mail, so it must wait until the tables
+ * are consistent. */
 static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
 {
     trp_message_t *all = NULL;

@@ -50,8 +50,8 @@ static void injector_link(trp_injector_t *injector, trp_message_t *message)
 void trp_injector_push(trp_injector_t *injector, trp_message_t *message)
 {
     trp_tsan_give(injector);
-    /* Counted first, so that the owner's subtraction can't come before. An owner that sees the count
-     * and not yet the message looks again. */
+    /* Count first, so that the owner's subtraction cannot underflow. An owner that sees the count but no message
+     * tries again. */
     atomic_fetch_add_explicit(&injector->load, injector_load_of(message), memory_order_release);
     injector_link(injector, message);
 }

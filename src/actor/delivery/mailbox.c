@@ -148,10 +148,10 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* ---- bounds ---------------------------------------------------------------------------------- */
 
 #define FULL_END_DIVISOR 2u /* An episode of being full ends at half the bound. */
-/* What limited senders had under way may fill a default mailbox to so many times its bound. */
+/* Messages that throttled senders had in flight may fill a default mailbox to this multiple of its bound. */
 #define HEADROOM_FACTOR 4u
 
-/* That part of a bound, rounded up: a mailbox without anything in it has reached none. */
+/* Rounds up, so that an empty mailbox never reaches the result. */
 static size_t bound_part(size_t max, uint32_t divisor)
 {
     return max / divisor + (max % divisor != 0 ? 1 : 0);
@@ -227,7 +227,7 @@ static bool mailbox_may_drop(trp_message_t *message, const void *context)
            !trp_id_is_ask(message->target);
 }
 
-/* Makes room, if that is the policy; true when the newcomer may enter. */
+/* Drops old messages if that is the policy. Returns true if the new message fits. */
 static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if ((cell->flags & TRP_CELL_FULL) == 0) {

@@ -11,21 +11,21 @@
 
 #include "actor/delivery/deliver.h"
 
-/* System messages that keep their place: no bound refuses them. */
+/* Appends a system message in order with user mail. Ignores the bounds. */
 void trp_mailbox_append_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
-/* An answer to an ask, or an offload's result: no bound refuses it, and a held actor takes it. */
+/* Appends an answer to an ask. Ignores the bounds, and a held actor takes it too. */
 void trp_mailbox_append_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 /* System messages that overtake the mailbox. */
 void trp_mailbox_append_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
-/* The oldest message of each; NULL when there is none. */
+/* The oldest urgent message, or NULL. */
 trp_message_t *trp_mailbox_pop_urgent(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Puts messages back in front, in the order of the list from `first` to `last`. */
 void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first,
                          trp_message_t *last);
 
-/* Moves what a held actor may take (answers, signals) from the mailbox to the urgent ring. */
+/* Moves answers and signals to the urgent ring, where a held actor takes them. */
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 bool trp_mailbox_is_half_full(const troupe_actor_t *cell);
@@ -38,7 +38,7 @@ static inline bool trp_cell_is_runnable(const troupe_actor_t *cell)
     return ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
             (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
            (cell->flags & TRP_CELL_PENDING) != 0 ||
-           cell->urgent != NULL; /* Last: it is on line 1. */
+           cell->urgent != NULL; /* Tested last, because it is on the second cache line. */
 }
 
 #endif

@@ -15,14 +15,14 @@
 #include "base/text.h"
 #include "base/tsan.h"
 
-/* What all branches of a selection share; in a body, so that the last one ends it. */
+/* State shared by all branches of a selection. It is stored in a body for the reference count. */
 typedef struct search {
-    _Atomic uint32_t branches; /* Under way. */
-    _Atomic bool has_match;    /* Somebody got the message. */
+    _Atomic uint32_t branches; /* In flight. */
+    _Atomic bool has_match;
     char pattern[];
 } search_t;
 
-/* What walks: the message, shared by all branches, and how much of the pattern is done. */
+/* One branch, which is the body of TRP_SYSTEM_SELECT. */
 typedef struct selection {
     trp_body_t *body;   /* The user's message. */
     trp_body_t *search; /* A search_t. */
@@ -66,7 +66,7 @@ static void selection_go_on(trp_dispatcher_t *d, const selection_t *branch, uint
 {
     trp_message_t *message = trp_message_take(&d->pool, 0, sizeof(*branch), true);
     if (message == NULL) {
-        /* Nobody knows whom it would have reached; it is counted here. */
+        /* The branch might have matched, so count this drop instead of "no match". */
         atomic_store_explicit(&search_of(branch)->has_match, true, memory_order_relaxed);
         trp_drop_new(d, TRP_MADE, TROUPE_DROP_NO_MEMORY, trp_dispatcher_ref(d, id),
                      trp_dispatcher_ref(d, branch->sender), branch->body->type);
@@ -103,7 +103,7 @@ static void selection_branch(trp_dispatcher_t *d, const selection_t *selection, 
     selection_go_on(d, &branch, id);
 }
 
-/* The name of a child, as text; unnamed ones are "$<id>". */
+/* An unnamed child matches as "$<id>". */
 static bool child_matches(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
                           const char *component)
 {
@@ -186,7 +186,7 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
     return TROUPE_OK;
 }
 
-/* The top level has no parent actor: its names are few and all named. */
+/* The guardians have no parent actor, so they are matched here. */
 static void selection_start(trp_dispatcher_t *d, const selection_t *selection)
 {
     const trp_runtime_t *runtime = d->runtime;

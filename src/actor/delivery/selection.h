@@ -9,7 +9,7 @@
 
 #include "actor/delivery/deliver.h"
 
-/* TRP_SYSTEM_SELECT out of a mailbox: on to the children that match. */
+/* Handles TRP_SYSTEM_SELECT by passing it to the matching children. */
 void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 /* The same, for an actor that has ended: nothing matches. Frees the message. */
 void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message);

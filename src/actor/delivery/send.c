@@ -16,7 +16,7 @@ static TRP_NOINLINE void send_charge(trp_dispatcher_t *d, troupe_ref_t to, uint6
     trp_pace(d, &(trp_destination_t){TRP_FLOW_ACTOR, .ref = to}, sender);
 }
 
-/* What an actor sends in another's name is charged by whoever makes it do that. */
+/* Charges only an actor's own sends. For a send in another's name, the caller charges flow control. */
 static TRP_ALWAYS_INLINE void send_pace(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender)
 {
     if (trp_is_throttled(d->runtime) && d->current != NULL && d->current->id == sender) {
@@ -62,7 +62,7 @@ static TRP_NOINLINE TRP_COLD troupe_err_t memory_refused(trp_dispatcher_t *d)
     return TROUPE_EOVERLOAD;
 }
 
-/* A message that can't be made is counted as made and dropped, as one that does not fit its type is. */
+/* A message that cannot be allocated counts as made and dropped. */
 static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
 {
     trp_balance_enter(d, TRP_USER, TRP_MADE);
@@ -172,8 +172,7 @@ TRP_NOINLINE troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_lette
     return TROUPE_OK;
 }
 
-/* An over-size or unknown message is never made, but a sender that ignores the error is not to lose it
- * silently either: it is counted as made and dropped. */
+/* The message counts as made and dropped, so the loss shows even if the sender ignores the error. */
 TRP_NOINLINE troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
@@ -438,7 +437,7 @@ troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
     if (to.node != d->uid && trp_send_is_closed(d)) {
         return TROUPE_ESTOPPED;
     }
-    /* Sent after the callback has returned: until then it reads the body. */
+    /* Send it after the callback, which may still read the body. */
     d->fate = TRP_FATE_FORWARD;
     trp_core(d)->forward_to = to;
     return TROUPE_OK;

@@ -20,10 +20,10 @@ static inline bool trp_send_must_defer(trp_dispatcher_t *d, uint64_t sender)
 
 /* ---- short messages -------------------------------------------------------------------------- */
 
-/* trp_route, as a call that can be its caller's last. Returns OK. */
+/* Charges flow control and routes the message. Always returns OK, which allows a tail call. */
 troupe_err_t trp_send_made(trp_dispatcher_t *d, trp_message_t *message);
 
-/* Sends a message that fits to a target of this node. Returns OK. */
+/* Sends to a target on this node. Call only after trp_short_fits. Always returns OK. */
 static TRP_ALWAYS_INLINE troupe_err_t trp_short_send(trp_dispatcher_t *d, uint64_t target,
                                                      uint64_t sender, troupe_type_t type,
                                                      const void *body, size_t size)

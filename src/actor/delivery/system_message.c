@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What each kind of system message does: on arrival, when it is dropped, and in the actor's activation. */
+/* Handles each kind of system message: on arrival, when it is dropped, and in the actor's activation. */
 
 #include "actor/delivery/system_message.h"
 
@@ -74,7 +74,7 @@ bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message)
         trp_selection_abandon(d, message);
         return true;
     }
-    if (message->type == TRP_SYSTEM_CHILD_ENDED) { /* Its parent is gone: as the node ends. */
+    if (message->type == TRP_SYSTEM_CHILD_ENDED) { /* The parent is gone: only at shutdown. */
         trp_child_ended_t ended;
         memcpy(&ended, trp_message_payload(message), sizeof(ended));
         trp_names_remove(&trp_runtime_core(d->runtime)->names, &ended.name);
@@ -84,7 +84,7 @@ bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message)
 
 /* ---- from links ------------------------------------------------------------------------------ */
 
-/* What another node may tell an actor of this one, and the size of its body. */
+/* Whether another node may send this kind with a body of this size. */
 static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
 {
     switch (kind) {
@@ -119,7 +119,7 @@ static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_s
     case TRP_SYSTEM_ASK_FAILED:
         return is_ask;
     case TRP_SYSTEM_WATCH:
-        return true; /* Of an ask, too: it is answered that there is no such actor. */
+        return true; /* A watch of an ask is answered with ENOACTOR. */
     case TRP_SYSTEM_KILL:
     case TRP_SYSTEM_POISON:
         return !is_ask && !system_is_own(d, in->target);
@@ -165,7 +165,7 @@ static void system_body(trp_message_t *message, void *out, size_t size)
     memcpy(out, trp_message_payload(message), size);
 }
 
-/* A sibling failed: waits for the supervisor, and says so. */
+/* A sibling has failed. Suspends the actor and acknowledges to the supervisor. */
 static void take_suspend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     uint32_t token = 0;
@@ -184,17 +184,17 @@ static void take_suspended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
     trp_supervise_suspended(d, cell, message->sender, &suspended);
 }
 
-/* An actor that had escalated resumes the children for which it did so, too. */
+/* An actor that had escalated a failure also resumes its children. */
 static void take_resume(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    if ((cell->flags & TRP_CELL_NO_INIT) != 0) { /* There is no state to go on with. */
+    if ((cell->flags & TRP_CELL_NO_INIT) != 0) { /* There is no state to resume. */
         trp_restart_begin(d, cell, 0);
         return;
     }
     cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
     trp_extra_t *extra = cell->extra;
     if ((cell->flags & TRP_CELL_HELD) != 0 && cell->head != NULL) {
-        trp_mailbox_promote_answers(d, cell); /* They had to wait. */
+        trp_mailbox_promote_answers(d, cell); /* They were queued during the suspension. */
     }
     if (extra == NULL) {
         return;
@@ -209,7 +209,7 @@ static void take_resume(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* A parent that ends, or whose child has failed, sends the same message as whoever means it. */
+/* A parent also sends KILL for an ordinary stop or after a failure. Only other senders mark the actor as killed. */
 static void take_kill(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
     const troupe_ref_t killer = trp_message_sender(d, message);
@@ -218,7 +218,7 @@ static void take_kill(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *
     }
 }
 
-/* One that is stopped for its failure says so. */
+/* An actor that is stopped after a failure ends with that error. */
 static void take_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     bool has_failed = (cell->flags & TRP_CELL_SUSPENDED) != 0 && cell->extra != NULL;

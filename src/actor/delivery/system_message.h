@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* System messages: what the runtimes of dispatchers and nodes tell each other about actors. They have
- * the flag TRP_MESSAGE_SYSTEM and their kind in `type`. Some are acted on as they are delivered, some
- * overtake the mailbox, some keep their place in it. */
+/* System messages control actors across dispatchers and nodes. They have the flag TRP_MESSAGE_SYSTEM, and their
+ * trp_system_kind_t in `type`. */
 
 #ifndef TROUPE_ACTOR_DELIVERY_SYSTEM_MESSAGE_H
 #define TROUPE_ACTOR_DELIVERY_SYSTEM_MESSAGE_H
@@ -18,7 +17,7 @@ typedef struct trp_child_ended {
     uint64_t child;
     uint32_t child_index;
     uint32_t reason;       /* troupe_err_t */
-    struct trp_name *name; /* To be freed for others; NULL: it had none. */
+    struct trp_name *name; /* Released by the parent. NULL if the child was unnamed. */
 } trp_child_ended_t;
 
 typedef struct trp_suspended {

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Finds the channels whose consumer has not moved. */
-
 #include "actor/flow/channel_stall.h"
 
 #include "actor/events.h"

@@ -14,34 +14,34 @@
 /* Weights. The congested mailboxes of a dispatcher share one limit, down to the minimum. */
 #define CONGESTION_HIGH TRP_BACKLOG_HIGH
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
-/* Once the pace is known, the limit falls to so much work, but not below the length of a burst. */
+/* Once the pace is known, the limit falls to this much work, but not below the length of a burst. */
 #define CONGESTION_WORK_NS TRP_NS_PER_S
-#define CONGESTION_QUICK_NS (25 * TRP_NS_PER_MS) /* So little work limits nobody. */
+#define CONGESTION_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
 #define CONGESTION_BURST_LEN 1024u
 #define CONGESTION_PACE_SAMPLES 3u
 #define CONGESTION_PACE_NS (2 * TRP_NS_PER_S) /* Older samples count half. */
 #define CONGESTION_MEASURED_LEN 4u
-#define CONGESTION_BUSY_NS (250 * TRP_NS_PER_MS) /* Of work. It ends at half of that. */
-/* The time between samples is a fraction of the backlog's, within these bounds. */
+#define CONGESTION_BUSY_NS (250 * TRP_NS_PER_MS) /* Busy from this much work until half of it. */
+/* The sampling interval is this fraction of the backlog's duration, within the bounds below. */
 #define CONGESTION_TICKS 8u
 #define CONGESTION_TICK_MIN_NS TRP_NS_PER_MS
 #define CONGESTION_TICK_NS (50 * TRP_NS_PER_MS)
 #define CONGESTION_TICK_IDLE_NS (400 * TRP_NS_PER_MS) /* Without sources and without progress. */
-#define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* Below half the limit: lifts it. */
-#define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* For which a reader's wait is believed. */
+#define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* This long below half the limit lifts it. */
+#define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* How long a reader's wait stays valid. */
 #define CONGESTION_DELAY_MIN_MS 10u
-#define CONGESTION_RENEWALS 4u /* In the time of one lease. */
-/* A dispatcher is slow if its backlog would take so long, by so many laps in a row. One lap is not
+#define CONGESTION_RENEWALS 4u /* Per lease. */
+/* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not
  * enough, because the thread may only have lost its processor. */
 #define CONGESTION_DELAY_NS (5 * TRP_NS_PER_MS)
 #define CONGESTION_SLOW_LAPS 3u
 #define CONGESTION_SLOW_LAP_NS (50 * TRP_NS_PER_MS) /* One lap of this length is enough. */
 
-/* Sums over the samples in a row that found older mail still waiting. */
+/* Sums over consecutive samples that found older mail still waiting. */
 typedef struct congestion_pace {
     uint64_t ns;
     uint64_t taken;
-    uint32_t samples; /* With progress. */
+    uint32_t samples; /* Those that showed progress. */
 } congestion_pace_t;
 
 /* Stays until the actor ends, so that bursts allocate nothing. */
@@ -54,18 +54,19 @@ typedef struct trp_congestion {
     uint64_t len_max;
     uint64_t size_max;
     uint64_t mean_size;
-    trp_backlog_t sample; /* The last. */
+    trp_backlog_t sample; /* The latest. */
     uint64_t sampled_at;
-    uint64_t arrived; /* From its sources, since then. */
+    uint64_t arrived; /* Messages from its sources since then. */
     uint64_t tick_ns;
     congestion_pace_t pace;
-    uint64_t quarters; /* Of a credit, that are still to be granted. */
+    uint64_t quarters; /* Quarter credits carried over to the next grant. */
     uint64_t progress_at;
-    uint64_t high_at; /* When it had half of its limit last. */
+    uint64_t high_at; /* When the backlog was last at half of its limit or more. */
     uint64_t renew_at;
     trp_wait_root_t root; /* Depth 0: it waits for nobody. */
     uint64_t root_at;
-    uint64_t stuck_until; /* It has lost its jobs without taking any, and stays busy until then. */
+    /* Its jobs were moved away, so it stays busy until then or until it takes one. */
+    uint64_t stuck_until;
     bool is_measured;
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
@@ -156,7 +157,7 @@ static bool congestion_is_half_full(const troupe_actor_t *cell)
            backlog.size >= TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX / 2;
 }
 
-/* Half of the room below the limit, or else three quarters of the work that was done for the
+/* Grants half of the space below the limit, or else three quarters of the work that was done for the
  * sources, so that a backlog above the limit shrinks. In a mailbox that is half full, only a net
  * decrease counts. */
 static uint64_t congestion_credits(trp_congestion_t *congestion, trp_backlog_t backlog,
@@ -200,7 +201,7 @@ static uint64_t congestion_delay_ns(const trp_congestion_t *congestion, trp_back
     return trp_min(each_ns, 3600 * TRP_NS_PER_S) * backlog.len;
 }
 
-/* An actor that waits for another has not stalled. What it waits for has its own deadline. */
+/* An actor that waits for another has not stalled. The other has its own deadline. */
 static void congestion_check_waits(trp_dispatcher_t *d, trp_congestion_t *congestion,
                                    bool has_progress)
 {
@@ -291,7 +292,7 @@ static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
     congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
     if (congestion->sample.len < before) {
         congestion->stuck_until = d->now + CONGESTION_PACE_NS;
-        congestion_arm(d, congestion, CONGESTION_TICK_NS); /* The next half goes soon. */
+        congestion_arm(d, congestion, CONGESTION_TICK_NS); /* Shed more soon. */
     }
 }
 

@@ -22,7 +22,7 @@
 #include "actor/scheduler/dispatcher.h"
 
 /* A user message is offered to a mailbox that is not plain. `arrival` is NULL for a tell. True if
- * its source is limited, so that the message had credit or was already under way. */
+ * its source is limited, so that the message had credit or was already in flight. */
 bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
                           const trp_arrival_t *arrival);
 
@@ -36,7 +36,7 @@ void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* A dispatcher that is behind has finished a lap, which began with that backlog. */
 void trp_congestion_lap(trp_dispatcher_t *d, size_t before);
 
-/* Sets whom a paused actor waits for in the end. Its sources are told soon. */
+/* Sets the end of the chain of waits that a paused actor is in. Its sources are told soon. */
 void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait_root_t root);
 
 bool trp_congestion_limits_senders(const troupe_actor_t *cell);
@@ -44,7 +44,7 @@ bool trp_congestion_limits_senders(const troupe_actor_t *cell);
 /* A task, whose payload is the id of an inbox that replies fill. */
 void trp_congestion_on_replies(trp_dispatcher_t *d, void *payload, size_t size);
 
-/* The actor ends, and lets its senders go. */
+/* Lifts the limits of an actor that ends. */
 void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* After the dispatcher has ended. */

@@ -19,19 +19,19 @@
 typedef struct trp_credits {
     trp_table_t receivers;
     int64_t spent;     /* Sends since the last settlement. */
-    int64_t room;      /* Sends that it allowed. */
+    int64_t room;      /* Sends that the last settlement allowed. */
     int64_t pool;      /* Sends that the group's pool allowed. */
     int64_t pool_debt; /* Sends that its members have yet to pay. */
-    uint64_t open_at;  /* When there was room last. */
-    uint32_t delay_ms; /* The longest of the receivers. */
-    bool is_inbox;     /* One of them is. */
+    uint64_t open_at;  /* When there was last credit left. */
+    uint32_t delay_ms; /* The maximum over the receivers. */
+    bool is_inbox;     /* Whether the receiver that was settled last is an inbox. */
 } trp_credits_t;
 
-/* Who sends. */
+/* The sender that is charged. */
 typedef struct trp_payer {
     troupe_ref_t ref;
     uint64_t now;
-    bool is_congested; /* So others may be waiting for it. */
+    bool is_congested; /* If so, others may be waiting for it. */
 } trp_payer_t;
 
 void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now);
@@ -53,8 +53,7 @@ static inline int64_t trp_credits_left(const trp_credits_t *credits)
     return credits->room - credits->spent;
 }
 
-/* Whether the payer must wait, and if so for whom. It does not wait for a receiver that waits for
- * it in turn. */
+/* Whether the payer must wait, and for which actor. It never waits for a receiver that waits for it in turn. */
 bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
                            trp_wait_root_t *ret_root);
 

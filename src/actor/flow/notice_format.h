@@ -1,10 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notices: what a congested receiver and the nodes of its senders tell each other. docs/reference/wire/link.md
- * specifies them.
- *
- * Thread rule: owner dispatcher. */
+/* Flow-control notices between a congested receiver and the nodes of its senders. docs/reference/wire/link.md
+ * specifies them. Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_NOTICE_FORMAT_H
 #define TROUPE_ACTOR_FLOW_NOTICE_FORMAT_H
@@ -37,8 +35,8 @@ typedef struct trp_notice {
     uint16_t kind;
     uint64_t receiver;
     uint64_t subject; /* The id of a sender, or of a kind of entities. */
-    uint64_t group;   /* Its key, or 0. */
-    uint32_t members; /* Of a group whose jobs may go to any member, or 0. */
+    uint64_t group;   /* The group's key, or 0. */
+    uint32_t members; /* The group's size if any member may take a job, else 0. */
     uint32_t credits;
     uint32_t delay_ms; /* How long a message waits in the mailbox. */
     uint16_t space;    /* trp_flow_space_t */
@@ -47,7 +45,7 @@ typedef struct trp_notice {
 
 _Static_assert(sizeof(trp_notice_t) == 64, "crosses links");
 
-/* What a node understands. */
+/* The notices that a node understands. */
 static inline trp_notice_level_t trp_notice_level(trp_dispatcher_t *d, uint64_t node)
 {
     const trp_remote_port_t *remote = &d->runtime->remote;

@@ -56,8 +56,8 @@ static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
                          trp_congestion_limits_senders(cell)};
 }
 
-/* Guardians and the system's actors serve everybody. Of several throttles, an actor waits for the
- * one with the largest debt. Without memory it goes on, and the bound of the mailbox takes over. */
+/* Guardians and system actors serve the whole node, and are never paused. If several throttles apply, an actor waits
+ * for the one with the largest debt. Without memory it keeps running, and only the mailbox's bound applies. */
 static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_destination_t *to,
                         bool is_reply)
 {

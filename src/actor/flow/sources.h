@@ -15,9 +15,9 @@
 #include "base/map.h"
 
 typedef struct trp_sources {
-    trp_notice_t notice; /* What all notices say. The owner keeps it current. */
+    trp_notice_t notice; /* The fields common to all notices. The owner keeps them current. */
     trp_map_t by_key;
-    trp_list_t credited; /* Whose turn is next comes first. */
+    trp_list_t credited; /* In round-robin order. */
     trp_list_t paused;
     uint32_t credited_len;
 } trp_sources_t;
@@ -35,13 +35,13 @@ static inline bool trp_sources_is_empty(const trp_sources_t *sources)
  * it is limited from now on, if it can be. */
 bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t *message,
                       const trp_arrival_t *arrival, bool may_add);
-/* Limits what is sent in the receiver's own name. */
+/* Limits the sends that are made in the receiver's own name. */
 void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources);
 
 typedef struct trp_grant {
-    uint64_t credits; /* To share among all. */
+    uint64_t credits; /* Shared among all sources. */
     bool has_progress;
-    bool must_renew; /* Even those that get no credit are told. */
+    bool must_renew; /* Also notify sources that get no credit. */
 } trp_grant_t;
 
 /* Also lifts the limits of sources that do not use their credit. */

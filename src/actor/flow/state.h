@@ -16,20 +16,20 @@
 #include "base/list.h"
 #include "base/map.h"
 
-/* Full channels are checked so many times in `stall_ms`. */
+/* Full channels are checked this many times in `stall_ms`. */
 #define TRP_CHANNEL_STALL_CHECKS 4u
 
 /* In the extra part of an actor that has met a throttle. */
 typedef struct trp_pause {
-    trp_node_link_t link; /* In the throttle's queue, while it is paused, */
-    int64_t debt;         /* and what was owed to the throttle when it joined. */
-    uint64_t sent_at;     /* Its last send without credit, */
-    uint64_t short_key;   /* and that throttle. */
+    trp_node_link_t link; /* In the throttle's queue while it is paused. */
+    int64_t debt;         /* The throttle's debt when it was paused. */
+    uint64_t sent_at;     /* The time of its last send without credit. */
+    uint64_t short_key;   /* The key of the throttle that lacked it. */
 } trp_pause_t;
 
 typedef struct trp_flow_control {
     size_t excluded; /* The part of the backlog that lies in congested mailboxes. */
-    uint32_t alarms; /* That flow control has set, which are no timers of the program. */
+    uint32_t alarms; /* Alarms of flow control, which do not count as the program's timers. */
     /* congestion.c */
     uint32_t congested_len;
     trp_list_t congestions;

@@ -14,7 +14,7 @@
 #define THROTTLE_MATCHES_MAX 16u      /* Further throttles of one send are ignored. */
 #define THROTTLE_PREFIX_MAX 63u       /* The highest bit of `prefix_sizes`. */
 #define THROTTLE_PATTERNS UINT64_C(1) /* Their bit in the runtime's `throttled`. */
-/* A thread that has read an inbox may send so many messages more than it has read into a cycle. */
+/* A thread in a cycle may send this many more messages than it has read from its inbox. */
 #define THROTTLE_CYCLE_SENDS 1024
 
 typedef struct throttle {
@@ -23,13 +23,13 @@ typedef struct throttle {
     uint64_t search_key;
     trp_node_link_t unsettled_link;
     trp_throttle_news_t news;
-    uint64_t destination; /* Its key; the same, except for a group. */
+    uint64_t destination; /* The destination's key. Equals `waiters.key` except for a group. */
     bool is_queue_group;
     trp_credits_t credits;
-    uint32_t threads;  /* That wait now. */
-    uint32_t turns;    /* So many of them may send, whoever else uses the credit up first. */
+    uint32_t threads;  /* Waiting threads. */
+    uint32_t turns;    /* Waiting threads that may send even if others use up the credit first. */
     uint32_t share;    /* Sends in one turn. */
-    uint64_t openings; /* Times that turns were given. */
+    uint64_t openings; /* Counts the settlements that woke threads. */
     bool has_told_of_replies;
     size_t pattern_size;
     uint8_t pattern[];
@@ -369,9 +369,9 @@ bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *in
     return has_waited && trp_throttle_must_wait(throttles, key, inbox, ret_root);
 }
 
-/* The first throttle that the thread must wait for, or NULL. The thread stands for the inbox that it
- * has read last. To what waits for that inbox it may send for a while, but in the name of a
- * congested inbox only as much as it has read. */
+/* The first throttle that the thread must wait for, or NULL. In the search for cycles, the thread stands for the
+ * inbox that it has read last. It may overdraw a receiver that waits for that inbox by THROTTLE_CYCLE_SENDS. In the
+ * name of a congested inbox, it may send only as many messages as it has read. */
 static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
 {
     const uint64_t turn_key = trp_inbox_reader.turn_left > 0 ? trp_inbox_reader.turn_key : 0;
@@ -392,7 +392,7 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
     return NULL;
 }
 
-/* The thread may get a turn. It wakes at each sweep. */
+/* Sleeps until a settlement, at the latest that of the next sweep, and takes a turn if one is left. */
 static void throttle_await(trp_throttles_t *throttles, throttle_t *throttle, uint64_t deadline_ns)
 {
     const uint64_t key = throttle->news.key;

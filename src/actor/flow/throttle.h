@@ -26,13 +26,13 @@ typedef struct trp_throttles {
     pthread_cond_t changed;
     trp_map_t by_key;
     trp_list_t all;
-    /* Those of patterns and groups, whose keys a sender cannot compute. A pattern's bucket follows
-     * its text before the first wildcard, and a group's its topic. */
+    /* Throttles of patterns and groups, whose keys a sender cannot compute. A pattern is hashed by its prefix before
+     * the first wildcard, and a group by its topic. */
     trp_list_t searched[TRP_THROTTLE_BUCKETS];
-    uint64_t prefix_sizes; /* A bit for each size that such a text has had. */
+    uint64_t prefix_sizes; /* One bit for each prefix length seen. */
     trp_list_t unsettled;  /* Those with new notices. */
-    trp_map_t readers;     /* The key that an inbox's reader has had to wait for, by its id. */
-    bool is_swept;         /* The next sweep will come. */
+    trp_map_t readers;     /* Maps an inbox's id to the key that its reader had to wait for. */
+    bool is_swept;         /* A sweep is scheduled. */
     bool is_closed;
 } trp_throttles_t;
 
@@ -42,17 +42,17 @@ void trp_throttles_init(trp_throttles_t *throttles, trp_runtime_t *runtime);
 void trp_throttles_close(trp_throttles_t *throttles);
 void trp_throttles_fini(trp_throttles_t *throttles);
 
-/* Takes a grant or a lift of a receiver on that node. True if the caller must start the sweeps, or
- * else say that it could not. */
+/* Applies a grant or a lift from a receiver on that node. Returns true if the caller must start the sweeps, or call
+ * trp_throttles_miss_sweep if it cannot. */
 bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_notice_t *notice,
                           trp_view_t name, uint64_t now);
 void trp_throttles_miss_sweep(trp_throttles_t *throttles);
-/* Ends leases, and leaves all throttles to be settled. False: there are none, and the sweeps end. */
+/* Expires leases, and marks all throttles unsettled. Returns false if there are no throttles, which ends the sweeps. */
 bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d);
 
 typedef struct trp_throttle_news {
     uint64_t key;
-    uint64_t dispatchers[TRP_DISPATCHERS_MAX / 64]; /* Those on which actors have waited for it. */
+    uint64_t dispatchers[TRP_DISPATCHERS_MAX / 64]; /* One bit for each with paused actors. */
 } trp_throttle_news_t;
 
 /* Settles one throttle, and wakes its threads. False: none was left. */
@@ -64,9 +64,9 @@ typedef struct trp_spending {
     uint64_t sent_at; /* Its last send to a destination without credit, or 0. */
     bool is_reply;
     /* Results: */
-    uint64_t short_key; /* Of a throttle that had no credit, or 0. */
-    uint64_t wait_key;  /* Of the throttle to wait for, or 0. */
-    int64_t debt;       /* Of that throttle. */
+    uint64_t short_key; /* A throttle that had no credit, or 0. */
+    uint64_t wait_key;  /* The throttle to wait for, or 0. */
+    int64_t debt;       /* That throttle's debt. */
     trp_wait_root_t root;
     bool must_tell; /* The receiver is an inbox, and must learn that replies fill it. */
 } trp_spending_t;
@@ -77,8 +77,8 @@ bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_
 void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
                         trp_spending_t *spending);
 
-/* The sends that a throttle allows now. INT64_MAX if it has no receiver left; that dispatcher then
- * gets no more news of it. */
+/* The sends that a throttle allows now. If it has no receiver left, returns INT64_MAX and stops notifying that
+ * dispatcher. */
 int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dispatcher);
 bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_payer_t *payer,
                             trp_wait_root_t *ret_root);

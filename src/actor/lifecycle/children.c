@@ -9,7 +9,7 @@
 
 #define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */
 #define ENTRY_SIZE (sizeof(uint64_t) + sizeof(uint8_t))
-#define FREE_ENTRY_MARK (UINT64_MAX << 32) /* No id: dispatcher 255 does not exist. */
+#define FREE_ENTRY_MARK (UINT64_MAX << 32) /* Never an actor's id: there is no dispatcher 255. */
 
 static bool entry_is_free(uint64_t entry)
 {

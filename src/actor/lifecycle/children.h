@@ -13,15 +13,15 @@
 #define TRP_CHILDREN_MAX (1u << 24)
 #define TRP_CHILD_AWAITED 1u /* An all-for-one decision waits for its answer. */
 
-/* Enters a child; its index is the answer. ENOMEM, EFULL. */
+/* ENOMEM, EFULL. */
 troupe_err_t trp_children_add(trp_children_t *children, trp_cell_slab_t *cells, uint64_t id,
                               uint32_t *ret_index);
-/* Takes a child out; false when it isn't there. */
+/* Returns false if there is no such child. */
 bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index);
 void trp_children_fini(trp_children_t *children, trp_cell_slab_t *cells);
 bool trp_children_has(const trp_children_t *children, uint64_t id, uint32_t index);
 
-/* The first child at `*index` or behind; 0 when there is none. Moves *index behind it. */
+/* Returns the first child at or after *index, or 0, and moves *index past it. */
 uint64_t trp_children_next(const trp_children_t *children, uint32_t *index);
 
 /* Sends a system message to all children. */

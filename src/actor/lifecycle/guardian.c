@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Guardians: the actors at the top of the tree, and who may end them and what is the node's own. */
+/* Guardians are the actors at the top of the tree. Only the node may end them or the children of /system. */
 
 #include <sched.h>
 #include <time.h>
@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/cond.h"
 
-/* ---- their life ------------------------------------------------------------------------------ */
+/* ---- starting -- ------------------------------------------------------------------------------ */
 
 static troupe_err_t guardian_receive(troupe_actor_t *self, void *state,
                                      const troupe_message_t *message)
@@ -19,7 +19,7 @@ static troupe_err_t guardian_receive(troupe_actor_t *self, void *state,
     (void)self;
     (void)state;
     (void)message;
-    return TROUPE_OK; /* Nobody has business with a guardian; the message counts as taken. */
+    return TROUPE_OK; /* Mail is ignored, but counts as taken. */
 }
 
 static const troupe_behavior_t guardian_behavior = {
@@ -61,9 +61,9 @@ void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id)
     pthread_mutex_unlock(&core->life_mutex);
 }
 
-/* ---- their end ------------------------------------------------------------------------------- */
+/* ---- stopping - ------------------------------------------------------------------------------- */
 
-/* Guardians obey no others: see delivery/deliver.c. */
+/* A guardian accepts a kill only from itself: see sender_may_end. */
 static void guardian_kill(trp_dispatcher_t *d, uint64_t guardian)
 {
     trp_system_send(d, trp_dispatcher_ref(d, guardian), TRP_SYSTEM_KILL, guardian, NULL, 0);
@@ -112,14 +112,14 @@ void trp_runtime_end_users(trp_dispatcher_t *d)
     guardian_kill(d, d->runtime->guardian_user);
 }
 
-/* ---- others ---------------------------------------------------------------------------------- */
+/* ---- protection------------------------------------------------------------------------------ */
 
 bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
     return cell->parent == 0 || cell->parent == d->runtime->guardian_system;
 }
 
-/* The node's own parts say nothing (0), or live on the system's dispatcher, as no actor of the program does. */
+/* The library sends without a sender, or from the system dispatcher, where no actor of the program runs. */
 static bool sender_may_end(const trp_dispatcher_t *d, const troupe_actor_t *cell, uint64_t sender)
 {
     if (cell->parent == 0) {

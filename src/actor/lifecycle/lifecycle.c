@@ -26,7 +26,6 @@ static void restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* ---- the extra part -------------------------------------------------------------------------- */
 
-/* Ends the extra part of a cell that ends; does nothing without one. */
 static void lifecycle_end_extra(troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
@@ -43,7 +42,7 @@ static void lifecycle_end_extra(troupe_actor_t *cell)
     cell->extra = NULL;
 }
 
-/* ---- birth ----------------------------------------------------------------------------------- */
+/* ---- init - ----------------------------------------------------------------------------------- */
 
 void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
@@ -85,7 +84,7 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
     extra->failure = (uint32_t)error;
     cell->flags |= TRP_CELL_SUSPENDED;
     d->attention = true;
-    if (cell->parent == 0) { /* A guardian has nobody above: it starts anew. */
+    if (cell->parent == 0) { /* A guardian has no supervisor, so it restarts. */
         trp_restart_begin(d, cell, 0);
         return;
     }
@@ -96,7 +95,7 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-/* What an actor's earlier life has running: timers, asks, a hold. */
+/* Cancels the actor's timers, asks and hold. */
 static void lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if (cell->extra == NULL) {
@@ -127,7 +126,8 @@ void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reas
     trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);
 }
 
-/* An actor without a parent ends with its dispatcher, which can send nothing any more. */
+/* Offers an unread job to another member of its group. `parent` is 0 while the dispatcher shuts down, when nothing
+ * can be sent. */
 static bool end_hand_over(trp_dispatcher_t *d, const troupe_actor_t *cell, trp_message_t *message)
 {
     const trp_topic_hooks_t *topics = &d->runtime->topics;
@@ -151,7 +151,7 @@ static void end_drop_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* What a `stop` callback may have asked for means nothing any more. */
+/* Runs the `stop` callback, and discards whatever it has requested. */
 static void end_run_stop(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
 {
     if (cell->behavior->stop == NULL ||
@@ -235,7 +235,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     if ((cell->flags & TRP_CELL_ENTITY) != 0) {
         d->runtime->entities.ended(d, cell, reason);
     }
-    if ((cell->flags & TRP_CELL_SCHEDULED) != 0) { /* Its stop callback told itself something. */
+    if ((cell->flags & TRP_CELL_SCHEDULED) != 0) { /* Its stop callback has sent it a message. */
         run_queue_remove(d, cell);
     }
     end_drop_mail(d, cell);
@@ -278,7 +278,7 @@ void trp_lifecycle_end_all(trp_dispatcher_t *d)
             cell->extra->children.len = 0;
         }
         trp_stop_begin(d, cell, TROUPE_ESTOPPED);
-        cell->parent = 0; /* Nobody is left to be told. */
+        cell->parent = 0; /* Skips the notice to the parent. */
         bool is_ended = trp_stop_try_finish(d, cell);
         TRP_ASSERT(is_ended);
     }
@@ -286,8 +286,8 @@ void trp_lifecycle_end_all(trp_dispatcher_t *d)
 
 /* ---- pending steps --------------------------------------------------------------------------- */
 
-/* Each step is taken out when its turn comes: the one before may have stopped the actor, failed, or changed what
- * is to come. What calls the user's code waits while the actor is suspended. */
+/* Rechecks the state before each step, because the previous one may have stopped the actor, failed, or changed the
+ * pending steps. */
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     static const struct {
@@ -305,7 +305,7 @@ void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell)
     cell->flags &= ~(uint32_t)TRP_CELL_PENDING;
     for (size_t i = 0; i < TRP_ARRAY_LEN(steps); i++) {
         if ((cell->flags & TRP_CELL_STOPPING) != 0 || d->must_stop) {
-            extra->pending = 0; /* The end of the activation sees whether children are left. */
+            extra->pending = 0; /* activation_end checks whether children are left. */
             return;
         }
         bool must_wait = steps[i].waits && (cell->flags & TRP_CELL_SUSPENDED) != 0;
@@ -329,12 +329,12 @@ troupe_err_t trp_signal(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_signal
 
 /* ---- restart --------------------------------------------------------------------------------- */
 
-/* Restarting: children first, then the old state's stop, then (after the back-off) the new one's init.
- * The mailbox, the watches and the reference stay. */
+/* A restart ends the children, calls `stop`, waits for the back-off and calls `init`. The mailbox, the watches and
+ * the reference stay. */
 
 void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay_ns)
 {
-    /* One that restarts already, or is not even born, begins anew in any case. */
+    /* A restarting or new actor is about to run its init anyway. */
     uint32_t beginning = TRP_CELL_RESTARTING | TRP_CELL_NEWBORN;
     if ((cell->flags & TRP_CELL_STOPPING) != 0 || (cell->flags & beginning) != 0) {
         cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
@@ -376,10 +376,10 @@ static void restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
         trp_core(d)->is_ending = true;
         cell->behavior->stop(cell, cell->state, (troupe_err_t)extra->failure);
         trp_core(d)->is_ending = false;
-        d->must_stop = false; /* It has stopped; what is to come is another life. */
+        d->must_stop = false; /* A troupe_stop in `stop` must not end the next incarnation. */
     }
     cell->flags |= TRP_CELL_NO_INIT;
-    lifecycle_cancel(d, cell); /* Also what `stop` may have begun. */
+    lifecycle_cancel(d, cell); /* Again, for anything that `stop` has started. */
     trp_stash_unstash(d, cell);
     cell->receive = cell->behavior->receive;
     if (extra->becomes != NULL) {

@@ -16,17 +16,17 @@
 
 #include "actor/delivery/deliver.h"
 
-/* Takes no more mail and asks its children to end. */
+/* Closes the actor's mailbox, and asks its children to end. */
 void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
-/* Ends a stopping actor that has no children left: true, and the cell is gone. Outside callbacks. */
+/* Ends a stopping actor if it has no children left. Returns true if the cell is gone. Outside callbacks. */
 bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
 
-/* Ends whatever still lives as the dispatcher itself ends, parents and children in no order. */
+/* Ends all remaining actors when the dispatcher stops, in no particular order. */
 void trp_lifecycle_end_all(trp_dispatcher_t *d);
 
 void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay_ns);
 
-/* Takes the steps that are pending. Those that call the user's code wait while it is suspended. */
+/* Runs the pending steps. Those that call user code wait while the actor is suspended. */
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Calls the signal callback, if there is one. */

@@ -13,13 +13,12 @@
 
 #define UNNAMED_MARK '$'
 
-/* A name with text, as the directory has it. An unnamed one is a bare trp_name_t: trees of actors have
- * many of those. */
+/* A named actor's entry. An unnamed parent has only a trp_name_t, which saves memory in large trees. */
 typedef struct name_entry {
     trp_name_t name;
     trp_table_entry_t by_text;
     trp_table_entry_t by_id;
-    uint64_t parent_id; /* The key: this and the text behind it. */
+    uint64_t parent_id; /* This and `text` form the key. */
     char text[];
 } name_entry_t;
 
@@ -28,13 +27,12 @@ static name_entry_t *entry_of(trp_name_t *name)
     return TRP_CONTAINER_OF(name, name_entry_t, name);
 }
 
-/* The bytes under which a name is in the directory. */
 static size_t name_key_size(size_t text_size)
 {
     return sizeof(uint64_t) + text_size;
 }
 
-/* With the mutex held (or alone). */
+/* Needs the mutex, except at destruction. */
 static void names_leave(trp_names_t *names, name_entry_t *entry)
 {
     trp_table_remove(&names->table, &entry->by_text);
@@ -238,7 +236,6 @@ static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, c
     return TROUPE_OK;
 }
 
-/* The child of `parent_id` that is called `text`. */
 static troupe_err_t names_find(trp_names_t *names, uint64_t parent_id, const char *text,
                                size_t size, uint64_t *ret_id)
 {
@@ -333,7 +330,7 @@ troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *r
     return err;
 }
 
-/* What the pattern's next character stands for: a byte, or one of these. */
+/* A token of a pattern is a byte, or one of these. */
 enum { MATCH_END = -1, MATCH_RUN = -2, MATCH_ONE = -3 };
 
 static int match_take(const char **pattern)
@@ -360,7 +357,8 @@ static int match_take(const char **pattern)
 
 bool trp_names_match(const char *pattern, const char *text)
 {
-    const char *behind_run = NULL; /* Of the last `*`, and where that began to match. */
+    /* The pattern after the last `*`. `from` is its position in the text. */
+    const char *behind_run = NULL;
     const char *from = NULL;
     while (*text != '\0') {
         const char *next = pattern;

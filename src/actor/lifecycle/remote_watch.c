@@ -36,7 +36,7 @@ trp_remote_watch_node_t *trp_remote_watch_node_find(const trp_remote_watch_watch
     return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_remote_watch_node_t, entry);
 }
 
-/* Made when there is none; NULL without memory. */
+/* Finds or creates the node. NULL without memory. */
 static trp_remote_watch_node_t *node_get(trp_remote_watch_watches_t *watches, uint64_t uid)
 {
     trp_remote_watch_node_t *node = trp_remote_watch_node_find(watches, uid);

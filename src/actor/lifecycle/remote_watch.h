@@ -1,11 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is to be said to other nodes about whom a dispatcher's actors watch, while their links are slow, full
- * or away. For each pair of watcher and watched that is one word at most: "watch", "unwatch", or nothing,
- * when two have cancelled out.
+/* Watches and unwatches that wait for a slow, full or disconnected link. At most one is pending for each pair of
+ * watcher and watched actor, because a watch and an unwatch cancel out.
  *
- *     nodes -> node -> pair {watcher, who, unsaid} -> pair ...
+ *     nodes -> node -> pair {watcher, who, pending} -> pair ...
  *
  * Thread rule: the watchers' dispatcher. */
 
@@ -31,9 +30,9 @@ typedef struct trp_remote_watch_key {
 
 typedef struct trp_remote_watch_pair {
     trp_table_entry_t entry;
-    trp_node_link_t link; /* In its node's. */
+    trp_node_link_t link; /* In its node's list. */
     trp_remote_watch_key_t key;
-    uint32_t unsaid; /* TRP_SYSTEM_WATCH or _UNWATCH; 0: the last word has been said. */
+    uint32_t unsaid; /* TRP_SYSTEM_WATCH, TRP_SYSTEM_UNWATCH or 0. */
 } trp_remote_watch_pair_t;
 
 typedef struct trp_remote_watch_node {
@@ -45,7 +44,7 @@ typedef struct trp_remote_watch_node {
 typedef struct trp_remote_watch_watches {
     trp_table_t pairs;
     trp_table_t nodes;
-    trp_alarm_t alarm; /* To look whether there is room again. */
+    trp_alarm_t alarm; /* Retries the links. */
 } trp_remote_watch_watches_t;
 
 void trp_remote_watch_watches_init(trp_remote_watch_watches_t *watches, uint64_t seed);
@@ -56,7 +55,7 @@ trp_remote_watch_pair_t *trp_remote_watch_pair_find(const trp_remote_watch_watch
                                                     const trp_remote_watch_key_t *key);
 trp_remote_watch_node_t *trp_remote_watch_node_find(const trp_remote_watch_watches_t *watches,
                                                     uint64_t uid);
-/* Enters a pair that is not there; false without memory. */
+/* The pair must be new. Returns false without memory. */
 bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
                                const trp_remote_watch_key_t *key, uint32_t unsaid);
 
@@ -64,7 +63,7 @@ bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
 trp_remote_watch_pair_t *trp_remote_watch_node_first(trp_remote_watch_node_t *node);
 void trp_remote_watch_pair_remove(trp_remote_watch_watches_t *watches,
                                   trp_remote_watch_pair_t *pair);
-/* With all its pairs. */
+/* Also removes its pairs. */
 void trp_remote_watch_node_remove(trp_remote_watch_watches_t *watches,
                                   trp_remote_watch_node_t *node);
 

@@ -13,7 +13,7 @@
 #include "base/memory.h"
 #include "base/sized.h"
 
-/* What the spawner wishes beyond the defaults, on its way to the actor's dispatcher. */
+/* Spawn options that differ from the defaults. */
 typedef struct spawn_spec {
     uint32_t mailbox_len_max;
     size_t mailbox_size_max;
@@ -22,17 +22,17 @@ typedef struct spawn_spec {
     trp_spawn_waiter_t *waiter;
 } spawn_spec_t;
 
-#define STATE_SIZE_MAX ((size_t)1024 * 1024 * 1024) /* Of state, and of args. */
-#define INLINE_ARGS_SIZE 128u /* Args of this size travel in the order itself. */
+#define STATE_SIZE_MAX ((size_t)1024 * 1024 * 1024) /* For the state and the args, each. */
+#define INLINE_ARGS_SIZE 128u /* Args up to this size are stored in the request. */
 
-/* A spawn on its way: the payload of a task, cut off behind the args that it uses. */
+/* The payload of a spawn's task. Only the used part of `args` is sent. */
 typedef struct spawn_order {
     uint64_t id;
     uint64_t parent;
     const troupe_behavior_t *behavior;
     trp_name_t *name; /* Own (is_named) or the parent's. */
     spawn_spec_t *spec;
-    void *large_args; /* Those that don't fit below; NULL: none. */
+    void *large_args; /* Args that do not fit in `args`, or NULL. */
     uint32_t child_index;
     uint32_t args_size;
     bool is_named;
@@ -53,7 +53,7 @@ void trp_spawn_waiter_done(trp_dispatcher_t *d, trp_spawn_waiter_t *waiter, trou
     }
 }
 
-/* ---- wishes ---------------------------------------------------------------------------------- */
+/* ---- options--------------------------------------------------------------------------------- */
 
 static bool directive_is_known(troupe_directive_t directive)
 {
@@ -111,7 +111,7 @@ static troupe_err_t spec_new(const troupe_spawn_options_t *options, trp_spawn_wa
     return TROUPE_OK;
 }
 
-/* Moves the wishes into the new actor. */
+/* Applies the options to the new actor. Frees `spec` on success. */
 static troupe_err_t spec_apply(troupe_actor_t *cell, spawn_spec_t *spec)
 {
     trp_extra_t *extra = trp_extra_get(cell);
@@ -143,14 +143,14 @@ static void order_fail(trp_dispatcher_t *d, const spawn_order_t *order, troupe_e
     trp_free(order->spec);
     trp_free(order->large_args);
     trp_slot_table_free(&trp_core(d)->slot_table, trp_id_slot(order->id));
-    trp_early_mail_claim(d, order->id); /* Now stale: becomes dead letters. */
+    trp_early_mail_claim(d, order->id); /* The id is stale now, so this drops the mail. */
     trp_child_ended_t ended = {order->id, order->child_index, (uint32_t)err,
                                order->is_named ? order->name : NULL};
     trp_system_send(d, trp_dispatcher_ref(d, order->parent), TRP_SYSTEM_CHILD_ENDED, order->id,
                     &ended, sizeof(ended));
 }
 
-/* The args lie behind the state and live as long as the actor, for its restarts. */
+/* The args follow the state and live as long as the actor, for its restarts. */
 static void cell_set_args(troupe_actor_t *cell, const spawn_order_t *order)
 {
     if (order->args_size > 0) {
@@ -184,7 +184,7 @@ static troupe_actor_t *cell_new(trp_dispatcher_t *d, const spawn_order_t *order)
     return cell;
 }
 
-/* ENOMEM: nothing has happened, and what the order holds is still the caller's. */
+/* After ENOMEM nothing has changed, and the caller still owns the request's memory. */
 static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *order)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -222,7 +222,7 @@ static void order_task(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* The node ends before the actor has begun. */
+/* The node has stopped before the spawn's task could run. */
 static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     spawn_order_t *order = payload;
@@ -239,7 +239,7 @@ static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- on the spawner's dispatcher ------------------------------------------------------------- */
 
-/* An id on another (or this) dispatcher. */
+/* Reserves an id on dispatcher `index`. */
 static troupe_err_t spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *ret_id)
 {
     trp_lease_t *lease = &trp_core(d)->leases[index];
@@ -254,7 +254,7 @@ static troupe_err_t spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *r
     return TROUPE_OK;
 }
 
-/* An id that was leased and never became known goes back into the lease. */
+/* Returns an id that was never handed out. */
 static void lease_return(trp_dispatcher_t *d, uint64_t id)
 {
     trp_lease_t *lease = &trp_core(d)->leases[trp_id_dispatcher(id)];
@@ -262,8 +262,8 @@ static void lease_return(trp_dispatcher_t *d, uint64_t id)
     lease->ids[lease->len++] = id;
 }
 
-/* What runs on the system's dispatcher keeps the node alive, and must not wait for actors of the program. All
- * guardians live there, so a child of theirs that is to be beside them is that of a plain thread. */
+/* The program's actors may not run on the system dispatcher, where they could stall the node. /user lives there, so
+ * this also refuses TROUPE_PLACE_SAME in a spawn from an application thread. */
 static troupe_err_t place_choose(trp_dispatcher_t *d, const troupe_actor_t *parent,
                                  const troupe_spawn_options_t *options, uint32_t *ret_index)
 {
@@ -325,7 +325,7 @@ static troupe_err_t order_set_args(const troupe_spawn_options_t *options, spawn_
     return TROUPE_OK;
 }
 
-/* Sends the order, or carries it out here. The child is entered first: its end may come at once. */
+/* Sends the request, or executes it here. Registers the child first, because it may end at once. */
 static troupe_err_t order_send(trp_dispatcher_t *d, troupe_actor_t *parent, spawn_order_t *order)
 {
     trp_children_t *children = &parent->extra->children;
@@ -349,7 +349,7 @@ static troupe_err_t order_send(trp_dispatcher_t *d, troupe_actor_t *parent, spaw
     return err;
 }
 
-/* Gives the order its name, args and wishes and sends it; nothing is left of it on an error. */
+/* Adds the name, args and options to the request, and sends it. Releases them on an error. */
 static troupe_err_t order_fill(trp_dispatcher_t *d, troupe_actor_t *parent,
                                const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
                                spawn_order_t *order)
@@ -405,7 +405,7 @@ troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *
     if (err != TROUPE_OK) {
         return err;
     }
-    if (waiter != NULL) { /* As soon as the order is sent, the waiter may be told and gone. */
+    if (waiter != NULL) { /* Once the request is sent, the waiter may be gone. */
         waiter->ref = trp_dispatcher_ref(d, order.id);
     }
     err = order_fill(d, parent, options, waiter, &order);

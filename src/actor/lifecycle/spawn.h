@@ -16,25 +16,25 @@
 /* Any thread; the waiter may be gone as soon as this has returned. */
 void trp_spawn_waiter_done(trp_dispatcher_t *d, trp_spawn_waiter_t *waiter, troupe_err_t err);
 
-/* Makes a child of `parent`, told to `waiter` (may be NULL) after its init. That may be before this
- * returns, and with it the waiter's memory may end: what lies there is no place for `ret_ref`. */
+/* Spawns a child of `parent`, and notifies `waiter` (may be NULL) after its init. That can happen before this
+ * returns, and may free the waiter, so `ret_ref` must not point into it. */
 troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
                                troupe_ref_t *ret_ref);
 
-/* Makes a top-level actor on this dispatcher; its id is leased and its name entered. */
+/* Spawns a top-level actor on this dispatcher. */
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,
                                 const char *name, uint64_t *ret_id);
 
 /* ---- guardians (guardian.c) ------------------------------------------------------------------ */
 
-/* Makes /user, /system, /temp and /remote, which live as long as the node. The system's dispatcher. */
+/* Spawns /user, /system, /temp and /remote, which live as long as the node. On the system dispatcher. */
 troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d);
 /* A top-level actor has ended. */
 void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id);
-/* Whether the actor is a guardian, or the node's own below /system: the node alone ends these. */
+/* Whether the actor is a guardian or a child of /system. Only the node itself may end these. */
 bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell);
-/* Whether that system message is to end such an actor, and comes from others of this node: then that is logged. */
+/* Whether the message is a kill or poison of such an actor from a sender that may not end it. Logs the refusal. */
 bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
                           const trp_message_t *message);
 

@@ -69,7 +69,7 @@ void trp_supervise_fini(trp_extra_t *extra)
 
 /* ---- deciding -------------------------------------------------------------------------------- */
 
-/* Filled in defaults of the spawner's wishes. */
+/* The actor's policy, with the defaults filled in. */
 static troupe_supervision_t supervision_of(const trp_extra_t *extra)
 {
     troupe_supervision_t wish = extra->supervision;
@@ -84,7 +84,7 @@ static troupe_supervision_t supervision_of(const trp_extra_t *extra)
     return wish;
 }
 
-/* Books a restart; false when there were too many within the window. */
+/* Records a restart. Returns false if there were too many in the window. */
 static bool restart_allowed(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t child,
                             uint64_t *ret_delay_ns)
 {
@@ -200,7 +200,7 @@ void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_fa
         child_tell(d, cell, failed->child, directive, delay_ns);
         return;
     }
-    if (is_joining) { /* One answer more. */
+    if (is_joining) { /* This failure counts as the child's answer. */
         if ((extra->children.marks[failed->child_index] & TRP_CHILD_AWAITED) == 0) {
             return;
         }
@@ -251,7 +251,7 @@ void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
     bool was_there = trp_children_remove(&extra->children, ended.child, ended.child_index);
     TRP_ASSERT(was_there);
     trp_names_remove(&trp_runtime_core(d->runtime)->names, &ended.name);
-    memcpy(trp_message_payload(message), &ended, sizeof(ended)); /* The name is gone. */
+    memcpy(trp_message_payload(message), &ended, sizeof(ended)); /* With `name` cleared. */
     verdict_child_ended(d, cell, ended.child, was_awaited);
     uint32_t leaving = cell->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING);
     if (leaving != 0 && extra->children.alive == 0) {

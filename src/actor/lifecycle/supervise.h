@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Supervision: what a parent does about a child that failed. Thread rule: the parent's dispatcher. */
+/* Supervision: a parent's handling of failed children. Thread rule: the parent's dispatcher. */
 
 #ifndef TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
 #define TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
@@ -21,25 +21,24 @@
 #define TRP_BACKOFF_MAX_MS_DEFAULT 60000u
 #define TRP_RESTARTS_LEN_MAX (1u << 24) /* Children with a history of restarts. */
 
-/* A child failed: decides and tells it, or all of them. Inside an activation of the parent. */
+/* Decides on a child's failure, and sends the directive. Inside an activation of the parent. */
 void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_failed_t *failed);
 /* A sibling has answered an all-for-one decision. */
 void trp_supervise_suspended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
                              const trp_suspended_t *suspended);
-/* TRP_SYSTEM_CHILD_ENDED: books the end at once, then leaves the signal in its place. */
+/* Handles TRP_SYSTEM_CHILD_ENDED: removes the child at once, and queues the signal in the mailbox. */
 void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
 void trp_supervise_fini(trp_extra_t *extra);
 
 /* ---- the window of restarts ------------------------------------------------------------------ */
 
-/* The restarts of a child, or of all children as one: how many there were within the window that slides
- * with the time, and how long the next one has to wait. The time is an argument.
+/* Counts the restarts of a child, or of all children together, in a sliding window, and keeps their back-off.
  *
- *     times:  | t0 | t1 | ... | t9 |      one a restart, oldest first; what has left the window goes
+ *     times:  | t0 | t1 | ... | t9 |      one per restart in the window, oldest first
  *
- * No more than TRP_RESTART_WINDOW_TIMES_MAX times are kept. Where more restarts are allowed than that, several
- * share one, the latest's, so that there are never too many within a window.
+ * At most TRP_RESTART_WINDOW_TIMES_MAX times are kept. If more restarts are allowed, several share the time of the
+ * latest of them, so the count is never too low.
  *
  * Thread rule: the supervisor's dispatcher. */
 
@@ -57,13 +56,13 @@ typedef struct trp_restart_window {
     uint64_t due_ns; /* When the last restart's wait was over. */
 } trp_restart_window_t;
 
-/* `wish` has its defaults filled in, here and below. */
+/* `policy` has its defaults filled in, here and below. */
 uint32_t trp_restart_window_count(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
                                   uint64_t now);
-/* Books a restart; false when there are too many within the window, or no memory to remember it. */
+/* Records a restart. Returns false if the window is full, or without memory. */
 bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
                             uint64_t now);
-/* How long the restart that was booked has to wait. */
+/* The back-off for the restart that was just recorded. */
 uint64_t trp_restart_window_delay(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
                                   uint64_t now, trp_random_t *random);
 void trp_restart_window_fini(trp_restart_window_t *restarts);

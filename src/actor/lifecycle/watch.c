@@ -10,12 +10,12 @@
 #include "base/array.h"
 #include "base/memory.h"
 
-#define WATCHING_MAX (1u << 22) /* Of one actor. */
-/* How often to look whether a link has room again, and how much is said at once then. */
+#define WATCHING_MAX (1u << 22) /* Per actor. */
+/* The retry period for a congested link, and the maximum number of pairs in one retry. */
 #define FAR_LOOK_NS (50 * TRP_NS_PER_MS)
 #define FAR_TURN_LEN_MAX 16384u
 
-/* What one actor watches. */
+/* One watch, in the watcher's table. */
 typedef struct trp_watching {
     trp_table_entry_t entry;
     troupe_ref_t who; /* Key. */
@@ -26,7 +26,7 @@ static trp_watching_t *watching_of(trp_table_entry_t *entry)
     return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_watching_t, entry);
 }
 
-/* ---- the watched's side ---------------------------------------------------------------------- */
+/* ---- the watched actor - ---------------------------------------------------------------------- */
 
 static void tell_terminated(trp_dispatcher_t *d, troupe_ref_t watcher, troupe_ref_t who,
                             troupe_err_t reason)
@@ -64,19 +64,18 @@ void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
 
 /* ---- to other nodes -------------------------------------------------------------------------- */
 
-/* While the link takes what it is given, each WATCH and UNWATCH is a message. When a node is slow, or away,
- * the first one for a pair of watcher and watched waits in the link, in its place among the mail. From then
- * on only the last word is kept, and said once there is room: however often an actor changes its mind, there
- * is one message and one entry for the pair, and none is lost. */
+/* Normally each WATCH and UNWATCH is a message. When a node is slow or disconnected, only the first one for each
+ * pair of actors waits in the link, in order with the mail. After that only the net change is kept, and sent once
+ * there is space. A pair thus costs at most one message and one entry, and no change is lost. */
 
-/* Whether what is given to the link now would wait there. */
+/* Whether a message would have to wait in the link now. */
 static bool far_is_waiting(trp_dispatcher_t *d, uint64_t node)
 {
     const trp_remote_port_t *port = &d->runtime->remote;
     return port->is_waiting != NULL && port->is_waiting(port->context, d, node);
 }
 
-/* False: there is no room, and it has to be said later. */
+/* Returns false if there is no space, and the caller must retry. */
 static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_system_kind_t kind)
 {
     troupe_drop_t reason = trp_system_offer(d, key->who, kind, key->watcher, (trp_view_t){NULL, 0});
@@ -88,13 +87,13 @@ static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_
     }
     trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
     trp_balance_drop(d, TRP_SYSTEM, reason);
-    if (kind == TRP_SYSTEM_WATCH) { /* Nobody else will tell of an end. */
+    if (kind == TRP_SYSTEM_WATCH) { /* No TERMINATED would ever come. */
         tell_terminated(d, trp_dispatcher_ref(d, key->watcher), key->who, trp_drop_error(reason));
     }
     return true;
 }
 
-/* Says what is unsaid as long as there is room. Returns whether that was all. */
+/* Sends pending changes while there is space. Returns true if none is left. */
 static bool far_catch_up(trp_dispatcher_t *d, trp_remote_watch_node_t *node)
 {
     trp_remote_watch_pair_t *pair = NULL;
@@ -122,7 +121,7 @@ static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* Keeps a pair until there is room; false without memory. */
+/* Keeps a pair until there is space. Returns false without memory. */
 static bool far_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uint32_t unsaid)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -162,7 +161,7 @@ void trp_watch_fini(trp_dispatcher_t *d)
 
 /* ---- the watcher's side ---------------------------------------------------------------------- */
 
-/* WATCH or UNWATCH, which come in turn. ENOMEM: it was not said, nor will be. */
+/* Sends WATCH or UNWATCH, which must alternate. After ENOMEM it is neither sent nor pending. */
 static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who,
                                  trp_system_kind_t kind)
 {
@@ -173,7 +172,7 @@ static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_r
     const trp_remote_watch_key_t key = {watcher, who};
     trp_remote_watch_pair_t *pair = far_find(d, &key);
     if (pair != NULL) {
-        pair->unsaid = pair->unsaid == 0 ? (uint32_t)kind : 0; /* Takes back what is unsaid. */
+        pair->unsaid = pair->unsaid == 0 ? (uint32_t)kind : 0; /* Two changes cancel out. */
         return TROUPE_OK;
     }
     bool is_waiting = far_is_waiting(d, who.node);
@@ -247,7 +246,7 @@ void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who)
     }
     trp_dispatcher_t *d = self->dispatcher;
     watching_remove(self, watching);
-    (void)!watching_say(d, self->id, who, TRP_SYSTEM_UNWATCH); /* Else news of it is ignored. */
+    (void)!watching_say(d, self->id, who, TRP_SYSTEM_UNWATCH); /* May fail harmlessly. */
 }
 
 troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
@@ -261,7 +260,7 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
     const trp_remote_watch_key_t key = {cell->id, terminated.who};
     trp_remote_watch_pair_t *pair = is_credible ? far_find(d, &key) : NULL;
     if (pair != NULL) {
-        pair->unsaid = 0; /* Who has ended knows no watchers any more. */
+        pair->unsaid = 0; /* An ended actor needs no unwatch. */
     }
     trp_watching_t *watching = watching_find(cell, terminated.who);
     if (watching == NULL || !is_credible) {
@@ -272,7 +271,7 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
     return trp_signal(d, cell, TROUPE_SIGNAL_TERMINATED, terminated.who, (troupe_err_t)reason);
 }
 
-/* The last word of a watcher that ends. Where nothing is left to be said its pair goes, for many may come and go
+/* Unwatches for a watcher that ends. Frees the pair if nothing is pending, because many watchers may come and go
  * while a node is slow. */
 static void watching_end(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
 {
@@ -345,7 +344,7 @@ void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason
 
 /* ---- a node has missed something ------------------------------------------------------------- */
 
-/* The node may know of the watch or not: after an unwatch it surely doesn't. */
+/* The node may or may not have the watch. Unwatching first avoids a duplicate. */
 static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
 {
     const trp_remote_watch_key_t key = {watcher, who};

@@ -60,7 +60,7 @@ trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t o
 bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
 {
     TRP_ASSERT(body->size == 0 && !body->is_object);
-    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* What a message's cell can say. */
+    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* A cell's `size` has 32 bits. */
     if (!trp_depot_charge(body->depot, counted, false)) {
         return false;
     }
@@ -81,7 +81,7 @@ bool trp_body_enter_output(trp_body_t *body)
 
 void trp_body_leave_output(trp_body_t *body)
 {
-    /* Release and acquire: whoever takes it out does so after it was counted. */
+    /* Release and acquire: the subtraction must follow the first client's addition. */
     if (atomic_fetch_sub_explicit(&body->clients, 1, memory_order_acq_rel) == 1) {
         trp_depot_count_output(body->depot, 0 - body->charge);
     }

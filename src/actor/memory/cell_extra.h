@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The extra part of a cell: what only some actors need, made on first use. Each group of fields belongs
- * to the file that is named; the others leave it alone. Thread rule: owner dispatcher. */
+/* The extra part of a cell holds the state that only some actors need. It is allocated on first use. Each group of
+ * fields belongs to the file named above it. Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_MEMORY_CELL_EXTRA_H
 #define TROUPE_ACTOR_MEMORY_CELL_EXTRA_H
@@ -22,7 +22,7 @@
 /* lifecycle/children.c: ids by index; a free entry holds the next free index + 1. */
 typedef struct trp_children {
     uint64_t *ids;
-    uint8_t *marks; /* TRP_CHILD_*; behind the ids, in their block. */
+    uint8_t *marks; /* TRP_CHILD_*. In the same block as `ids`. */
     uint32_t len;   /* Entries ever used. */
     uint32_t capacity;
     uint32_t free_first; /* Index + 1; 0: none. */
@@ -33,14 +33,14 @@ typedef struct trp_children {
 typedef struct trp_verdict {
     uint32_t token; /* 0: none is open. */
     uint32_t waiting;
-    uint64_t child; /* Who failed. */
+    uint64_t child;
     uint32_t child_index;
     uint32_t error;
     troupe_directive_t directive;
     uint64_t delay_ns;
 } trp_verdict_t;
 
-/* lifecycle/watch.c: who watches this actor. */
+/* lifecycle/watch.c: the actors that watch this one. */
 typedef struct trp_watchers {
     troupe_ref_t *refs;
     uint32_t len;
@@ -66,7 +66,7 @@ struct trp_extra {
     troupe_actor_t *cell;
     uint32_t pending; /* TRP_PENDING_*: steps to take in the next activation. */
     uint32_t taken;   /* scheduler/activation.c: see trp_backlog_t. */
-    /* lifecycle/spawn.c: the spawner's wishes. */
+    /* lifecycle/spawn.c */
     troupe_overflow_t overflow;
     troupe_supervision_t supervision;
     void *args;                      /* Copied; NULL: none. */
@@ -77,7 +77,7 @@ struct trp_extra {
     trp_verdict_t verdict;
     uint32_t token_next;
     uint64_t restart_delay_ns;
-    uint32_t failure; /* troupe_err_t this actor is suspended or stops for. */
+    uint32_t failure; /* The troupe_err_t that has suspended or stopped the actor. */
     bool is_escalated;
     trp_alarm_t backoff;
     /* lifecycle/watch.c */
@@ -101,23 +101,22 @@ struct trp_extra {
     /* behavior/actor.c */
     trp_becomes_t *becomes;
     /* threads/offload.c */
-    uint32_t
-        incarnation;   /* Restarts so far: results of an earlier one are not given to the next. */
-    uint32_t offloads; /* Unfinished, without detached jobs. */
-    uint64_t offloads_since_ns; /* When there were none last. */
+    uint32_t incarnation;       /* Counts restarts, to recognize the results of older offloads. */
+    uint32_t offloads;          /* Unfinished, without detached jobs. */
+    uint64_t offloads_since_ns; /* When `offloads` last rose from 0. */
     /* flow/congestion.c, flow/pause.c */
     struct trp_congestion *congestion;
     trp_pause_t pause;
     /* events.c */
     bool is_event_subscriber;
     /* threads/inbox.c */
-    struct trp_letter_queue *queue; /* NULL: the actor is no inbox. */
+    struct trp_letter_queue *queue; /* NULL unless the actor is an inbox. */
 };
 
-/* The cell's extra part, made if need be; NULL without memory. */
+/* Allocates the extra part if necessary. NULL without memory. */
 trp_extra_t *trp_extra_get(troupe_actor_t *cell);
 
-/* Leaves a step for the next activation. The extra part must be there. */
+/* Schedules a step for the next activation. Requires `cell->extra`. */
 void trp_extra_pend(troupe_actor_t *cell, uint32_t pending);
 
 #endif

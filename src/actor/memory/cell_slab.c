@@ -60,7 +60,7 @@ void *trp_cell_slab_take(trp_cell_slab_t *cells, size_t size)
         }
         return block;
     }
-    /* What is left of a slab that is too small is given up: at most one cell in hundreds. */
+    /* The rest of the old slab is wasted, but it is less than one cell. */
     if (cells->cut_size < lines * TRP_CACHE_LINE && !cell_slab_grow(cells)) {
         return NULL;
     }

@@ -13,8 +13,8 @@
 #define SYSTEM_RESERVE_SHARE 16u       /* System messages may go 1/16 above the ceiling. */
 #define SHED_END_NUM 4u                /* Shedding ends at 4/5 of the ceiling. */
 #define SHED_END_DEN 5u
-/* Of the smallest blocks a shelf holds what a core's cache does, of each larger class half as many bytes; less
- * under a low ceiling, so that the shelves of all threads can't keep shedding from ending. */
+/* A shelf of the smallest class holds about as much as a core's cache, and each larger class half as many bytes.
+ * Shelves are smaller under a low ceiling, or together they could keep shedding from ending. */
 #define SHELF_SIZE_MAX ((size_t)512 * 1024)
 #define SHELF_CEILING_SHARE 2048u
 
@@ -33,7 +33,6 @@ static void magazines_push(trp_magazine_t **first, trp_magazine_t *magazine)
     *first = magazine;
 }
 
-/* NULL when there is none. */
 static trp_magazine_t *magazines_pop(trp_magazine_t **first)
 {
     trp_magazine_t *magazine = *first;
@@ -43,7 +42,7 @@ static trp_magazine_t *magazines_pop(trp_magazine_t **first)
     return magazine;
 }
 
-/* One from the depot lies in another core's cache: all its lines are asked for at once, not one by one. */
+/* A magazine from the depot is in another core's cache, so fetch all its lines at once. */
 static void magazine_warm(const trp_magazine_t *magazine)
 {
     for (size_t at = 0; at < sizeof(*magazine); at += TRP_CACHE_LINE) {
@@ -108,7 +107,7 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
     if (!is_system && !atomic_exchange_explicit(&depot->is_shedding, true, memory_order_relaxed)) {
         atomic_fetch_add_explicit(&depot->episodes, 1, memory_order_relaxed);
     }
-    /* Last: where only this one was too large, that ends the shedding. Nothing else may ever be freed. */
+    /* Discharge last: if only this request was too large, that ends the shedding. No other free may ever come. */
     trp_depot_discharge(depot, size);
     return false;
 }
@@ -142,8 +141,8 @@ static trp_magazine_t *depot_magazine_new(uint32_t class_index)
     return magazine;
 }
 
-/* A node with few messages takes slab after slab. With many, which lie all over their memory, translating the address
- * is a miss of its own unless the pages are huge. */
+/* The first slabs are allocated singly, which keeps small nodes small. Later ones use huge pages, because scattered
+ * messages would each cost a TLB miss. */
 static bool depot_region_new(trp_depot_t *depot)
 {
     const size_t size = depot->slab_bytes < REGION_SIZE / 2 ? SLAB_SIZE : REGION_SIZE;
@@ -192,8 +191,8 @@ static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
     return true;
 }
 
-/* Fills an empty magazine with single blocks that threads without a pool gave back: else what flows from
- * pools to such threads (inboxes) would never come back. Called with the mutex held. */
+/* Fills a magazine with loose blocks. Otherwise the blocks freed by threads without a pool, such as inbox readers,
+ * would never return to the pools. With the mutex held. */
 static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
@@ -216,7 +215,7 @@ static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
     return true;
 }
 
-/* Takes a magazine with blocks out and charges them. NULL at the ceiling or without memory. */
+/* Takes a non-empty magazine and charges its blocks. NULL at the ceiling or without memory. */
 static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index, bool is_system)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
@@ -267,9 +266,9 @@ static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazi
 
 /* ---- threads without a pool ------------------------------------------------------------------ */
 
-#define TRAY_FEW 4u /* More blocks at a time go to the depot and come from it. */
+#define TRAY_FEW 4u /* Larger batches bypass the trays. */
 
-/* Charges nothing, as the next discharges nothing. */
+/* This and depot_put_block leave the charging to their callers. */
 static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void **ret_blocks,
                                   uint32_t len)
 {
@@ -290,8 +289,7 @@ static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void
     return taken;
 }
 
-/* With the mutex held. Into a magazine if there is one: a dispatcher that gathers loose blocks misses the cache for
- * each. */
+/* With the mutex held. Prefers a magazine, because gathering loose blocks costs a cache miss for each. */
 static void depot_put_block(trp_depot_class_t *class, void *block)
 {
     if (class->full == NULL || class->full->len == class->full->capacity) {
@@ -410,7 +408,7 @@ static void hand_load(trp_hand_t *hand, trp_magazine_t *magazine)
     *hand = (trp_hand_t){items + magazine->len, items, items + magazine->capacity, magazine};
 }
 
-/* The loaded magazine, with its length put right; NULL when there is none. */
+/* The loaded magazine with its `len` updated, or NULL. */
 static trp_magazine_t *hand_magazine(const trp_hand_t *hand)
 {
     if (hand->magazine != NULL) {
@@ -426,7 +424,7 @@ static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
     return (uint32_t)(size / (magazine_capacity(class_index) * trp_pool_block_size(class_index)));
 }
 
-/* What lies in a pool's magazines counts as in use: nobody else can have it. */
+/* Blocks in a pool's magazines count as used, because no other thread can take them. */
 troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
 {
     *pool = (trp_pool_t){.depot = depot};
@@ -443,7 +441,7 @@ troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
     return TROUPE_OK;
 }
 
-/* Empties a magazine block by block: its blocks were charged to whoever took them. */
+/* Returns and discharges a magazine's blocks one by one. */
 static void pool_close_magazine(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *magazine)
 {
     if (magazine == NULL) {
@@ -470,7 +468,7 @@ void trp_pool_close(trp_pool_t *pool)
     }
 }
 
-/* A magazine with blocks for an empty one. NULL at the ceiling or without memory: it stays the caller's. */
+/* Exchanges an empty magazine for one with blocks. NULL at the ceiling or without memory: the caller keeps `empty`. */
 static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
                                         trp_magazine_t *empty, bool is_system)
 {
@@ -487,7 +485,7 @@ static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
     return full;
 }
 
-/* An empty magazine for a full one. NULL without memory: it stays the caller's. */
+/* Exchanges a full magazine for an empty one. NULL without memory: the caller keeps `full`. */
 static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *full)
 {
     trp_shelf_t *shelf = &pool->shelves[class_index];

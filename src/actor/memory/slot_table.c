@@ -133,7 +133,7 @@ static uint32_t slot_table_parent_word(uint64_t parent)
 
 void trp_slot_table_set_parent(trp_slot_t *entry, uint64_t parent)
 {
-    /* Release: who reads this sees the slot's present generation, too. */
+    /* Release: a reader of this also sees the slot's current generation. */
     atomic_store_explicit(&entry->next, slot_table_parent_word(parent), memory_order_release);
 }
 
@@ -143,8 +143,8 @@ bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t par
     if (entry == NULL || trp_id_generation(id) == 0) {
         return false;
     }
-    /* Acquire: pairs with slot_table_leave. Once the generation is there, the parent before it is gone; and if
-     * it is still there afterwards, the parent is not yet that of the next. */
+    /* Acquire: pairs with slot_table_leave. The first read of the generation rules out the previous occupant's
+     * parent, and the second the next occupant's. */
     uint32_t generation = atomic_load_explicit(&entry->generation, memory_order_acquire);
     uint32_t word = atomic_load_explicit(&entry->next, memory_order_acquire);
     return generation == trp_id_generation(id) && word == slot_table_parent_word(parent) &&
@@ -153,7 +153,7 @@ bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t par
 
 /* ---- freeing --------------------------------------------------------------------------------- */
 
-/* The next generation; 0 when they are used up: no reference has that. */
+/* Clears the entry and returns its next generation. 0, which no id has, retires the slot. */
 static uint32_t slot_table_leave(trp_slot_t *entry)
 {
     uint32_t generation = trp_slot_generation(entry);

@@ -1,18 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The slot table of a dispatcher: from the slot and generation of a reference to the actor.
+/* A dispatcher's slot table maps the slot and generation of an id to the actor.
  *
  *     chunks[slot >> 12] -> entries[slot & 4095] = {actor, generation, next free or parent}
  *
  * Any thread may *lease* free slots (with their present generations) in batches, and so make a
- * reference to an actor of this dispatcher before the dispatcher has heard of it. A generation that is
- * an entry's present one, in an entry without an actor, is therefore *reserved*: nobody but a lease has
- * ever known it. Freed slots go to the back of the free list with the next generation; a slot whose
- * generations are used up is retired.
+ * reference to an actor of this dispatcher before the dispatcher has heard of it. So if an id has the current
+ * generation of an empty entry, its spawn has yet to arrive. Freed slots go to the back of the free list with the
+ * next generation. A slot whose generations are used up is retired.
  *
- * An actor without a name is called by its id, and not in the directory. Its entry says whose child it is,
- * in the word that a free one has for the list: a parent outlives its children, so its slot is enough.
+ * Unnamed actors are not in the directory, so their entry's `next` holds the parent. A parent outlives its
+ * children, so its generation is not needed.
  *
  * Thread rule: look-up, bind and free belong to the owner dispatcher; leasing takes the mutex. The free
  * list's links are only touched under the mutex, `actor` only by the owner. Any thread may ask for a child. */
@@ -39,7 +38,7 @@ typedef struct trp_slot_table {
     uint32_t fresh;      /* Lowest slot never used. */
     uint32_t free_first; /* First in, first out. */
     uint32_t free_last;
-    /* Owner's: slots freed and not yet put into the list. */
+    /* Owner only: freed slots that are not in the list yet. */
     uint32_t freed_len;
     uint32_t freed[TRP_LEASE_LEN];
 } trp_slot_table_t;
@@ -62,9 +61,9 @@ static inline uint32_t trp_slot_generation(const trp_slot_t *entry)
     return atomic_load_explicit(&entry->generation, memory_order_relaxed);
 }
 
-/* Notes whose child an actor without a name is. Owner, when it binds the slot. */
+/* Records the parent of an unnamed actor. Owner only, when it binds the slot. */
 void trp_slot_table_set_parent(trp_slot_t *entry, uint64_t parent);
-/* Whether `id` is an actor without a name that lives, and a child of `parent`. Any thread. */
+/* Whether `id` is a living, unnamed child of `parent`. Any thread. */
 bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t parent);
 
 /* Frees the slot of an actor that has ended: its references are stale from now on. Owner. */

@@ -11,10 +11,10 @@
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
 
-#define LOOK_LEN 16u /* Messages between two looks at the clock. */
+#define LOOK_LEN 16u /* Messages between two clock checks. */
 #define LOOK_LEN_TIMED 1u
-#define LOOK_LEN_BRISK 48u /* Once, after the first ones have taken less than */
-#define BRISK_NS 1000u     /* this: a look would cost a tenth of what they do. */
+#define LOOK_LEN_BRISK 48u /* The next step, if the first took less than FAST_NS. */
+#define BRISK_NS 1000u     /* At that speed a check would add a tenth. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
@@ -83,8 +83,8 @@ static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor
     }
 }
 
-/* After a receive that has failed, or has other plans for its message. A question fails with the receive, unless it
- * was forwarded or stashed. */
+/* The slow path after a receive that has failed, or has forwarded, stashed or kept its message. A question fails
+ * with the receive, unless it was passed on. */
 static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell,
                                            trp_message_t *message, troupe_err_t err)
 {
@@ -110,7 +110,7 @@ activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t 
     }
 }
 
-/* False: the message is settled; else it is to be freed. */
+/* Returns true if the caller must free the message. */
 static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                  trp_message_t *message)
 {
@@ -150,7 +150,7 @@ static TRP_NOINLINE bool activation_skip(trp_dispatcher_t *d, troupe_actor_t *ce
     return true;
 }
 
-/* Of a short message from this node the compiler knows so much that half of the work falls away. */
+/* Short local messages have their own branch, in which the compiler folds away half of the work. */
 static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               trp_message_t *message)
 {
@@ -169,8 +169,8 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
     }
 }
 
-/* An answer or a signal that overtook the mail of a held actor; it is no business of one that is
- * suspended, restarts or stops, or that may not run. */
+/* Answers and signals overtake the mail of a held actor. They must still wait while it is suspended, restarting,
+ * stopping or not allowed to run. */
 static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *message, bool may_run)
 {
     const uint32_t waiting = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING;
@@ -182,7 +182,7 @@ static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *me
            (message->type == TRP_SYSTEM_OFFLOADED && (cell->flags & TRP_CELL_STOPPING) == 0);
 }
 
-/* False: it has had its turn, and there is more. One that stops takes all at once. */
+/* Returns false if the turn is over and urgent messages remain. A stopping actor takes them all. */
 static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_run)
 {
     trp_message_t *message = NULL;
@@ -210,15 +210,15 @@ static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bo
     return true;
 }
 
-/* Takes so many messages. False: the rest has to wait, since there was none or something asks for attention:
- * whatever blocks the actor or overtakes its mail during its own receive says so. */
+/* Takes `len` messages. Returns false if the activation must end. Anything that blocks the actor or overtakes its
+ * mail during a receive sets `attention`. */
 static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                    uint32_t len)
 {
     for (; len > 0; len--) {
         trp_message_t *message = trp_mailbox_pop(d, cell);
         if (TRP_UNLIKELY(message == NULL)) {
-            return false; /* A newcomer pushed the rest out. */
+            return false; /* An overflow has dropped the rest. */
         }
         activation_take(d, cell, message);
         if (TRP_UNLIKELY(d->attention)) {
@@ -232,12 +232,12 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
     return true;
 }
 
-/* The same until the slice is over, with a look at the clock after each `look_len`. */
+/* The same until the slice is over, with a clock check after every `check_len` messages. */
 static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               uint32_t len, uint32_t look_len)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (look_len == LOOK_LEN) { /* Of one that is timed the clock runs already. */
+    if (look_len == LOOK_LEN) { /* A timed actor's slice has started already. */
         trp_time_slice_start(&core->slices);
     }
     uint32_t step = look_len;
@@ -289,7 +289,7 @@ static void activation_on_debt(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* What only some actors need at the end of an activation. False: the cell is gone. */
+/* The slow path at the end of an activation. Returns false if the cell is gone. */
 static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell,
                                           const trp_parking_t *parking)
 {
@@ -310,7 +310,7 @@ static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *c
     if ((cell->flags & (TRP_CELL_CONGESTED | TRP_CELL_SLOW)) != 0) {
         trp_congestion_ran(d, cell);
     }
-    /* Also of one that is parked now: without mail it would not be activated again to say so. */
+    /* Even if the actor is about to be parked: without mail it would not be activated again. */
     if ((cell->flags & TRP_CELL_AWAITED) != 0) {
         d->runtime->attach.eased(d, trp_cell_attachment(cell));
     }
@@ -340,9 +340,8 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* With many actors in the run queue their cells have left the caches. Fetched meanwhile are
- * the cell of the one after next, and of the next, whose cell was fetched before, the first
- * message and where its asks are listed. */
+/* With a long run queue, cells have left the caches. Prefetches the next actor's first message and its list of asks,
+ * and the cell after that actor's. */
 static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -374,7 +373,7 @@ static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_time_slice_begin(&trp_core(d)->slices, cell);
 }
 
-/* The cell may be gone then. */
+/* May free the cell. */
 static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -404,7 +403,7 @@ static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
     return (!has_urgent || activation_take_urgent(d, cell, may_run)) && may_run;
 }
 
-/* What goes before its mail. Returns how many messages go before a look at the clock; 0: none, since its turn
+/* Handles pending steps and urgent messages. Returns the number of messages between clock checks, or 0 if the turn
  * is over. */
 static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
@@ -420,7 +419,7 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
     return goes_on ? look_len : 0;
 }
 
-/* Its birth and its mail. */
+/* Runs the init if it is due, and then the mail. */
 static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                    uint32_t look_len)
 {
@@ -471,7 +470,7 @@ void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_par
     activation_leave(d, cell);
 }
 
-/* ---- on the spot ------------------------------------------------------------------------------ */
+/* ---- inline delivery-------------------------------------------------------------------------- */
 
 void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot)
 {
@@ -486,7 +485,7 @@ void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_s
     ret_spot->rest = d->throughput - ret_spot->left;
 }
 
-/* The message is to stay: it gets a cell of its own. */
+/* Copies a frame that was forwarded or stashed into a message cell. */
 static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *header,
                                    trp_view_t body)
 {
@@ -542,7 +541,7 @@ void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 #define RUN_QUEUE_LEN 128u
 
-/* Without its body. NULL at the memory limit. */
+/* Allocates a message, but does not copy the body. NULL at the memory limit. */
 static TRP_ALWAYS_INLINE trp_message_t *run_message(trp_dispatcher_t *d, const troupe_actor_t *cell,
                                                     const trp_message_run_t *run)
 {
@@ -557,8 +556,8 @@ static TRP_ALWAYS_INLINE trp_message_t *run_message(trp_dispatcher_t *d, const t
     return message;
 }
 
-/* One message serves all bodies, until the actor keeps it. So bodies are aligned, and can be stashed and forwarded.
- * Moves `run` past what was taken. False: the rest has to wait. */
+/* Reuses one message cell for all bodies until the actor keeps it. The copy aligns the bodies, and allows stashing
+ * and forwarding. Advances `run`. Returns false if the rest must wait. */
 static bool run_take_some(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_run_t *run,
                           uint32_t len)
 {
@@ -639,7 +638,7 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
 
 /* ---- prefetching ----------------------------------------------------------------------------- */
 
-#define PREFETCH_WIDTH 12u /* Mailboxes: about the misses that a core can have under way. */
+#define PREFETCH_WIDTH 12u /* Mailboxes: about a core's limit of outstanding misses. */
 #define PREFETCH_DEPTH 16u /* Messages of each. */
 
 uint32_t trp_prefetch_mail(const troupe_actor_t *first)

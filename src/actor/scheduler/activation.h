@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An activation: one actor handles what was in its mailbox when it began, up to a number of messages
- * and a time slice. Thread rule: owner dispatcher. */
+/* In an activation, one actor handles the mail that it had at the start, limited by a message count and a time
+ * slice. Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_SCHEDULER_ACTIVATION_H
 #define TROUPE_ACTOR_SCHEDULER_ACTIVATION_H
@@ -17,18 +17,13 @@ void trp_activation_run(trp_dispatcher_t *d);
 
 /* ---- prefetching ----------------------------------------------------------------------------- */
 
-/* The prefetcher goes ahead in the run queue and fetches into the caches what activations will need. It changes
- * nothing.
- *
- * Run queue and mailboxes are chains: each miss has to end before the next can begin. But the chains of several
- * mailboxes can be walked side by side (Chen et al.: "Improving Hash Join Performance through Prefetching", 2004).
- *
- * Thread rule: owner dispatcher. */
+/* The run queue and the mailboxes are linked lists, whose cache misses come one after another. Walking several
+ * mailboxes side by side overlaps them (Chen et al.: "Improving Hash Join Performance through Prefetching", 2004). */
 
 /* Mail of this weight has left the caches before it is taken. */
 #define TRP_PREFETCH_BACKLOG ((size_t)64 * 1024 * TRP_MESSAGE_WEIGHT)
 
-/* Fetches the first mail of the first actors of the run queue. Returns how many these are. */
+/* Prefetches the first messages of the first actors of the run queue. Returns the number of actors. */
 uint32_t trp_prefetch_mail(const troupe_actor_t *first);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a dispatcher offers to the code that runs on it: alarms, polled descriptors and parking. */
+/* A dispatcher's alarms, polled descriptors and parking. */
 
 #include "actor/scheduler/dispatcher.h"
 
@@ -71,7 +71,7 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
     troupe_actor_t *cell = parking->first;
     trp_core(d)->parked -= parking->len;
     trp_parking_init(parking);
-    if (d->park_on == parking) { /* The current actor would wait for what has just come. */
+    if (d->park_on == parking) { /* The current actor no longer needs to be parked. */
         d->park_on = NULL;
     }
     while (cell != NULL) {

@@ -31,8 +31,8 @@
 #include "base/random.h"
 #include "base/wheel.h"
 
-/* Cells of one line that each dispatcher keeps for system messages: a lost end or kill is an actor that
- * waits for ever. */
+/* One-line cells that each dispatcher reserves for system messages. Losing a kill or a child's end would leave an
+ * actor waiting for ever. */
 #define TRP_SYSTEM_RESERVE 256u
 
 /* The backlog at which a dispatcher is behind: 4,096 small messages, or 16 MiB of bodies. */
@@ -41,17 +41,17 @@
 typedef struct trp_dispatcher_core {
     trp_dispatcher_t api;
     trp_channel_set_t channel_set;
-    uint32_t scouted; /* Actors in the run queue whose mail is fetched: see activation.h. */
+    uint32_t scouted; /* Actors in the run queue whose mail is prefetched. */
     bool is_ending;   /* The callback is `stop`: it can't spawn. */
     troupe_ref_t forward_to;
     size_t backlog_before;     /* The backlog when the present lap began. */
     size_t debt;               /* Backlog to work off before more may come in. */
-    troupe_actor_t *lap;       /* Nobody: once it is first in the run queue, all had their turn. */
-    uint32_t drain_next;       /* Whose channel is next. */
+    troupe_actor_t *lap;       /* A dummy cell that marks the end of a lap in the run queue. */
+    uint32_t drain_next;       /* The channel to drain next. */
     trp_message_t *task_first; /* Posted to itself. */
     trp_message_t *task_last;
     bool is_in_task;
-    bool is_warm;           /* Another dispatcher has given something since this one slept. */
+    bool is_warm;           /* Another dispatcher has sent something since the last sleep. */
     trp_message_t *reserve; /* Cells for system messages when there is no memory. */
     uint32_t reserve_len;
     trp_time_slices_t slices;
@@ -64,18 +64,17 @@ typedef struct trp_dispatcher_core {
     trp_cell_slab_t cells;
     trp_ask_table_t asks;
     struct trp_early_mail *early_mail; /* Mail for leased slots whose spawn has not come yet. */
-    struct trp_remote_watch_watches
-        *far_watches; /* See lifecycle/watch.c; NULL: nothing was ever kept. */
+    struct trp_remote_watch_watches *far_watches; /* Allocated on first use (lifecycle/watch.c). */
     trp_wheel_t wheel;
     uint64_t wheel_next; /* When to advance the wheel. */
     int epoll_fd;
     uint32_t polls;     /* Descriptors in the epoll set besides the waker's. */
-    uint64_t poll_next; /* When to look at them while busy. */
-    /* Whoever holds it has the dispatcher. Its own thread lets go of it only to sleep. */
+    uint64_t poll_next; /* When to poll them next while busy. */
+    /* Its holder owns the dispatcher. The dispatcher's thread releases it only to sleep. */
     pthread_mutex_t owner;
     uint64_t sleeps_until;
     troupe_actor_t *const *borrower_here; /* The borrower's trp_here; NULL: it is not borrowed. */
-    _Atomic uint64_t sent_at;             /* By the last borrower. */
+    _Atomic uint64_t sent_at;             /* When a borrower last sent. */
     bool is_sending;
     trp_flow_control_t flow;
     trp_mailbox_depths_t gauges;
@@ -84,8 +83,8 @@ typedef struct trp_dispatcher_core {
     bool has_thread;
     uint32_t hooks_attached;
     _Atomic bool must_end;
-    /* While the dispatcher sleeps, twice the time that it has worked. Otherwise 1 plus twice the time from which it
-     * would have had to work without a break. One word, so that any thread can read it. */
+    /* Asleep: 2 * busy time. Awake: 2 * (now - busy time) + 1, which stays constant. It is one word, so that any
+     * thread can read it. */
     _Atomic uint64_t work_clock;
     troupe_err_t start_error;
 } trp_dispatcher_core_t;
@@ -103,10 +102,10 @@ void trp_dispatcher_destroy(trp_dispatcher_t **dispatcher);
 /* The thread's main function. */
 void trp_dispatcher_run(trp_dispatcher_t *d);
 
-/* Fills the reserve up as far as there is memory. */
+/* Refills the reserve as far as memory allows. */
 void trp_dispatcher_fill_reserve(trp_dispatcher_t *d);
 
-/* Lets go the actors and ports that wait for the channel to that dispatcher. */
+/* Resumes the actors and ports that wait for the channel to that dispatcher. */
 void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index);
 
 /* A channel is full: starts the checks of flow/channel_stall.h, unless they run. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Dispatchers are made and ended, on the thread that starts and ends the node. */
+/* Creates and destroys dispatchers, on the thread that creates and destroys the node. */
 
 #include "actor/scheduler/dispatcher.h"
 
@@ -33,7 +33,7 @@ void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
 static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    /* By its edges, so that the waker needs no system call to be read: its 64 bits never run over. */
+    /* Edge-triggered, so the eventfd never has to be read. Its 64-bit counter cannot overflow. */
     struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
     troupe_err_t err = trp_pool_open(&d->pool, d->runtime->depot);
     if (err == TROUPE_OK) {

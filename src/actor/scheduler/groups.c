@@ -36,8 +36,8 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
     const trp_group_t *group = &groups->items[at];
     uint32_t wanted = place - TROUPE_PLACE(0);
     if (place == TROUPE_PLACE_DEFAULT) {
-        /* In turn, whatever other groups get meanwhile. Each dispatcher begins with another one, so that many
-         * spawners with one child each spread them, too. */
+        /* Round robin within the group. Each dispatcher starts at another offset, so that many spawners with one
+         * child each also spread their children. */
         wanted = (groups->own + groups->next[at]++) % group->len;
     }
     if (wanted >= group->len) {
@@ -49,7 +49,7 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
 
 /* ---- processors ------------------------------------------------------------------------------ */
 
-/* Empty when the system does not say. */
+/* Returns the number of allowed processors, or 0 on an error. */
 static int cpu_set_allowed(cpu_set_t *ret_set)
 {
     CPU_ZERO(ret_set);

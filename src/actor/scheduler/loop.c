@@ -16,13 +16,13 @@
 #include "base/clock.h"
 #include "base/tsan.h"
 
-#define ROUND_ACTIVATIONS 64u /* Activations between two looks at channels, timers, sockets. */
-#define ROUND_LOOK 8u         /* Of these, before a look at the clock. */
-#define DRAIN_LEN 256u        /* Places taken of one channel in a round. */
-#define DRAIN_AHEAD 16u       /* Cells warmed ahead of the one that is delivered. */
-#define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
-#define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
-#define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
+#define ROUND_ACTIVATIONS 64u          /* Between two checks of channels, timers and sockets. */
+#define ROUND_LOOK 8u                  /* Activations before the first clock check. */
+#define DRAIN_LEN 256u                 /* Entries taken from one channel in a round. */
+#define DRAIN_AHEAD 16u                /* Prefetch distance. */
+#define DRAIN_LEN_BUSY 64u             /* DRAIN_LEN while the dispatcher is behind. */
+#define POLL_PERIOD_NS UINT64_C(50000) /* The socket polling period while busy. */
+#define SPIN_NS UINT64_C(20000)        /* How long to spin before sleeping. */
 #define POLL_WARM_SIZE 448u
 #define EVENTS_LEN 64
 #define BORROW_GAP_NS 3000u /* A thread that sends again sooner is in a burst. */
@@ -50,7 +50,7 @@ static bool round_timers(trp_dispatcher_t *d)
 
 /* ---- descriptors ----------------------------------------------------------------------------- */
 
-/* What owns a descriptor lies behind it, and with thousands of them in no cache. */
+/* Prefetches the fields that follow the poll in its owner. With thousands of descriptors, they are not cached. */
 static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
 {
     for (uintptr_t at = 0; poll != NULL && at < POLL_WARM_SIZE; at += TRP_CACHE_LINE) {
@@ -58,7 +58,7 @@ static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
     }
 }
 
-/* The dispatcher falls asleep, or wakes up. */
+/* Call when the dispatcher falls asleep or wakes up. */
 static void work_clock_toggle(trp_dispatcher_t *d)
 {
     uint64_t word = atomic_load_explicit(&trp_core(d)->work_clock, memory_order_relaxed);
@@ -79,15 +79,14 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     if (timeout_ms != 0) {
         pthread_mutex_lock(&core->owner);
         atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
-        d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
+        d->now = trp_clock_now();
         core->slices.looked = d->now;
         work_clock_toggle(d);
     }
     d->ready_len = len;
     trp_poll_t *shared = atomic_load(&trp_runtime_core(d->runtime)->shared_poll);
     for (int i = 0; shared != NULL && i < len; i++) {
-        if (events[i].data.ptr ==
-            shared) { /* Others wait for it, so no callback comes before it. */
+        if (events[i].data.ptr == shared) { /* Served first, because other threads wait for it. */
             events[i].data.ptr = NULL;
             shared->fn(d, shared, events[i].events);
         }
@@ -98,7 +97,8 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
         if (poll != NULL) { /* Else it is the waker. */
             poll->fn(d, poll, events[i].events);
         }
-        if ((uint32_t)(i + 1) % ROUND_LOOK == 0) { /* Many quick ones are not a slow one. */
+        /* So that many quick callbacks do not look slow. */
+        if ((uint32_t)(i + 1) % ROUND_LOOK == 0) {
             trp_time_slice_look(&core->slices);
         }
     }
@@ -117,15 +117,15 @@ static bool round_sockets(trp_dispatcher_t *d)
 
 /* ---- channels -------------------------------------------------------------------------------- */
 
-/* True while the mailboxes hold so much that what comes in has to wait; never when nothing is left to
- * run, so that two dispatchers that flood each other go on. */
+/* Whether the mailboxes are so full that incoming messages must wait. Never true with an empty run queue, so two
+ * dispatchers that flood each other cannot deadlock. */
 static bool dispatcher_is_behind(const trp_dispatcher_t *d)
 {
     return TRP_UNLIKELY(trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH) && d->run_first != NULL;
 }
 
-/* The backlog at which so many messages, or less, have brought enough. One may bring more than it weighs
- * itself: a publish fills the mailboxes of all its subscribers, a link's frame holds many messages. */
+/* The backlog at which a drain of `len` messages stops early. One message can add more than its own weight: a
+ * publish goes to all subscribers, and a link's frame holds many messages. */
 static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
 {
     size_t mark = trp_dispatcher_backlog(d) + (size_t)len * TRP_MESSAGE_WEIGHT;
@@ -147,7 +147,7 @@ static void producer_wake(trp_runtime_t *runtime, uint32_t from)
     pthread_mutex_unlock(&core->channel_sets_mutex);
 }
 
-/* Publishes in a row, from place `first` on, need one look at their topic. Returns how many it has delivered. */
+/* Delivers consecutive publishes to one topic, from entry `first` on, with a single lookup. Returns their number. */
 static TRP_NOINLINE uint32_t channel_deliver_row(trp_dispatcher_t *d, trp_channel_t *channel,
                                                  uint32_t first, uint32_t end)
 {
@@ -182,7 +182,7 @@ static bool channel_is_for_entity(const trp_message_t *message)
     return trp_id_slot(message->target) == TRP_SLOT_ENTITIES && message->flags == 0;
 }
 
-/* Lets the cache misses of a row of entities' mail overlap. Returns the place behind that row. */
+/* Overlaps the cache misses of consecutive messages to entities. Returns the position after them. */
 static TRP_NOINLINE uint32_t channel_prefetch_entities(trp_dispatcher_t *d, trp_channel_t *channel,
                                                        uint32_t first, uint32_t end)
 {
@@ -213,7 +213,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     size_t backlog_max = backlog_mark(d, len_max);
     trp_channel_warm(channel, len);
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
-        trp_prefetch_write(trp_channel_peek(channel, i)); /* A mailbox links it. */
+        trp_prefetch_write(trp_channel_peek(channel, i)); /* The append writes `next`. */
     }
     uint64_t last = 0; /* The target of the last publish. */
     uint64_t refused = 0;
@@ -251,11 +251,10 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         }
     }
     while (len < ready && trp_channel_peek(channel, len) == NULL) {
-        len++; /* Its empty places go with a message. */
+        len++; /* Release the padding with its message. */
     }
     trp_channel_release(channel, len);
-    /* Pairs with the fence in trp_channel_set_wants_room: either the producer sees the room, or we see
-     * that it wants to be told of it. */
+    /* Pairs with the fence in trp_channel_set_wants_space: either the producer sees the space, or we see its flag. */
     atomic_thread_fence(memory_order_seq_cst);
     if (TRP_UNLIKELY(atomic_load_explicit(&channel->wants_room, memory_order_relaxed)) &&
         trp_channel_poll(channel) <= TRP_CHANNEL_LOW) {
@@ -265,7 +264,8 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     return true;
 }
 
-/* Up to so much of each channel, in turn, until there is too much backlog; of one at least. */
+/* Drains up to `len_max` entries of each channel in turn, until the dispatcher is behind. Always drains at least one
+ * channel. */
 static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
 {
     trp_runtime_t *runtime = d->runtime;
@@ -296,7 +296,7 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
         if (message == NULL) {
             break;
         }
-        /* What is sent in an actor's name may go on to another dispatcher. */
+        /* A message sent in an actor's name may continue to another dispatcher. */
         trp_route(d, message);
     }
     return true;
@@ -311,10 +311,10 @@ static void round_begin_lap(trp_dispatcher_t *d)
     trp_core(d)->flow.lap_at = dispatcher_is_behind(d) ? trp_clock_now() : d->now;
 }
 
-/* A little, once a lap: when every actor that can run has had its turn. And only when as much was worked
- * off as came in the last time, so that a receiver which is slow parks its senders, and its mailbox never
- * runs over. If nothing was, waiting is no use: the mail is for actors that can't take it now, or these keep
- * the dispatcher behind by themselves. It must still hear the others then, and be stopped. */
+/* Admits a little mail once per lap, that is, when every runnable actor has had a turn. It waits until the previous
+ * admission is worked off, so a slow receiver parks its senders and never overflows. If a lap has worked off
+ * nothing, waiting is useless: the actors are blocked or feed themselves. Mail is then admitted anyway, or the
+ * dispatcher could not even be stopped. */
 static bool round_behind(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -338,7 +338,7 @@ static bool round_behind(trp_dispatcher_t *d)
     return worked;
 }
 
-/* What other threads have sent. */
+/* Takes the messages of other threads. */
 static bool round_incoming(trp_dispatcher_t *d)
 {
     if (dispatcher_is_behind(d)) {
@@ -355,7 +355,7 @@ static bool round_incoming(trp_dispatcher_t *d)
 
 /* ---- parking --------------------------------------------------------------------------------- */
 
-/* Publishes what was put, and lets go the actors and ports whose channel has room again. */
+/* Publishes pending messages, and resumes the actors and ports whose channel has space again. */
 static void dispatcher_publish(trp_dispatcher_t *d)
 {
     trp_channel_set_t *channel_set = &trp_core(d)->channel_set;
@@ -372,7 +372,7 @@ static void dispatcher_publish(trp_dispatcher_t *d)
 
 /* ---- the round ------------------------------------------------------------------------------- */
 
-/* After its first activations the round goes on with the rest, unless the clock shows that its time is over. */
+/* Allows the round's remaining activations, unless its time is over. */
 static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -401,7 +401,7 @@ static bool round_activations(trp_dispatcher_t *d)
     return true;
 }
 
-/* What tasks have posted to their own dispatcher. */
+/* Runs the tasks that the dispatcher has posted to itself. */
 static bool round_tasks(trp_dispatcher_t *d)
 {
     if (TRP_LIKELY(trp_core(d)->task_first == NULL)) {
@@ -440,7 +440,7 @@ static bool dispatcher_round(trp_dispatcher_t *d)
 
 /* ---- sleep ----------------------------------------------------------------------------------- */
 
-/* Anything that a round would find, looked at without taking it. */
+/* Whether a round would find work. Takes nothing. */
 static bool dispatcher_has_work(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -467,8 +467,8 @@ static bool dispatcher_has_work(trp_dispatcher_t *d)
     return false;
 }
 
-/* True when work came while it was waited for. Only what another dispatcher gives or takes comes soon
- * enough: a link's answer goes through six threads, which need the processor that this one would keep. */
+/* Returns true if work has arrived. Spinning pays only when waiting for another dispatcher. A link's answer passes
+ * several threads, which need this processor. */
 static bool dispatcher_spin(trp_dispatcher_t *d)
 {
     uint64_t end = trp_clock_now() + SPIN_NS;
@@ -501,8 +501,7 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     atomic_store_explicit(&core->channel_set.waker.is_sleeping, true, memory_order_relaxed);
-    /* Pairs with the fence in trp_waker_is_asleep: either the sender sees the flag, or the look below
-     * sees what it published. */
+    /* Pairs with the fence in trp_waker_wake: either the sender sees the flag, or the check below sees its message. */
     atomic_thread_fence(memory_order_seq_cst);
     if (dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
         trp_channel_set_wants_room(&core->channel_set)) {
@@ -515,7 +514,7 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
 void trp_dispatcher_run(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    /* The system's has no processor of its own: it would spin on that of one that has work. */
+    /* The system dispatcher has no processor of its own, so its spinning would delay a busy one. */
     const bool may_spin = d->index != trp_runtime_system_index(d->runtime);
     pthread_mutex_lock(&core->owner);
     d->now = trp_clock_now();
@@ -558,8 +557,8 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
 
 /* ---- borrowing ------------------------------------------------------------------------------- */
 
-/* The flag is taken as by a waker, so that nobody else wakes the dispatcher meanwhile. With an empty injector, all that
- * the thread has sent before is done. */
+/* Clears `is_sleeping` as a waker would, so that no other thread wakes the dispatcher meanwhile. An empty injector
+ * proves that the thread's earlier sends are done. */
 static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
 {
     trp_dispatcher_core_t *core = trp_core(d);
@@ -585,7 +584,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
     return true;
 }
 
-/* A borrower counts as a thread that posts, which the end of the runtime waits for. */
+/* A borrower counts in `posting`, so that trp_runtime_stop waits for it. */
 static trp_dispatcher_t *borrow(trp_runtime_t *runtime, uint32_t index, bool is_sending)
 {
     _Atomic uint32_t *posting = &trp_runtime_core(runtime)->posting;

@@ -15,7 +15,7 @@ void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_
     slices->looked = trp_clock_now();
 }
 
-/* Those whose turns began since the last look, without the one that is on. */
+/* Marks the actors that ran since the last check as timed, except the current one. */
 static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
 {
     bool are_kept = end - slices->looked_turn <= TRP_TIME_SLICES_KEPT;
@@ -63,7 +63,7 @@ void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
 {
     trp_time_slice_look(slices);
     if (slices->looked >= slices->round_end) {
-        slices->left = 1; /* This one. */
+        slices->left = 1; /* Ends the round after this activation. */
     }
     if (slices->looked - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);

@@ -13,7 +13,7 @@
 #include "base/text.h"
 
 #define LOOKS_PER_BOUND 2u
-#define REST_NS (10 * TRP_NS_PER_S) /* Between two looks while no actor runs. */
+#define REST_NS (10 * TRP_NS_PER_S) /* The period while no actor runs. */
 
 /* Finds the actor of that activation, and returns its id. 0: the activation is over. */
 static uint64_t watchdog_identify(const trp_dispatcher_t *stuck, uint64_t turn,
@@ -23,8 +23,7 @@ static uint64_t watchdog_identify(const trp_dispatcher_t *stuck, uint64_t turn,
         &trp_core(stuck)->slices.ids[turn / 2 % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
     const trp_name_t *name =
         atomic_load_explicit(&trp_core(stuck)->slices.name, memory_order_relaxed);
-    /* Acquire and look again: the name is that of the activation that is on, published before it, and
-     * not one that is being made just now. */
+    /* Fence and recheck, as in a seqlock: the name must belong to this activation, and not be under construction. */
     atomic_thread_fence(memory_order_acquire);
     if (atomic_load_explicit(&trp_core(stuck)->slices.turn, memory_order_relaxed) != turn) {
         return 0;
@@ -57,13 +56,12 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
     }
 }
 
-/* An odd count is an activation that is on; the same odd count for the whole bound is a slow one. */
+/* An odd count means a running activation. It is slow if the count stays the same for the whole bound. */
 static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_t index)
 {
     const trp_dispatcher_t *other = d->runtime->dispatchers[index];
-    /* Acquire: pairs with the release in trp_time_slice_begin. The name that is read while the count stays
-     * the same is that of the actor that runs; names that are released later wait in the limbo for the
-     * next sweep, which is ours. */
+    /* Acquire: pairs with the release in trp_time_slice_begin. While the count is unchanged, the name is the running
+     * actor's. It stays valid afterwards too, because only this thread frees retired names. */
     uint64_t turn = atomic_load_explicit(&trp_core(other)->slices.turn, memory_order_acquire);
     if (turn % 2 == 0 || turn != watchdog->seen[index]) {
         watchdog->seen[index] = turn;
@@ -78,7 +76,7 @@ static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_
     }
 }
 
-/* Returns whether the next look can wait. That needs two idle looks in a row: a dispatcher may begin an
+/* Returns whether the next check can wait. That needs two idle checks in a row: a dispatcher may begin an
  * activation just before it would see the new state. Relaxed, because the state publishes no data. */
 static bool watchdog_set_state(trp_runtime_t *runtime, bool is_idle)
 {

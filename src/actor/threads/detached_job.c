@@ -95,7 +95,7 @@ troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, 
 void trp_detached_job_fini(trp_detached_job_t *job)
 {
     if (job->work != NULL && trp_refs_drop(&job->work->refs)) {
-        /* A thread that has left opens the latch at once. */
+        /* The thread has dropped its reference, so it is about to open the latch. */
         (void)trp_latch_wait(&job->work->latch, TRP_CLOCK_NEVER);
         trp_free(job->work);
     }

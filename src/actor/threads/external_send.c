@@ -34,7 +34,7 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
     if (TRP_LIKELY(trp_injector_has_room(injector, next))) {
         return TROUPE_OK;
     }
-    /* A dispatcher would wait for what it has to do itself. */
+    /* A dispatcher must not block: it might wait for itself. */
     if (deadline_ns == 0 || trp_external_is_inside(runtime) ||
         trp_injector_wait(injector, next, deadline_ns) != TROUPE_OK) {
         return TROUPE_EFULL;
@@ -50,9 +50,9 @@ static trp_body_t *external_body(trp_runtime_t *runtime, const trp_external_lett
                : trp_body_copy(runtime->depot, letter->type.id, letter->body, letter->size);
 }
 
-/* What is sent in an actor's name (an inbox's) goes by that actor's dispatcher, so that it keeps its order
- * with what the actor itself sends, its asks above all. What is sent in nobody's name, or a caller's, takes the
- * shortest way; to other nodes it goes by one dispatcher, so that the order holds. */
+/* A message in an actor's name, such as an inbox's, goes through that actor's dispatcher, to stay in order with the
+ * actor's own sends and asks. Other messages go straight to a local receiver's dispatcher. For other nodes they all
+ * use this one dispatcher, which keeps their order. */
 #define EXTERNAL_DISPATCHER 0u
 
 static uint32_t external_way(const trp_runtime_t *runtime, const trp_external_letter_t *letter)
@@ -98,10 +98,10 @@ typedef struct remote_order {
     troupe_ref_t to;
     uint64_t from;
     trp_body_t *body;
-    void *place; /* That the link keeps for it; or NULL. */
+    void *place; /* Space reserved in the link, or NULL. */
 } remote_order_t;
 
-/* It has left the dispatcher, or never will. */
+/* Releases a request that was sent or abandoned. */
 static void remote_end(const trp_runtime_t *runtime, const remote_order_t *order)
 {
     if (order->place != NULL) {

@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Messages of plain threads: made from the depot, handed in through an injector. Thread rule: any. */
+/* Sends from application threads, which allocate from the depot and push to an injector. Thread rule: any. */
 
 #ifndef TROUPE_ACTOR_THREADS_EXTERNAL_SEND_H
 #define TROUPE_ACTOR_THREADS_EXTERNAL_SEND_H
 
 #include "actor/scheduler/dispatcher.h"
 
-/* Waits until dispatcher `index` takes more of plain threads for `to`; EFULL: not until the deadline (0: now).
+/* Waits until dispatcher `index` accepts a thread's message for `to`. A deadline of 0 does not wait. EFULL,
  * ESTOPPED. */
 troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_ref_t to,
                                uint64_t deadline_ns);

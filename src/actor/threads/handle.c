@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The handles of ports and inboxes: closing them under other threads. */
+/* Handles let a port or an inbox be closed while other threads use it. */
 
 #include "actor/runtime.h"
 #include "base/clock.h"

@@ -26,14 +26,13 @@
 #include "base/number.h"
 #include "base/sized.h"
 
-/* Without bounds of its own, an inbox pushes back from its marks on. What flow control does not hold back is dropped at
- * the bound, and what was under way when it did, at a multiple of that. */
+/* Without bounds of its own, an inbox applies back-pressure from its marks on. Messages that flow control does not
+ * limit are dropped at the bound. Those that throttled senders had in flight are dropped at a multiple of it. */
 #define INBOX_BOUND_LEN (TRP_INBOX_MARK_LEN + TRP_MAILBOX_LEN_MAX)
 #define INBOX_BOUND_SIZE (TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX)
 #define INBOX_BOUND_FACTOR 3u
-#define INBOX_MOVE_MAX 1024u /* Messages of one move. */
-#define INBOX_BATCH_NS                                                                             \
-    (20 * TRP_NS_PER_MS) /* A slower batch of a run frees its messages too late. */
+#define INBOX_MOVE_MAX 1024u                  /* Messages moved under one lock. */
+#define INBOX_BATCH_NS (20 * TRP_NS_PER_MS)   /* A slower batch would free its messages too late. */
 #define INBOX_CLOSE_NS (1000 * TRP_NS_PER_MS) /* How long a close waits for the actor's end. */
 #define INBOX_PREFETCH 12u                    /* Messages ahead of the one that is read. */
 
@@ -42,7 +41,7 @@ struct troupe_inbox {
     trp_handle_t handle;      /* All users together hold a reference. */
     bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
-    bool waits_on_link; /* One of its readers does, and not on `fd`. */
+    bool waits_on_link; /* A reader sleeps on the link instead of `fd`. */
     int fd;
     trp_runtime_t *runtime; /* A reference, as long as there are users. */
     troupe_ref_t ref;
@@ -127,7 +126,7 @@ static troupe_inbox_t *inbox_of(const void *state)
     return *(troupe_inbox_t *const *)state;
 }
 
-/* Whether the next message in the mailbox is one for `receive`. */
+/* Whether the next message in the mailbox is a plain user message. */
 static bool inbox_has_mail(const troupe_actor_t *self)
 {
     const trp_message_t *next = self->head;
@@ -135,7 +134,7 @@ static bool inbox_has_mail(const troupe_actor_t *self)
            !trp_id_is_ask(next->target);
 }
 
-/* False: there is no room. */
+/* Returns false if there is no space. */
 static bool inbox_push(troupe_inbox_t *inbox, trp_backlog_t *queued, trp_message_t *message)
 {
     if (queued->len >= inbox->len_max || queued->size >= inbox->size_max ||
@@ -147,8 +146,8 @@ static bool inbox_push(troupe_inbox_t *inbox, trp_backlog_t *queued, trp_message
     return true;
 }
 
-/* Queues `message`, which may be NULL, and the mail behind it as far as there is room. False: `message` was refused,
- * and is still the caller's. */
+/* Queues `message`, which may be NULL, and as much of the mailbox as fits. Returns false if `message` was refused;
+ * the caller then keeps it. */
 static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
@@ -295,7 +294,7 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
     return TROUPE_OK;
 }
 
-/* A thread waits a little for the actor's end, so that its name and its subscriptions are gone. A callback cannot. */
+/* Waits briefly for the actor to end, so that its name and subscriptions are gone. Inside a callback it cannot wait. */
 void troupe_inbox_close(troupe_inbox_t **inbox_p)
 {
     troupe_inbox_t *inbox = inbox_p == NULL ? NULL : *inbox_p;
@@ -402,7 +401,7 @@ static TRP_NOINLINE troupe_err_t inbox_wait(troupe_inbox_t *inbox, uint32_t time
     return TROUPE_OK;
 }
 
-/* Returns OK with the mutex held, when there was a message in the queue. A run may claim it at any moment. */
+/* On OK, the mutex is held and the queue had a message. troupe_inbox_run may still claim it at any moment. */
 static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms, uint64_t *deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
@@ -524,7 +523,7 @@ static void inbox_batch_end(inbox_batch_t *batch)
 }
 
 /* With the mutex held, which it releases. Calls `fn` for up to `*len` messages, and sets `*len` to their number. Each
- * stays in the queue until its turn. False: `fn` has said so. */
+ * stays in the queue until its turn. Returns false if `fn` did. */
 static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *context,
                             uint32_t *len)
 {

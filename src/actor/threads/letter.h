@@ -19,7 +19,7 @@
 /* Fills a letter that is a block of the smallest class, or lies on the stack. Takes no reference. */
 void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message);
 
-/* Lets go of a message's shared body, and returns the block that the caller must give to the depot. */
+/* Releases a message's shared body, and returns the block that the caller must give to the depot. */
 static inline trp_block_t trp_letter_release(trp_message_t *message)
 {
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {

@@ -31,13 +31,13 @@ typedef struct trp_letter_queue {
     trp_letter_slot_t *slots;
     uint32_t capacity; /* 0, or a power of two. */
     bool is_dropping;  /* It has bounds of its own, and slows nobody. Never changes. */
-    bool was_emptied;  /* By a removal, and nothing was pushed since. */
+    bool was_emptied;  /* A removal has emptied it, and nothing was pushed since. */
     uint64_t tail;
-    uint64_t size_total; /* Of all bodies that were pushed; of an object, what it weighs. */
+    uint64_t size_total; /* The sum of `size` over all pushed messages. */
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
     uint64_t counted;    /* Taken messages that the balance knows of. */
     pthread_t reader;    /* The thread that has taken a message last. */
-    uint32_t batches;    /* That troupe_inbox_run is handling. */
+    uint32_t batches;    /* Batches that troupe_inbox_run is handling. */
     _Atomic uint64_t dropped;
     /* Relaxed: the mutex passes the messages, and this only decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
@@ -80,7 +80,7 @@ static inline uint32_t trp_letter_queue_count(trp_letter_queue_t *queue, uint32_
     return len;
 }
 
-/* The queue has at most `len` messages. False: no memory. */
+/* `len` is an upper bound of the queue's length. Returns false without memory. */
 bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_t *message);
 
 /* Takes out the oldest message that matches, or returns NULL. On the dispatcher; takes the mutex itself. */

@@ -5,7 +5,7 @@
 
 #include <sys/epoll.h>
 
-/* Reads that may bring a thread nothing before it leaves the socket to others. */
+/* After this many reads without a message for itself, a thread leaves the socket to others. */
 #define LINK_WAIT_TRIES 8u
 
 int trp_runtime_open_link_wait(trp_runtime_t *runtime, trp_link_read_fn read, void *context)

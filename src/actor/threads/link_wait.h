@@ -12,7 +12,7 @@
 
 #include "actor/runtime.h"
 
-/* False: the thread is to wait in the usual way. */
+/* Returns false if the thread must wait in the usual way. */
 bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle);
 /* From here on, trp_waker_wake ends the next sleep. The caller then checks once more whether it has to sleep. */
 void trp_link_wait_arm(trp_link_wait_t *wait);
@@ -22,7 +22,7 @@ void trp_link_wait_sleep(trp_runtime_t *runtime, trp_handle_t *handle, uint64_t 
                          int timeout_ms);
 void trp_link_wait_end(trp_link_wait_t *wait);
 
-/* Notes a message that the handle's thread has got. */
+/* Records whether the handle's latest message came from another node. */
 void trp_link_wait_note(trp_handle_t *handle, const trp_message_t *message);
 
 #endif

@@ -16,25 +16,24 @@
 
 #define OFFLOAD_WAITERS_MAX 256u /* Detached jobs beyond that wait in the queue. */
 
-/* A job and, inside it, the message that brings its result back: so that a result is never lost for
- * want of memory. */
+/* The result's message is allocated with the job, so that lack of memory cannot lose a result. */
 typedef struct offload_job {
     struct offload_job *next;
     trp_offload_t *offload;
     troupe_work_fn work;
     troupe_done_fn done;
     void *context;
-    size_t job_size; /* Of the context of a detached job; 0: it is none. */
+    size_t job_size; /* The context's size for a detached job, else 0. */
     troupe_err_t result;
     uint32_t incarnation;
     trp_message_t *message;
-    const troupe_behavior_t *behavior; /* Whose work it is. */
+    const troupe_behavior_t *behavior; /* For the log. */
 } offload_job_t;
 
 typedef struct offload_worker {
     trp_offload_t *offload;
     pthread_t thread;
-    const troupe_behavior_t *busy_for; /* Whose work it runs; NULL: none. */
+    const troupe_behavior_t *busy_for; /* The behavior of the running job, or NULL. */
 } offload_worker_t;
 
 struct trp_offload {
@@ -46,7 +45,7 @@ struct trp_offload {
     offload_job_t *last;
     uint32_t len;
     uint32_t len_max;
-    _Atomic bool must_end; /* Written under the mutex; detached jobs look without it. */
+    _Atomic bool must_end; /* Written under the mutex. Detached jobs read it without. */
     uint32_t waiters_len;  /* Threads that each wait for one detached job. */
     uint32_t workers_len;
     offload_worker_t workers[];
@@ -175,7 +174,7 @@ static void worker_say_awaited(offload_worker_t *worker)
     }
 }
 
-/* A thread can't be ended from outside. Whose work holds up the node's end is said once that takes long. */
+/* Running work cannot be interrupted. If it delays the shutdown for long, logs the behaviors that it belongs to. */
 static void offload_wait(trp_offload_t *offload)
 {
     uint64_t patience_ns = offload->runtime->options.slow_receive_ns;

@@ -4,7 +4,7 @@
 #include "actor/threads/external_send.h"
 #include "base/memory.h"
 
-/* The sender of what a thread of the program asks for; 0 would be the node itself. */
+/* The sender of a port's kills and poisons. 0 would mean the node itself, which may end system actors. */
 #define PORT_SENDER trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)
 
 static void port_destroy(trp_handle_t *handle)

@@ -50,9 +50,8 @@ static troupe_err_t post_task(trp_runtime_t *runtime, uint32_t target_index, con
     return TROUPE_OK;
 }
 
-/* Counted, so that the end of the node can wait for whoever saw it running: each task that was accepted
- * is either run or abandoned, and nobody waits for its answer in vain. Sequentially consistent, as is
- * the store of is_running in trp_runtime_stop: one of the two sees the other. */
+/* trp_runtime_stop waits until `posting` is 0, so each accepted task is either run or abandoned. The accesses are
+ * sequentially consistent, like its store of is_running: one of the two threads sees the other. */
 troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index,
                                    const trp_task_t *task)
 {

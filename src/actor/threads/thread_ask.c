@@ -12,7 +12,7 @@
 #include "base/number.h"
 #include "base/tsan.h"
 
-/* What the thread and the dispatcher share. Either may leave first. */
+/* State shared by the thread and the dispatcher. Either may release it first. */
 typedef struct ask_wait {
     _Atomic uint32_t refs;
     pthread_mutex_t mutex;
@@ -157,7 +157,7 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-/* Most answers come soon. The others are waited for at the latch. */
+/* Waits on the link only briefly, since most answers come soon. asker_wait does the rest. */
 static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
                                const trp_thread_ask_t *ask)
 {
