@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The public face: checks arguments, finds the node's cluster, asks it. */
+/* The public API. It checks arguments and calls the driver. */
 
 #include <troupe/cluster.h>
 
@@ -39,7 +39,7 @@ troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_mem
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_member(cluster, uid, ret_member);
 }
 
-/* A member that is asked for by its part; uid 0: nobody plays it. */
+/* Looks up the holder of a role. `uid` is 0 if there is none. */
 static troupe_err_t api_member(trp_cluster_t *cluster, uint64_t uid, troupe_member_t *ret_member)
 {
     return uid == 0 ? TROUPE_ENODE : trp_cluster_member(cluster, uid, ret_member);

@@ -5,10 +5,10 @@
  *
  *     link --events, messages--> driver --inputs--> core --outputs--> driver --> link, runtime, hooks
  *
- * The core is guarded by a mutex, so that questions and an operator's words may come from any thread;
- * what it wants done is done on the system dispatcher, never under the mutex.
+ * A mutex guards the core, so queries and commands may come from any thread. Outputs are handled on the system
+ * dispatcher, never under the mutex.
  *
- * Thread rule: each function says so. */
+ * Thread rule: see each function. */
 
 #ifndef TROUPE_CLUSTER_DRIVER_H
 #define TROUPE_CLUSTER_DRIVER_H
@@ -28,12 +28,12 @@ typedef struct trp_dispatcher trp_dispatcher_t;
 typedef struct trp_runtime trp_runtime_t;
 typedef struct trp_link trp_link_t;
 
-/* What the room above is told, on the system dispatcher. Any may be NULL. */
+/* Callbacks to the node, on the system dispatcher. Any may be NULL. */
 typedef struct trp_cluster_hooks {
     void *context;
-    /* Every event, after the runtime has heard of it. */
+    /* Called for every event, before the runtime and the subscribers learn of it. */
     void (*on_event)(void *context, trp_dispatcher_t *d, const troupe_member_event_t *event);
-    /* This incarnation has ended: nothing follows. Who wants to be a member again starts a new node. */
+    /* This incarnation has ended, and nothing follows. Rejoining takes a new node. */
     void (*on_stop)(void *context, trp_dispatcher_t *d, trp_stop_reason_t reason);
     /* Every other seed refuses this node: ECLUSTER, EVERSION, EAUTH. The core goes on trying. */
     void (*on_refused)(void *context, trp_dispatcher_t *d, troupe_err_t reason, const char *address,
@@ -62,11 +62,12 @@ troupe_err_t trp_cluster_create(const trp_cluster_driver_options_t *options,
  * trp_cluster_start. Not on a dispatcher. */
 troupe_err_t trp_subscribers_start(trp_cluster_t *cluster);
 
-/* Begins to seek. After runtime and link have started; not on a dispatcher. ENOMEM, EINVAL. */
+/* Starts looking for the cluster. Call it after the runtime and the link have started, and not on a dispatcher.
+ * ENOMEM, EINVAL. */
 troupe_err_t trp_cluster_start(trp_cluster_t *cluster);
 
-/* Says good-bye if it is still a member, and does nothing any more. While the link still runs; not on
- * a dispatcher. Twice is once, NULL is fine. */
+/* Sends BYE if the node is still a member, and stops the core. Call it while the link still runs, and not on a
+ * dispatcher. It is idempotent, and accepts NULL. */
 void trp_cluster_stop(trp_cluster_t *cluster);
 
 /* After the dispatchers have ended. NULL is fine. */
@@ -80,7 +81,7 @@ bool trp_cluster_knows_settled(trp_cluster_t *cluster);
 /* A member that was held may become up. */
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster);
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len);
-/* The seeds as they are listed now, at least one. `unnamed` has a bit for each whose name does not exist. */
+/* Replaces the seed list, which must not be empty. `unnamed` has a bit for each seed whose name does not exist. */
 troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len,
                                uint64_t unnamed);
 /* EEXIST. */
@@ -105,7 +106,7 @@ const char *trp_cluster_visit_seeds(trp_cluster_t *cluster, trp_cluster_seed_fn 
 bool trp_cluster_last_view(trp_cluster_t *cluster, trp_last_view_t *ret_view);
 /* See trp_cluster_core_mark. */
 uint64_t trp_cluster_mark(trp_cluster_t *cluster);
-/* 0: nobody. */
+/* 0 if there is none. */
 uint64_t trp_cluster_leader(trp_cluster_t *cluster);
 uint64_t trp_cluster_oldest(trp_cluster_t *cluster);
 uint32_t trp_cluster_health(trp_cluster_t *cluster);

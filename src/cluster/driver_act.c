@@ -24,7 +24,7 @@ static trp_driver_dial_t *act_find_dial(trp_cluster_t *cluster, const char *addr
     return NULL;
 }
 
-/* Dials whoever is at an address, and begins anew what has gone on for long without success. */
+/* Dials an address without expecting a uid. Restarts a dial that has long been unsuccessful. */
 static void act_dial(trp_cluster_t *cluster, const char *address)
 {
     uint64_t now = trp_clock_now();
@@ -64,7 +64,7 @@ static bool act_is_sought(trp_cluster_t *cluster, const char *address)
     return is_sought;
 }
 
-/* Unless somebody is looked for there, perhaps since the core has said so. */
+/* Asks the core first, because it may want the address again by now. */
 static void act_hangup(trp_cluster_t *cluster, const char *address)
 {
     if (act_is_sought(cluster, address)) {
@@ -87,7 +87,7 @@ uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now)
         trp_driver_dial_t *dial = &cluster->dials[i];
         bool is_old = now >= trp_clock_add(dial->wanted_at, keep);
         if (is_old && !act_is_sought(cluster, dial->address)) {
-            act_hangup(cluster, dial->address); /* Another one takes its place. */
+            act_hangup(cluster, dial->address); /* Moves the last entry to index i. */
             continue;
         }
         dial->wanted_at = is_old ? now : dial->wanted_at;
@@ -126,7 +126,7 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     if (hooks->on_event != NULL) {
         hooks->on_event(hooks->context, d, &event);
     }
-    /* Telling twice is telling once: who left was never down, and who is down is removed later. */
+    /* A member that leaves is never down, so both events count. Reporting a node twice is harmless. */
     bool is_gone =
         output->event == TROUPE_MEMBER_EVENT_DOWN || output->event == TROUPE_MEMBER_EVENT_REMOVED;
     if (is_gone && !event.member.is_self) {
@@ -202,7 +202,6 @@ static void act_log_waiting(trp_cluster_t *cluster, uint64_t seconds)
             obstacle, seeds);
 }
 
-/* Writes a note of the core into the log. */
 static void driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
 {
     troupe_log_level_t level = act_note_level(output->note);
@@ -230,7 +229,7 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
 {
     switch (output->kind) {
     case TRP_OUTPUT_SEND:
-        /* What can't be sent is lost, as on any network: the core counts on it. */
+        /* The core tolerates lost messages. */
         (void)!trp_link_control_send(cluster->link, output->uid, TRP_SERVICE_CLUSTER, output->data,
                                      output->size);
         break;
@@ -247,7 +246,7 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
         act_hangup(cluster, output->address);
         break;
     case TRP_OUTPUT_DISCONNECT:
-        /* It isn't let in again; another may be at its address. */
+        /* Bans the uid, but not its address, which another node may have. */
         trp_link_forget(cluster->link, output->uid);
         act_hangup(cluster, output->who->address);
         break;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The driver: life cycle, inputs and queries. What is done with outputs is in driver_act.c. */
+/* The driver: life cycle, inputs and queries. driver_act.c handles the outputs. */
 
 #include <string.h>
 
@@ -18,8 +18,7 @@ static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d);
 
 /* ---- inputs ----------------------------------------------------------------------------------- */
 
-/* Takes the core, and its mutex, for one input or question; NULL when there is none (any more): then the
- * mutex isn't held. Any thread. */
+/* Locks and returns the core. Before the start and after the stop, returns NULL without the lock. Any thread. */
 static trp_cluster_core_t *driver_enter(trp_cluster_t *cluster)
 {
     pthread_mutex_lock(&cluster->mutex);
@@ -80,7 +79,7 @@ static bool driver_is_refused_by_all(const trp_cluster_core_t *core)
     return has_refusal;
 }
 
-/* What a link event means to the core. */
+/* Translates a link event into inputs of the core. */
 static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *event)
 {
     uint64_t now = trp_clock_now();
@@ -107,7 +106,7 @@ static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *
     case TRP_LINK_EVENT_RESUMED:
         break;
     }
-    /* The peer has taken us for removed; a session that ends so, or none that begins. */
+    /* ESTOPPED from the peer means that it has removed this node. */
     bool is_verdict = event->kind == TRP_LINK_EVENT_LOST ||
                       (event->kind == TRP_LINK_EVENT_REFUSED && !event->by_us);
     if (is_verdict && event->reason == TROUPE_ESTOPPED) {
@@ -154,7 +153,7 @@ static bool driver_next(trp_cluster_t *cluster, trp_output_t *output, uint64_t *
     return is_there;
 }
 
-/* Does what the core wants, and sets the alarm. On the system dispatcher. */
+/* Handles the core's outputs, and sets the alarm. On the system dispatcher. */
 static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d)
 {
     trp_output_t output;
@@ -184,7 +183,7 @@ static void driver_drain_task(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* Has the system dispatcher do what the core wants after an input from another thread. */
+/* Schedules a drain on the system dispatcher, after an input from another thread. */
 static troupe_err_t driver_poll(trp_cluster_t *cluster)
 {
     pthread_mutex_lock(&cluster->mutex);
@@ -276,7 +275,7 @@ troupe_err_t trp_cluster_create(const trp_cluster_driver_options_t *options,
     atomic_init(&cluster->actor, 0);
     troupe_err_t err = driver_register(cluster);
     if (err != TROUPE_OK) {
-        /* What was registered is never called: neither runtime nor link will start. */
+        /* The registered callbacks never run, because neither the runtime nor the link will start. */
         trp_cluster_destroy(&cluster);
         return err;
     }
@@ -284,8 +283,8 @@ troupe_err_t trp_cluster_create(const trp_cluster_driver_options_t *options,
     return TROUPE_OK;
 }
 
-/* Sessions that were up before there was a core to hear of it: the link takes peers as soon as it runs.
- * With the mutex held, so that whatever becomes of one is told after this. ENOMEM. */
+/* Reports the sessions that the link established before the core existed. The mutex must be held, so that their
+ * later events come after this. ENOMEM. */
 static troupe_err_t driver_take_sessions(trp_cluster_t *cluster)
 {
     size_t capacity = trp_link_peers(cluster->link, NULL, 0) + DRIVER_PEERS_MARGIN;
@@ -330,7 +329,7 @@ troupe_err_t trp_cluster_start(trp_cluster_t *cluster)
     return err == TROUPE_OK ? driver_poll(cluster) : err;
 }
 
-/* The last messages go out from here: the system dispatcher may have no time left. */
+/* Sends the last messages itself, because the system dispatcher may not get to them. */
 void trp_cluster_stop(trp_cluster_t *cluster)
 {
     trp_output_t output;
@@ -368,7 +367,7 @@ void trp_cluster_destroy(trp_cluster_t **cluster_p)
     trp_free(cluster);
 }
 
-/* ---- words from other threads ----------------------------------------------------------------- */
+/* ---- commands from other threads-------------------------------------------------------------- */
 
 typedef void (*driver_wish_fn)(trp_cluster_core_t *core, uint64_t now);
 
@@ -443,7 +442,6 @@ troupe_err_t trp_cluster_found(trp_cluster_t *cluster)
 
 typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 
-/* An operator's word about a member. */
 static troupe_err_t driver_say(trp_cluster_t *cluster, uint64_t uid, driver_word_fn word)
 {
     trp_cluster_core_t *core = driver_enter(cluster);
@@ -469,8 +467,6 @@ troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid)
 }
 
 /* ---- queries --------------------------------------------------------------------------------- */
-
-/* Questions to the driver, from any thread. */
 
 bool trp_cluster_knows_settled(trp_cluster_t *cluster)
 {

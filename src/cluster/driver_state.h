@@ -18,25 +18,24 @@
 #include "net/link/link.h"
 
 #define TRP_DRIVER_DIALS_MAX 128
-/* A dial that stands is given up and begun anew after so long, since the link's back-off would find a
- * restarted seed too late. */
+/* A pending dial is restarted after this time, because the link's back-off would find a restarted seed too late. */
 #define TRP_DRIVER_REDIAL_MS 1500
-/* The link dials an address until it is told to hang up: that is when the core has not asked for it for so
- * long, and looks for nobody there. */
+/* The link dials an address until the driver hangs up. That happens when the core has not asked for the address for
+ * this long, and no seed or member has it. */
 #define TRP_DRIVER_DIAL_KEEP_MS 30000
 
-/* An address that is dialled without knowing who is there. */
+/* An address that is dialled without an expected uid. */
 typedef struct trp_driver_dial {
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     uint64_t at;        /* When it was last begun. */
-    uint64_t wanted_at; /* When the core last wanted somebody there. */
+    uint64_t wanted_at; /* When the core last asked for it. */
 } trp_driver_dial_t;
 
-/* What the subscription actor is told. */
+/* A request to the subscription actor. */
 typedef struct trp_subscribe_message {
     uint64_t node; /* The subscriber's reference. */
     uint64_t id;
-    uint64_t mask; /* 0: no more. */
+    uint64_t mask; /* 0 unsubscribes. */
 } trp_subscribe_message_t;
 
 struct trp_cluster {
@@ -51,20 +50,20 @@ struct trp_cluster {
     trp_cluster_core_t *core; /* Under the mutex; NULL before start. */
     bool is_stopped;          /* Under the mutex. */
     bool is_polled;           /* Under the mutex: a drain is on its way to the system dispatcher. */
-    /* Of the system dispatcher. */
+    /* System dispatcher only. */
     trp_dispatcher_t *d; /* NULL: not attached. */
     trp_alarm_t alarm;
     trp_event_log_t event_log;
     trp_driver_dial_t dials[TRP_DRIVER_DIALS_MAX];
     size_t dials_len;
     trp_log_limit_t note_limits[TRP_NOTE_LEN];
-    struct subscribers *subscribers; /* The state of the actor; NULL while it isn't there. */
+    struct subscribers *subscribers; /* The actor's state, or NULL while it is not running. */
 };
 
 /* Acts on one output. On the system dispatcher. */
 void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output);
 
-/* Hangs up where nobody is looked for any more. Returns when to look again. On the system dispatcher. */
+/* Hangs up the addresses that are no longer needed. Returns when to call it again. On the system dispatcher. */
 uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now);
 
 /* Sends an event to the subscribers. On the system dispatcher. */

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The level of each membership event, and the gathering of events into lines. */
-
 #include "cluster/event_log.h"
 
 #include <stdio.h>

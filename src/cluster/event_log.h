@@ -17,7 +17,7 @@
 #include "actor/api/dispatcher.h"
 #include "base/log.h"
 
-#define TRP_EVENT_LOG_LISTS_SIZE (TRP_LOG_TEXT_SIZE_MAX - 128) /* Of both lists together. */
+#define TRP_EVENT_LOG_LISTS_SIZE (TRP_LOG_TEXT_SIZE_MAX - 128) /* Both lists together. */
 
 /* The line that is being gathered. Zeroed memory is an empty one. */
 typedef struct trp_event_log {
@@ -32,7 +32,7 @@ typedef struct trp_event_log {
 void trp_event_log_add(trp_event_log_t *line, trp_dispatcher_t *d, trp_log_t *log,
                        const troupe_member_event_t *event);
 
-/* Writes what has been gathered, and cancels the alarm. */
+/* Writes the pending line, and cancels the alarm. */
 void trp_event_log_flush(trp_event_log_t *line, trp_dispatcher_t *d);
 
 #endif

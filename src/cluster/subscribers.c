@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actor /system/cluster: it keeps who wants events, and watches them, so that a subscription ends
- * with its actor. It runs on the dispatcher of the driver, which reads its state to tell events. */
+/* The actor /system/cluster keeps the subscribers of membership events. It watches them, so that a subscription ends
+ * with its actor. It shares its dispatcher with the driver, which reads its state directly. */
 
 #include <string.h>
 
@@ -50,7 +50,7 @@ static void subscribers_send(const trp_cluster_t *cluster, trp_dispatcher_t *d,
     }
     trp_letter_spec_t spec = {
         .to = subscriber->ref, .type = cluster->event_type, .body = event, .size = sizeof(*event)};
-    (void)!trp_send(d, &spec); /* What can't be made is counted by the runtime. */
+    (void)!trp_send(d, &spec); /* The runtime counts a failure as a drop. */
 }
 
 void trp_subscribers_tell(trp_cluster_t *cluster, trp_dispatcher_t *d,
@@ -72,7 +72,7 @@ static void subscribers_tell_kind(const subscribers_t *list, trp_dispatcher_t *d
     subscribers_send(list->cluster, d, subscriber, event);
 }
 
-/* How one member came to be what it is. */
+/* Replays the events that lead to a member's current state. */
 static void subscribers_tell_member(const subscribers_t *list, trp_dispatcher_t *d,
                                     const subscriber_t *subscriber, troupe_member_event_t *event)
 {
@@ -113,14 +113,13 @@ static troupe_err_t subscribers_tell_all(const subscribers_t *list, trp_dispatch
     size_t len = 0;
     troupe_member_event_t event;
     if (trp_cluster_members(list->cluster, NULL, 0, &len) != TROUPE_OK || len == 0) {
-        return TROUPE_OK; /* Not started yet: all is still to come. */
+        return TROUPE_OK; /* Not started yet, so there is nothing to replay. */
     }
     troupe_member_t *members = trp_calloc(len, sizeof(*members));
     if (members == NULL) {
         return TROUPE_ENOMEM;
     }
-    /* The core moves only on this thread and by words of operators: what comes in between is told as
-     * a change afterwards. */
+    /* A command from another thread may change the core meanwhile. Its events follow the replay. */
     size_t there = 0;
     troupe_err_t err = trp_cluster_members(list->cluster, members, len, &there);
     for (size_t i = 0; err == TROUPE_OK && i < len && i < there; i++) {
@@ -180,7 +179,7 @@ static troupe_err_t subscribers_receive(troupe_actor_t *self, void *state,
     memcpy(&wish, message->body, sizeof(wish));
     subscriber_t subscriber = {.ref = {wish.node, wish.id}, .mask = (uint32_t)wish.mask};
     if (wish.node != list->cluster->runtime->uid || wish.id == 0) {
-        return TROUPE_OK; /* Events are for actors of this node. Others may ask for them, too. */
+        return TROUPE_OK; /* Other nodes can send this message, but may not subscribe. */
     }
     if (subscriber.mask != 0) {
         return subscribers_add(self, list, &subscriber);

@@ -9,9 +9,9 @@
  *              while (trp_cluster_core_next(core, &output)) { act on it; trp_output_fini(&output); }
  *              call trp_cluster_core_tick at trp_cluster_core_wakeup(core) at the latest
  *
- * A node is first known by address only: the core asks to connect, the driver tells peer_connected
- * with the uid that the link has authenticated, and from then on messages go by uid. `from` of a
- * message is the link's word, never the message's.
+ * A node is first known only by its address. The core asks to connect, the driver calls peer_connected with the uid
+ * that the link has authenticated, and from then on messages go by uid. A message's `from` always comes from the
+ * link, never from its content.
  *
  * `now` is monotonic nanoseconds. A step that comes later than asked for means that this process was
  * starved or stopped; the core then doesn't count the time it missed against anybody.
@@ -37,79 +37,80 @@ typedef struct trp_cluster_core trp_cluster_core_t;
 
 /* All in milliseconds; 0 takes the default. */
 typedef struct trp_cluster_timings {
-    uint32_t probe_interval_ms;  /* 500: one member is probed in each. */
+    uint32_t probe_interval_ms;  /* 500: one member is probed per interval. */
     uint32_t probe_timeout_ms;   /* 200: then others are asked to probe too. */
     uint32_t suspicion_ms;       /* 1,000: least time from suspect to unreachable, before it is
                                     scaled by the logarithm of the members' number. */
     uint32_t gossip_interval_ms; /* 150: between rounds while there is news. */
-    uint32_t stable_after_ms;    /* 3,000: unreachable for so long means down. */
-    uint32_t seek_interval_ms;   /* 300: between two calls at the seeds. */
+    uint32_t stable_after_ms;    /* 3,000: a member that is unreachable this long is downed. */
+    uint32_t seek_interval_ms;   /* 300: between two calls to the seeds. */
     uint32_t form_wait_ms;     /* 2,000: before a cluster is formed, so that a running one can find
                                     this seed first. */
-    uint32_t seed_timeout_ms;  /* 5,000: a seed silent for so long counts as absent. */
+    uint32_t seed_timeout_ms;  /* 5,000: a seed that is silent this long counts as absent. */
     uint32_t dial_interval_ms; /* 500: members look for lost seeds that often. */
     uint32_t settle_resend_ms; /* 500 */
-    uint32_t exit_linger_ms;   /* 400: between being settled out and stopping. */
+    uint32_t exit_linger_ms;   /* 400: between leaving the voter set and stopping. */
     uint32_t leave_timeout_ms; /* 10,000: then it leaves without waiting. */
     uint32_t tombstone_ms;     /* 3,600,000 */
     uint32_t late_ms;          /* 250: a step later than this was starved. */
-    uint32_t remove_after_ms;  /* 86,400,000: with keep-all, unreachable for so long means down. */
-    /* 15,000: all seeds have waited together, and set the last views aside. */
+    uint32_t remove_after_ms;  /* 86,400,000: replaces stable_after with keep-all. */
+    /* 15,000: once all seeds have waited together this long, last views are ignored. */
     uint32_t refound_after_ms;
-    uint32_t blackout_ms; /* Ten times stable_after: a node that hears nobody does not judge. */
+    /* 10 * stable_after: how long a node that hears no member postpones its decision. */
+    uint32_t blackout_ms;
 } trp_cluster_timings_t;
 
 typedef struct trp_cluster_options {
     uint64_t uid; /* Random, not 0. */
     uint64_t random_seed;
-    const char *address; /* What others dial. */
+    const char *address; /* The advertised address. */
     const char *name;    /* May be NULL. */
     const char *key;     /* The public key of its links. May be NULL. */
     const char *const *roles;
     size_t roles_len;
     const char *const *seeds; /* The first may form a cluster alone if it is this node. */
     size_t seeds_len;
-    const char *const *peers; /* Addresses known from an earlier run: asked before one is formed. */
+    /* Addresses from an earlier run, which are called before founding a cluster. */
+    const char *const *peers;
     size_t peers_len;
     uint64_t peers_mark; /* trp_cluster_core_mark of that run. 0: not known. */
-    bool is_strict;      /* A last view is never set aside without an operator. */
+    bool is_strict;      /* Only an operator can overrule a last view. */
     bool is_rejoin; /* Without seeds, it waits for its old cluster to call before it founds one. */
-    const trp_last_view_t *last_view; /* Of the incarnation before; may be NULL. */
+    const trp_last_view_t *last_view; /* The previous incarnation's. May be NULL. */
     bool saves_promise;               /* The driver acts on TRP_OUTPUT_PROMISE. */
     uint64_t wall_ms;                 /* The time of day at creation. */
-    bool hold_ready;                  /* Not to become up before trp_cluster_core_ready. */
+    bool hold_ready;                  /* The node becomes up only after trp_cluster_core_ready. */
     uint32_t form_quorum;             /* Seeds, self among them, that must agree to form; 0: 1. */
-    uint32_t members_min;             /* Nobody becomes up before so many have joined; 0: 1. */
+    uint32_t members_min;             /* No member becomes up until this many have joined; 0: 1. */
     uint32_t members_max;             /* 0: TRP_MEMBERS_MAX */
     trp_quorum_strategy_t strategy;   /* 0: keep majority */
-    uint32_t quorum_len;              /* Of static quorum. */
+    uint32_t quorum_len;              /* For TRP_QUORUM_STATIC. */
     trp_cluster_timings_t timings;
 } trp_cluster_options_t;
 
-/* Counters for the tools. */
 typedef struct trp_cluster_stats {
     uint64_t messages_in;
     uint64_t messages_out;
     uint64_t bytes_in;
     uint64_t bytes_out;
     uint64_t malformed; /* Could not be decoded. */
-    uint64_t unknown;   /* Of a type or version not known here. */
-    uint64_t foreign;   /* Of another cluster. */
-    uint64_t spoofed;   /* Spoke for somebody else. */
+    uint64_t unknown;   /* Had an unknown type or version. */
+    uint64_t foreign;   /* From another cluster. */
+    uint64_t spoofed;   /* Claimed another node's identity. */
     uint64_t fenced;    /* From nodes that are down or removed. */
     uint64_t probes;
     uint64_t suspicions;
     uint64_t refutations;
     uint64_t syncs;
     uint64_t starved;       /* Late steps. */
-    uint64_t out_of_memory; /* News dropped for want of memory. */
+    uint64_t out_of_memory; /* Updates dropped for lack of memory. */
 } trp_cluster_stats_t;
 
 /* A seed, and how the last call to it went. The texts are borrowed until the next input. */
 typedef struct trp_cluster_seed {
     const char *address;
-    const char *result; /* For people. */
-    troupe_err_t error; /* Of the last dial, if that failed or was refused. */
+    const char *result; /* Human-readable. */
+    troupe_err_t error; /* Set if the last dial failed or was refused. */
     bool is_self;
 } trp_cluster_seed_t;
 
@@ -123,11 +124,11 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p);
 void trp_cluster_core_tick(trp_cluster_core_t *core, uint64_t now);
 void trp_cluster_core_message(trp_cluster_core_t *core, uint64_t now, uint64_t from,
                               const void *data, size_t size);
-/* A session to `uid` stands; `address` is the one it calls its own. */
+/* A session with `uid` is established. `address` is the one that it advertises. */
 void trp_cluster_core_peer_connected(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
                                      const char *address);
 void trp_cluster_core_peer_disconnected(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
-/* Whoever was dialled at `address` turned out to be `uid`, which may be this node itself. */
+/* A dial of `address` has reached `uid`, which may be this node itself. */
 void trp_cluster_core_peer_alias(trp_cluster_core_t *core, uint64_t now, uint64_t uid,
                                  const char *address);
 /* A handshake, which may yet fail, has shown that `uid` is a member of that cluster. `address` is the one that was
@@ -141,41 +142,40 @@ void trp_cluster_core_refused_removed(trp_cluster_core_t *core, uint64_t now, ui
 /* A dial of `address` failed or was refused. */
 void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address, troupe_err_t error,
                                   const char *problem);
-/* An operator's word to found a cluster, whatever the seeds and the last view say. The node still
+/* An operator's command to found a cluster, whatever the seeds and the last view say. The node still
  * joins a cluster that it finds. EEXIST: it is a member. */
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
 /* A last view with a promise to `uid` is saved, or cannot be. The candidate now gets its answer. */
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
-/* Further addresses to seek the cluster at; those past the bound are left out. */
+/* Adds seeds. Those beyond TRP_CONTACTS_MAX are ignored. */
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len);
-/* The seeds as they are listed now, at least one, in place of those of the options or of the last list:
- * who is first now may form the cluster. */
+/* Replaces the seed list, which must not be empty. The new first seed may found the cluster. */
 void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                             size_t len);
-/* Says whether the name service denies that the name of a listed seed exists. */
+/* Records whether DNS reports that a listed seed's name does not exist. */
 void trp_cluster_core_seed_unnamed(trp_cluster_core_t *core, const char *address, bool is_unnamed);
 /* Leaves; TRP_OUTPUT_STOP_SELF follows. */
 void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now);
-/* Stops at once, with a good-bye to all: nobody has to wait for this node any more. */
+/* Stops at once. Sends BYE to all members, so that none waits for this node. */
 void trp_cluster_core_stop(trp_cluster_core_t *core, uint64_t now);
 /* Lets a held member become up. */
 void trp_cluster_core_ready(trp_cluster_core_t *core, uint64_t now);
-/* An operator's word that a member is down, or shall leave. ENOENT: no such member; EPERM: down is
- * not for oneself. */
+/* An operator's commands to down a member, or to make it leave. ENOENT: no such member; EPERM: a node cannot down
+ * itself. */
 troupe_err_t trp_cluster_core_down(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 troupe_err_t trp_cluster_core_leave_member(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 
 /* ---- outputs ---------------------------------------------------------------------------------- */
 
-/* Takes the next output; the caller ends it with trp_output_fini. False when there is none. */
+/* Takes the next output, which the caller frees with trp_output_fini. Returns false if there is none. */
 bool trp_cluster_core_next(trp_cluster_core_t *core, trp_output_t *ret_output);
 /* When trp_cluster_core_tick is to be called; TRP_CLOCK_NEVER: not before another input. */
 uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core);
 
-/* ---- questions -------------------------------------------------------------------------------- */
+/* ---- queries -- -------------------------------------------------------------------------------- */
 
-/* Whether it has heard of all settled members. A welcome names only who sends it. */
+/* Whether the core knows all settled members. A WELCOME names only its sender. */
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core);
 size_t trp_cluster_core_len(const trp_cluster_core_t *core);
 /* Members in order of uid, self among them; borrowed until the next input. */
@@ -187,9 +187,9 @@ uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core);
 /* The id of its cluster. 0: it has none. */
 uint64_t trp_cluster_core_id(const trp_cluster_core_t *core);
-/* What a later process keeps with the addresses of the members, so that these recognize it (membership/marks.h). */
+/* The mark to save with the members' addresses, so that they recognize a later process (membership/marks.h). */
 uint64_t trp_cluster_core_mark(const trp_cluster_core_t *core);
-/* Whether somebody is looked for at the address: a contact, or a member that isn't down. */
+/* Whether the address should still be dialled, for a contact or a member that is not down. */
 bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address);
 /* 0: this process keeps up well, up to TRP_HEALTH_MAX: it is starved. */
 uint32_t trp_cluster_core_health(const trp_cluster_core_t *core);
@@ -200,7 +200,7 @@ const char *trp_cluster_core_obstacle(const trp_cluster_core_t *core);
 bool trp_cluster_core_next_seed(const trp_cluster_core_t *core, size_t *at_p,
                                 trp_cluster_seed_t *ret_seed);
 /* True if this incarnation was downed or lost a split, or has not been up since an earlier one did.
- * Then writes what the next must remember. */
+ * Then writes the view for the next incarnation. */
 bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t *ret_view);
 /* Fills a public view of a member. */
 void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *member,

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The core from outside: life, time, inputs, outputs. Messages are handed out in core_dispatch.c. */
+/* The core's life cycle, clock, inputs, outputs and queries. core_dispatch.c routes the messages. */
 
 #include <string.h>
 
@@ -26,9 +26,9 @@
 #include "cluster/membership/voter_propose.h"
 #include "cluster/membership/voter_set.h"
 
-/* Of stable_after: long enough to find the members unreachable, and to judge the split. */
+/* Times stable_after: long enough to find the members unreachable, and to judge the split. */
 #define CORE_STALE_FACTOR 8u
-#define CORE_BLACKOUT_FACTOR 10u /* Of stable_after, by default. */
+#define CORE_BLACKOUT_FACTOR 10u /* Times stable_after, by default. */
 
 /* ---- life ------------------------------------------------------------------------------------- */
 
@@ -174,7 +174,7 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
     }
     if (err == TROUPE_OK && options->seeds_len == 0 &&
         (options->peers_len > 0 || has_last_view || options->is_rejoin)) {
-        /* Who is told of no seeds may form a cluster, but asks those that it knows first. */
+        /* A node without seeds is its own seed, but calls its known peers before it founds a cluster. */
         err = trp_contacts_add(core, options->address, TRP_CONTACT_TOLD);
     }
     if (err == TROUPE_OK && has_last_view) {
@@ -219,8 +219,8 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p)
 
 /* ---- time ------------------------------------------------------------------------------------- */
 
-/* A step that comes late says that this process didn't run: the time it missed is skipped, and the
- * local health worsens. A clock that goes backwards stands still. */
+/* A late step means that this process did not run. The missed time is skipped, and the local health gets worse. A
+ * clock that goes backwards is treated as standing still. */
 static void core_advance(trp_cluster_core_t *core, uint64_t raw)
 {
     trp_time_t *time = &core->time;
@@ -258,7 +258,7 @@ static uint64_t core_next_wakeup(const trp_cluster_core_t *core)
     if (next == TRP_CLOCK_NEVER) {
         return next;
     }
-    /* All that was due is done; a concern that couldn't do it mustn't make the driver spin. */
+    /* Wait at least 1 ms, so that overdue work which cannot be done does not make the driver spin. */
     uint64_t soonest = core->time.now + TRP_NS_PER_MS;
     return trp_clock_add(next < soonest ? soonest : next, core->time.skipped);
 }
@@ -274,8 +274,7 @@ static bool core_begin(trp_cluster_core_t *core, uint64_t now)
     return true;
 }
 
-/* Whoever is leaving stops once it is settled out and has said so for a while, or when that takes too
- * long. */
+/* A leaving node stops `exit_linger` after its removal from the voter set, or after `leave_timeout`. */
 static void core_leave_tick(trp_cluster_core_t *core)
 {
     if (core->self->state == TROUPE_MEMBER_LEAVING && core->leave_until == TRP_CLOCK_NEVER) {
@@ -313,7 +312,7 @@ static void core_member_tick(trp_cluster_core_t *core)
     trp_tombstones_expire(&core->tombstones, core->time.now);
 }
 
-/* The end of every step: whatever is due is done, and the next wake-up is fixed. */
+/* Ends every step: does the work that is due, and computes the next wake-up. */
 static void core_end(trp_cluster_core_t *core)
 {
     if (core->phase != TRP_PHASE_STOPPED) {
@@ -458,7 +457,7 @@ void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *c
 void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                             size_t len)
 {
-    TRP_ASSERT(len > 0); /* Who knows of no contact founds a cluster of its own. */
+    TRP_ASSERT(len > 0); /* Without contacts, the node would found its own cluster. */
     if (!core_begin(core, now)) {
         return;
     }
@@ -485,7 +484,7 @@ void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now)
     if (!core_begin(core, now)) {
         return;
     }
-    /* Who isn't part of a settled picture yet has nothing to wait for. */
+    /* A node without a voter set has nothing to wait for. */
     if (core->phase == TRP_PHASE_SEEKING || core->settle.epoch == 0) {
         trp_gossip_send_stop(core, TRP_STOP_LEFT);
     } else {
@@ -508,7 +507,7 @@ void trp_cluster_core_ready(trp_cluster_core_t *core, uint64_t now)
         return;
     }
     trp_view_set_flags(core, core->self, TRP_FLAG_READY);
-    /* Who formed the cluster is settled already, and only waited for this. */
+    /* The founder is settled already, and was only waiting for this. */
     if (core->phase == TRP_PHASE_MEMBER && (core->members_min <= 1 || core->settle.epoch > 1) &&
         trp_uids_has(&core->settle.settled, core->self->uid)) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_UP);
@@ -526,7 +525,7 @@ troupe_err_t trp_cluster_core_down(trp_cluster_core_t *core, uint64_t now, uint6
         return TROUPE_EPERM;
     }
     core_advance(core, now);
-    /* The operator says that it is gone; so it is on nobody's side. */
+    /* The operator vouches that it has stopped, so it counts on no side. */
     trp_view_set_flags(core, member, TRP_FLAG_GONE);
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
     (void)trp_gossip_send_plain(core, uid, TRP_WIRE_FENCED);
@@ -559,8 +558,6 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core)
 }
 
 /* ---- queries --------------------------------------------------------------------------------- */
-
-/* Questions to the core. */
 
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core)
 {

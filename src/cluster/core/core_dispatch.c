@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who may say what, and whom it concerns. */
-
 #include "cluster/core/core_dispatch.h"
 
 #include "base/assert.h"
@@ -37,7 +35,7 @@ bool trp_core_fence(trp_cluster_core_t *core, uint64_t uid)
     bool sent = trp_gossip_send_plain(core, uid, TRP_WIRE_FENCED);
     const trp_tombstone_t *tombstone = trp_tombstones_find(&core->tombstones, uid);
     if (!sent && tombstone != NULL && tombstone->identity != NULL) {
-        trp_view_connect(core, tombstone->identity->address, 0); /* To tell it then. */
+        trp_view_connect(core, tombstone->identity->address, 0); /* It is fenced once connected. */
     }
     return true;
 }
@@ -86,7 +84,7 @@ static void dispatch_bye(trp_cluster_core_t *core, uint64_t from)
         trp_view_remove(core, member);
         return;
     }
-    /* It stops, that is certain, so nobody has to wait for it. */
+    /* It is certain to stop, so no member needs to wait for it. */
     trp_view_set_flags(core, member, TRP_FLAG_GONE);
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
 }
@@ -100,7 +98,7 @@ static void dispatch_accept(trp_cluster_core_t *core, uint64_t from, const trp_w
     trp_voters_on_accepted(core, from, &change, 0);
 }
 
-/* What only members of the same cluster say. */
+/* Handles the messages between members of one cluster. */
 static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                             trp_unpack_t items)
 {
@@ -150,9 +148,9 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
     case TRP_WIRE_YIELD:
         trp_cluster_merge_on_yield(core, from);
         break;
-    case TRP_WIRE_GOSSIP: /* All news, merged already. */
+    case TRP_WIRE_GOSSIP: /* Their items are merged already. */
     case TRP_WIRE_CHANGE:
-    case TRP_WIRE_SEEK: /* Not only between members. */
+    case TRP_WIRE_SEEK: /* Handled by dispatch_stranger. */
     case TRP_WIRE_ANSWER:
     case TRP_WIRE_ANNOUNCE:
     case TRP_WIRE_WELCOME:
@@ -160,7 +158,7 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
     }
 }
 
-/* What is said before there is a common cluster; true when it was such a message. */
+/* Handles the messages that need no common cluster. Returns true if the message was one. */
 static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                               trp_unpack_t items)
 {
@@ -187,7 +185,7 @@ static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp
         trp_join_on_welcome(core, from, wire, items);
         return true;
     case TRP_WIRE_FENCED:
-        /* Given up by the cluster before the welcome arrived: another uid may come in. */
+        /* The cluster removed this node before the welcome arrived. It can join with a new uid. */
         if (core->phase == TRP_PHASE_SEEKING) {
             trp_core_given_up(core, from);
         }

@@ -48,7 +48,7 @@ static size_t identity_text_size(const trp_identity_view_t *view)
     return size;
 }
 
-/* Copies one text behind the others and moves the cursor on. */
+/* Appends a string at the cursor. */
 static const char *identity_put(char **cursor_p, trp_view_t text)
 {
     char *start = *cursor_p;

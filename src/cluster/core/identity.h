@@ -1,10 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What never changes about a member: uid, address, name, roles, strategy. Shared by the member table, by events
- * on their way out and by tombstones, so it outlives the member's entry.
+/* The immutable part of a member: uid, address, name, roles and strategy. The member table, queued outputs and
+ * tombstones share it, so it can outlive the member.
  *
- * Thread rule: the reference count is plain; all holders live on the core's thread. */
+ * Thread rule: any thread that holds a reference. */
 
 #ifndef TROUPE_CLUSTER_CORE_IDENTITY_H
 #define TROUPE_CLUSTER_CORE_IDENTITY_H
@@ -21,7 +21,7 @@
 #include "cluster/limits.h"
 
 typedef struct trp_identity {
-    _Atomic uint32_t refs; /* Outputs are let go of without the core's lock. */
+    _Atomic uint32_t refs; /* Outputs are freed without the core's lock. */
     uint32_t roles_len;
     uint32_t strategy; /* trp_quorum_strategy_t. 0: not known, as for a node of release 0.1.0. */
     uint32_t quorum_len;

@@ -1,10 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a node remembers after it was downed or lost a split: the members that counted then. The
- * next incarnation founds no cluster while those that it cannot reach may still be one.
- *
- * Thread rule: plain data. */
+/* The voters that a node remembers after it was downed or lost a split. The next incarnation founds no cluster while
+ * the unreachable ones may still form one. Thread rule: plain data. */
 
 #ifndef TROUPE_CLUSTER_CORE_LAST_VIEW_H
 #define TROUPE_CLUSTER_CORE_LAST_VIEW_H
@@ -16,10 +14,10 @@
 
 #define TRP_LAST_VIEW_MAX 64u
 
-/* A node's word that it agrees to no other founder. */
+/* A node's commitment to accept no other founder. */
 typedef struct trp_promise {
-    uint64_t uid; /* Of the candidate. 0: there is no promise. */
-    uint64_t seq; /* Of the candidate's latest request, by the candidate's clock. */
+    uint64_t uid; /* The candidate's, or 0 without a promise. */
+    uint64_t seq; /* The time of the candidate's latest request, by the candidate's clock. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
 } trp_promise_t;
 

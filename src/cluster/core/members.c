@@ -162,8 +162,6 @@ void trp_members_remove(trp_members_t *members, trp_member_t *member)
 
 /* ---- names of states and events -------------------------------------------------------------- */
 
-/* What people read of states and events, and other helpers of the public view. */
-
 const char *troupe_member_state_name(troupe_member_state_t state)
 {
     static const char *const names[] = {"unknown", "joining", "weakly_up", "up",

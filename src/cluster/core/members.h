@@ -18,14 +18,14 @@
 #include "base/map.h"
 #include "cluster/core/identity.h"
 
-/* What this node observes of a member; none of it is final. */
+/* This node's observation of a member. It can change in both directions. */
 typedef enum trp_member_reach {
     TRP_REACHABLE = 0,
     TRP_SUSPECT = 1,
     TRP_UNREACHABLE = 2,
 } trp_member_reach_t;
 
-/* What this node's own link to a member is good for. */
+/* The state of this node's own link to a member. */
 typedef enum trp_member_link {
     TRP_MEMBER_LINKED = 0, /* It has a session, or had one a moment ago. */
     TRP_MEMBER_UNLINKED = 1,
@@ -39,16 +39,16 @@ typedef enum trp_member_link {
 
 typedef struct trp_member {
     trp_identity_t *identity;           /* One reference. */
-    uint64_t uid;                       /* The identity's, near at hand. */
+    uint64_t uid;                       /* A copy of identity->uid. */
     struct trp_member *next_at_address; /* The next member whose address has the same hash. */
 
-    /* What is gossiped; each field only grows, so views merge in any order. */
+    /* Gossiped fields. They only grow, so views merge in any order. */
     troupe_member_state_t state;
     uint32_t incarnation;
     uint64_t up_number; /* epoch << 16 | place in the change that added it; 0: never up. */
     uint32_t flags;     /* TRP_FLAG_GONE | TRP_FLAG_READY */
 
-    /* What is this node's own observation. */
+    /* Local observations. */
     trp_member_reach_t reach;
     bool is_settled;    /* It is in the settled set. The view keeps this up to date. */
     bool probe_soon;    /* Its connection broke: to be probed before its turn. */
@@ -57,19 +57,19 @@ typedef struct trp_member {
     bool indirect_only; /* Its last probe was answered only through others. */
     bool was_closed;    /* Its last session ended while the network worked, as after a crash. */
     trp_member_link_t link;
-    uint64_t unlinked_since; /* 0: it had a session at the last look. */
+    uint64_t unlinked_since; /* 0 if it had a session at the last check. */
     uint64_t heard_at;       /* When it last sent anything. */
     uint64_t probe_at;       /* In a small cluster: when its next probe is due. */
     uint64_t dial_at;        /* When a connection may be asked for again. */
-    uint64_t exit_at; /* When an exiting member is taken for gone, and one that is down cut off. */
+    uint64_t exit_at; /* When to remove an exiting member, or to disconnect one that is down. */
 
     /* Probes that fail although the member lives. */
-    uint64_t probe_seq;          /* Of the probe whose direct answer is being timed, or 0, */
-    uint64_t probed_at;          /* and when that probe began. */
+    uint64_t probe_seq;          /* The probe whose direct answer is being timed, or 0. */
+    uint64_t probed_at;          /* When that probe began. */
     uint64_t lateness;           /* Extra time for its probes, after answers that came late. */
-    uint64_t trouble_until;      /* No further warning before. Each new trouble moves this on. */
-    uint32_t failed_incarnation; /* In which its last probe failed; 0: that probe succeeded. */
-    uint32_t refuted_len;        /* Failed probes in a row between which it refuted. */
+    uint64_t trouble_until;      /* Suppresses warnings until then. Each new problem extends it. */
+    uint32_t failed_incarnation; /* Its incarnation at the last probe if that failed, else 0. */
+    uint32_t refuted_len;        /* Consecutive failed probes with a refutation in between. */
 
     /* Suspicion; the deadline moves closer with each independent confirmation. */
     uint64_t suspect_since;
@@ -98,7 +98,7 @@ trp_member_t *trp_members_find(const trp_members_t *members, uint64_t uid);
 trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address,
                                        uint64_t except);
 
-/* Where the first member with a uid of at least `uid` is; `len` when there is none. */
+/* The index of the first member whose uid is at least `uid`, or `len`. */
 size_t trp_members_position(const trp_members_t *members, uint64_t uid);
 
 /* Adds a member, joining and reachable; takes the identity over on success only. The uid must be new.
@@ -115,7 +115,7 @@ static inline bool trp_member_is_live(const trp_member_t *member)
     return member->state < TROUPE_MEMBER_EXITING;
 }
 
-/* The epoch of the settled set that the member came in with; 0: none yet. */
+/* The epoch in which the member entered the settled set, or 0. */
 static inline uint64_t trp_member_up_epoch(uint64_t up_number)
 {
     return up_number >> 16;

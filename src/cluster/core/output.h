@@ -1,10 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the core wants done: messages to send, connections to make, events to tell. The driver takes
- * them off after every step.
- *
- * Thread rule: a queue belongs to its thread. */
+/* The core's outputs: messages to send, connections to make and events to report. The driver drains them after every
+ * step. Thread rule: a queue belongs to its thread. */
 
 #ifndef TROUPE_CLUSTER_CORE_OUTPUT_H
 #define TROUPE_CLUSTER_CORE_OUTPUT_H
@@ -18,29 +16,30 @@
 #include "cluster/core/identity.h"
 
 typedef enum trp_output_kind {
-    TRP_OUTPUT_SEND = 1,   /* `data` to the connected node `uid`, on its control lane. */
-    TRP_OUTPUT_CONNECT,    /* Dial `address`, unless that is under way or done; `uid` is the member
-                              that is there, 0: whoever answers. `who` may be that member. */
-    TRP_OUTPUT_RECHECK,    /* Dial `address` once more, to see whom it leads to now. */
-    TRP_OUTPUT_LINK,       /* The trp_member_link_t of `who` is now `count`. */
-    TRP_OUTPUT_HANGUP,     /* Stop dialling `address`: nobody is looked for there any more. */
-    TRP_OUTPUT_DISCONNECT, /* `uid` is gone for good: close its link and stop dialling. Told again
+    TRP_OUTPUT_SEND = 1, /* `data` to the connected node `uid`, on its control lane. */
+    TRP_OUTPUT_CONNECT,  /* Dial `address`, unless that is in progress or done; `uid` is the member
+                              that is there, or 0 for any node. `who` may be that member. */
+    TRP_OUTPUT_RECHECK,  /* Dial `address` again, to see which node answers now. */
+    TRP_OUTPUT_LINK,     /* The trp_member_link_t of `who` is now `count`. */
+    TRP_OUTPUT_HANGUP,   /* Stop dialling `address`. */
+    TRP_OUTPUT_DISCONNECT, /* `uid` is gone for good: close its link and stop dialling. Repeated
                               when it is removed. */
     TRP_OUTPUT_EVENT,      /* `event` about `who`, whose fields are as they were at that moment. */
     TRP_OUTPUT_DOWNED,     /* The split-brain strategy has decided that `who` is down. */
     TRP_OUTPUT_STOP_SELF,  /* This incarnation has ended, see `stop`. Nothing follows. */
     TRP_OUTPUT_NOTE,       /* For the log: `note`, about `uid` or `who` where there is one. */
-    TRP_OUTPUT_LOST,       /* Events were lost for want of memory: look at all members anew. */
+    TRP_OUTPUT_LOST,       /* Events were lost for lack of memory. */
     TRP_OUTPUT_PROMISE,    /* The promise has changed: save the last view, and then call
                               trp_cluster_core_promise_saved. Only with `saves_promise`. */
 } trp_output_kind_t;
 
 typedef enum trp_stop_reason {
-    TRP_STOP_LEFT = 1,  /* It left of its own will: the node may stop. */
-    TRP_STOP_DOWNED,    /* Others have downed it: start anew with a new uid. */
-    TRP_STOP_SPLIT,     /* It was on the losing side of a split: start anew with a new uid. */
-    TRP_STOP_JOIN_LOST, /* The cluster that welcomed it is gone: start anew with a new uid. */
-    TRP_STOP_YIELDED,   /* Its cluster gives way to a stronger one: start anew with a new uid. */
+    /* It left on request. After any other reason, it can rejoin with a new uid. */
+    TRP_STOP_LEFT = 1,
+    TRP_STOP_DOWNED,    /* Other members have downed it. */
+    TRP_STOP_SPLIT,     /* It was on the losing side of a split. */
+    TRP_STOP_JOIN_LOST, /* The cluster that welcomed it is gone. */
+    TRP_STOP_YIELDED,   /* Its cluster gives way to a stronger one. */
 } trp_stop_reason_t;
 
 typedef enum trp_cluster_note {
@@ -48,12 +47,12 @@ typedef enum trp_cluster_note {
     TRP_NOTE_INDIRECT_ONLY, /* `uid` answers others, but not us. */
     TRP_NOTE_PROBES_FAIL,   /* `uid` lives, but answers probes late (count: ms) or never (0). */
     TRP_NOTE_SUSPECT,       /* `uid` is suspected. */
-    TRP_NOTE_REFUTED,       /* Others suspected this node, and it has said that it lives. */
+    TRP_NOTE_REFUTED,       /* This node has refuted a suspicion. */
     TRP_NOTE_BLOCKED,       /* `uid` keeps members from becoming up or leaving. */
     TRP_NOTE_OTHER_CLUSTER, /* `uid` belongs to another cluster of the same name. count: its id. */
-    TRP_NOTE_SPOOFED,       /* `uid` spoke for another; refused. */
+    TRP_NOTE_SPOOFED,       /* `uid` claimed another identity, and was refused. */
     TRP_NOTE_WAITING_SEED,  /* This node has no cluster yet. count: for how many seconds. */
-    TRP_NOTE_REPLACED,      /* `uid` was started anew at its address. */
+    TRP_NOTE_REPLACED,      /* A new process has the address of `uid`. */
     TRP_NOTE_SEED_IS_SELF,  /* A seed under another name is this node itself. */
     TRP_NOTE_FULL,          /* The member table is full: `uid` was not let in. */
     TRP_NOTE_UNLINKED,      /* `uid` is reachable through others, but has long had no session. */
@@ -75,9 +74,9 @@ typedef struct trp_output {
     uint32_t incarnation;
     uint64_t up_number;
     bool unreachable;
-    uint8_t *data; /* Owned, of SEND. */
+    uint8_t *data; /* For SEND. Owned. */
     size_t size;
-    char *address; /* Owned, of CONNECT, RECHECK and HANGUP. */
+    char *address; /* For CONNECT, RECHECK and HANGUP. Owned. */
 } trp_output_t;
 
 typedef struct trp_outputs {
@@ -91,15 +90,13 @@ typedef struct trp_outputs {
 
 void trp_outputs_fini(trp_outputs_t *outputs);
 
-/* Adds one and takes over what it owns, also when it has to drop it. Sends and connects are dropped at
- * half of the bound, which acts as a lossy network does; an event that can't be kept is made up for by
- * TRP_OUTPUT_LOST. */
+/* Queues an output, and takes ownership even if it drops it. Sends and connects are dropped from half of the bound
+ * on, as a lossy network would. TRP_OUTPUT_LOST reports dropped events. */
 void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output);
 
 /* Takes the oldest; the caller then owns it. False when there is none. */
 bool trp_outputs_pop(trp_outputs_t *outputs, trp_output_t *ret_output);
 
-/* Frees what an output owns. */
 void trp_output_fini(trp_output_t *output);
 
 const char *trp_note_name(trp_cluster_note_t note);

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Composing and sending. */
-
 #include "cluster/core/send.h"
 
 #include <string.h>
@@ -11,7 +9,7 @@
 #include "base/memory.h"
 #include "cluster/core/view.h"
 
-#define GOSSIP_SEND_DRAWS 4 /* Random draws for each member wanted, before all are looked at. */
+#define GOSSIP_SEND_DRAWS 4 /* Random draws per wanted member, before falling back to a scan. */
 
 /* ---- sending ---------------------------------------------------------------------------------- */
 
@@ -137,7 +135,7 @@ static bool gossip_send_change_item(const trp_cluster_core_t *core, const trp_ru
     return core->settle.has_proposal;
 }
 
-/* Looks up what the rumor is about; false when that has been overtaken. */
+/* Builds the rumor's item from the current state. Returns false if the rumor is obsolete. */
 static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rumor_t *rumor,
                                    trp_item_t *item)
 {
@@ -256,7 +254,7 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
         (void)trp_gossip_send_news(core, targets[i], &wire, TRP_GOSSIP_SIZE);
     }
-    if (core->members.len == 1) { /* Nobody to tell; whoever joins gets the whole picture. */
+    if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;
     }
     core->gossip_at =

@@ -1,9 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Sending: composes messages, with news on their back, and puts them into the output queue.
- *
- * Thread rule: the core's thread. */
+/* Composes messages, piggybacks rumors on them, and queues them as outputs. Thread rule: the core's thread. */
 
 #ifndef TROUPE_CLUSTER_CORE_SEND_H
 #define TROUPE_CLUSTER_CORE_SEND_H
@@ -22,16 +20,16 @@ bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_
 /* A message with this node's own record as its item. */
 bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);
 
-/* A message of nothing but its type. */
+/* Sends a message without fields or items. */
 bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type);
 
 /* A plain message to every connected member but those that are down. */
 void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type);
 
-/* Says good-bye to all and ends this incarnation. */
+/* Sends BYE to all members, and ends this incarnation. */
 void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 
-/* Sends news to some members at random, when it is time. */
+/* Sends rumors to a few random members, if a round is due. */
 void trp_gossip_tick(trp_cluster_core_t *core);
 
 /* Items about a member. */
@@ -40,8 +38,8 @@ void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);
 /* An item that says that `uid` is removed. */
 void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item);
 
-/* Chooses up to `len` connected members at random, without self, `except` and who is unreachable or
- * no longer live. Returns how many. */
+/* Chooses up to `len` random members that are connected, live and not unreachable, other than this node and
+ * `except`. Returns their number. */
 size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len);
 
 #endif

@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The core's state, one struct a concern. Private to the files of the core: everybody else sees
- * core.h. A concern's struct is written by its own file only; others read.
+/* The core's state, with one struct for each part. Code outside the core uses core.h.
  *
- * Thread rule: belongs to the core's thread. */
+ * Thread rule: the core's thread. */
 
 #ifndef TROUPE_CLUSTER_CORE_STATE_H
 #define TROUPE_CLUSTER_CORE_STATE_H
@@ -25,15 +24,15 @@
 #include "cluster/limits.h"
 #include "cluster/wire/wire.h"
 
-/* Two clocks. `now` is the core's time: it stands still while this process is starved, so nobody is
- * blamed for time in which we didn't listen. `raw` is the caller's: promises to others are in it. */
+/* `now` is the core's time. It stands still while this process is starved, so no member is blamed for time in which
+ * this node did not listen. `raw` is the caller's time, which promises and votes use. */
 typedef struct trp_time {
     uint64_t now;
     uint64_t raw;
     uint64_t skipped; /* raw - now */
     uint64_t wakeup;  /* raw time of the next tick that was asked for. */
     uint64_t
-        stale_until; /* After a long stall, the others may have downed this node without its knowing. */
+        stale_until; /* Set after a long stall, in which this node may have been downed unnoticed. */
 } trp_time_t;
 
 /* Sums over all members. The view updates them with each change, so that an ordinary step of the core
@@ -60,13 +59,13 @@ typedef struct trp_holders {
 typedef struct trp_probe {
     bool active;
     bool sent;  /* A ping went out: there was a connection. */
-    bool asked; /* Others were asked. */
+    bool asked; /* Indirect probes were requested. */
     uint64_t target;
     uint64_t seq;
     uint64_t started_at;
     uint64_t ask_at;
     uint64_t end_at;
-    uint32_t nacks_due; /* Members asked, and how many of them have said that they are there. */
+    uint32_t nacks_due; /* The number of helpers that were asked. */
     uint32_t nacks;
 } trp_probe_t;
 
@@ -88,37 +87,38 @@ typedef struct trp_detector {
     uint64_t next_seq;
     uint64_t heard_at;    /* When any member last sent anything. */
     uint64_t failed_at;   /* When the last probe that failed was begun. */
-    uint64_t hears_since; /* When that ended a long silence of all members; 0: never. */
+    uint64_t hears_since; /* When a long silence of all members last ended, or 0. */
     uint32_t health;
     bool was_away; /* Stalled for long enough to be downed, and no probe has succeeded since. */
-    uint64_t recovers_at; /* No answer betters the health before. */
-    uint64_t *order;      /* Uids in random order, gone through from `order_next`. */
+    uint64_t recovers_at; /* `health` does not improve before this time. */
+    uint64_t *order;      /* Uids in random probe order. */
     size_t order_len;
     size_t order_next;
     size_t order_capacity;
-    bool has_urgent;       /* A member may have probe_soon set. */
-    bool must_reckon;      /* A suspicion was confirmed in this step. */
-    uint64_t knock_next;   /* The unreachable members are knocked at in turn, from this uid on. */
+    bool has_urgent;     /* A member may have probe_soon set. */
+    bool must_reckon;    /* A suspicion was confirmed in this step. */
+    uint64_t knock_next; /* The uid at which the round robin over unreachable members continues. */
     uint64_t suspicion_at; /* The earliest suspect_until of all; NEVER when nobody is suspected. */
 } trp_detector_t;
 
 typedef struct trp_voters {
     trp_uids_t settled;
-    uint64_t epoch;           /* 0: no settled set yet. */
-    trp_member_change_t last; /* The change that made it, for passing on; epoch 0: it came whole. */
+    uint64_t epoch; /* 0: no settled set yet. */
+    /* The change that led to `settled`. Its epoch is 0 if the set arrived whole. */
+    trp_member_change_t last;
     bool has_proposal;
-    trp_member_change_t change; /* The proposal, */
-    trp_uids_t proposed;        /* and the set it leads to. */
+    trp_member_change_t change; /* The proposal. */
+    trp_uids_t proposed;        /* The set that it leads to. */
     uint64_t ballot_seen;       /* Highest of the epoch. */
-    uint64_t proposed_at;       /* When it was taken up here. */
+    uint64_t proposed_at;       /* When this node received it. */
     uint64_t resend_at;
     uint64_t checked_at;
     bool accept_came; /* A member has accepted since the last check. */
     uint64_t blocked_note_at;
-    uint64_t ghost_since; /* The set has held uids that nobody here knows since; NEVER: none. */
-    uint64_t ghost_at;    /* When others are asked about them again. */
-    uint64_t behind_of;   /* A member that knows a later epoch; 0: nobody. */
-    trp_uids_t partial;   /* A whole set that arrives in parts, */
+    uint64_t ghost_since; /* Since when the set has held unknown uids, or NEVER. */
+    uint64_t ghost_at;    /* When to ask about them again. */
+    uint64_t behind_of;   /* A member that knows a later epoch, or 0. */
+    trp_uids_t partial;   /* A whole set that is arriving in parts. */
     uint64_t partial_epoch;
     uint64_t partial_hash;
 } trp_voters_t;
@@ -126,29 +126,29 @@ typedef struct trp_voters {
 /* How a node has heard of an address. */
 typedef enum trp_contact_origin {
     TRP_CONTACT_MET = 0, /* From an earlier run, or because it called here. */
-    TRP_CONTACT_TOLD,    /* A seed by somebody's word, whatever is listed. */
-    TRP_CONTACT_LISTED,  /* A seed of the present list. */
-    TRP_CONTACT_STRUCK,  /* Of an earlier list, and not of the present one. */
+    TRP_CONTACT_TOLD,    /* A seed that was added apart from the list. */
+    TRP_CONTACT_LISTED,  /* A seed in the current list. */
+    TRP_CONTACT_STRUCK,  /* A seed that was removed from the list. */
 } trp_contact_origin_t;
 
-/* A node that a seeker calls at. */
+/* An address that a seeker calls. */
 typedef struct trp_contact {
     char *address;     /* Owned. */
     uint64_t uid;      /* 0: not connected. */
-    uint64_t alias_of; /* Who was found there under another address; 0: nobody. */
+    uint64_t alias_of; /* The uid that a dial of the address has reached, or 0. */
     trp_contact_origin_t origin;
-    bool is_first; /* Of the seeds: may form a cluster if it is this node. */
+    bool is_first; /* The first seed, which may found a cluster. */
     bool is_self;
     bool is_alias;   /* The node that was found there advertises another address. */
     bool is_unnamed; /* The name service says that it does not exist. */
     /* An alias of this node counts as one until then, wherever else it leads. */
     uint64_t self_until;
-    uint64_t mark;        /* Of its address. */
+    uint64_t mark;        /* A hash of the address (membership/marks.h). */
     uint64_t since;       /* When it was first heard of, in the core's time. */
     uint64_t promised_by; /* The uid that last answered, if the answer was a promise; else 0. */
     uint64_t answered_at; /* When it last answered, in the core's time; 0: never. */
     uint64_t asked_raw;   /* Raw time of the question that it last answered. */
-    troupe_err_t error;   /* Of the last dial, if that failed or was refused. */
+    troupe_err_t error;   /* Set if the last dial failed or was refused. */
     char *problem;        /* The same in words. Owned; may be NULL. */
 } trp_contact_t;
 
@@ -163,36 +163,37 @@ typedef struct trp_join {
     size_t contacts_len;
     uint64_t started_at;
     uint64_t seek_at;
-    uint32_t rounds_left;       /* Of calls, before the next one that includes every contact. */
-    uint64_t note_at;           /* When to say next that this node still waits. */
+    uint32_t rounds_left;       /* Until the next round that calls every contact. */
+    uint64_t note_at;           /* When to log next that this node still waits. */
     uint64_t wall_offset_ms;    /* Added to the raw time, it gives the time of day. */
     trp_last_view_t *last_view; /* Owned. NULL: the last incarnation lost no split. */
     bool is_forced;             /* An operator told this node to found a cluster. */
-    trp_promise_t promise;      /* That this node has given. */
+    trp_promise_t promise;      /* The one that this node has given. */
     bool saves_promise;         /* A promise is sent only after the driver has saved it. */
     bool is_promise_saved;
     uint64_t promised_until; /* Raw. */
     uint64_t withdrawn_raw;  /* Raw time of the last SEEK that asked for no promise. */
     uint64_t dial_at;        /* As a member: when to look for lost seeds. */
-    uint64_t peers_mark;     /* Of the cluster that the known peers belonged to. */
+    uint64_t peers_mark;     /* The mark of the known peers' cluster. */
     bool trusts_peers;       /* It knows peers, but not their cluster. */
     bool is_strict;
     trp_uids_t callers;      /* The connected nodes that seek a cluster here. */
     uint64_t old_len;        /* The largest cluster that this node or a caller remembers. */
-    uint64_t complete_since; /* All seeds have waited with this node since; NEVER: they do not. */
-    uint64_t member_uid;     /* A member that was reached, though no session came of it, */
-    uint64_t member_until;   /* and until when that keeps this node from founding. */
-    uint64_t seed_pinged_at; /* By a member that watches the only seed. */
+    uint64_t complete_since; /* Since when all seeds have waited with this node, or NEVER. */
+    uint64_t member_uid;     /* A member that was reached, but without a session. */
+    uint64_t member_until;   /* That member keeps this node from founding until then. */
+    uint64_t seed_pinged_at; /* When this member last pinged the only seed. */
     uint64_t recheck_at;     /* When the next alias is dialled again. */
     uint64_t recheck_interval;
     size_t recheck_next;
-    uint64_t welcome_until; /* Until then the whole picture must have come. */
+    uint64_t welcome_until; /* The deadline for receiving the voter set. */
 } trp_join_t;
 
 typedef struct trp_split {
-    uint64_t fingerprint; /* Of who is unreachable, and of the sets; 0: nobody is. */
-    uint64_t since;       /* The fingerprint hasn't changed since. */
-    uint64_t first_since; /* Somebody has been unreachable since. */
+    /* A hash of the unreachable members and the sets; 0 if none is unreachable. */
+    uint64_t fingerprint;
+    uint64_t since;       /* When the fingerprint last changed. */
+    uint64_t first_since; /* When it became non-zero. */
     uint64_t retry_at;
     bool polling;
     uint64_t poll_seq;
@@ -200,10 +201,10 @@ typedef struct trp_split {
     trp_uids_t asked;
     trp_uids_t votes;
     trp_uids_t targets;
-    uint64_t orphan_since; /* No settled member has been known to live since; NEVER: one is. */
-    uint64_t voted_for;    /* To whom this node has given its vote; 0: nobody. */
+    uint64_t orphan_since; /* Since when no settled member is known to be alive, or NEVER. */
+    uint64_t voted_for;    /* A uid, or 0. */
     uint64_t voted_until;  /* Raw. */
-    uint64_t pair_note_at; /* When to warn of a cluster of two. 0: it is none; NEVER: done. */
+    uint64_t pair_note_at; /* When to warn of a cluster of two. 0: another size; NEVER: warned. */
     uint64_t sought_at;    /* When the first seeker called during a blackout. */
 } trp_split_t;
 
@@ -233,7 +234,7 @@ struct trp_cluster_core {
     trp_outputs_t outputs;
     trp_rumors_t rumors;
     uint64_t gossip_at; /* NEVER while there is no news. */
-    trp_items_t items;  /* Scratch of the message being made. */
+    trp_items_t items;  /* Scratch space for composing a message. */
 
     trp_detector_t detector;
     trp_voters_t settle;
@@ -244,12 +245,12 @@ struct trp_cluster_core {
     uint64_t links_at; /* When to look for members without a session; NEVER: all have one. */
     bool leaving;      /* Asked to leave. */
     uint64_t leave_until;
-    uint64_t finish_at; /* Settled out: when to stop; NEVER otherwise. */
+    uint64_t finish_at; /* When an exiting node stops, or NEVER. */
 
-    uint64_t leader; /* As last told. */
+    uint64_t leader; /* As last reported. */
     uint64_t oldest;
     uint64_t changed_at; /* When the view last changed. */
-    uint64_t sync_at;    /* No repair is begun before. */
+    uint64_t sync_at;    /* The earliest time for the next repair. */
     trp_totals_t totals;
     trp_holders_t holders;
     uint64_t settled_hash; /* trp_uids_hash of the settled set. */

@@ -1,14 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The core's timings as it works with them. What each is for stands in core.h. */
-
 #ifndef TROUPE_CLUSTER_CORE_TIMINGS_H
 #define TROUPE_CLUSTER_CORE_TIMINGS_H
 
 #include <stdint.h>
 
-/* The timings in nanoseconds, defaults filled in. */
+/* trp_cluster_timings_t (core.h) in nanoseconds, with the defaults filled in. */
 typedef struct trp_timings {
     uint64_t probe_interval;
     uint64_t probe_timeout;

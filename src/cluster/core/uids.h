@@ -1,9 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Sorted sets of uids: the settled and the proposed set, and lists of who answered.
- *
- * Thread rule: a set belongs to its thread. */
+/* Sorted sets of uids. A zeroed set is empty. Thread rule: a set belongs to its thread. */
 
 #ifndef TROUPE_CLUSTER_CORE_UIDS_H
 #define TROUPE_CLUSTER_CORE_UIDS_H
@@ -15,17 +13,16 @@
 #include <troupe/error.h>
 
 typedef struct trp_uids {
-    uint64_t *items; /* Ascending, without doubles. */
+    uint64_t *items; /* Ascending, without duplicates. */
     size_t len;
     size_t capacity;
 } trp_uids_t;
 
-/* An empty set that allocates nothing yet is all zeros. */
 void trp_uids_fini(trp_uids_t *uids);
 
 bool trp_uids_has(const trp_uids_t *uids, uint64_t uid);
 
-/* Adds a uid; one that is there already is no error. ENOMEM. */
+/* Ignores a duplicate. ENOMEM. */
 troupe_err_t trp_uids_add(trp_uids_t *uids, uint64_t uid);
 
 void trp_uids_remove(trp_uids_t *uids, uint64_t uid);
@@ -38,7 +35,6 @@ static inline void trp_uids_clear(trp_uids_t *uids)
 /* Makes `uids` equal to `other`; on ENOMEM it is unchanged. */
 troupe_err_t trp_uids_copy(trp_uids_t *uids, const trp_uids_t *other);
 
-/* Exchanges two sets; can't fail. */
 void trp_uids_swap(trp_uids_t *a, trp_uids_t *b);
 
 /* A hash that depends on the set alone: every node computes the same. */

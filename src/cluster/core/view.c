@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Changes of the view, and what follows from each; its digest, leader and oldest member. */
-
 #include "cluster/core/view.h"
 
 #include <string.h>
@@ -10,11 +8,11 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define VIEW_RUMOR_FACTOR 4       /* Sendings per power of ten of the members. */
-#define VIEW_JOIN_RUMORS_MAX 32   /* With so many rumors queued, joins add no more. */
+#define VIEW_RUMOR_FACTOR 4       /* Transmissions per decimal digit of the member count. */
+#define VIEW_JOIN_RUMORS_MAX 32   /* With this many rumors queued, joins add no more. */
 #define VIEW_DIAL_INTERVAL_MS 500 /* Between two requests to connect to one member. */
 
-/* How often a rumor is sent before it is taken for known: grows with the logarithm of the members. */
+/* How often a rumor is sent. It grows with the logarithm of the member count. */
 static uint32_t view_rumor_count(const trp_cluster_core_t *core)
 {
     uint32_t powers = 1;
@@ -204,10 +202,10 @@ static bool view_may_tell_join(const trp_cluster_core_t *core)
     return core->rumors.len < VIEW_JOIN_RUMORS_MAX;
 }
 
-/* Passes the member's state and incarnation on. */
+/* Spreads the member's state and incarnation. */
 static void view_tell_status(trp_cluster_core_t *core, const trp_member_t *member)
 {
-    /* A full record on its way carries the status; it only has to be sent some times more. */
+    /* A queued full record includes the status, so renew that rumor instead. */
     bool is_new = trp_rumors_has(&core->rumors, TRP_RUMOR_MEMBER, member->uid);
     trp_view_tell(core, is_new ? TRP_RUMOR_MEMBER : TRP_RUMOR_STATUS, member->uid, 0, 0);
 }
@@ -229,7 +227,7 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
     member->heard_at = core->time.now;
     core->links_at = core->links_at == TRP_CLOCK_NEVER ? core->time.now : core->links_at;
     member->probe_at = core->time.now + 2 * core->timings.probe_interval; /* Time to connect. */
-    core->detector.order_len = 0; /* A new round with it: in a large cluster, one takes minutes. */
+    core->detector.order_len = 0; /* Start a new probe round, since one can take minutes. */
     member->is_settled = trp_uids_has(&core->settle.settled, member->uid);
     view_edit_end(core, member);
     core->changed_at = core->time.now;
@@ -280,8 +278,7 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
     if (state == TROUPE_MEMBER_EXITING) {
         member->exit_at = core->time.now + core->timings.exit_linger * 4;
     } else if (state == TROUPE_MEMBER_DOWN) {
-        member->exit_at =
-            core->time.now + core->timings.exit_linger; /* It is to hear of it first. */
+        member->exit_at = core->time.now + core->timings.exit_linger; /* Time to tell it. */
     }
     core->changed_at = core->time.now;
     if (state > TROUPE_MEMBER_UP || view_may_tell_join(core)) {

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Repair. Every message is bounded; what doesn't fit goes into another one. */
-
 #include "cluster/gossip/anti_entropy.h"
 
 #include "base/assert.h"
@@ -11,8 +9,8 @@
 #include "cluster/membership/voter_set.h"
 
 #define ANTI_ENTROPY_INTERVAL_MS 250    /* Between two repairs that this node begins. */
-#define ANTI_ENTROPY_PATIENCE_MS 400    /* A view that changed so lately is left to gossip, */
-#define ANTI_ENTROPY_IMPATIENCE_MS 3000 /* but not when there was no repair for so long. */
+#define ANTI_ENTROPY_PATIENCE_MS 400    /* A more recent change is left to gossip, */
+#define ANTI_ENTROPY_IMPATIENCE_MS 3000 /* unless the last repair is older than this. */
 
 void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
 {
@@ -117,7 +115,7 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
 
 /* ---- records ---------------------------------------------------------------------------------- */
 
-/* Appends an item and sends what was gathered when it is full. */
+/* Appends an item. If the message is full, sends it first. */
 static void anti_entropy_put(trp_cluster_core_t *core, uint64_t to, const trp_item_t *item)
 {
     if (trp_items_add(&core->items, item, TRP_ITEMS_SIZE_MAX)) {
@@ -147,7 +145,7 @@ static void anti_entropy_put_record(trp_cluster_core_t *core, uint64_t to,
     anti_entropy_put(core, to, &item);
 }
 
-/* What we know of one entry of the other's vector: gives ours, and asks for its. */
+/* Answers one entry of the peer's vector. If the versions differ, sends our record and asks for the peer's. */
 static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to,
                                         const trp_item_t *version)
 {
@@ -185,7 +183,7 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
         err = trp_uids_add(&seen, item.uid);
         anti_entropy_answer_version(core, from, &item);
     }
-    /* Ours that the other lacks; not when memory failed us, for then `seen` isn't whole. */
+    /* Send the records that the peer lacks, unless an allocation failure has left `seen` incomplete. */
     size_t i = trp_members_position(&core->members, wire->from);
     for (; err == TROUPE_OK && i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];

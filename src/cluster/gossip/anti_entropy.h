@@ -12,8 +12,8 @@
 
 #include "cluster/core/state.h"
 
-/* A member has shown its digest and epoch: begins a repair with it when they differ, unless the
- * difference is so fresh that gossip will mend it. */
+/* Starts a repair with a member whose digest differs, unless the view has changed so recently that gossip should fix
+ * it. */
 void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t digest,
                               uint64_t epoch);
 
@@ -24,7 +24,7 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
                               trp_unpack_t items);
 void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                                 trp_unpack_t items);
-/* Answers what was asked for; the records themselves are merged by the caller. */
+/* Sends the records that a RECORDS message asks for. The caller merges those that it carries. */
 void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items);
 
 #endif

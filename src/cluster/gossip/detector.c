@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Probing: choosing whom, sending, judging; and indirect probes for other members. */
-
 #include "cluster/gossip/detector.h"
 
 #include <string.h>
@@ -14,15 +12,13 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
 
-#define DETECTOR_PAIRED_MAX 5 /* Members up to which two share their probes of each other. */
+#define DETECTOR_PAIRED_MAX 5 /* Up to this many members, probes are paired. */
 #define DETECTOR_CONNECT_NS (2 * TRP_NS_PER_S)
 #define DETECTOR_LATENESS_MAX (3 * TRP_NS_PER_S)
-#define DETECTOR_TROUBLE_NS                                                                        \
-    (300 * TRP_NS_PER_S)        /* Without trouble for so long, an episode is over. */
+#define DETECTOR_TROUBLE_NS (300 * TRP_NS_PER_S) /* This long without trouble ends an episode. */
 #define DETECTOR_REFUTED_MAX 3  /* Failed and refuted probes in a row that are worth a warning. */
-#define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without a word from anybody. */
-#define DETECTOR_WARY_NS_MAX                                                                       \
-    TRP_NS_PER_S /* After a gap health stays bad for as long, up to this. */
+#define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without any message. */
+#define DETECTOR_WARY_NS_MAX TRP_NS_PER_S /* Limits how long a gap blocks recovery. */
 
 static void detector_expire_relays(trp_cluster_core_t *core);
 static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
@@ -51,8 +47,8 @@ static void detector_add_health(trp_cluster_core_t *core, int change)
     core->detector.health = health > TRP_HEALTH_MAX ? TRP_HEALTH_MAX : (uint32_t)health;
 }
 
-/* The probe that was due meanwhile is answered at once, which doesn't show that the process is run again
- * as it should be: only some time without another gap does. */
+/* The overdue probe is answered at once, but that does not show that the starvation is over. So health recovers only
+ * after some time without another gap. */
 void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t gap)
 {
     int seconds = gap > TRP_HEALTH_MAX * TRP_NS_PER_S ? TRP_HEALTH_MAX : (int)(gap / TRP_NS_PER_S);
@@ -61,13 +57,13 @@ void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t ga
     core->detector.recovers_at = now + (gap < DETECTOR_WARY_NS_MAX ? gap : DETECTOR_WARY_NS_MAX);
 }
 
-/* A time as local health stretches it. */
+/* Scales a timeout by the local health. */
 static uint64_t detector_stretch(const trp_cluster_core_t *core, uint64_t time)
 {
     return time * (core->detector.health + 1);
 }
 
-/* ---- whom ------------------------------------------------------------------------------------- */
+/* ---- choosing a member ------------------------------------------------------------------------ */
 
 static bool detector_may_probe(const trp_cluster_core_t *core, const trp_member_t *member)
 {
@@ -93,7 +89,7 @@ static bool detector_shuffle(trp_cluster_core_t *core)
     return true;
 }
 
-/* Among many members, one would soon probe a newcomer that is still making its connections. */
+/* Gives a newcomer time to connect. In a large cluster, some member would otherwise probe it at once. */
 static bool detector_is_connecting(const trp_cluster_core_t *core, const trp_member_t *member)
 {
     return member->probed_at == 0 && !trp_view_is_connected(core, member->uid) &&
@@ -166,7 +162,7 @@ static uint64_t detector_next_probe_at(const trp_cluster_core_t *core)
     return member != NULL ? member->probe_at : core->detector.next_probe_at;
 }
 
-/* The member to probe next; NULL when there is nobody. */
+/* The member to probe next, or NULL. */
 static trp_member_t *detector_choose(trp_cluster_core_t *core)
 {
     trp_member_t *member = detector_next_paired(core);
@@ -202,7 +198,7 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
     return trp_gossip_send_news(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
 }
 
-/* Unreachable members are no longer probed but knocked at, one after the other: an answer refutes. */
+/* Unreachable members are not probed. They are pinged in turn instead, so that they can refute. */
 static void detector_knock(trp_cluster_core_t *core)
 {
     if (core->totals.unreachable_len == 0) {
@@ -264,7 +260,7 @@ static void detector_ask(trp_cluster_core_t *core, const trp_member_t *member)
     for (size_t i = 0; i < len; i++) {
         probe->nacks_due += trp_gossip_send(core, helpers[i], &wire, NULL) ? 1 : 0;
     }
-    /* And once more ourselves: the first ping may just have been lost. */
+    /* Ping again too, in case the first one was lost. */
     probe->sent = detector_ping(core, member, probe->seq) || probe->sent;
 }
 
@@ -310,8 +306,8 @@ static void detector_count_failure(trp_cluster_core_t *core, trp_member_t *membe
     }
 }
 
-/* Nothing came from anybody for many intervals, so it is us who are cut off. Going through all members
- * one by one would only delay that insight; the others aren't troubled with it. */
+/* After many intervals without any message, this node is the one that is cut off. It suspects all members at once,
+ * since probing each would only take longer, and does not gossip these suspicions. */
 static void detector_doubt_all(trp_cluster_core_t *core)
 {
     uint64_t silence = core->timings.probe_interval * DETECTOR_DEAF_FACTOR;
@@ -330,8 +326,7 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_detector_t *detector = &core->detector;
     const trp_probe_t *probe = &detector->probe;
-    /* Helpers that didn't even say that they are there speak against us, not against the target. A
-     * broken connection speaks against the target. */
+    /* Missing NACKs count against this node's health. A broken connection counts only against the target. */
     if (probe->nacks_due > 0) {
         detector_add_health(core, (int)(probe->nacks_due - probe->nacks));
     } else if (trp_view_is_connected(core, member->uid)) {
@@ -529,8 +524,6 @@ void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 
 /* ---- indirect probes ------------------------------------------------------------------------- */
 
-/* Indirect probes: the helper's part. */
-
 static void relay_reply(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type, uint64_t seq,
                         uint32_t incarnation)
 {
@@ -574,7 +567,7 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
     relay->target = wire->uid;
     relay->seq = core->detector.next_seq;
     core->detector.next_seq++;
-    /* In time for the nack to be back before the asker gives up. */
+    /* Early enough for the NACK to arrive before the requester gives up. */
     relay->until = core->time.now + core->timings.probe_timeout * 3 / 4;
     trp_wire_t ping = {.type = TRP_WIRE_PING,
                        .seq = relay->seq,
@@ -583,7 +576,7 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
     (void)trp_gossip_send_news(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
 }
 
-/* Passes an answer on to the member for which `from` was probed, if it was. */
+/* Forwards the ACK of an indirect probe to its requester. */
 static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
@@ -597,7 +590,7 @@ static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const
     }
 }
 
-/* Says of those that didn't answer in time that we, at least, are there. */
+/* Sends a NACK for each indirect probe that has timed out. It shows the requester that its own network works. */
 static void detector_expire_relays(trp_cluster_core_t *core)
 {
     for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Failure detection: one member is probed at a time, in random order, each once a round. Who doesn't
- * answer a ping is probed through some others before it is suspected. A local health score stretches
- * all times while this node has reason to mistrust itself.
+/* Failure detection (SWIM). Members are probed one at a time, each once a round, in random order. One that does not
+ * answer a ping is probed through others before it is suspected. A local health score stretches all timeouts while
+ * this node has reason to mistrust itself.
  *
  * Thread rule: the core's thread. */
 
@@ -30,22 +30,16 @@ void trp_detector_on_heard(trp_cluster_core_t *core, trp_member_t *member);
 /* Dials the live members that have no link. */
 void trp_detector_dial_all(trp_cluster_core_t *core);
 
-/* The connection to a member stands: a ping that couldn't go out goes now. */
+/* Sends a ping that was waiting for the connection. */
 void trp_detector_on_connected(trp_cluster_core_t *core, uint64_t uid);
 
-/* The connection to a member broke, which is no proof of anything: it is probed next. */
+/* A broken connection proves nothing, so the member is only probed next. */
 void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 
 /* This process didn't run for `gap` nanoseconds until `now`: its local health worsens, a point a second. */
 void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t gap);
 
-/* ---- indirect probes ------------------------------------------------------------------------- */
-
-/* Probes done for others.
- *
- * Thread rule: the core's thread. */
-
-/* `from` asks for a probe. */
+/* `from` asks for an indirect probe. */
 void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 
 #endif

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Merging. */
-
 #include "cluster/gossip/merge.h"
 
 #include "base/assert.h"
@@ -11,7 +9,7 @@
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/voter_set.h"
 
-/* What others say about this node: the only news that is answered rather than taken. */
+/* Merges gossip about this node, and refutes it if necessary. */
 static void merge_self(trp_cluster_core_t *core, const trp_item_t *item)
 {
     trp_member_t *self = core->self;
@@ -57,7 +55,7 @@ static void merge_unknown(trp_cluster_core_t *core, uint64_t from, const trp_ite
         return; /* Digests differ now, so the record will be asked for. */
     }
     if (trp_voters_is_out(core, item->uid, item->up_number)) {
-        trp_view_bury(core, item->uid); /* A memory of somebody who was settled out. */
+        trp_view_bury(core, item->uid); /* It has left the voter set already. */
         return;
     }
     trp_member_t *member = trp_view_add(core, &item->identity);

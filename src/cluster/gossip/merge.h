@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Merging what others say about members. Every field of a record only grows, so news may come in any
- * order, twice, or late; views that have heard the same are the same.
+/* Merges gossip about members into the view. Every field of a record only grows, so updates may arrive in any order,
+ * twice or late. Views that have received the same updates are equal.
  *
  * Thread rule: the core's thread. */
 

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Follows which members lack a session. */
-
 #include "cluster/gossip/missing_links.h"
 
 #include "cluster/core/view.h"

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The rumor queue as a binary heap. Filling a message takes time for what fits, however long the queue
+/* The rumor queue as a binary heap. Filling a message touches only the rumors that fit, however long the queue
  * is. Finding a rumor is a scan, because the queue is short except while many members fail at once. */
 
 #include "cluster/gossip/rumors.h"
@@ -14,7 +14,7 @@
 #include "cluster/limits.h"
 
 #define RUMORS_CAPACITY_MIN 32
-#define RUMORS_MISSES_MAX 3 /* A large rumor that finds no room may leave room for small ones. */
+#define RUMORS_MISSES_MAX 3 /* A small rumor may still fit after a large one has not. */
 
 void trp_rumors_fini(trp_rumors_t *rumors)
 {
@@ -67,7 +67,7 @@ static void rumors_pop(trp_rumor_t *heap, size_t len)
     }
 }
 
-/* The first `heap_len` rumors are a heap. Adds the others to it, except those with no sending left. */
+/* The first `heap_len` rumors are a heap. Adds the others to it, except those whose count is 0. */
 static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
 {
     for (size_t i = heap_len; i < rumors->len; i++) {

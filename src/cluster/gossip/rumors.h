@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Rumors: pieces of news that are passed on a bounded number of times, the freshest first. A rumor
- * only names what the news is about; what is sent is looked up at that time, so a rumor never carries
- * what has been overtaken.
+/* Rumors are updates that are sent a bounded number of times, the freshest first. A rumor only names its subject.
+ * The content is looked up when it is sent, so it is never stale.
  *
  * Thread rule: a queue belongs to its thread. */
 
@@ -30,20 +29,19 @@ typedef struct trp_rumor {
     uint32_t left; /* Times it is still to be sent. */
     uint64_t uid;
     uint64_t by;
-    uint32_t incarnation; /* Of the suspicion. */
+    uint32_t incarnation; /* For TRP_RUMOR_SUSPECT. */
 } trp_rumor_t;
 
 typedef struct trp_rumors {
-    trp_rumor_t *items; /* A binary heap: no rumor has more sendings left than its parent. */
+    trp_rumor_t *items; /* A binary max-heap by `left`. */
     size_t len;
     size_t capacity;
-    uint64_t
-        dropped; /* Rumors lost at the bound or for want of memory; repair makes up for them. */
+    uint64_t dropped; /* Lost at the bound or for lack of memory. Anti-entropy makes up for them. */
 } trp_rumors_t;
 
 void trp_rumors_fini(trp_rumors_t *rumors);
 
-/* Adds a rumor, or gives one of the same kind, uid and by its full count again. */
+/* Adds a rumor. If one with the same `kind`, `uid` and `by` exists, renews its count instead. */
 void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
                     uint32_t incarnation, uint32_t count);
 
@@ -57,14 +55,14 @@ void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid
 typedef enum trp_rumor_fate {
     TRP_RUMOR_SENT,     /* The rumor is in the message. */
     TRP_RUMOR_NO_ROOM,  /* It does not fit, and keeps its count. */
-    TRP_RUMOR_OBSOLETE, /* It has been overtaken, and is dropped. */
+    TRP_RUMOR_OBSOLETE, /* It is out of date, and is dropped. */
 } trp_rumor_fate_t;
 
 /* Puts a rumor into a message. Must not change the queue. */
 typedef trp_rumor_fate_t (*trp_rumor_put_fn)(void *context, const trp_rumor_t *rumor);
 
-/* Fills one message: offers each rumor at most once, the freshest first, until a few have found no
- * room. A rumor that has used up its sendings is dropped. */
+/* Fills one message. Offers each rumor at most once, the freshest first, until a few have not fit. Drops the rumors
+ * whose count reaches 0. */
 void trp_rumors_fill(trp_rumors_t *rumors, trp_rumor_put_fn put, void *context);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Suspicion as Lifeguard has it: the time-out falls from its maximum to its minimum with the logarithm
+/* As in Lifeguard, the time-out falls from its maximum to its minimum with the logarithm
  * of the number of independent confirmations. */
 
 #include "cluster/gossip/suspicion.h"
@@ -21,7 +21,7 @@ static const uint16_t suspicion_shares[TRP_CONFIRM_MAX][TRP_CONFIRM_MAX] = {
     {0, 500, 792, 1000},
 };
 
-/* 1,000 * max(1, log10(len)), straight between powers of ten. */
+/* 1,000 * max(1, log10(len)), linear between powers of ten. */
 static uint64_t suspicion_scale(size_t len)
 {
     uint64_t scale = 1000;
@@ -62,11 +62,11 @@ static uint64_t suspicion_due_at(const trp_cluster_core_t *core, const trp_membe
            suspicion_shortest(core->timings.suspicion, (size_t)core->totals.live_len) / 2;
 }
 
-/* Works all deadlines out anew: a new suspect is also one voice less for the others. */
+/* Recomputes all deadlines, because a new suspect can no longer confirm other suspicions. */
 static void suspicion_reckon(trp_cluster_core_t *core)
 {
     size_t live_len = (size_t)core->totals.live_len;
-    /* The other members that nobody doubts could confirm a suspicion. */
+    /* Only other members that are not suspected can confirm. */
     size_t reachable_len =
         (size_t)core->totals.reachable_len - (trp_member_is_live(core->self) ? 1 : 0);
     core->detector.must_reckon = false;
@@ -143,7 +143,7 @@ static void suspicion_ask(trp_cluster_core_t *core, trp_member_t *member)
 static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_view_set_reach(core, member, TRP_UNREACHABLE);
-    /* Our own voice, unless we have been deaf all the while. */
+    /* Add this node's confirmation, unless it has heard nothing during the suspicion. */
     if (core->detector.heard_at >= member->suspect_since) {
         trp_view_tell(core, TRP_RUMOR_SUSPECT, member->uid, core->self->uid, member->incarnation);
     }

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tombstones in a plain array in order of age. It is looked through only for uids that the member
- * table doesn't know, which is seldom. */
+/* A linear search is enough: it runs only for uids that are not in the member table, which is rare. */
 
 #include "cluster/gossip/tombstones.h"
 

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tombstones: uids of removed members, so that late news can't bring them back, and the addresses at
- * which a removed node that still runs can be told. Bounded in number and in age; the oldest goes
- * first.
+/* Tombstones keep the uids of removed members, so that late gossip cannot bring them back. They also keep the
+ * address, to fence a removed node that still runs. Their number and age are bounded, and the oldest goes first.
  *
  * Thread rule: a table belongs to its thread. */
 
@@ -35,11 +34,10 @@ void trp_tombstones_fini(trp_tombstones_t *tombstones);
 /* NULL when the uid has no tombstone. */
 const trp_tombstone_t *trp_tombstones_find(const trp_tombstones_t *tombstones, uint64_t uid);
 
-/* Adds one; `identity` is borrowed and may be NULL. A second of the same uid is no error. ENOMEM. */
+/* `identity` is borrowed and may be NULL. Ignores a duplicate uid. ENOMEM. */
 troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid,
                                 trp_identity_t *identity, uint64_t until);
 
-/* Forgets those whose time has come. */
 void trp_tombstones_expire(trp_tombstones_t *tombstones, uint64_t now);
 
 #endif

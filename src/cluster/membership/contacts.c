@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The table of contacts. It is short, so it is searched from its beginning. */
+/* The table is short, so searches are linear. */
 
 #include "cluster/membership/contacts.h"
 
@@ -12,10 +12,10 @@
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
 
-#define CONTACT_FRESH_FACTOR 4 /* An answer counts for so many seek intervals from the question. */
-#define CONTACTS_PER_ROUND 16u /* Calls, on average, of a node that is no candidate. */
+#define CONTACT_FRESH_FACTOR 4 /* An answer is valid for this many seek intervals. */
+#define CONTACTS_PER_ROUND 16u /* Average calls per round of a non-candidate. */
 
-/* ---- questions -------------------------------------------------------------------------------- */
+/* ---- queries -- -------------------------------------------------------------------------------- */
 
 trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
 {
@@ -83,7 +83,7 @@ bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *
 
 /* ---- forgetting ------------------------------------------------------------------------------- */
 
-/* Whoever is connected, or is a member that may only be out of reach, is kept. */
+/* Keeps contacts that are connected, and members that may only be unreachable. */
 static bool contact_is_gone(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
     return !trp_contact_is_seed(contact) && !contact->is_self && contact->uid == 0 &&
@@ -116,8 +116,8 @@ static void contacts_forget_struck(trp_cluster_core_t *core)
     }
 }
 
-/* Of those that were only met, the silent ones go when there is no room: with addresses that are new at
- * each start they would keep the present seeds out for ever. */
+/* Evicts a silent contact that is not a seed. Otherwise addresses that change at each start would fill the table,
+ * and keep the current seeds out for ever. */
 static bool contacts_make_room(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
@@ -187,7 +187,7 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
         contact->origin =
             contact->origin == TRP_CONTACT_LISTED ? TRP_CONTACT_STRUCK : contact->origin;
     }
-    /* Those that stay come first: room for others mustn't be made at their cost. */
+    /* Mark the seeds that stay first, so that adding the new ones cannot evict them. */
     for (size_t i = 0; i < len; i++) {
         trp_contact_t *contact = trp_contacts_find(core, addresses[i]);
         if (contact != NULL) {

@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Where a node calls to find its cluster: the seeds as they are listed now, and whom else it has heard of.
+/* Contacts are the addresses that a node calls to find its cluster: the current seeds, and other known nodes.
  *
- * Lists change while a node joins: a file is corrected, a name service forgets who is dead. The newest
- * list counts, and its first seed is the one that may form a cluster. Who is struck off it is still asked
- * before one is formed, like everybody known, and forgotten once it has been silent for `seed_timeout`.
+ * The seed list can change while a node joins, as when a file is corrected or DNS drops a dead host. The newest list
+ * counts, and its first seed may found a cluster. A seed that was removed from the list is still called before
+ * founding, like any contact. It is forgotten once it has been silent for `seed_timeout`.
  *
  * Thread rule: the core's thread. */
 
@@ -14,11 +14,11 @@
 
 #include "cluster/core/state.h"
 
-/* Takes a list of seeds for the present one. Who is past the bound is left out. ENOMEM: some are. */
+/* Replaces the seed list. Seeds beyond TRP_CONTACTS_MAX are ignored. After ENOMEM, some are missing. */
 troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addresses, size_t len);
 
-/* Adds an address to call at, which no list strikes off; TRP_CONTACT_MET or TRP_CONTACT_TOLD. One that
- * is there already, or past the bound, is left out. ENOMEM. */
+/* Adds a contact. For an existing one it updates the origin, but never to TRP_CONTACT_MET. Does nothing if the table
+ * is full. ENOMEM. */
 troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
                               trp_contact_origin_t origin);
 void trp_contacts_fini(trp_cluster_core_t *core);
@@ -34,7 +34,7 @@ void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, trou
 /* True if the contact has just answered that it has no cluster either. */
 bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
 
-/* A node that is no candidate calls the contacts other than seeds once in so many rounds. If all waiting nodes of a
+/* A node that is no candidate calls the contacts other than seeds once in this many rounds. If all waiting nodes of a
  * large cluster called each other in every round, their answers would come too late to count. */
 uint32_t trp_contacts_rounds(const trp_cluster_core_t *core);
 
@@ -42,10 +42,10 @@ uint32_t trp_contacts_rounds(const trp_cluster_core_t *core);
  * candidate still needs its fresh promise. */
 bool trp_contact_was_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
 
-/* Whether members look for it when it is gone. */
+/* Members keep dialling such a contact while it is absent. */
 bool trp_contact_is_seed(const trp_contact_t *contact);
 
-/* True when nothing has come from there for `seed_timeout`: nobody waits for it any more. */
+/* Whether it has not answered for `seed_timeout`. Founding does not wait for a silent contact. */
 bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *contact);
 
 #endif

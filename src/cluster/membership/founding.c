@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The rules for founding a cluster. */
-
 #include "cluster/membership/founding.h"
 
 #include <string.h>
@@ -10,14 +8,14 @@
 #include "base/text.h"
 #include "cluster/membership/contacts.h"
 
-#define FOUNDING_PROMISE_FACTOR 10 /* A promise binds for so many seek intervals. */
+#define FOUNDING_PROMISE_FACTOR 10 /* A promise binds for this many seek intervals. */
 
 /* A cluster's id is its founding time, counted down in units of 16 ms, and then random bits. */
 #define FOUNDING_TIME_UNIT_MS 16u
 #define FOUNDING_TIME_MASK ((UINT64_C(1) << 38) - 1)
 #define FOUNDING_RANDOM_BITS 22u
 #define FOUNDING_SEEDS_MIN                                                                         \
-    3u /* So many seeds may found a cluster, however large the last one was. */
+    3u /* This many seeds may found a cluster, however large the last one was. */
 /* With keep-all, clusters of one name are one cluster, and merge as soon as their members meet. */
 #define FOUNDING_KEEP_ALL_ID 1u
 
@@ -135,7 +133,7 @@ typedef struct founding_seeds {
     uint32_t len;
     uint32_t seeking_len;
     uint32_t promised_len;
-    uint32_t unnamed_len; /* Do not answer, and their names do not exist. */
+    uint32_t unnamed_len; /* Seeds that do not answer, and whose names do not exist. */
 } founding_seeds_t;
 
 static bool founding_is_counted(const trp_join_t *join, size_t index)
@@ -176,9 +174,9 @@ static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
 
 /* ---- replaced machines ------------------------------------------------------------------------ */
 
-/* A cluster that lives on has none of the seeds if all of them wait here. With fewer than three, that could be so by
- * chance, and most of the old cluster must wait too. A first seed that remembers nothing only stops waiting for seeds
- * that no longer exist. */
+/* If all seeds wait here, none of them is in a surviving cluster. With fewer than three seeds that could be chance,
+ * so most of the old cluster must wait too. A first seed without a last view uses this only to stop waiting for
+ * seeds that no longer exist. */
 static bool founding_is_complete(const trp_cluster_core_t *core)
 {
     const trp_join_t *join = &core->join;

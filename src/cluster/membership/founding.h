@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who may found a cluster, and when.
+/* The rules for founding a cluster.
  *
  * A node without a cluster is a candidate in these cases:
  *  - It is the first of its own seeds.
@@ -34,14 +34,14 @@
 
 #include "cluster/core/state.h"
 
-/* On what a candidate's claim rests. A higher right goes first. */
+/* The basis of a candidate's claim. A higher value takes precedence. */
 typedef enum trp_founding_right {
     TRP_FOUNDING_ORDINARY,
     TRP_FOUNDING_WAITED,
     TRP_FOUNDING_OPERATOR,
 } trp_founding_right_t;
 
-/* Notes since when all seeds wait. Call this in each step of a node that seeks. */
+/* Updates `complete_since`. Call it in each step of a seeking node. */
 void trp_founding_watch_seeds(trp_cluster_core_t *core);
 trp_founding_right_t trp_founding_right(const trp_cluster_core_t *core);
 

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Seeking a cluster or forming one, admitting the nodes that seek this one, and merging two clusters. */
-
 #include "cluster/membership/join.h"
 
 #include <string.h>
@@ -22,15 +20,15 @@
 #include "cluster/membership/voter_set.h"
 
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
-/* A node that waits says so after the first time, and then at intervals that double up to the second. */
+/* A waiting node logs a note after the first time, and then at intervals that double up to the second. */
 #define JOIN_NOTE_FIRST_MS 10000
 #define JOIN_NOTE_INTERVAL_MAX_MS 300000
-/* Aliases are dialled again, one at a time, at intervals that double up to a bound for seekers and one for members. */
+/* Aliases are dialled again, one at a time, at intervals that grow up to a bound for seekers and one for members. */
 #define JOIN_RECHECK_FIRST_MS 200
 #define JOIN_RECHECK_SEEKER_MS 2000
 #define JOIN_RECHECK_MEMBER_MS 20000
 #define JOIN_SEED_WATCHERS 2u
-#define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for so long. */
+#define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for this long. */
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
 static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
@@ -102,7 +100,7 @@ static void join_enter(trp_cluster_core_t *core, uint64_t cluster)
     TRP_ASSERT(cluster != 0);
     core->cluster = cluster;
     if (core->strategy == TRP_QUORUM_KEEP_ALL) {
-        core->settle.epoch = 1; /* Of the empty voter set, which never changes. */
+        core->settle.epoch = 1; /* The voter set stays empty. */
     }
     trp_view_enter(core);
     trp_uids_clear(&core->join.callers);
@@ -131,7 +129,7 @@ static void join_form(trp_cluster_core_t *core)
 static trp_wire_t join_question(trp_cluster_core_t *core)
 {
     const trp_founding_right_t right = trp_founding_right(core);
-    /* The raw time of the question comes back in the answer: its age is measured by one clock. */
+    /* The answer echoes `seq`, so its age is measured by one clock. */
     return (trp_wire_t){.type = TRP_WIRE_SEEK,
                         .seq = core->time.raw,
                         .epoch = core->join.last_view != NULL ? core->join.old_len : 0,
@@ -204,15 +202,15 @@ static bool join_is_lost(const trp_cluster_core_t *core, const trp_contact_t *co
     if (member == NULL) {
         member = trp_members_find(&core->members, contact->alias_of); /* Under another name. */
     }
-    /* The link dials a member by its uid, and so would never find a new process at its address. The connection to a
-     * machine that has vanished stands for longer than its successor waits before it founds. So the few members
-     * whose own probe has failed do not wait for its end. */
+    /* The link dials a member by uid, so it would never find a new process at that address. A connection to a
+     * vanished machine can outlast the time that its successor waits before founding. So the few members whose own
+     * probe has failed do not wait for the disconnect. */
     return member == NULL || member->state >= TROUPE_MEMBER_DOWN ||
            (member->reach != TRP_REACHABLE && (member->failed_incarnation == member->incarnation ||
                                                !trp_view_is_connected(core, member->uid)));
 }
 
-/* A seed that no member is at may have been started anew, and must not form another cluster. */
+/* A seed without a member at its address may have restarted, and must not found another cluster. */
 static void join_look_for_seeds(trp_cluster_core_t *core)
 {
     trp_join_t *join = &core->join;
@@ -233,8 +231,9 @@ static void join_look_for_seeds(trp_cluster_core_t *core)
     }
 }
 
-/* The successor of an only seed has nobody to ask, and founds after form_wait. Probes may take longer to come round to
- * that seed, so the members that follow it in the table watch it. NULL: this node watches none. */
+/* If there is only one seed, its successor has no contacts, and founds after form_wait. Regular probes may be too
+ * slow to notice, so the members that follow the seed in the table watch it. Returns NULL if this node is not one of
+ * them. */
 static const trp_contact_t *join_watched_seed(const trp_cluster_core_t *core,
                                               const trp_member_t **ret_member)
 {
@@ -257,7 +256,7 @@ static const trp_contact_t *join_watched_seed(const trp_cluster_core_t *core,
     return behind % core->members.len <= JOIN_SEED_WATCHERS ? seed : NULL;
 }
 
-/* Among three members, probes come round just before this time. */
+/* When to ping the seed. With three members, a regular probe comes just before that. */
 static uint64_t join_watch_at(const trp_cluster_core_t *core, const trp_member_t *seed)
 {
     const uint64_t interval = core->timings.probe_interval;
@@ -555,8 +554,6 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 
 /* ---- admission ------------------------------------------------------------------------------- */
 
-/* Letting seekers in. */
-
 static void admit_welcome(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_wire_t wire = {
@@ -589,8 +586,7 @@ static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
     }
 }
 
-/* A seeker called at this member: it becomes a joining member and is welcomed. Who had its address
- * before is down: an address has one process. */
+/* Adds a seeker as a joining member, and welcomes it. An earlier member at its address is downed. */
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 {
     trp_member_t *member = trp_members_find(&core->members, seeker->uid);
@@ -607,11 +603,9 @@ static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 
 /* ---- two clusters meet ----------------------------------------------------------------------- */
 
-/* Giving way to a stronger cluster. */
-
 #define CLUSTER_MERGE_NOTE_INTERVAL_MS 10000
-#define CLUSTER_MERGE_NEW_MS 600000      /* A cluster counts as newly founded for so long. */
-#define CLUSTER_MERGE_HEAD_START_MS 2000 /* One that is less far ahead was not serving yet. */
+#define CLUSTER_MERGE_NEW_MS 600000      /* A cluster counts as newly founded for this long. */
+#define CLUSTER_MERGE_HEAD_START_MS 2000 /* A cluster with a smaller lead was not serving yet. */
 
 /* A node that hears no member, or has just woken up, may still count them all. It speaks only for itself. */
 static bool cluster_merge_is_alone(const trp_cluster_core_t *core)
@@ -710,8 +704,7 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
         return;
     }
     trp_item_copy_address(&item, address);
-    trp_view_connect(core, address,
-                     0); /* Whoever is no member is announced to when it is connected. */
+    trp_view_connect(core, address, 0); /* trp_join_on_connected sends the ANNOUNCE. */
 }
 
 void trp_cluster_merge_on_yield(trp_cluster_core_t *core, uint64_t from)

@@ -14,12 +14,12 @@
 
 #include "cluster/core/state.h"
 
-/* Seeks or forms while there is no cluster; later looks for lost seeds. */
+/* A seeker calls its contacts or founds a cluster. A member looks for lost seeds. */
 void trp_join_tick(trp_cluster_core_t *core);
 uint64_t trp_join_wakeup(const trp_cluster_core_t *core);
 
 void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *address);
-/* Whoever was dialled at `address` is `uid`, whatever address it calls its own. */
+/* A dial of `address` has reached `uid`, which may advertise another address. */
 void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *address);
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 /* See trp_cluster_core_member_seen. */
@@ -39,7 +39,7 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 
 /* ---- two clusters meet ----------------------------------------------------------------------- */
 
-/* When members of two clusters of one name meet, those of the weaker cluster stop, start anew and
+/* When members of two clusters of one name meet, those of the weaker cluster restart and
  * join the other. A newly founded cluster is weaker than one that was serving. Otherwise the number of reachable
  * settled members counts. In a tie the lower id gives way, which is the cluster that was founded later. */
 
@@ -53,7 +53,7 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
 /* A member of this cluster has found a stronger one. */
 void trp_cluster_merge_on_yield(trp_cluster_core_t *core, uint64_t from);
 
-/* Counts and tells of another cluster, not too often. */
+/* Counts a message from another cluster, and logs it at a limited rate. */
 void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster);
 
 #endif

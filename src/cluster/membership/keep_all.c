@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Membership without votes. */
-
 #include "cluster/membership/keep_all.h"
 
 #include "cluster/core/send.h"
@@ -11,7 +9,7 @@
 
 #define KEEP_ALL_CHECK_MS 20 /* Changes of the view come in bursts, and are checked together. */
 
-/* The up number follows all that are known. Members that become up at once differ by their uid. */
+/* Takes an up number above all known ones. The uid separates members that become up at the same time. */
 static void keep_all_promote_self(trp_cluster_core_t *core)
 {
     uint64_t epoch = 0;
@@ -60,8 +58,8 @@ static bool keep_all_is_replaced(const trp_cluster_core_t *core, const trp_membe
     return other != NULL && (other == core->self || trp_view_is_connected(core, other->uid));
 }
 
-/* Returns when to look at the member again. A member that is removed early was not given up by this side: it has left,
- * and its process may still be calling. */
+/* Returns when to check the member again. Only long-lost members enter `larger_side`. One that is removed sooner has
+ * left by itself, and its process may still be calling. */
 static uint64_t keep_all_watch(trp_cluster_core_t *core, trp_member_t *member, bool is_outnumbered)
 {
     trp_uids_t *larger_side = &core->keep_all.larger_side;

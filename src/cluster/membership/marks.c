@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Shows and compares marks. */
-
 #include "cluster/membership/marks.h"
 
 #include "cluster/core/send.h"

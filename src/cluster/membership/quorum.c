@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The split-brain strategies. */
-
 #include "cluster/membership/quorum.h"
 
 #include <string.h>
@@ -31,7 +29,7 @@ static bool quorum_address_is_lower(const trp_quorum_voter_t *a, const trp_quoru
 
 static bool quorum_is_older(const trp_quorum_voter_t *a, const trp_quorum_voter_t *b)
 {
-    /* 0 - 1 is the greatest number: who isn't up yet is the youngest. */
+    /* 0 wraps around, so a member that is not up yet is the youngest. */
     if (a->up_number != b->up_number) {
         return a->up_number - 1 < b->up_number - 1;
     }

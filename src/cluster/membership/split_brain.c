@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The split-brain decision. */
-
 #include "cluster/membership/split_brain.h"
 
 #include <string.h>
@@ -15,14 +13,13 @@
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/voter_set.h"
 
-#define SPLIT_BRAIN_UNSTABLE_FACTOR                                                                \
-    4 /* Without a quiet moment it is decided after so many stable_after. */
-#define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Of stable_after: for all to connect after a blackout. */
+#define SPLIT_BRAIN_UNSTABLE_FACTOR 4  /* Times stable_after: the deadline if changes go on. */
+#define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Times stable_after: to reconnect after a blackout. */
 #define SPLIT_BRAIN_POLL_MS 1000       /* Time for votes to come in. */
 #define SPLIT_BRAIN_RETRY_MS 500       /* Between polls that did not suffice. */
-#define SPLIT_BRAIN_VOTE_MS 5000       /* A vote binds for so long. */
-#define SPLIT_BRAIN_HEARD_MS 1500      /* Who was heard so lately isn't unreachable to us. */
-#define SPLIT_BRAIN_PAIR_MS 10000 /* Two members for so long are no cluster that is starting. */
+#define SPLIT_BRAIN_VOTE_MS 5000       /* How long a vote binds. */
+#define SPLIT_BRAIN_HEARD_MS 1500      /* A target heard this recently blocks the vote. */
+#define SPLIT_BRAIN_PAIR_MS 10000      /* After this, a cluster of two is not just starting. */
 
 void trp_split_brain_init(trp_cluster_core_t *core)
 {
@@ -36,9 +33,9 @@ void trp_split_brain_fini(trp_cluster_core_t *core)
     trp_uids_fini(&core->split.targets);
 }
 
-/* ---- who would win ---------------------------------------------------------------------------- */
+/* ---- judging sides ---------------------------------------------------------------------------- */
 
-/* Who counts as being on our side: all that may be, or only those that have voted. */
+/* The members that count as this side: all that may be on it, or only those that have voted. */
 typedef enum split_brain_side {
     SPLIT_BRAIN_HOPED,
     SPLIT_BRAIN_VOTED,
@@ -103,7 +100,6 @@ static bool split_brain_wins_by_all(const trp_cluster_core_t *core, const trp_ui
     return wins;
 }
 
-/* ENOMEM: not to be judged now. */
 static troupe_err_t split_brain_wins_in(const trp_cluster_core_t *core, const trp_uids_t *set,
                                         split_brain_side_t side, bool *ret_wins)
 {
@@ -117,8 +113,8 @@ static troupe_err_t split_brain_wins_in(const trp_cluster_core_t *core, const tr
     return TROUPE_OK;
 }
 
-/* In the settled set, and in the proposal that is held. An empty proposal means that all are leaving:
- * nobody can win in it, nor needs to. */
+/* A side must win in the settled set and in the proposal that it holds. An empty proposal is skipped: it means that
+ * all members are leaving. */
 static troupe_err_t split_brain_wins(const trp_cluster_core_t *core, split_brain_side_t side,
                                      bool *ret_wins)
 {
@@ -147,7 +143,7 @@ static uint64_t split_brain_fingerprint(const trp_cluster_core_t *core)
     return trp_mix64(print ^ sets) | 1;
 }
 
-/* Follows who is unreachable; true when somebody is. */
+/* Tracks changes of the unreachable set. Returns true if it is not empty. */
 static bool split_brain_follow(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
@@ -210,14 +206,14 @@ static void split_brain_down_targets(trp_cluster_core_t *core)
     for (size_t i = 0; i < split->targets.len; i++) {
         trp_member_t *member = trp_members_find(&core->members, split->targets.items[i]);
         if (member == NULL || !split_brain_is_target(member)) {
-            continue; /* It was heard of while we asked. */
+            continue; /* It has come back during the poll. */
         }
         trp_output_t output = {.kind = TRP_OUTPUT_DOWNED,
                                .uid = member->uid,
                                .who = trp_identity_ref(member->identity)};
         trp_outputs_push(&core->outputs, &output);
         trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
-        /* If it is only stopped, this is the first thing that it hears when it wakes up. */
+        /* If it is only paused, it reads this first when it resumes. */
         (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_FENCED);
     }
 }
@@ -319,7 +315,7 @@ static void split_brain_give_up(trp_cluster_core_t *core)
     trp_view_stop(core, TRP_STOP_SPLIT);
 }
 
-/* Whoever isn't settled yet has no say; it goes when nobody settled is left to follow. */
+/* A newcomer has no vote. It stops when its side has no settled member left. */
 static void split_brain_judge_newcomer(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
@@ -333,9 +329,10 @@ static void split_brain_judge_newcomer(trp_cluster_core_t *core)
     split_brain_give_up(core);
 }
 
-/* If nobody is heard, the whole network may be out, and then no side would win. Members that have closed their
- * connections show that it is not. So does a goodbye as the last word: the rest of this side has lost already.
- * While the settled set is changing, others may count by another set than the lease of entities does here, and win. */
+/* If no member is heard, the whole network may be out, and then no side would win. It is not out if the targets have
+ * closed their connections, or if the last message was a BYE, which means that this side has lost already. Nor does
+ * the node wait while the settled set is changing: others could win by a different set than the one that the entity
+ * lease uses here. */
 static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
 {
     const uint64_t now = core->time.now;
@@ -406,11 +403,10 @@ static void split_brain_judge(trp_cluster_core_t *core)
     }
 }
 
-/* A set of the dead can't be changed any more, nor can an empty one: nobody in it could accept. */
+/* A voter set without a living member can never change, because no voter could accept a proposal. */
 static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
-    /* Looked at in every step, so who is settled itself doesn't go through all the others. */
     if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_voters_leader(core) != NULL ||
         core->self->state >= TROUPE_MEMBER_LEAVING) {
         split->orphan_since = TRP_CLOCK_NEVER;
@@ -477,7 +473,7 @@ uint64_t trp_split_brain_wakeup(const trp_cluster_core_t *core)
 
 /* ---- voting ----------------------------------------------------------------------------------- */
 
-/* The asker judges by the sets that this node holds, and is one of them. */
+/* Whether the poller holds the same sets as this node, and is a settled member. */
 static bool split_brain_is_same(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     const trp_voters_t *settle = &core->settle;
@@ -492,12 +488,12 @@ static bool split_brain_is_same(trp_cluster_core_t *core, uint64_t from, const t
     if (wire->from == settle->change.ballot && wire->to == settle->change.proposer) {
         return trp_uids_has(&settle->settled, from);
     }
-    trp_voters_send_proposal(core, from); /* The higher one wins, here or there. */
+    trp_voters_send_proposal(core, from); /* Both then adopt the higher proposal. */
     return false;
 }
 
-/* True when this node has heard from one of those who are to be downed. Their unreachability is taken
- * as a suspicion of the asker's, so a living one learns of it and refutes. */
+/* Whether this node is a target, or has recently heard from one. Also records the poller's suspicion of each target,
+ * so that a living one learns of it and refutes. */
 static bool split_brain_knows_better(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;

@@ -1,17 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What becomes of members that stay unreachable: the split-brain decision.
+/* The split-brain decision, which downs members that stay unreachable.
  *
- * Once nothing about who is unreachable has changed for `stable_after`, every settled member judges for
- * itself whether its side can still win; if not, it stops, and starts anew as another incarnation. On a
- * side that may win, the reachable settled member with the lowest address asks all the others for their
- * vote. Each votes for one at a time, and only if it holds the same sets and doesn't know better about
- * those that are to be downed. Only votes count as the side, not hopes: a member that has silently gone
- * to the other side can't be counted on both.
+ * Once the set of unreachable members has been stable for `stable_after`, each settled member checks whether its
+ * side can still win. If not, it ends its incarnation. On a side that may win, the reachable settled member with the
+ * lowest address polls the others. A member votes for one poller at a time, and only if it holds the same sets and
+ * has not just heard from a target. Only votes count as the side, so a member that has silently changed sides is not
+ * counted on both.
  *
- * Newcomers follow; when every settled member is gone for good before they were settled themselves, the
- * cluster has ended, and they start anew.
+ * Newcomers follow their side. If all settled members are gone for good, the cluster has ended, and the newcomers
+ * restart.
  *
  * Thread rule: the core's thread. */
 

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Proposing, and clearing away who is gone. */
-
 #include "cluster/membership/voter_propose.h"
 
 #include <stdlib.h>
@@ -13,10 +11,10 @@
 #include "cluster/core/view.h"
 #include "cluster/membership/voter_set.h"
 
-#define PROPOSE_CHECK_DELAY_MS 20 /* After a change of the view: several come together. */
+#define PROPOSE_CHECK_DELAY_MS 20 /* Batches changes of the view. */
 #define PROPOSE_NOTE_INTERVAL_MS 10000
 
-/* ---- clearing away ---------------------------------------------------------------------------- */
+/* ---- removing ----- ---------------------------------------------------------------------------- */
 
 static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *member)
 {
@@ -36,7 +34,7 @@ static void propose_clear_gone(trp_cluster_core_t *core)
         if (propose_is_gone(core, member)) {
             trp_view_remove(core, member);
         } else if (member->state == TROUPE_MEMBER_DOWN && core->time.now >= member->exit_at) {
-            /* Its removal waits for others, and what is sent to it mustn't wait with it. */
+            /* Its removal needs the other voters, but messages for it must not wait that long. */
             member->exit_at = TRP_CLOCK_NEVER;
             trp_view_cut(core, member);
         }
@@ -51,7 +49,7 @@ static bool propose_may_enter(const trp_member_t *member)
            member->reach == TRP_REACHABLE && !member->is_settled;
 }
 
-/* Of a settled uid: it leaves, is down, or was removed before a proposal with it was settled. */
+/* Whether a settled uid is leaving or down, or was removed before the proposal that added it was settled. */
 static bool propose_must_go(const trp_cluster_core_t *core, uint64_t uid)
 {
     const trp_member_t *member = trp_members_find(&core->members, uid);
@@ -154,7 +152,7 @@ static void propose_note_blocker(trp_cluster_core_t *core, uint64_t blocker)
     }
 }
 
-/* Why each is settled out, so that those who haven't heard it yet learn it before the change. */
+/* Adds the status of each member that the change removes, so that receivers learn the reason first. */
 static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *items)
 {
     const trp_member_change_t *change = &core->settle.change;
@@ -169,7 +167,7 @@ static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *it
     }
 }
 
-/* Tells everybody of the old and the new set, and lets the rest hear of it. */
+/* Sends the settled change to all members that are not down, and gossips it too. */
 static void propose_announce(trp_cluster_core_t *core, trp_items_t *items)
 {
     trp_wire_t wire = {.type = TRP_WIRE_CHANGE};
@@ -206,7 +204,7 @@ static void propose_push_on(trp_cluster_core_t *core)
     const trp_voters_t *settle = &core->settle;
     if (!propose_is_mine(core)) {
         if (propose_is_down(core, settle->change.proposer)) {
-            trp_member_change_t change = settle->change; /* Go on with what it has begun. */
+            trp_member_change_t change = settle->change; /* Take over its proposal. */
             propose_change(core, &change);
         }
         return;
@@ -225,19 +223,18 @@ static void propose_push_on(trp_cluster_core_t *core)
     }
 }
 
-/* ---- ghosts ----------------------------------------------------------------------------------- */
+/* ---- unknown voters--------------------------------------------------------------------------- */
 
-/* A settled uid that is neither a member nor removed, as far as this node knows. It may only not have
- * heard of it yet. Or it never will: when somebody was removed while a proposal with it was still held
- * elsewhere, and that was settled later. */
+/* A settled uid that has neither a member nor a tombstone here. Its record may just not have arrived yet. It never
+ * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */
 static bool propose_is_ghost(const trp_cluster_core_t *core, uint64_t uid)
 {
     return trp_members_find(&core->members, uid) == NULL &&
            trp_tombstones_find(&core->tombstones, uid) == NULL;
 }
 
-/* Asks somebody about the ghosts, or buries them after a long time without an answer: a living member
- * would have spoken to us. */
+/* Asks a random member for their records. After a long time, treats them as removed instead, because a living member
+ * would have made contact. */
 static void propose_ask_about_ghosts(trp_cluster_core_t *core, bool is_over)
 {
     uint64_t helper = 0;
@@ -293,7 +290,7 @@ static void propose_see_to_ghosts(trp_cluster_core_t *core)
 
 /* ---- leading ---------------------------------------------------------------------------------- */
 
-/* A settled member that is unreachable and not yet given up; 0: nobody. */
+/* A settled member that is unreachable but not down, or 0. */
 static uint64_t propose_blocker(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; core->totals.unreachable_len > 0 && i < core->members.len; i++) {
@@ -317,8 +314,8 @@ static void propose_wait(trp_cluster_core_t *core, uint64_t blocker)
     propose_note_blocker(core, blocker);
 }
 
-/* Whether this node is the settled member with the lowest address of those that can be reached. It tells
- * newcomers to wait while the proposer can't; several that take themselves for it do no harm. */
+/* Whether this node has the lowest address among the reachable settled members. It then makes newcomers weakly up in
+ * place of the proposer. It is harmless if several nodes do that. */
 static bool propose_stands_in(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
@@ -333,7 +330,7 @@ static bool propose_stands_in(const trp_cluster_core_t *core)
     return trp_uids_has(&core->settle.settled, core->self->uid);
 }
 
-/* Who leaves before it was ever in a set just goes. */
+/* A leaving member that is in no set needs no proposal. */
 static void propose_let_go(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->members.len; i++) {
@@ -344,12 +341,12 @@ static void propose_let_go(trp_cluster_core_t *core)
     }
 }
 
-/* What a member does that isn't the proposer. */
+/* The tick of a member that is not the proposer. */
 static void propose_follow(trp_cluster_core_t *core)
 {
     uint64_t blocker = propose_blocker(core);
     if (propose_is_mine(core)) {
-        propose_push_on(core); /* A lower address came in sight; what is begun is ended. */
+        propose_push_on(core); /* Finish a proposal from its time as the proposer. */
     }
     if (blocker != 0 && propose_stands_in(core)) {
         propose_wait(core, blocker);
@@ -381,8 +378,8 @@ static void propose_lead(trp_cluster_core_t *core)
     }
 }
 
-/* A proposer alone in its set needs nobody's word: what it proposed can be settled at once, and a
- * settled change may have left more to do. */
+/* One tick may take several steps: a sole voter can settle its proposal at once, and a settled change may leave more
+ * to do. */
 #define PROPOSE_ROUNDS_MAX 4
 
 void trp_propose_tick(trp_cluster_core_t *core)

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What moves settling on: proposing, and clearing away who is gone. Taking part is in voter_set.h.
+/* Proposes changes of the voter set, and removes departed members. voter_set.h has the accepting side.
  *
  * Thread rule: the core's thread. */
 
@@ -10,7 +10,6 @@
 
 #include "cluster/core/state.h"
 
-/* Moves what can be moved: removes who is gone, settles, proposes. */
 void trp_propose_tick(trp_cluster_core_t *core);
 
 /* When trp_propose_tick is next needed. */

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Taking part in settling: proposals accepted, changes adopted, whole sets sent and taken. What the
- * proposer does is in voter_propose.c. */
+/* Accepts proposals, adopts changes, and transfers whole sets. The proposer's side is in voter_propose.c. */
 
 #include "cluster/membership/voter_set.h"
 
@@ -12,8 +11,7 @@
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 
-#define VOTERS_SLOW_MS                                                                             \
-    400 /* A proposal open for so long is passed on by all, and so are answers. */
+#define VOTERS_SLOW_MS 400 /* After this, proposals and acceptances are gossiped. */
 
 void trp_voters_init(trp_cluster_core_t *core)
 {
@@ -68,7 +66,7 @@ bool trp_voters_are_known(const trp_cluster_core_t *core)
 
 /* ---- adopting --------------------------------------------------------------------------------- */
 
-/* This node was settled out: at its own wish, or because it was given up. */
+/* This node was removed from the set, because it is leaving or was downed. */
 static void voters_leave_self(trp_cluster_core_t *core)
 {
     if (core->self->state < TROUPE_MEMBER_LEAVING) {
@@ -78,7 +76,7 @@ static void voters_leave_self(trp_cluster_core_t *core)
     trp_view_set_state(core, core->self, TROUPE_MEMBER_EXITING);
 }
 
-/* Members that the new set no longer has. Backwards, since removing shifts what is behind. */
+/* Handles the members that have left the set. Iterates backwards, because a removal shifts later entries. */
 static void voters_sweep(trp_cluster_core_t *core)
 {
     for (size_t i = core->members.len; i > 0; i--) {
@@ -96,7 +94,6 @@ static void voters_sweep(trp_cluster_core_t *core)
     }
 }
 
-/* Forgets the proposal that is held. */
 static void voters_drop_proposal(trp_cluster_core_t *core)
 {
     trp_voters_t *settle = &core->settle;
@@ -220,7 +217,7 @@ static bool voters_is_slow(const trp_cluster_core_t *core)
     return core->time.now - core->settle.proposed_at >= trp_clock_from_ms(VOTERS_SLOW_MS);
 }
 
-/* `passed_on`: the proposal didn't come from its proposer, so the way there may be cut. */
+/* If the proposal was relayed, the link to its proposer may be cut, so the acceptance is gossiped too. */
 static void voters_accept(trp_cluster_core_t *core, bool passed_on)
 {
     const trp_member_change_t *change = &core->settle.change;
@@ -262,8 +259,8 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
     return err;
 }
 
-/* The proposal that is held comes again. From the proposer: somebody lacks it, or our answer; what
- * doesn't get through directly is passed on. */
+/* Handles a repeat of the current proposal. If the proposer repeats it, the proposal or an acceptance has not got
+ * through, so a slow one is gossiped. */
 static void voters_hear_again(trp_cluster_core_t *core, bool passed_on)
 {
     if (!passed_on || voters_is_slow(core)) {

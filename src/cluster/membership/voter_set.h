@@ -1,19 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Settling: how the set of members that count in a split is changed, so that no two sides ever judge
- * by sets that have nothing to do with each other.
+/* The voter set, or settled set, holds the members that count in a split. It changes in two steps, so that two
+ * sides never judge by unrelated sets.
  *
  *     set of epoch n  --proposed-->  every live member of it holds the proposal  --settled-->  n + 1
  *
  * - The proposer is the settled member with the lowest address that isn't down. Should two propose, the
- *   higher (ballot, proposer) counts; who takes over from a proposer that is down goes on with its
+ *   higher (ballot, proposer) counts; the successor of a proposer that is down continues its
  *   proposal if it holds it. A member accepts only the highest proposal that it knows, and all have to
  *   accept, so only one proposal of an epoch can be settled.
  * - No change is begun while a settled member is unreachable; newcomers are weakly up meanwhile.
  * - One change holds a bounded batch; the next may follow at once.
  * - A side of a split lives on only if it wins in the settled set and in the proposal that it holds.
- *   Whoever settled epoch n + 1 had it accepted by every member of n, so a side that still judges by n
+ *   Every member of n accepted n + 1 before it was settled, so a side that still judges by n
  *   has to win in n + 1 too, and only one side can.
  *
  * Thread rule: the core's thread. */
@@ -31,13 +31,13 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core);
 /* False for a newcomer that has not yet heard of the settled set, or of all of its members. */
 bool trp_voters_are_known(const trp_cluster_core_t *core);
 
-/* News of a change, from its proposer or passed on by `from`. */
+/* `from` is the proposer, or has relayed the change. */
 void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
                             const trp_member_change_t *change);
 void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
                            const trp_member_change_t *change);
 
-/* `uid` holds the proposal that `change` names. `gossiper` has passed that on as a rumor; 0: it is an answer. */
+/* `uid` has accepted the proposal. `gossiper` is the sender of the rumor, or 0 for a direct ACCEPT. */
 void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
                             const trp_member_change_t *change, uint64_t gossiper);
 
@@ -59,13 +59,12 @@ trp_member_t *trp_voters_leader(const trp_cluster_core_t *core);
 /* True when the uid is in the settled set or in the proposal. */
 bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid);
 
-/* True when a member that became up as `up_number` says was settled out again. */
+/* Whether a member with that up number has entered the settled set and left it again. */
 bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number);
 
 /* ---- for the proposer -------------------------------------------------------------------------- */
 
-/* The number that a member gets with its place in the change that adds it; every node computes the
- * same. */
+/* Derived from a member's position in the change that adds it, so every node computes the same. */
 static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)
 {
     return epoch << 16 | (uint64_t)place;
@@ -74,8 +73,8 @@ static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)
 /* Adopts a change that is settled. ENOMEM; EPROTOCOL: its hash doesn't fit. */
 troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_t *change);
 
-/* Takes up a proposal that is higher than the one held, and accepts it; `passed_on` when it didn't come
- * from its proposer. Errors as above. */
+/* Adopts and accepts a proposal that is higher than the current one. `is_relayed`: it did not come from its
+ * proposer. Errors as above. */
 troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
                              bool passed_on);
 

@@ -1,8 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The codec of messages: their heads, then their items. */
-
 #include "cluster/wire/wire.h"
 
 #include <string.h>
@@ -75,11 +73,7 @@ troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp
     return TROUPE_OK;
 }
 
-/* ---- items ----------------------------------------------------------------------------------- */
-
-/* The codec of items. */
-
-/* ---- writing ---------------------------------------------------------------------------------- */
+/* ---- writing items---------------------------------------------------------------------------- */
 
 static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t extra)
 {
@@ -192,7 +186,7 @@ bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max)
     return true;
 }
 
-/* ---- reading ---------------------------------------------------------------------------------- */
+/* ---- reading items---------------------------------------------------------------------------- */
 
 static bool item_take_status(trp_unpack_t *fields, trp_item_t *item)
 {

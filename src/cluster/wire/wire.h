@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What members say to each other, and its one codec.
+/* The membership messages and their codec.
  *
  * A message is the MessagePack array
  *
@@ -11,7 +11,7 @@
  *
  * Every message has the same head; fields that a type doesn't use are 0 and take a byte. Elements
  * beyond the known ones are skipped, in the message, its head and each item, and so are items of
- * unknown kinds: a newer node may add both. Who sent a message is never in it; the link says so.
+ * unknown kinds: a newer node may add both. The sender comes from the link, not from the message.
  *
  * Thread rule: pure functions. */
 
@@ -33,31 +33,30 @@
 #define TRP_WIRE_VERSION 1
 
 typedef enum trp_wire_type {
-    TRP_WIRE_PING = 1,     /* seq, uid: whom it is for, incarnation: suspected, or 0. News. */
-    TRP_WIRE_ACK = 2,      /* seq, incarnation: own. News. */
-    TRP_WIRE_PING_REQ = 3, /* seq, uid: whom to probe, incarnation: suspected, or 0. */
-    TRP_WIRE_RELAYED = 4,  /* seq, incarnation: that of whom was probed: it has answered. */
-    TRP_WIRE_NACK = 5,     /* seq: no answer so far, but we are here. */
-    TRP_WIRE_GOSSIP = 6,   /* News. */
+    TRP_WIRE_PING = 1,     /* seq, uid: the target, incarnation: suspected, or 0. Rumors. */
+    TRP_WIRE_ACK = 2,      /* seq, incarnation: the sender's. Rumors. */
+    TRP_WIRE_PING_REQ = 3, /* seq, uid: the target, incarnation: suspected, or 0. */
+    TRP_WIRE_RELAYED = 4,  /* seq, incarnation: the target's, which has answered. */
+    TRP_WIRE_NACK = 5,     /* seq: the target has not answered the helper. */
+    TRP_WIRE_GOSSIP = 6,   /* Rumors. */
     TRP_WIRE_SYNC = 7,     /* RANGE items: hashes of the sender's table. */
     TRP_WIRE_VECTOR = 8, /* from, to: first and last uid; VERSION items: all there is in between. */
     TRP_WIRE_RECORDS = 9, /* MEMBER and STATUS items that the other lacks, UID items: wanted. */
-    TRP_WIRE_SET = 10,    /* The settled set: epoch, digest: its hash, from: place, to: length. */
+    TRP_WIRE_SET = 10,    /* The settled set: epoch, digest: its hash, from: offset, to: length. */
     TRP_WIRE_SEEK =
         11, /* One MEMBER item: the seeker; UID items: marks. code: 1 when it asks for a promise,
                              to: 1 when last views do not count, from: 1 when no operator said so,
                              epoch: the size of the cluster that it remembers. */
-    TRP_WIRE_ANSWER =
-        12, /* From one without a cluster. code: 1 when it promises not to form one. */
+    TRP_WIRE_ANSWER = 12,   /* From a seeker. code: 1 when it promises not to form one. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
                                to: its strength, code: TRP_WIRE_ANNOUNCE_... UID items: marks. */
     TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. to: the members that it knows. */
-    TRP_WIRE_FENCED = 15,   /* The receiver is no member any more. */
+    TRP_WIRE_FENCED = 15,   /* The receiver is no longer a member. */
     TRP_WIRE_BYE = 16,      /* The sender stops now. */
     TRP_WIRE_CHANGE = 17,   /* A PROPOSED or SETTLED item. */
     TRP_WIRE_ACCEPT = 18, /* epoch, seq: ballot, uid: proposer, digest: hash of the proposed set. */
     TRP_WIRE_POLL = 19,   /* seq, epoch, digest: hash of the set, from: ballot, to: proposer;
-                               SUSPECT items: who is to be downed. */
+                               SUSPECT items: the members to down. */
     TRP_WIRE_VOTE = 20,   /* seq, code: 1 when granted. */
     TRP_WIRE_YIELD = 21,  /* This cluster gives way to another one of the same name. */
 } trp_wire_type_t;
@@ -126,7 +125,7 @@ typedef struct trp_item {
     trp_member_change_t change;   /* PROPOSED, SETTLED; ACKED uses all but base and the lists. */
 } trp_item_t;
 
-/* Items on their way into a message. */
+/* Encoded items for one message. */
 typedef struct trp_items {
     size_t len;
     size_t size;
@@ -142,7 +141,7 @@ static inline void trp_items_clear(trp_items_t *items)
 /* Appends an item unless the items would then take more than `size_max` bytes; true when it fits. */
 bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max);
 
-/* The address of a MEMBER item that came from trp_wire_next, with a zero behind it. */
+/* Copies the address of a MEMBER item from trp_wire_next, with a terminating zero. */
 void trp_item_copy_address(const trp_item_t *item, char out[TROUPE_MEMBER_ADDRESS_SIZE]);
 
 /* Encodes a message; `items` may be NULL. Returns its size; it always fits. */
@@ -155,8 +154,7 @@ size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items,
 troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp_wire_t *ret_wire,
                              trp_unpack_t *ret_items);
 
-/* Takes the next item of a known kind off. ENOENT at the end, EPROTOCOL when malformed: what came
- * before it is good. */
+/* Reads the next item of a known kind. ENOENT at the end. After EPROTOCOL, the earlier items are still valid. */
 troupe_err_t trp_wire_next(trp_unpack_t *items, trp_item_t *ret_item);
 
 #endif
