@@ -314,8 +314,8 @@ static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
     while ((message = trp_injector_pop(&core->injector)) != NULL) {
         trp_leftover_free(d, message);
     }
-    for (uint32_t way = 0; way < runtime->len; way++) {
-        trp_injector_open_way(&core->injector, way); /* Waiting threads then see the end. */
+    for (uint32_t route = 0; route < runtime->len; route++) {
+        trp_injector_open_route(&core->injector, route); /* Waiting threads then see the end. */
     }
     uint32_t len =
         atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
@@ -416,21 +416,21 @@ typedef struct external_spawn {
 
 static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
-    troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
+    external_spawn_t request = TRP_PAYLOAD(external_spawn_t, payload, size);
+    troupe_actor_t *guardian = trp_cell_find(d, request.guardian);
     troupe_err_t err = TROUPE_ESTOPPED;
     if (guardian != NULL) {
-        err = trp_spawn_awaited(guardian, order.behavior, order.options, order.waiter, NULL);
+        err = trp_spawn_awaited(guardian, request.behavior, request.options, request.waiter, NULL);
     }
     if (err != TROUPE_OK) {
-        trp_spawn_waiter_done(d, order.waiter, err);
+        trp_spawn_waiter_done(d, request.waiter, err);
     }
 }
 
 static void external_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    external_spawn_t order = TRP_PAYLOAD(external_spawn_t, payload, size);
-    trp_spawn_waiter_done(d, order.waiter, TROUPE_ESTOPPED);
+    external_spawn_t request = TRP_PAYLOAD(external_spawn_t, payload, size);
+    trp_spawn_waiter_done(d, request.waiter, TROUPE_ESTOPPED);
 }
 
 troupe_err_t trp_runtime_spawn_begin(trp_runtime_t *runtime, uint64_t guardian,
@@ -438,8 +438,8 @@ troupe_err_t trp_runtime_spawn_begin(trp_runtime_t *runtime, uint64_t guardian,
                                      const troupe_spawn_options_t *options,
                                      trp_spawn_waiter_t *waiter)
 {
-    external_spawn_t order = {guardian, behavior, options, waiter};
-    trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
+    external_spawn_t request = {guardian, behavior, options, waiter};
+    trp_task_t task = {external_spawn_task, external_spawn_abandon, &request, sizeof(request)};
     return trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
 }
 

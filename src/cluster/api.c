@@ -119,17 +119,14 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (self == NULL) {
-        return TROUPE_EINVAL;
-    }
     trp_cluster_t *cluster = trp_cluster_of(self->dispatcher);
     troupe_ref_t actor = cluster == NULL ? troupe_ref_none() : trp_cluster_actor(cluster);
     if (troupe_ref_is_none(actor)) {
         return TROUPE_ENOTREADY;
     }
     troupe_ref_t own = troupe_self(self);
-    trp_subscribe_message_t wish = {.node = own.node, .id = own.id, .mask = mask};
-    return troupe_tell(self, actor, trp_cluster_subscribe_type(cluster), &wish, sizeof(wish));
+    trp_subscribe_message_t request = {.node = own.node, .id = own.id, .mask = mask};
+    return troupe_tell(self, actor, trp_cluster_subscribe_type(cluster), &request, sizeof(request));
 }
 
 troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_type)

@@ -369,27 +369,27 @@ void trp_cluster_destroy(trp_cluster_t **cluster_p)
 
 /* ---- commands from other threads-------------------------------------------------------------- */
 
-typedef void (*driver_wish_fn)(trp_cluster_core_t *core, uint64_t now);
+typedef void (*driver_command_fn)(trp_cluster_core_t *core, uint64_t now);
 
-static troupe_err_t driver_wish(trp_cluster_t *cluster, driver_wish_fn wish)
+static troupe_err_t driver_command(trp_cluster_t *cluster, driver_command_fn command)
 {
     trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
-    wish(core, trp_clock_now());
+    command(core, trp_clock_now());
     driver_leave(cluster);
     return driver_poll(cluster);
 }
 
 troupe_err_t trp_cluster_leave(trp_cluster_t *cluster)
 {
-    return driver_wish(cluster, trp_cluster_core_leave);
+    return driver_command(cluster, trp_cluster_core_leave);
 }
 
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster)
 {
-    return driver_wish(cluster, trp_cluster_core_ready);
+    return driver_command(cluster, trp_cluster_core_ready);
 }
 
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len)
@@ -440,15 +440,17 @@ troupe_err_t trp_cluster_found(trp_cluster_t *cluster)
     return err == TROUPE_OK ? driver_poll(cluster) : err;
 }
 
-typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
+typedef troupe_err_t (*driver_member_command_fn)(trp_cluster_core_t *core, uint64_t now,
+                                                 uint64_t uid);
 
-static troupe_err_t driver_say(trp_cluster_t *cluster, uint64_t uid, driver_word_fn word)
+static troupe_err_t driver_member_command(trp_cluster_t *cluster, uint64_t uid,
+                                          driver_member_command_fn command)
 {
     trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
-    troupe_err_t err = word(core, trp_clock_now(), uid);
+    troupe_err_t err = command(core, trp_clock_now(), uid);
     driver_leave(cluster);
     if (err != TROUPE_OK) {
         return err == TROUPE_ENOENT ? TROUPE_ENODE : err;
@@ -458,12 +460,12 @@ static troupe_err_t driver_say(trp_cluster_t *cluster, uint64_t uid, driver_word
 
 troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid)
 {
-    return driver_say(cluster, uid, trp_cluster_core_down);
+    return driver_member_command(cluster, uid, trp_cluster_core_down);
 }
 
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid)
 {
-    return driver_say(cluster, uid, trp_cluster_core_leave_member);
+    return driver_member_command(cluster, uid, trp_cluster_core_leave_member);
 }
 
 /* ---- queries --------------------------------------------------------------------------------- */

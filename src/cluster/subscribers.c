@@ -172,13 +172,13 @@ static troupe_err_t subscribers_receive(troupe_actor_t *self, void *state,
                                         const troupe_message_t *message)
 {
     subscribers_t *list = state;
-    trp_subscribe_message_t wish;
-    if (message->type.id != list->cluster->subscribe_type.id || message->size != sizeof(wish)) {
+    trp_subscribe_message_t request;
+    if (message->type.id != list->cluster->subscribe_type.id || message->size != sizeof(request)) {
         return TROUPE_OK;
     }
-    memcpy(&wish, message->body, sizeof(wish));
-    subscriber_t subscriber = {.ref = {wish.node, wish.id}, .mask = (uint32_t)wish.mask};
-    if (wish.node != list->cluster->runtime->uid || wish.id == 0) {
+    memcpy(&request, message->body, sizeof(request));
+    subscriber_t subscriber = {.ref = {request.node, request.id}, .mask = (uint32_t)request.mask};
+    if (request.node != list->cluster->runtime->uid || request.id == 0) {
         return TROUPE_OK; /* Other nodes can send this message, but may not subscribe. */
     }
     if (subscriber.mask != 0) {

@@ -25,9 +25,9 @@ static uint32_t pubsub_hooks_define(void *context, uint64_t uid, uint8_t space, 
     trp_pubsub_t *pubsub = context;
     (void)uid;
     if (space == TRP_SPACE_GROUP) {
-        const trp_atom_t *atom = NULL;
-        troupe_err_t err = trp_intern_add(&pubsub->names, TRP_SPACE_GROUP, name, &atom);
-        return err == TROUPE_OK ? atom->id : 0;
+        const trp_atom_t *interned = NULL;
+        troupe_err_t err = trp_intern_add(&pubsub->names, TRP_SPACE_GROUP, name, &interned);
+        return err == TROUPE_OK ? interned->id : 0;
     }
     if (space != TRP_SPACE_TOPIC && space != TRP_SPACE_PATH) {
         return 0;
@@ -41,19 +41,20 @@ static uint32_t pubsub_hooks_define(void *context, uint64_t uid, uint8_t space, 
 static void pubsub_hooks_undefine(void *context, uint64_t uid, uint32_t id)
 {
     trp_pubsub_t *pubsub = context;
-    const trp_atom_t *atom = NULL;
+    const trp_atom_t *interned = NULL;
     (void)uid;
-    if (trp_intern_get(&pubsub->names, id, 0, &atom) != TROUPE_OK) {
+    if (trp_intern_get(&pubsub->names, id, 0, &interned) != TROUPE_OK) {
         return;
     }
-    if (atom->space == TRP_SPACE_GROUP) {
-        const trp_atom_t *defined = atom;
+    if (interned->space == TRP_SPACE_GROUP) {
+        const trp_atom_t *defined = interned;
         trp_intern_unref(&pubsub->names, &defined);
     } else {
-        troupe_err_t err = trp_directory_close(&pubsub->directory, trp_route_cache_handle(atom));
+        troupe_err_t err =
+            trp_directory_close(&pubsub->directory, trp_route_cache_handle(interned));
         (void)err;
     }
-    trp_intern_unref(&pubsub->names, &atom);
+    trp_intern_unref(&pubsub->names, &interned);
 }
 
 static void pubsub_hooks_keep(void *context, uint32_t topic)
@@ -351,7 +352,7 @@ static bool pubsub_hooks_deliver_once(void *context, trp_dispatcher_t *d, trp_vi
                                     .data = in->body.data,
                                     .size = (uint32_t)in->body.size,
                                     .type = in->type};
-    trp_balance_pass_many(d, 1);
+    trp_balance_expand_many(d, 1);
     trp_message_t *message =
         trp_publish_cell(shard, &what, 1, TRP_PUBLISHED_NAME_EXTRA + name.size);
     if (message != NULL) {

@@ -108,7 +108,7 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     if (err == TROUPE_OK && (!trp_types_fits(shard->d->types, send->type, send->body.size) ||
                              (send->body.data == NULL && send->body.size > 0))) {
         trp_letter_spec_t spec = {troupe_ref_none(), self->id, send->type, NULL, send->body.size};
-        return trp_send_misfit(shard->d, &spec);
+        return trp_send_invalid(shard->d, &spec);
     }
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve(&shard->cache, TRP_SPACE_PATH, trp_view_from_string(path),

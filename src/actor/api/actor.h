@@ -54,7 +54,7 @@ enum {
     TRP_CELL_SPECIAL =
         TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,
     /* The end of an activation takes the slow path when one of these is set. */
-    TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
+    TRP_CELL_SLOW_END = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
                         TRP_CELL_CONGESTED,
 };
 
@@ -190,7 +190,7 @@ troupe_err_t trp_spawn_choose(trp_dispatcher_t *d, const troupe_spawn_options_t 
 void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_park,
                          void (*fn)(troupe_actor_t *self, void *context), void *context);
 /* Runs a new actor's init, inside an activation. If init fails, the actor begins to stop. */
-void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_cell_run_init(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Suspends an actor whose callback has failed, until its supervisor decides. */
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 /* troupe_offload, also outside the actor's callbacks. */

@@ -31,7 +31,7 @@ static inline void trp_balance_enter(trp_dispatcher_t *d, bool is_system, trp_or
 }
 
 /* Counts `len` publishes from a link, each of which was replaced by a message for its subscriber. */
-static inline void trp_balance_pass_many(trp_dispatcher_t *d, uint32_t len)
+static inline void trp_balance_expand_many(trp_dispatcher_t *d, uint32_t len)
 {
     d->counters[TRP_USER].received += len;
     d->counters[TRP_USER].taken += len;

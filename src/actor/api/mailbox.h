@@ -237,19 +237,19 @@ static inline trp_message_t *trp_message_detach(trp_dispatcher_t *d)
 
 /* If nothing waits in the mailbox, an actor handles a client's frames in the read buffer:
  *
- *     if (trp_spot_is_free(cell)) {
- *         trp_spot_begin(d, cell, &batch);
- *         while (there is a frame && trp_spot_take(d, cell, &batch, body)) {}
- *         trp_spot_end(d, cell);        the cell may be gone
+ *     if (trp_inline_is_possible(cell)) {
+ *         trp_inline_begin(d, cell, &batch);
+ *         while (there is a frame && trp_inline_take(d, cell, &batch, body)) {}
+ *         trp_inline_end(d, cell);        the cell may be gone
  *     } */
-typedef struct trp_spot {
+typedef struct trp_inline_batch {
     trp_message_t header;
     troupe_message_t view;
     uint32_t left; /* Messages until the next clock check. */
     uint32_t rest; /* Messages allowed after that check. */
-} trp_spot_t;
+} trp_inline_batch_t;
 
-static inline bool trp_spot_is_free(const troupe_actor_t *cell)
+static inline bool trp_inline_is_possible(const troupe_actor_t *cell)
 {
     const uint32_t not_now = TRP_CELL_SCHEDULED | TRP_CELL_RUNNING | TRP_CELL_NEWBORN |
                              TRP_CELL_PENDING | TRP_CELL_BLOCKED | TRP_CELL_SLOW;
@@ -257,26 +257,27 @@ static inline bool trp_spot_is_free(const troupe_actor_t *cell)
 }
 
 /* Outside callbacks and tasks. */
-void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot);
-void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell);
-/* The slow path of trp_spot_take. */
-bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err);
+void trp_inline_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *ret_batch);
+void trp_inline_end(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* The slow path of trp_inline_take. */
+bool trp_inline_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *batch,
+                       troupe_err_t err);
 
 /* Counts the frame as received and taken. Returns false if the next frame must wait. */
-static TRP_ALWAYS_INLINE bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                            trp_spot_t *spot, trp_view_t body)
+static TRP_ALWAYS_INLINE bool trp_inline_take(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                              trp_inline_batch_t *batch, trp_view_t body)
 {
-    spot->header.size = (uint32_t)body.size;
-    spot->view.body = body.data;
-    spot->view.size = body.size;
+    batch->header.size = (uint32_t)body.size;
+    batch->view.body = body.data;
+    batch->view.size = body.size;
     trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
     trp_balance_take(d, TRP_USER);
-    d->message = &spot->header;
-    troupe_err_t err = cell->receive(cell, cell->state, &spot->view);
+    d->message = &batch->header;
+    troupe_err_t err = cell->receive(cell, cell->state, &batch->view);
     d->message = NULL;
-    if (TRP_UNLIKELY(--spot->left == 0 || ((unsigned)err | (unsigned)d->fate) != 0 ||
+    if (TRP_UNLIKELY(--batch->left == 0 || ((unsigned)err | (unsigned)d->fate) != 0 ||
                      d->attention || cell->head != NULL)) {
-        return trp_spot_settle(d, cell, spot, err);
+        return trp_inline_settle(d, cell, batch, err);
     }
     return true;
 }

@@ -41,22 +41,22 @@ typedef struct trp_magazine trp_magazine_t;
 typedef struct trp_shelf {
     trp_magazine_t *full;
     trp_magazine_t *empty; /* Emptied by this thread, and kept for refilling. */
-    uint32_t room;         /* How many more magazines fit. */
+    uint32_t space;        /* How many more magazines fit. */
     /* Magazines taken from the depot, at most `space`. That many may be shelved. */
     uint32_t drawn;
 } trp_shelf_t;
 
 /* A pool's position in its loaded magazine. Keeping it here saves two loads for each message. */
-typedef struct trp_hand {
+typedef struct trp_pool_cursor {
     void **top; /* One past the last block. */
     void **begin;
     void **end;
     trp_magazine_t *magazine;
-} trp_hand_t;
+} trp_pool_cursor_t;
 
 typedef struct trp_pool {
     trp_depot_t *depot;
-    trp_hand_t loaded[TRP_POOL_CLASSES];
+    trp_pool_cursor_t loaded[TRP_POOL_CLASSES];
     trp_magazine_t *spare[TRP_POOL_CLASSES];
     trp_shelf_t shelves[TRP_POOL_CLASSES];
 } trp_pool_t;
@@ -99,9 +99,9 @@ static inline void trp_pool_prefetch(const void *block, uint32_t class_index)
 /* Call only after trp_pool_has. */
 static inline void *trp_pool_pop(trp_pool_t *pool, uint32_t class_index)
 {
-    trp_hand_t *hand = &pool->loaded[class_index];
-    void **top = --hand->top;
-    if (TRP_LIKELY(top >= hand->begin + TRP_POOL_PREFETCH)) {
+    trp_pool_cursor_t *cursor = &pool->loaded[class_index];
+    void **top = --cursor->top;
+    if (TRP_LIKELY(top >= cursor->begin + TRP_POOL_PREFETCH)) {
         trp_pool_prefetch(*(top - TRP_POOL_PREFETCH), class_index);
     }
     return *top;
@@ -117,12 +117,12 @@ static inline void *trp_pool_take(trp_pool_t *pool, uint32_t class_index, bool i
 
 static inline void trp_pool_put(trp_pool_t *pool, uint32_t class_index, void *block)
 {
-    trp_hand_t *hand = &pool->loaded[class_index];
-    if (TRP_UNLIKELY(hand->top == hand->end)) {
+    trp_pool_cursor_t *cursor = &pool->loaded[class_index];
+    if (TRP_UNLIKELY(cursor->top == cursor->end)) {
         trp_pool_put_slow(pool, class_index, block);
         return;
     }
-    *hand->top++ = block;
+    *cursor->top++ = block;
 }
 
 /* ---- shared bodies --------------------------------------------------------------------------- */

@@ -234,7 +234,7 @@ typedef enum trp_system_kind {
     TRP_SYSTEM_POISON,
     TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
     TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
-    TRP_SYSTEM_OFFLOADED,    /* Body: trp_job_t pointer. */
+    TRP_SYSTEM_OFFLOADED,    /* Body: offload_job_t pointer. */
     TRP_SYSTEM_SELECT,       /* Body: selection_t. */
     TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
     TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */

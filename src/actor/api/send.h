@@ -25,7 +25,7 @@ typedef struct trp_letter_spec {
 /* Makes the message and sends it to this or another node. Errors as troupe_tell. */
 troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
 /* Counts a message that does not fit its type as dropped, and returns the error. */
-troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
+troupe_err_t trp_send_invalid(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
 /* Sends a shared body. The caller keeps its reference. */
 troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
                              trp_body_t *body);

@@ -17,8 +17,7 @@
 /* ---- handles --------------------------------------------------------------------------------- */
 
 /* The common part of ports and inboxes. A handle outlives its close (trp_runtime_retire), so that a call that races
- * with the
- * close returns ESTOPPED. A call that waits holds a reference. */
+ * with the close returns ESTOPPED. A call that waits holds a reference. */
 typedef struct trp_handle {
     trp_node_cleanup_t retired;
     void (*destroy)(struct trp_handle *handle);
@@ -38,7 +37,7 @@ static inline bool trp_handle_is_closed(const trp_handle_t *handle)
     return TRP_UNLIKELY(atomic_load(&handle->is_closed));
 }
 
-#define TRP_HANDLE_LOOK_NS (100 * TRP_NS_PER_MS) /* How often a waiting call checks for a close. */
+#define TRP_HANDLE_CHECK_NS (100 * TRP_NS_PER_MS) /* How often a waiting call checks for a close. */
 
 /* An operation that waits for space until the deadline (0: not at all), and then returns EFULL. */
 typedef troupe_err_t (*trp_attempt_fn)(void *context, uint64_t deadline_ns);
@@ -72,7 +71,7 @@ typedef struct trp_external_letter {
 /* Sends to this or another node. Errors as troupe_port_tell. */
 troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter_t *letter);
 /* Whether such a letter could be sent now. Its type and body are not read. */
-bool trp_external_has_room(trp_runtime_t *runtime, const trp_external_letter_t *letter);
+bool trp_external_has_space(trp_runtime_t *runtime, const trp_external_letter_t *letter);
 /* Sends a system message without a body. ENOMEM, ESTOPPED. */
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
 /* True when the calling thread is one of the dispatchers. */
@@ -85,7 +84,7 @@ troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *
 /* Whether trp_external_pace would return at once. Charges nothing. */
 bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
 /* Charges a reply, which never waits for credit. If replies fill an inbox, its own threads wait instead. */
-void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker);
+void trp_external_charge_reply(trp_runtime_t *runtime, troupe_ref_t asker);
 
 /* The inbox that this thread has read last. Flow control uses it to find cycles that lead through threads. */
 typedef struct trp_inbox_reader {
@@ -248,7 +247,6 @@ typedef struct trp_channel_set {
     uint32_t index;
     uint32_t dirty_len;
     uint32_t unfenced_len;
-    uint64_t wakeups; /* Eventfd writes made. */
     trp_pool_t *pool;
     trp_waker_t waker;
     trp_channel_t *out[TRP_DISPATCHERS_MAX]; /* By dispatcher; NULL to itself. */
@@ -271,7 +269,7 @@ void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message);
 /* Publishes pending messages and wakes the receivers. Returns true if a message or sender still waits for space. */
 bool trp_channel_set_flush(trp_channel_set_t *channel_set);
 /* Call before sleeping, with the waker's flag set. Returns true if a full channel has space now. */
-bool trp_channel_set_wants_room(trp_channel_set_t *channel_set);
+bool trp_channel_set_wants_space(trp_channel_set_t *channel_set);
 /* Once the dispatchers have ended, frees the messages that they did not take. */
 void trp_channel_set_abandon(trp_channel_set_t *channel_set);
 

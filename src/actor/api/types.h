@@ -66,9 +66,9 @@ static inline const trp_type_t *trp_types_at(trp_types_t *types, uint16_t id)
 }
 
 /* The bytes that an object counts for. */
-static inline size_t trp_type_weigh(const trp_type_t *type, const void *object, size_t known)
+static inline size_t trp_type_weigh(const trp_type_t *type, const void *object, size_t fallback)
 {
-    return type->weigh != NULL ? type->weigh(object) : known;
+    return type->weigh != NULL ? type->weigh(object) : fallback;
 }
 
 /* Why a body of `size` bytes does not fit the type: ETYPE, ETOOBIG, EINVAL; OK when it does. */

@@ -33,7 +33,7 @@ static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *mes
 {
     trp_wheel_cancel(&trp_core(d)->wheel, &ask->alarm.timer);
     ask->is_answered = true;
-    trp_ask_table_warm_later(&trp_core(d)->asks, ask);
+    trp_ask_table_prefetch_later(&trp_core(d)->asks, ask);
     troupe_actor_t *owner = ask->owner;
     __builtin_prefetch(&owner->urgent); /* For the owner's activation. */
     __builtin_prefetch(owner->state);
@@ -193,7 +193,7 @@ troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     TRP_ASSERT(ask->owner == cell);
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
-    trp_ask_table_warm_later(&trp_core(d)->asks, ask);
+    trp_ask_table_prefetch_later(&trp_core(d)->asks, ask);
     if (TRP_LIKELY(ask->kind == TRP_ASK_PLAIN)) {
         ask_end(d, ask);
     } else if (ask->kind != TRP_ASK_SURVEY || is_failure) {
@@ -313,7 +313,7 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     ask->context = context;
     ask->purpose = ask_purpose(d->message, cell, timeout_ms);
     ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
-    trp_ask_table_trail(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
+    trp_ask_table_link_later(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
     *ret_id = ask->id;
     return TROUPE_OK;
 }

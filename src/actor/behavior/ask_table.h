@@ -11,9 +11,8 @@
  * whole ask (see trp_ask_reply_count_copies).
  *
  * Tens of thousands of asks don't fit the caches, and question, ask and asker would be three misses in a row. But
- * they
- * are mostly answered in the order in which they were made, so each points to a *later* one, which is prefetched
- * (Roth, Sohi: "Effective Jump-Pointer Prefetching for Linked Data Structures", 1999).
+ * they are mostly answered in the order in which they were made, so each points to a *later* one, which is
+ * prefetched (Roth, Sohi: "Effective Jump-Pointer Prefetching for Linked Data Structures", 1999).
  *
  * Thread rule: owner dispatcher. */
 
@@ -82,10 +81,10 @@ typedef struct trp_ask_table {
     trp_ask_t *free_first;
     trp_ask_t *free_last; /* Valid only if free_first is not NULL. */
     size_t len;           /* In use. */
-    size_t trail_len;
-    trp_ask_t *trail[TRP_ASK_LATER]; /* A ring of the newest asks. */
-    trp_ask_t *earlier;              /* The ask whose `later` is the newest one, or NULL. */
-    uint64_t *started_ns;            /* By index, because an ask has no space left. */
+    size_t recent_len;
+    trp_ask_t *recent[TRP_ASK_LATER]; /* A ring of the newest asks. */
+    trp_ask_t *earlier;               /* The ask whose `later` is the newest one, or NULL. */
+    uint64_t *started_ns;             /* By index, because an ask has no space left. */
     uint32_t started_capacity;
     trp_histogram_t request_times;
 } trp_ask_table_t;
@@ -106,13 +105,14 @@ static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
 /* The newest ask, which may have ended. NULL before the first. */
 static inline trp_ask_t *trp_ask_table_last(const trp_ask_table_t *asks)
 {
-    return asks->trail[(asks->trail_len - 1) % TRP_ASK_LATER];
+    return asks->recent[(asks->recent_len - 1) % TRP_ASK_LATER];
 }
 
 /* Makes a new ask the `later` of an earlier one. `question` is the expected address of its message, or NULL. */
-static inline void trp_ask_table_trail(trp_ask_table_t *asks, trp_ask_t *ask, const void *question)
+static inline void trp_ask_table_link_later(trp_ask_table_t *asks, trp_ask_t *ask,
+                                            const void *question)
 {
-    trp_ask_t **place = &asks->trail[asks->trail_len++ % TRP_ASK_LATER];
+    trp_ask_t **place = &asks->recent[asks->recent_len++ % TRP_ASK_LATER];
     trp_ask_t *earlier = *place;
     *place = ask;
     asks->earlier = earlier;
@@ -131,7 +131,8 @@ static inline void trp_ask_table_set_question(trp_ask_table_t *asks, const void 
     }
 }
 
-static TRP_ALWAYS_INLINE void trp_ask_table_warm_later(trp_ask_table_t *asks, const trp_ask_t *ask)
+static TRP_ALWAYS_INLINE void trp_ask_table_prefetch_later(trp_ask_table_t *asks,
+                                                           const trp_ask_t *ask)
 {
     if (ask->later != 0) {
         const trp_ask_t *later = trp_ask_table_at(asks, ask->later - 1);

@@ -18,13 +18,13 @@
 #include "base/memory.h"
 #include "base/sized.h"
 
-#define ROUTER_ORDER_NAME "troupe.router.order"
-#define ROUTER_ORDER_VERSION 1u
+#define ROUTER_COMMAND_NAME "troupe.router.order"
+#define ROUTER_COMMAND_VERSION 1u
 
-typedef struct router_order {
+typedef struct router_command {
     troupe_ref_t routee;
     uint64_t is_removal;
-} router_order_t;
+} router_command_t;
 
 typedef struct router_plan {
     troupe_route_t route;
@@ -43,7 +43,7 @@ typedef struct routee {
 typedef struct router {
     troupe_route_t route;
     troupe_hash_key_fn hash_key;
-    troupe_type_t order_type;
+    troupe_type_t command_type;
     routee_t *routees;
     size_t len;
     size_t capacity;
@@ -62,7 +62,7 @@ static size_t router_find(const router_t *router, troupe_ref_t routee)
 }
 
 /* Whether the routee lives on another dispatcher of this node. */
-static bool routee_is_beside(const trp_dispatcher_t *d, troupe_ref_t routee)
+static bool routee_uses_channel(const trp_dispatcher_t *d, troupe_ref_t routee)
 {
     uint32_t index = trp_id_dispatcher(routee.id);
     return routee.node == d->uid && index != d->index && index < d->runtime->len;
@@ -83,7 +83,7 @@ static troupe_err_t router_put(troupe_actor_t *self, router_t *router, troupe_re
     }
     router->routees[router->len++] = (routee_t){.ref = routee};
     if (router->route == TROUPE_ROUTE_SMALLEST_MAILBOX &&
-        routee_is_beside(self->dispatcher, routee)) {
+        routee_uses_channel(self->dispatcher, routee)) {
         trp_system_send(self->dispatcher, routee, TRP_SYSTEM_GAUGE, self->id, NULL, 0);
     }
     return TROUPE_OK;
@@ -131,7 +131,7 @@ static size_t choose_by_hash(const router_t *router, uint64_t key)
 static uint64_t routee_len(trp_dispatcher_t *d, routee_t *routee)
 {
     uint64_t id = routee->ref.id;
-    if (routee_is_beside(d, routee->ref)) {
+    if (routee_uses_channel(d, routee->ref)) {
         uint32_t index = trp_id_dispatcher(id);
         /* Check this before reading the gauge, so that the gauge includes all delivered messages. */
         if (trp_channel_has_passed(trp_core(d)->channel_set.out[index], routee->last_sent)) {
@@ -168,7 +168,7 @@ static size_t choose_smallest(trp_dispatcher_t *d, router_t *router)
 /* Counts a message that is about to be sent to the routee. */
 static void routee_expect(const trp_dispatcher_t *d, routee_t *routee)
 {
-    if (routee_is_beside(d, routee->ref)) {
+    if (routee_uses_channel(d, routee->ref)) {
         routee->sent++;
         routee->last_sent =
             trp_channel_next(trp_core(d)->channel_set.out[trp_id_dispatcher(routee->ref.id)]);
@@ -233,8 +233,8 @@ static troupe_err_t router_init(troupe_actor_t *self, void *state, const void *a
     const router_plan_t *plan = args;
     router->route = plan->route;
     router->hash_key = plan->hash_key;
-    troupe_err_t err = trp_types_find(self->dispatcher->types, ROUTER_ORDER_NAME,
-                                      strlen(ROUTER_ORDER_NAME), &router->order_type);
+    troupe_err_t err = trp_types_find(self->dispatcher->types, ROUTER_COMMAND_NAME,
+                                      strlen(ROUTER_COMMAND_NAME), &router->command_type);
     err = err == TROUPE_OK ? router_fill(self, router, plan) : err;
     if (err != TROUPE_OK) {
         router_stop(self, state, err); /* Not called when init fails. */
@@ -244,7 +244,7 @@ static troupe_err_t router_init(troupe_actor_t *self, void *state, const void *a
 
 /* A command that cannot be carried out becomes a dead letter. Failing would restart the router, which would forget
  * the routees added since its spawn. */
-static void order_refuse(troupe_actor_t *self, const troupe_message_t *message, troupe_err_t err)
+static void command_refuse(troupe_actor_t *self, const troupe_message_t *message, troupe_err_t err)
 {
     troupe_drop_t reason = err == TROUPE_EFULL    ? TROUPE_DROP_MAILBOX_FULL
                            : err == TROUPE_EINVAL ? TROUPE_DROP_BAD_BODY
@@ -252,18 +252,18 @@ static void order_refuse(troupe_actor_t *self, const troupe_message_t *message, 
     trp_drop_taken(self, message, reason);
 }
 
-static void router_obey(troupe_actor_t *self, router_t *router, const troupe_message_t *message)
+static void router_execute(troupe_actor_t *self, router_t *router, const troupe_message_t *message)
 {
-    router_order_t order;
-    memcpy(&order, message->body, sizeof(order));
-    if (order.is_removal != 0) {
-        troupe_unwatch(self, order.routee);
-        router_leave(router, order.routee);
+    router_command_t command;
+    memcpy(&command, message->body, sizeof(command));
+    if (command.is_removal != 0) {
+        troupe_unwatch(self, command.routee);
+        router_leave(router, command.routee);
         return;
     }
-    troupe_err_t err = router_enter(self, router, order.routee);
+    troupe_err_t err = router_enter(self, router, command.routee);
     if (err != TROUPE_OK) {
-        order_refuse(self, message, err);
+        command_refuse(self, message, err);
     }
 }
 
@@ -281,8 +281,8 @@ static troupe_err_t router_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     router_t *router = state;
-    if (message->type.id == router->order_type.id) {
-        router_obey(self, router, message);
+    if (message->type.id == router->command_type.id) {
+        router_execute(self, router, message);
         return TROUPE_OK;
     }
     if (router->len == 0) {
@@ -341,12 +341,12 @@ static troupe_err_t options_check(const troupe_router_options_t *options)
     return TROUPE_OK;
 }
 
-static troupe_err_t order_type_register(troupe_actor_t *self, troupe_type_t *ret_type)
+static troupe_err_t command_type_register(troupe_actor_t *self, troupe_type_t *ret_type)
 {
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
-    options.name = ROUTER_ORDER_NAME;
-    options.version = ROUTER_ORDER_VERSION;
-    options.fixed_size = sizeof(router_order_t);
+    options.name = ROUTER_COMMAND_NAME;
+    options.version = ROUTER_COMMAND_VERSION;
+    options.fixed_size = sizeof(router_command_t);
     return trp_types_register(self->dispatcher->types, &options, ret_type);
 }
 
@@ -356,11 +356,11 @@ troupe_err_t troupe_router_spawn(troupe_actor_t *self, const troupe_router_optio
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    troupe_type_t order_type = {0};
+    troupe_type_t command_type = {0};
     options = TRP_SIZED_READ(options);
     troupe_err_t err = options_check(options);
     if (err == TROUPE_OK) {
-        err = order_type_register(self, &order_type);
+        err = command_type_register(self, &command_type);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -388,13 +388,13 @@ troupe_err_t troupe_router_spawn(troupe_actor_t *self, const troupe_router_optio
     return err;
 }
 
-static troupe_err_t order_send(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee,
-                               bool is_removal)
+static troupe_err_t command_send(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee,
+                                 bool is_removal)
 {
     troupe_type_t type = {0};
-    router_order_t order = {routee, is_removal};
-    troupe_err_t err = order_type_register(self, &type);
-    return err == TROUPE_OK ? troupe_tell(self, router, type, &order, sizeof(order)) : err;
+    router_command_t command = {routee, is_removal};
+    troupe_err_t err = command_type_register(self, &type);
+    return err == TROUPE_OK ? troupe_tell(self, router, type, &command, sizeof(command)) : err;
 }
 
 troupe_err_t troupe_router_add(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee)
@@ -402,7 +402,7 @@ troupe_err_t troupe_router_add(troupe_actor_t *self, troupe_ref_t router, troupe
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    return routee_is_valid(routee) ? order_send(self, router, routee, false) : TROUPE_EINVAL;
+    return routee_is_valid(routee) ? command_send(self, router, routee, false) : TROUPE_EINVAL;
 }
 
 troupe_err_t troupe_router_remove(troupe_actor_t *self, troupe_ref_t router, troupe_ref_t routee)
@@ -410,5 +410,5 @@ troupe_err_t troupe_router_remove(troupe_actor_t *self, troupe_ref_t router, tro
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    return order_send(self, router, routee, true);
+    return command_send(self, router, routee, true);
 }

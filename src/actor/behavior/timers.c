@@ -140,29 +140,29 @@ static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_act
     return trp_table_add(&extra->timers, &timer->entry, &timer->key, sizeof(timer->key));
 }
 
-static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t wish, const void *body)
+static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, const void *body)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    troupe_err_t err = timer_check(self, wish.type, wish.size);
-    if (err == TROUPE_OK && body == NULL && wish.size > 0) {
+    troupe_err_t err = timer_check(self, spec.type, spec.size);
+    if (err == TROUPE_OK && body == NULL && spec.size > 0) {
         err = TROUPE_EINVAL;
     }
     if (err != TROUPE_OK) {
         return err;
     }
     trp_extra_t *extra = trp_extra_get(self);
-    trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + wish.size);
+    trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + spec.size);
     if (extra == NULL || timer == NULL) {
         trp_free(timer);
         return TROUPE_ENOMEM;
     }
-    (void)troupe_timer_cancel(self, wish.key);
-    *timer = wish;
+    (void)troupe_timer_cancel(self, spec.key);
+    *timer = spec;
     timer->cell = self;
     timer->turn = ++extra->timer_turn;
     timer->alarm.fn = timer_fired;
-    if (wish.size > 0) {
-        memcpy(timer->body, body, wish.size);
+    if (spec.size > 0) {
+        memcpy(timer->body, body, spec.size);
     }
     err = timer_enter(d, extra, timer);
     if (err != TROUPE_OK) {
@@ -181,8 +181,8 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
     }
     uint64_t now = trp_dispatcher_now(self->dispatcher);
     uint64_t due_ns = trp_clock_add(now, trp_clock_from_ms(delay_ms));
-    trp_actor_timer_t wish = {.key = key, .due_ns = due_ns, .type = type, .size = size};
-    return timer_start(self, wish, body);
+    trp_actor_timer_t spec = {.key = key, .due_ns = due_ns, .type = type, .size = size};
+    return timer_start(self, spec, body);
 }
 
 troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
@@ -195,13 +195,13 @@ troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t per
         return TROUPE_EINVAL;
     }
     uint64_t period_ns = trp_clock_from_ms(period_ms);
-    trp_actor_timer_t wish = {.key = key,
+    trp_actor_timer_t spec = {.key = key,
                               .period_ns = period_ns,
                               .due_ns =
                                   trp_clock_add(trp_dispatcher_now(self->dispatcher), period_ns),
                               .type = type,
                               .size = size};
-    return timer_start(self, wish, body);
+    return timer_start(self, spec, body);
 }
 
 bool troupe_timer_cancel(troupe_actor_t *self, uint64_t key)

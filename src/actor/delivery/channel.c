@@ -21,9 +21,9 @@ void trp_channel_outbox_add(trp_channel_t *channel, trp_message_t *message)
     channel->outbox_len++;
 }
 
-bool trp_channel_leave(trp_channel_t *channel, uint32_t size)
+bool trp_channel_pad(trp_channel_t *channel, uint32_t size)
 {
-    for (uint32_t left = size / TRP_CHANNEL_PLACE_SIZE;
+    for (uint32_t left = size / TRP_CHANNEL_ENTRY_SIZE;
          left > 0 && trp_channel_len(channel) < TRP_CHANNEL_LEN; left--) {
         channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = NULL;
         channel->tail++;
@@ -39,7 +39,7 @@ bool trp_channel_outbox_move(trp_channel_t *channel)
         channel->outbox_len--;
         channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = message;
         channel->tail++;
-        (void)trp_channel_leave(channel, message->size);
+        (void)trp_channel_pad(channel, message->size);
     }
     if (channel->outbox_len == 0) {
         channel->outbox_tail = NULL;

@@ -37,7 +37,7 @@
 #define TRP_CHANNEL_CHAIN 64u /* Messages after which a long activation publishes. */
 #define TRP_CHANNEL_AHEAD 32u /* The producer's prefetch distance. */
 /* A message takes one more entry per this many bytes of body, so the marks also bound bytes. */
-#define TRP_CHANNEL_PLACE_SIZE (64u * 1024u)
+#define TRP_CHANNEL_ENTRY_SIZE (64u * 1024u)
 
 struct trp_channel {
     /* Private to the producer. */
@@ -50,7 +50,7 @@ struct trp_channel {
     trp_parking_t parking; /* Actors that wait for space. */
     bool is_dirty;         /* In its channel set's list of channels to flush. */
     bool is_unfenced;      /* Published since the channel set's last fence. */
-    bool is_shut;          /* Ports wait for it too (injector.h). */
+    bool blocks_ports;     /* Ports wait for it too (injector.h). */
     bool is_stalled;       /* For this and the next three, see flow/channel_stall.h. */
     uint32_t idle_checks;
     uint32_t head_checked;
@@ -58,7 +58,7 @@ struct trp_channel {
     /* Written by the producer, read by the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t tail_shared;
     /* The producer sleeps with parked senders or a full outbox and wants to be woken at the low mark. */
-    _Atomic bool wants_room;
+    _Atomic bool wants_space;
     /* Written by the consumer, read by the producer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t head_shared;
     /* Private to the consumer. */
@@ -98,7 +98,7 @@ void trp_channel_outbox_add(trp_channel_t *channel, trp_message_t *message);
 bool trp_channel_outbox_move(trp_channel_t *channel);
 
 /* Adds the NULL entries for a body of that size. Returns true past the high mark. */
-bool trp_channel_leave(trp_channel_t *channel, uint32_t size);
+bool trp_channel_pad(trp_channel_t *channel, uint32_t size);
 
 /* The ring must have space. */
 static inline void trp_channel_append(trp_channel_t *channel, trp_message_t *message)
@@ -114,7 +114,7 @@ static inline bool trp_channel_may_chain(const trp_channel_t *channel, const trp
     return channel->is_dirty && channel->outbox_len == 0 &&
            channel->tail - channel->head_seen < TRP_CHANNEL_HIGH &&
            channel->tail - channel->published < TRP_CHANNEL_CHAIN - 1 &&
-           message->size < TRP_CHANNEL_PLACE_SIZE;
+           message->size < TRP_CHANNEL_ENTRY_SIZE;
 }
 
 /* Puts a message; never fails. True when the channel is past its high mark. */
@@ -126,8 +126,8 @@ static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *messag
         return true;
     }
     trp_channel_append(channel, message);
-    if (TRP_UNLIKELY(message->size >= TRP_CHANNEL_PLACE_SIZE)) {
-        return trp_channel_leave(channel, message->size);
+    if (TRP_UNLIKELY(message->size >= TRP_CHANNEL_ENTRY_SIZE)) {
+        return trp_channel_pad(channel, message->size);
     }
     return len >= TRP_CHANNEL_HIGH;
 }
@@ -139,20 +139,20 @@ static inline uint32_t trp_channel_next(const trp_channel_t *channel)
 }
 
 /* Whether the consumer has taken the entry at that position. */
-static inline bool trp_channel_has_passed(trp_channel_t *channel, uint32_t place)
+static inline bool trp_channel_has_passed(trp_channel_t *channel, uint32_t position)
 {
     /* Acquire: pairs with trp_channel_release, and makes the effects of the delivery visible. */
     uint32_t head = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
-    return (int32_t)(head - place) > 0;
+    return (int32_t)(head - position) > 0;
 }
 
 static inline bool trp_channel_is_awaited(const trp_channel_t *channel)
 {
-    return channel->parking.len > 0 || channel->is_shut;
+    return channel->parking.len > 0 || channel->blocks_ports;
 }
 
 /* Whether parked senders may resume. */
-static inline bool trp_channel_has_room(trp_channel_t *channel)
+static inline bool trp_channel_has_space(trp_channel_t *channel)
 {
     channel->head_seen = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
     return channel->outbox_len == 0 && channel->tail - channel->head_seen <= TRP_CHANNEL_LOW;
@@ -167,7 +167,7 @@ static inline uint32_t trp_channel_poll(trp_channel_t *channel)
 }
 
 /* Prefetches the first `len` entries of the ring. */
-static inline void trp_channel_warm(const trp_channel_t *channel, uint32_t len)
+static inline void trp_channel_prefetch(const trp_channel_t *channel, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i += TRP_CACHE_LINE / (uint32_t)sizeof(void *)) {
         __builtin_prefetch(&channel->ring[(channel->head + i) & (TRP_CHANNEL_LEN - 1)]);

@@ -146,21 +146,21 @@ bool trp_channel_set_flush(trp_channel_set_t *channel_set)
     return is_waiting;
 }
 
-bool trp_channel_set_wants_room(trp_channel_set_t *channel_set)
+bool trp_channel_set_wants_space(trp_channel_set_t *channel_set)
 {
-    bool has_room = false;
+    bool has_space = false;
     for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
-        atomic_store_explicit(&channel->wants_room, true, memory_order_relaxed);
+        atomic_store_explicit(&channel->wants_space, true, memory_order_relaxed);
     }
     /* Pairs with the fence in channel_drain: either the consumer sees the flag, or we see the space. */
     atomic_thread_fence(memory_order_seq_cst);
     for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
         uint32_t head = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
-        has_room = has_room || channel->tail - head <= TRP_CHANNEL_LOW;
+        has_space = has_space || channel->tail - head <= TRP_CHANNEL_LOW;
     }
-    return has_room;
+    return has_space;
 }
 
 /* ---- tasks ----------------------------------------------------------------------------------- */
@@ -184,8 +184,8 @@ void trp_task_fill(trp_message_t *message, const trp_task_t *task)
 trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
 {
     TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX);
-    const size_t room = task->size > TRP_CACHE_LINE ? task->size : TRP_CACHE_LINE;
-    trp_message_t *message = trp_message_take(pool, TRP_TASK_WORDS, room, true);
+    const size_t capacity = task->size > TRP_CACHE_LINE ? task->size : TRP_CACHE_LINE;
+    trp_message_t *message = trp_message_take(pool, TRP_TASK_WORDS, capacity, true);
     if (message != NULL) {
         message->size = (uint32_t)task->size;
         trp_task_fill(message, task);
@@ -275,12 +275,12 @@ troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *po
     return err;
 }
 
-static void channel_set_wait_for_room(trp_channel_set_t *channel_set)
+static void channel_set_wait_for_space(trp_channel_set_t *channel_set)
 {
     uint64_t count = 0;
     struct pollfd poll_fd = {.fd = channel_set->waker.fd, .events = POLLIN};
     atomic_store_explicit(&channel_set->waker.is_sleeping, true, memory_order_relaxed);
-    if (!trp_channel_set_wants_room(channel_set)) {
+    if (!trp_channel_set_wants_space(channel_set)) {
         (void)poll(&poll_fd, 1, CLOSE_WAIT_MS);
     }
     atomic_store_explicit(&channel_set->waker.is_sleeping, false, memory_order_relaxed);
@@ -297,7 +297,7 @@ void trp_channel_set_close(trp_channel_set_t *channel_set)
     for (uint32_t i = 0; trp_channel_set_flush(channel_set) && i < CLOSE_WAITS_MAX &&
                          atomic_load_explicit(&runtime->is_running, memory_order_acquire);
          i++) {
-        channel_set_wait_for_room(channel_set);
+        channel_set_wait_for_space(channel_set);
     }
     pthread_mutex_lock(&core->channel_sets_mutex);
     core->channel_sets[channel_set->index] = NULL;

@@ -198,25 +198,25 @@ static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 /* ---- to any dispatcher ----------------------------------------------------------------------- */
 
 /* The channel is past its high mark. Parks the sending actor, or blocks the ports if no actor is running. */
-static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
+static TRP_NOINLINE void route_on_full(trp_dispatcher_t *d, uint32_t index)
 {
     trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     trp_dispatcher_watch_channels(d);
     if (d->current != NULL) {
         trp_parking_enter(d, &channel->parking);
-    } else if (!channel->is_shut) {
-        channel->is_shut = true;
-        trp_injector_shut_way(&trp_core(d)->injector, index);
+    } else if (!channel->blocks_ports) {
+        channel->blocks_ports = true;
+        trp_injector_block_route(&trp_core(d)->injector, index);
     }
 }
 
 /* Senders do not wait for a stalled channel, so its outbox is bounded like a mailbox. Returns false if the channel
  * has moved again; the caller then keeps the message. */
-static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
-                                          trp_message_t *message)
+static TRP_NOINLINE bool route_take_stalled(trp_dispatcher_t *d, uint32_t index,
+                                            trp_message_t *message)
 {
     trp_channel_t *channel = trp_core(d)->channel_set.out[index];
-    (void)trp_channel_has_room(channel);
+    (void)trp_channel_has_space(channel);
     channel->is_stalled = channel->head_seen == channel->head_checked;
     if (!channel->is_stalled) {
         return false;
@@ -251,11 +251,11 @@ static TRP_NOINLINE void route_far_any(trp_dispatcher_t *d, uint32_t index, trp_
         return;
     }
     if (TRP_UNLIKELY(trp_core(d)->channel_set.out[index]->is_stalled) &&
-        way_take_stalled(d, index, message)) {
+        route_take_stalled(d, index, message)) {
         return;
     }
     if (TRP_UNLIKELY(trp_channel_set_put(&trp_core(d)->channel_set, index, message))) {
-        way_is_full(d, index);
+        route_on_full(d, index);
     }
 }
 

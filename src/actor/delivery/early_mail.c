@@ -146,7 +146,7 @@ static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_so
     return queue;
 }
 
-static bool source_has_room(const trp_early_mail_t *early_mail, const early_mail_source_t *source)
+static bool source_has_space(const trp_early_mail_t *early_mail, const early_mail_source_t *source)
 {
     return source->size < TRP_MAILBOX_SIZE_MAX &&
            trp_fair_share_allows(source->messages, early_mail->messages, TRP_EARLY_MAIL_LEN_MAX, 1);
@@ -160,8 +160,9 @@ static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *
     if (source == NULL) {
         return NULL;
     }
-    early_mail_queue_t *queue =
-        source_has_room(early_mail, source) ? queue_get(early_mail, source, message->target) : NULL;
+    early_mail_queue_t *queue = source_has_space(early_mail, source)
+                                    ? queue_get(early_mail, source, message->target)
+                                    : NULL;
     if (queue == NULL && source->messages == 0) {
         trp_table_remove(&early_mail->sources, &source->entry);
         trp_free(source);

@@ -22,15 +22,15 @@ troupe_err_t trp_injector_init(trp_injector_t *injector)
     injector->head = &injector->stub;
     atomic_init(&injector->tail, &injector->stub);
     atomic_init(&injector->load, 0);
-    for (uint32_t i = 0; i < TRP_INJECTOR_WAYS / 64u; i++) {
-        atomic_init(&injector->shut[i], 0);
+    for (uint32_t i = 0; i < TRP_INJECTOR_ROUTES / 64u; i++) {
+        atomic_init(&injector->blocked[i], 0);
     }
-    return trp_space_wait_init(&injector->room);
+    return trp_space_wait_init(&injector->space);
 }
 
 void trp_injector_fini(trp_injector_t *injector)
 {
-    trp_space_wait_fini(&injector->room);
+    trp_space_wait_fini(&injector->space);
 }
 
 static uint32_t injector_load_of(const trp_message_t *message)
@@ -60,7 +60,7 @@ static void injector_taken(trp_injector_t *injector, uint32_t load)
 {
     uint32_t before = atomic_fetch_sub_explicit(&injector->load, load, memory_order_seq_cst);
     if (before > TRP_INJECTOR_LOW && before - load <= TRP_INJECTOR_LOW) {
-        trp_space_wait_tell(&injector->room);
+        trp_space_wait_tell(&injector->space);
     }
 }
 
@@ -92,30 +92,30 @@ trp_message_t *trp_injector_pop(trp_injector_t *injector)
     return head;
 }
 
-void trp_injector_shut_way(trp_injector_t *injector, uint32_t way)
+void trp_injector_block_route(trp_injector_t *injector, uint32_t route)
 {
-    atomic_fetch_or(&injector->shut[way / 64u], UINT64_C(1) << (way % 64u));
+    atomic_fetch_or(&injector->blocked[route / 64u], UINT64_C(1) << (route % 64u));
 }
 
-void trp_injector_open_way(trp_injector_t *injector, uint32_t way)
+void trp_injector_open_route(trp_injector_t *injector, uint32_t route)
 {
-    atomic_fetch_and(&injector->shut[way / 64u], ~(UINT64_C(1) << (way % 64u)));
-    trp_space_wait_tell(&injector->room);
+    atomic_fetch_and(&injector->blocked[route / 64u], ~(UINT64_C(1) << (route % 64u)));
+    trp_space_wait_tell(&injector->space);
 }
 
-typedef struct injector_wish {
+typedef struct injector_waiter {
     trp_injector_t *injector;
-    uint32_t way;
-} injector_wish_t;
+    uint32_t route;
+} injector_waiter_t;
 
 static bool injector_is_full(void *context)
 {
-    const injector_wish_t *wish = context;
-    return !trp_injector_has_room(wish->injector, wish->way);
+    const injector_waiter_t *waiter = context;
+    return !trp_injector_has_space(waiter->injector, waiter->route);
 }
 
-troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns)
+troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t route, uint64_t deadline_ns)
 {
-    injector_wish_t wish = {injector, way};
-    return trp_space_wait_block(&injector->room, injector_is_full, &wish, deadline_ns);
+    injector_waiter_t waiter = {injector, route};
+    return trp_space_wait_block(&injector->space, injector_is_full, &waiter, deadline_ns);
 }

@@ -25,18 +25,18 @@
 #include "base/space_wait.h"
 
 /* A message adds 1 to the load, and 1 more for each 4 KiB of its body. */
-#define TRP_INJECTOR_HIGH 4096u /* Ports wait at this load. */
-#define TRP_INJECTOR_LOW 1024u  /* They resume at this load. */
-#define TRP_INJECTOR_WAYS 128u  /* One for each dispatcher. */
+#define TRP_INJECTOR_HIGH 4096u  /* Ports wait at this load. */
+#define TRP_INJECTOR_LOW 1024u   /* They resume at this load. */
+#define TRP_INJECTOR_ROUTES 128u /* One for each dispatcher. */
 
 typedef struct trp_injector {
     TRP_ALIGNED(TRP_CACHE_LINE)
     trp_message_t *_Atomic tail; /* Producers swap themselves in here. */
     _Atomic uint32_t load;
-    _Atomic uint64_t shut[TRP_INJECTOR_WAYS / 64u];  /* One bit per route. The owner writes. */
-    TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *head; /* Private to the owner. */
+    _Atomic uint64_t blocked[TRP_INJECTOR_ROUTES / 64u]; /* One bit per route. The owner writes. */
+    TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *head;     /* Private to the owner. */
     trp_message_t stub;
-    trp_space_wait_t room; /* Where ports wait. */
+    trp_space_wait_t space; /* Where ports wait. */
 } trp_injector_t;
 
 troupe_err_t trp_injector_init(trp_injector_t *injector);
@@ -45,13 +45,13 @@ void trp_injector_fini(trp_injector_t *injector);
 /* Any thread. The caller wakes the dispatcher. */
 void trp_injector_push(trp_injector_t *injector, trp_message_t *message);
 /* Waits until the load is below the high mark and the route is open. ETIMEOUT. Any thread but the owner. */
-troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns);
+troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t route, uint64_t deadline_ns);
 
 /* The oldest message, or NULL when there is none (or one is just being pushed). Owner. */
 trp_message_t *trp_injector_pop(trp_injector_t *injector);
 /* Owner only. */
-void trp_injector_shut_way(trp_injector_t *injector, uint32_t way);
-void trp_injector_open_way(trp_injector_t *injector, uint32_t way);
+void trp_injector_block_route(trp_injector_t *injector, uint32_t route);
+void trp_injector_open_route(trp_injector_t *injector, uint32_t route);
 
 static inline bool trp_injector_is_empty(trp_injector_t *injector)
 {
@@ -59,11 +59,11 @@ static inline bool trp_injector_is_empty(trp_injector_t *injector)
     return atomic_load_explicit(&injector->load, memory_order_acquire) == 0;
 }
 
-static inline bool trp_injector_has_room(trp_injector_t *injector, uint32_t way)
+static inline bool trp_injector_has_space(trp_injector_t *injector, uint32_t route)
 {
     /* Sequentially consistent: see base/space_wait.h. */
     return atomic_load(&injector->load) < TRP_INJECTOR_HIGH &&
-           (atomic_load(&injector->shut[way / 64u]) >> (way % 64u) & 1u) == 0;
+           (atomic_load(&injector->blocked[route / 64u]) >> (route % 64u) & 1u) == 0;
 }
 
 #endif

@@ -110,7 +110,7 @@ static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_lette
 TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
-        return trp_send_misfit(d, spec);
+        return trp_send_invalid(d, spec);
     }
     bool is_deferred = trp_send_must_defer(d, spec->sender);
     if (TRP_UNLIKELY(spec->to.node != d->uid || is_deferred)) {
@@ -173,7 +173,7 @@ TRP_NOINLINE troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_lette
 }
 
 /* The message counts as made and dropped, so the loss shows even if the sender ignores the error. */
-TRP_NOINLINE troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+TRP_NOINLINE troupe_err_t trp_send_invalid(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
     err = err == TROUPE_OK && spec_lacks_body(spec) ? TROUPE_EINVAL : err;

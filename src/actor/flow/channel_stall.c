@@ -7,7 +7,7 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define STALL_LOOKS_MAX 256u
+#define STALL_SEARCH_MAX 256u
 
 static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
 {
@@ -15,7 +15,7 @@ static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
     trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     channel->is_stalled = true;
     channel->stalled_size = 0;
-    trp_dispatcher_open_way(d, index);
+    trp_dispatcher_open_route(d, index);
     trp_text_format(text, sizeof(text), "dispatcher %u", index);
     trp_events_stalled(d, troupe_ref_none(), trp_view_from_string(text));
 }
@@ -32,7 +32,7 @@ trp_message_t *trp_dispatcher_take_unsent(trp_dispatcher_t *d, uint32_t target_i
 {
     trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
     trp_message_t **link = &channel->outbox_head;
-    for (uint32_t i = 0; i < STALL_LOOKS_MAX && *link != channel->outbox_tail; i++) {
+    for (uint32_t i = 0; i < STALL_SEARCH_MAX && *link != channel->outbox_tail; i++) {
         trp_message_t *message = *link;
         if (matches(message, context)) {
             *link = message->next;
@@ -54,7 +54,7 @@ void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)
         if (channel == NULL || channel->is_stalled) {
             continue;
         }
-        bool is_waiting = !trp_channel_has_room(channel) && trp_channel_is_awaited(channel);
+        bool is_waiting = !trp_channel_has_space(channel) && trp_channel_is_awaited(channel);
         bool is_idle = is_waiting && channel->head_seen == channel->head_checked;
         channel->head_checked = channel->head_seen;
         channel->idle_checks = is_idle ? channel->idle_checks + 1 : 0;

@@ -163,17 +163,17 @@ static bool congestion_is_half_full(const troupe_actor_t *cell)
 static uint64_t congestion_credits(trp_congestion_t *congestion, trp_backlog_t backlog,
                                    uint64_t taken)
 {
-    uint64_t room = 0;
+    uint64_t space = 0;
     const bool is_hard = (congestion->sources.notice.flags & TRP_NOTICE_HARD) != 0;
     const uint64_t before = congestion->sample.len + (is_hard ? 0 : congestion->arrived);
     taken = trp_min(taken, before - trp_min(before, backlog.len));
     if (!congestion_has_reached(congestion, backlog, 1)) {
-        room = trp_min(congestion->len_max - backlog.len,
-                       (congestion->size_max - backlog.size) / (congestion->mean_size + 1) + 1);
+        space = trp_min(congestion->len_max - backlog.len,
+                        (congestion->size_max - backlog.size) / (congestion->mean_size + 1) + 1);
     }
     const uint64_t quarters = congestion->quarters + 3 * taken;
     congestion->quarters = quarters % 4;
-    return trp_max(quarters / 4, (room + 1) / 2);
+    return trp_max(quarters / 4, (space + 1) / 2);
 }
 
 /* ---- sampling -------------------------------------------------------------------------------- */

@@ -33,7 +33,7 @@ static void credit_remove(trp_credits_t *credits, credit_t *credit)
 
 void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now)
 {
-    *credits = (trp_credits_t){.room = CREDITS_UNLIMITED, .open_at = now};
+    *credits = (trp_credits_t){.allowed = CREDITS_UNLIMITED, .open_at = now};
     trp_table_init(&credits->receivers, seed, CREDITS_RECEIVERS_MAX);
 }
 
@@ -121,7 +121,7 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
     int64_t pool = 0;
     uint32_t pooled = 0;
     uint32_t members = 1;
-    credits->room = CREDITS_UNLIMITED;
+    credits->allowed = CREDITS_UNLIMITED;
     credits->delay_ms = 0;
     TRP_TABLE_FOREACH (entry, &credits->receivers) {
         credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
@@ -137,7 +137,7 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
         } else {
             credit->left -= credits->spent;
             credit_add_grant(credit, is_forgiven && !credit_is_hard(credit));
-            credits->room = credit->left < credits->room ? credit->left : credits->room;
+            credits->allowed = credit->left < credits->allowed ? credit->left : credits->allowed;
         }
         credits->delay_ms = (uint32_t)trp_max(credits->delay_ms, notice->delay_ms);
         credits->is_inbox = (notice->flags & TRP_NOTICE_INBOX) != 0;
@@ -145,9 +145,9 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
     /* A member that has sent no notice can take any number of jobs. */
     credits->pool_debt = pooled >= members ? owed : 0;
     credits->pool = pooled >= members ? pool - owed : CREDITS_UNLIMITED;
-    credits->room = credits->pool < credits->room ? credits->pool : credits->room;
+    credits->allowed = credits->pool < credits->allowed ? credits->pool : credits->allowed;
     credits->spent = 0;
-    credits->open_at = credits->room > 0 ? now : credits->open_at;
+    credits->open_at = credits->allowed > 0 ? now : credits->open_at;
 }
 
 /* ---- waiting --------------------------------------------------------------------------------- */

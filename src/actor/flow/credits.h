@@ -19,7 +19,7 @@
 typedef struct trp_credits {
     trp_table_t receivers;
     int64_t spent;     /* Sends since the last settlement. */
-    int64_t room;      /* Sends that the last settlement allowed. */
+    int64_t allowed;   /* Sends that the last settlement allowed. */
     int64_t pool;      /* Sends that the group's pool allowed. */
     int64_t pool_debt; /* Sends that its members have yet to pay. */
     uint64_t open_at;  /* When there was last credit left. */
@@ -50,7 +50,7 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now);
 /* Sends that may follow; the debt if it is negative. */
 static inline int64_t trp_credits_left(const trp_credits_t *credits)
 {
-    return credits->room - credits->spent;
+    return credits->allowed - credits->spent;
 }
 
 /* Whether the payer must wait, and for which actor. It never waits for a receiver that waits for it in turn. */

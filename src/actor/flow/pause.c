@@ -170,15 +170,15 @@ static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
 /* If there is no memory to tell a dispatcher, the next sweep does. */
 static void pause_settle(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_throttle_news_t news;
+    trp_throttle_waiters_t waiters;
     (void)payload;
     (void)size;
     trp_core(d)->flow.is_settling = false;
-    while (trp_throttles_settle(pause_throttles(d), d->now, &news)) {
+    while (trp_throttles_settle(pause_throttles(d), d->now, &waiters)) {
         for (uint32_t i = 0; i < d->runtime->len; i++) {
-            if ((news.dispatchers[i / 64] >> i % 64 & 1) != 0) {
-                (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &news.key,
-                                        sizeof(news.key));
+            if ((waiters.dispatchers[i / 64] >> i % 64 & 1) != 0) {
+                (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &waiters.key,
+                                        sizeof(waiters.key));
             }
         }
     }

@@ -22,7 +22,7 @@ typedef struct throttle {
     trp_node_link_t searched_link;
     uint64_t search_key;
     trp_node_link_t unsettled_link;
-    trp_throttle_news_t news;
+    trp_throttle_waiters_t waiters;
     uint64_t destination; /* The destination's key. Equals `waiters.key` except for a group. */
     bool is_queue_group;
     trp_credits_t credits;
@@ -100,7 +100,7 @@ static void throttle_search(trp_throttles_t *throttles, const trp_destination_t 
     TRP_LIST_FOREACH (link, bucket) {
         throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, searched_link);
         const trp_view_t pattern = trp_view_make(throttle->pattern, throttle->pattern_size);
-        bool is_group = throttle->news.key != throttle->destination;
+        bool is_group = throttle->waiters.key != throttle->destination;
         if (throttle->search_key == search_key &&
             (throttle->is_queue_group ||
              to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS)) &&
@@ -136,7 +136,7 @@ static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *
 
 static void throttle_free(trp_throttles_t *throttles, throttle_t *throttle)
 {
-    (void)trp_map_remove(&throttles->by_key, throttle->news.key, NULL);
+    (void)trp_map_remove(&throttles->by_key, throttle->waiters.key, NULL);
     trp_list_remove(&throttle->link);
     trp_list_unlink(&throttle->searched_link);
     trp_list_unlink(&throttle->unsettled_link);
@@ -163,26 +163,27 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
         throttle->openings++;
         pthread_cond_broadcast(&throttles->changed);
     }
-    for (size_t i = 0; i < TRP_ARRAY_LEN(throttle->news.dispatchers); i++) {
-        dispatchers |= throttle->news.dispatchers[i];
+    for (size_t i = 0; i < TRP_ARRAY_LEN(throttle->waiters.dispatchers); i++) {
+        dispatchers |= throttle->waiters.dispatchers[i];
     }
     if (dispatchers == 0 && trp_table_len(&throttle->credits.receivers) == 0) {
         throttle_free(throttles, throttle);
     }
 }
 
-bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now, trp_throttle_news_t *ret_news)
+bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
+                          trp_throttle_waiters_t *ret_waiters)
 {
     pthread_mutex_lock(&throttles->mutex);
-    const bool has_news = !trp_list_is_empty(&throttles->unsettled);
-    if (has_news) {
+    const bool has_unsettled = !trp_list_is_empty(&throttles->unsettled);
+    if (has_unsettled) {
         throttle_t *throttle =
             TRP_CONTAINER_OF(trp_list_pop_front(&throttles->unsettled), throttle_t, unsettled_link);
-        *ret_news = throttle->news;
+        *ret_waiters = throttle->waiters;
         throttle_settle(throttles, throttle, now);
     }
     pthread_mutex_unlock(&throttles->mutex);
-    return has_news;
+    return has_unsettled;
 }
 
 static void throttle_unsettle(trp_throttles_t *throttles, throttle_t *throttle)
@@ -246,7 +247,7 @@ static throttle_t *throttle_add(trp_throttles_t *throttles, uint64_t key,
         trp_free(throttle);
         return NULL;
     }
-    throttle->news.key = key;
+    throttle->waiters.key = key;
     throttle->destination = trp_destination_key(to);
     throttle->pattern_size = pattern_size;
     trp_copy(throttle->pattern, to->name.data, pattern_size);
@@ -286,7 +287,7 @@ bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_n
 
 /* A reply never waits. An actor that is behind with its replies asks less by itself, but the threads
  * of an inbox have to be told. True if the caller must do that. */
-static bool throttle_pass_reply(throttle_t *throttle)
+static bool throttle_note_reply(throttle_t *throttle)
 {
     const bool must_tell = throttle->credits.is_inbox && !throttle->has_told_of_replies;
     throttle->has_told_of_replies = true;
@@ -301,22 +302,22 @@ static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *
         credits->spent++;
         return;
     }
-    spending->short_key = !is_reply || credits->is_inbox ? throttle->news.key : 0;
+    spending->short_key = !is_reply || credits->is_inbox ? throttle->waiters.key : 0;
     /* Its last message has had time to be answered, so it adds at most two to the backlog. */
     if (spending->sent_at == 0 ||
         spending->payer.now > spending->sent_at + trp_clock_from_ms(credits->delay_ms) / 2) {
         return;
     }
     if (is_reply) {
-        spending->must_tell = throttle_pass_reply(throttle);
+        spending->must_tell = throttle_note_reply(throttle);
         return;
     }
     credits->spent++;
     if (-trp_credits_left(credits) > spending->debt &&
         trp_credits_must_wait(credits, &spending->payer, &spending->root)) {
-        spending->wait_key = throttle->news.key;
+        spending->wait_key = throttle->waiters.key;
         spending->debt = -trp_credits_left(credits);
-        throttle->news.dispatchers[index / 64] |= UINT64_C(1) << index % 64;
+        throttle->waiters.dispatchers[index / 64] |= UINT64_C(1) << index % 64;
     }
 }
 
@@ -341,7 +342,7 @@ int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dis
     if (throttle != NULL && trp_table_len(&throttle->credits.receivers) > 0) {
         left = trp_credits_left(&throttle->credits);
     } else if (throttle != NULL) {
-        throttle->news.dispatchers[dispatcher / 64] &= ~(UINT64_C(1) << dispatcher % 64);
+        throttle->waiters.dispatchers[dispatcher / 64] &= ~(UINT64_C(1) << dispatcher % 64);
     }
     pthread_mutex_unlock(&throttles->mutex);
     return left;
@@ -378,7 +379,7 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
     trp_wait_root_t root;
     for (uint32_t i = 0; i < matches->len; i++) {
         throttle_t *throttle = matches->items[i];
-        if (throttle->news.key == turn_key || trp_credits_left(&throttle->credits) > 0) {
+        if (throttle->waiters.key == turn_key || trp_credits_left(&throttle->credits) > 0) {
             continue;
         }
         int64_t floor = throttle == matches->of_sender ? 0 : -THROTTLE_CYCLE_SENDS;
@@ -395,7 +396,7 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
 /* Sleeps until a settlement, at the latest that of the next sweep, and takes a turn if one is left. */
 static void throttle_await(trp_throttles_t *throttles, throttle_t *throttle, uint64_t deadline_ns)
 {
-    const uint64_t key = throttle->news.key;
+    const uint64_t key = throttle->waiters.key;
     const uint64_t openings = throttle->openings;
     throttle->threads++;
     (void)trp_cond_wait(&throttles->changed, &throttles->mutex, deadline_ns);
@@ -421,7 +422,7 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
         throttle_match(throttles, to, sender, &matches);
         closed = throttle_find_closed(&matches);
         if (closed != NULL && trp_inbox_reader.inbox.node == throttles->runtime->uid) {
-            (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, closed->news.key);
+            (void)!trp_map_put(&throttles->readers, trp_inbox_reader.inbox.id, closed->waiters.key);
         }
         if (closed == NULL || throttles->is_closed || trp_clock_now() >= deadline_ns) {
             break;
@@ -430,7 +431,7 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     for (uint32_t i = 0; closed == NULL && i < matches.len; i++) {
         matches.items[i]->credits.spent++;
         if (trp_inbox_reader.turn_left > 0 &&
-            trp_inbox_reader.turn_key == matches.items[i]->news.key) {
+            trp_inbox_reader.turn_key == matches.items[i]->waiters.key) {
             trp_inbox_reader.turn_left--;
         }
     }
@@ -440,7 +441,7 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     return closed == NULL ? TROUPE_OK : err;
 }
 
-bool trp_throttle_pass_reply(trp_throttles_t *throttles, const trp_destination_t *to)
+bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination_t *to)
 {
     bool must_tell = false;
     pthread_mutex_lock(&throttles->mutex);
@@ -448,7 +449,7 @@ bool trp_throttle_pass_reply(trp_throttles_t *throttles, const trp_destination_t
     if (throttle != NULL && trp_credits_left(&throttle->credits) > 0) {
         throttle->credits.spent++;
     } else if (throttle != NULL) {
-        must_tell = throttle_pass_reply(throttle);
+        must_tell = throttle_note_reply(throttle);
     }
     pthread_mutex_unlock(&throttles->mutex);
     return must_tell;

@@ -50,13 +50,14 @@ void trp_throttles_miss_sweep(trp_throttles_t *throttles);
 /* Expires leases, and marks all throttles unsettled. Returns false if there are no throttles, which ends the sweeps. */
 bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d);
 
-typedef struct trp_throttle_news {
+typedef struct trp_throttle_waiters {
     uint64_t key;
     uint64_t dispatchers[TRP_DISPATCHERS_MAX / 64]; /* One bit for each with paused actors. */
-} trp_throttle_news_t;
+} trp_throttle_waiters_t;
 
 /* Settles one throttle, and wakes its threads. False: none was left. */
-bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now, trp_throttle_news_t *ret_news);
+bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
+                          trp_throttle_waiters_t *ret_waiters);
 
 /* A send of an actor. */
 typedef struct trp_spending {
@@ -87,7 +88,7 @@ bool trp_throttle_must_wait(trp_throttles_t *throttles, uint64_t key, const trp_
 troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination_t *to,
                                uint64_t sender, uint64_t deadline_ns);
 /* Charges a thread's reply. True: the receiver is an inbox, and must learn that replies fill it. */
-bool trp_throttle_pass_reply(trp_throttles_t *throttles, const trp_destination_t *to);
+bool trp_throttle_charge_reply(trp_throttles_t *throttles, const trp_destination_t *to);
 /* As trp_external_has_credit. */
 bool trp_throttle_is_open(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender);
 /* Whether a reader of the inbox has had to wait since the last call. */

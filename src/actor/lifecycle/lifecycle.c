@@ -44,7 +44,7 @@ static void lifecycle_end_extra(troupe_actor_t *cell)
 
 /* ---- init - ----------------------------------------------------------------------------------- */
 
-void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
+void trp_cell_run_init(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     cell->flags &= ~(uint32_t)TRP_CELL_NEWBORN;
     troupe_err_t err = TROUPE_OK;

@@ -57,18 +57,18 @@ troupe_err_t trp_names_init(trp_names_t *names, uint64_t seed)
 {
     trp_table_init(&names->table, seed, TRP_NAMES_MAX);
     trp_table_init(&names->by_id, seed, TRP_NAMES_MAX);
-    names->limbo = NULL;
+    names->retired = NULL;
     names->has_unnamed = NULL;
     names->context = NULL;
     names->is_closing = false;
     return pthread_mutex_init(&names->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
-static void names_free_limbo(trp_names_t *names)
+static void names_free_retired(trp_names_t *names)
 {
-    while (names->limbo != NULL) {
-        trp_name_t *name = names->limbo;
-        names->limbo = name->limbo_next;
+    while (names->retired != NULL) {
+        trp_name_t *name = names->retired;
+        names->retired = name->retired_next;
         trp_free(name);
     }
 }
@@ -82,7 +82,7 @@ void trp_names_fini(trp_names_t *names)
     }
     trp_table_fini(&names->table);
     trp_table_fini(&names->by_id);
-    names_free_limbo(names);
+    names_free_retired(names);
     (void)pthread_mutex_destroy(&names->mutex);
 }
 
@@ -148,18 +148,18 @@ void trp_names_remove(trp_names_t *names, trp_name_t **name_p)
     if (name->text != NULL) {
         names_leave(names, entry_of(name));
     }
-    name->limbo_next = names->limbo;
-    names->limbo = name;
+    name->retired_next = names->retired;
+    names->retired = name;
     pthread_mutex_unlock(&names->mutex);
 }
 
 void trp_names_sweep(trp_names_t *names)
 {
     pthread_mutex_lock(&names->mutex);
-    trp_names_t swept = {.limbo = names->is_closing ? NULL : names->limbo};
-    names->limbo = names->is_closing ? names->limbo : NULL;
+    trp_names_t swept = {.retired = names->is_closing ? NULL : names->retired};
+    names->retired = names->is_closing ? names->retired : NULL;
     pthread_mutex_unlock(&names->mutex);
-    names_free_limbo(&swept);
+    names_free_retired(&swept);
 }
 
 void trp_names_close(trp_names_t *names)

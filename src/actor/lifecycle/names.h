@@ -26,7 +26,7 @@
 
 typedef struct trp_name {
     const struct trp_name *parent; /* NULL: a child of the root (/user, /system, ...). */
-    struct trp_name *limbo_next;
+    struct trp_name *retired_next;
     uint64_t id;      /* The owner. */
     const char *text; /* Raw, not percent-encoded; NULL: unnamed. */
     uint32_t size;    /* Bytes of text. */
@@ -36,7 +36,7 @@ typedef struct trp_names {
     pthread_mutex_t mutex;
     trp_table_t table; /* By parent and text. */
     trp_table_t by_id;
-    trp_name_t *limbo;
+    trp_name_t *retired;
     /* Whether `id` is an unnamed child of that parent. Any thread. May be NULL. */
     bool (*has_unnamed)(void *context, uint64_t parent_id, uint64_t id);
     void *context;

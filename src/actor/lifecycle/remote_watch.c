@@ -72,7 +72,7 @@ static trp_remote_watch_pair_t *pair_new(trp_remote_watch_watches_t *watches,
 }
 
 bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
-                               const trp_remote_watch_key_t *key, uint32_t unsaid)
+                               const trp_remote_watch_key_t *key, uint32_t pending)
 {
     trp_remote_watch_node_t *node = node_get(watches, key->who.node);
     if (node == NULL) {
@@ -80,7 +80,7 @@ bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
     }
     trp_remote_watch_pair_t *pair = pair_new(watches, key);
     if (pair != NULL) {
-        pair->unsaid = unsaid;
+        pair->pending = pending;
         trp_list_push_back(&node->pairs, &pair->link);
     } else if (trp_list_is_empty(&node->pairs)) {
         trp_remote_watch_node_remove(watches, node);

@@ -32,7 +32,7 @@ typedef struct trp_remote_watch_pair {
     trp_table_entry_t entry;
     trp_node_link_t link; /* In its node's list. */
     trp_remote_watch_key_t key;
-    uint32_t unsaid; /* TRP_SYSTEM_WATCH, TRP_SYSTEM_UNWATCH or 0. */
+    uint32_t pending; /* TRP_SYSTEM_WATCH, TRP_SYSTEM_UNWATCH or 0. */
 } trp_remote_watch_pair_t;
 
 typedef struct trp_remote_watch_node {
@@ -57,7 +57,7 @@ trp_remote_watch_node_t *trp_remote_watch_node_find(const trp_remote_watch_watch
                                                     uint64_t uid);
 /* The pair must be new. Returns false without memory. */
 bool trp_remote_watch_pair_add(trp_remote_watch_watches_t *watches,
-                               const trp_remote_watch_key_t *key, uint32_t unsaid);
+                               const trp_remote_watch_key_t *key, uint32_t pending);
 
 /* The oldest pair; NULL when there is none left, and the node can be removed. */
 trp_remote_watch_pair_t *trp_remote_watch_node_first(trp_remote_watch_node_t *node);

@@ -26,7 +26,7 @@ typedef struct spawn_spec {
 #define INLINE_ARGS_SIZE 128u /* Args up to this size are stored in the request. */
 
 /* The payload of a spawn's task. Only the used part of `args` is sent. */
-typedef struct spawn_order {
+typedef struct spawn_request {
     uint64_t id;
     uint64_t parent;
     const troupe_behavior_t *behavior;
@@ -37,9 +37,9 @@ typedef struct spawn_order {
     uint32_t args_size;
     bool is_named;
     unsigned char args[INLINE_ARGS_SIZE];
-} spawn_order_t;
+} spawn_request_t;
 
-_Static_assert(sizeof(spawn_order_t) <= TRP_TASK_SIZE_MAX, "an order fits a task");
+_Static_assert(sizeof(spawn_request_t) <= TRP_TASK_SIZE_MAX, "an order fits a task");
 
 /* ---- waiters --------------------------------------------------------------------------------- */
 
@@ -80,12 +80,12 @@ static troupe_err_t options_check(const troupe_behavior_t *behavior,
 
 static bool options_are_plain(const troupe_spawn_options_t *options)
 {
-    const troupe_supervision_t *wish = options == NULL ? NULL : &options->supervision;
+    const troupe_supervision_t *policy = options == NULL ? NULL : &options->supervision;
     return options == NULL ||
            (options->mailbox_len_max == 0 && options->mailbox_size_max == 0 &&
-            options->overflow == TROUPE_OVERFLOW_DROP_NEWEST && (int)wish->directive == 0 &&
-            !wish->all_for_one && wish->restarts_max == 0 && wish->window_ms == 0 &&
-            wish->backoff_min_ms == 0 && wish->backoff_max_ms == 0);
+            options->overflow == TROUPE_OVERFLOW_DROP_NEWEST && (int)policy->directive == 0 &&
+            !policy->all_for_one && policy->restarts_max == 0 && policy->window_ms == 0 &&
+            policy->backoff_min_ms == 0 && policy->backoff_max_ms == 0);
 }
 
 /* *ret_spec is NULL when the defaults will do. */
@@ -135,74 +135,76 @@ static troupe_err_t spec_apply(troupe_actor_t *cell, spawn_spec_t *spec)
 /* ---- on the new actor's dispatcher ----------------------------------------------------------- */
 
 /* The spawn can't be carried out: the parent is told, and the slot is given back. */
-static void order_fail(trp_dispatcher_t *d, const spawn_order_t *order, troupe_err_t err)
+static void request_fail(trp_dispatcher_t *d, const spawn_request_t *request, troupe_err_t err)
 {
-    if (order->spec != NULL && order->spec->waiter != NULL) {
-        trp_spawn_waiter_done(d, order->spec->waiter, err);
+    if (request->spec != NULL && request->spec->waiter != NULL) {
+        trp_spawn_waiter_done(d, request->spec->waiter, err);
     }
-    trp_free(order->spec);
-    trp_free(order->large_args);
-    trp_slot_table_free(&trp_core(d)->slot_table, trp_id_slot(order->id));
-    trp_early_mail_claim(d, order->id); /* The id is stale now, so this drops the mail. */
-    trp_child_ended_t ended = {order->id, order->child_index, (uint32_t)err,
-                               order->is_named ? order->name : NULL};
-    trp_system_send(d, trp_dispatcher_ref(d, order->parent), TRP_SYSTEM_CHILD_ENDED, order->id,
+    trp_free(request->spec);
+    trp_free(request->large_args);
+    trp_slot_table_free(&trp_core(d)->slot_table, trp_id_slot(request->id));
+    trp_early_mail_claim(d, request->id); /* The id is stale now, so this drops the mail. */
+    trp_child_ended_t ended = {request->id, request->child_index, (uint32_t)err,
+                               request->is_named ? request->name : NULL};
+    trp_system_send(d, trp_dispatcher_ref(d, request->parent), TRP_SYSTEM_CHILD_ENDED, request->id,
                     &ended, sizeof(ended));
 }
 
 /* The args follow the state and live as long as the actor, for its restarts. */
-static void cell_set_args(troupe_actor_t *cell, const spawn_order_t *order)
+static void cell_set_args(troupe_actor_t *cell, const spawn_request_t *request)
 {
-    if (order->args_size > 0) {
+    if (request->args_size > 0) {
         cell->flags |= TRP_CELL_ARGS;
-        memcpy(trp_cell_args(cell), order->large_args != NULL ? order->large_args : order->args,
-               order->args_size);
+        memcpy(trp_cell_args(cell),
+               request->large_args != NULL ? request->large_args : request->args,
+               request->args_size);
     }
 }
 
-static troupe_actor_t *cell_new(trp_dispatcher_t *d, const spawn_order_t *order)
+static troupe_actor_t *cell_new(trp_dispatcher_t *d, const spawn_request_t *request)
 {
-    size_t size = sizeof(troupe_actor_t) + order->behavior->state_size;
-    if (order->args_size > 0) {
-        size = sizeof(troupe_actor_t) + trp_cell_args_offset(order->behavior) + order->args_size;
+    size_t size = sizeof(troupe_actor_t) + request->behavior->state_size;
+    if (request->args_size > 0) {
+        size =
+            sizeof(troupe_actor_t) + trp_cell_args_offset(request->behavior) + request->args_size;
     }
     troupe_actor_t *cell = trp_cell_slab_take(&trp_core(d)->cells, size);
     if (cell == NULL) {
         return NULL;
     }
     memset(cell, 0, size);
-    cell->id = order->id;
+    cell->id = request->id;
     cell->dispatcher = d;
-    cell->receive = order->behavior->receive;
-    cell->behavior = order->behavior;
-    cell->flags = TRP_CELL_NEWBORN | (order->is_named ? TRP_CELL_NAMED : 0);
-    cell->name = order->name;
-    cell->parent = order->parent;
-    cell->child_index = order->child_index;
+    cell->receive = request->behavior->receive;
+    cell->behavior = request->behavior;
+    cell->flags = TRP_CELL_NEWBORN | (request->is_named ? TRP_CELL_NAMED : 0);
+    cell->name = request->name;
+    cell->parent = request->parent;
+    cell->child_index = request->child_index;
     cell->cell_size = (uint32_t)size;
-    cell_set_args(cell, order);
+    cell_set_args(cell, request);
     return cell;
 }
 
 /* After ENOMEM nothing has changed, and the caller still owns the request's memory. */
-static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *order)
+static troupe_err_t request_execute(trp_dispatcher_t *d, const spawn_request_t *request)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(order->id));
+    trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(request->id));
     TRP_ASSERT(entry != NULL && entry->actor == NULL);
-    TRP_ASSERT(trp_slot_generation(entry) == trp_id_generation(order->id));
-    troupe_actor_t *cell = cell_new(d, order);
+    TRP_ASSERT(trp_slot_generation(entry) == trp_id_generation(request->id));
+    troupe_actor_t *cell = cell_new(d, request);
     if (cell == NULL) {
         return TROUPE_ENOMEM;
     }
-    if (order->spec != NULL && spec_apply(cell, order->spec) != TROUPE_OK) {
+    if (request->spec != NULL && spec_apply(cell, request->spec) != TROUPE_OK) {
         trp_cell_slab_put(&core->cells, cell, cell->cell_size);
         return TROUPE_ENOMEM;
     }
-    trp_free(order->large_args);
+    trp_free(request->large_args);
     entry->actor = cell;
-    if (!order->is_named) {
-        trp_slot_table_set_parent(entry, order->parent);
+    if (!request->is_named) {
+        trp_slot_table_set_parent(entry, request->parent);
     }
     core->actors++;
     core->spawned++;
@@ -213,27 +215,27 @@ static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *or
     return TROUPE_OK;
 }
 
-static void order_task(trp_dispatcher_t *d, void *payload, size_t size)
+static void request_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    TRP_ASSERT(size >= offsetof(spawn_order_t, args));
-    troupe_err_t err = order_carry_out(d, payload);
+    TRP_ASSERT(size >= offsetof(spawn_request_t, args));
+    troupe_err_t err = request_execute(d, payload);
     if (err != TROUPE_OK) {
-        order_fail(d, payload, err);
+        request_fail(d, payload, err);
     }
 }
 
 /* The node has stopped before the spawn's task could run. */
-static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+static void request_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    spawn_order_t *order = payload;
-    TRP_ASSERT(size >= offsetof(spawn_order_t, args));
-    if (order->spec != NULL && order->spec->waiter != NULL) {
-        trp_spawn_waiter_done(d, order->spec->waiter, TROUPE_ESTOPPED);
+    spawn_request_t *request = payload;
+    TRP_ASSERT(size >= offsetof(spawn_request_t, args));
+    if (request->spec != NULL && request->spec->waiter != NULL) {
+        trp_spawn_waiter_done(d, request->spec->waiter, TROUPE_ESTOPPED);
     }
-    trp_free(order->spec);
-    trp_free(order->large_args);
-    if (order->is_named) {
-        trp_names_remove(&trp_runtime_core(d->runtime)->names, &order->name);
+    trp_free(request->spec);
+    trp_free(request->large_args);
+    if (request->is_named) {
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &request->name);
     }
 }
 
@@ -296,80 +298,82 @@ static troupe_err_t parent_prepare(trp_dispatcher_t *d, troupe_actor_t *parent)
     return err;
 }
 
-static troupe_err_t order_name(trp_dispatcher_t *d, troupe_actor_t *parent,
-                               const troupe_spawn_options_t *options, spawn_order_t *order)
+static troupe_err_t request_name(trp_dispatcher_t *d, troupe_actor_t *parent,
+                                 const troupe_spawn_options_t *options, spawn_request_t *request)
 {
-    order->name = parent->name;
+    request->name = parent->name;
     if (options == NULL || options->name == NULL) {
         return TROUPE_OK;
     }
-    order->is_named = true;
-    return trp_names_add(&trp_runtime_core(d->runtime)->names, parent->name, order->id,
-                         options->name, &order->name);
+    request->is_named = true;
+    return trp_names_add(&trp_runtime_core(d->runtime)->names, parent->name, request->id,
+                         options->name, &request->name);
 }
 
-static troupe_err_t order_set_args(const troupe_spawn_options_t *options, spawn_order_t *order)
+static troupe_err_t request_set_args(const troupe_spawn_options_t *options,
+                                     spawn_request_t *request)
 {
     if (options == NULL || options->args_size == 0) {
         return TROUPE_OK;
     }
     if (options->args_size <= INLINE_ARGS_SIZE) {
-        memcpy(order->args, options->args, options->args_size);
+        memcpy(request->args, options->args, options->args_size);
     } else {
-        order->large_args = trp_memdup(options->args, options->args_size);
-        if (order->large_args == NULL) {
+        request->large_args = trp_memdup(options->args, options->args_size);
+        if (request->large_args == NULL) {
             return TROUPE_ENOMEM;
         }
     }
-    order->args_size = (uint32_t)options->args_size;
+    request->args_size = (uint32_t)options->args_size;
     return TROUPE_OK;
 }
 
 /* Sends the request, or executes it here. Registers the child first, because it may end at once. */
-static troupe_err_t order_send(trp_dispatcher_t *d, troupe_actor_t *parent, spawn_order_t *order)
+static troupe_err_t request_send(trp_dispatcher_t *d, troupe_actor_t *parent,
+                                 spawn_request_t *request)
 {
     trp_children_t *children = &parent->extra->children;
     troupe_err_t err =
-        trp_children_add(children, &trp_core(d)->cells, order->id, &order->child_index);
+        trp_children_add(children, &trp_core(d)->cells, request->id, &request->child_index);
     if (err != TROUPE_OK) {
         return err;
     }
-    uint32_t index = trp_id_dispatcher(order->id);
+    uint32_t index = trp_id_dispatcher(request->id);
     if (index == d->index) {
-        err = order_carry_out(d, order);
+        err = request_execute(d, request);
     } else {
-        size_t inline_size = order->large_args == NULL ? order->args_size : 0;
-        trp_task_t task = {order_task, order_abandon, order,
-                           offsetof(spawn_order_t, args) + inline_size};
+        size_t inline_size = request->large_args == NULL ? request->args_size : 0;
+        trp_task_t task = {request_task, request_abandon, request,
+                           offsetof(spawn_request_t, args) + inline_size};
         err = trp_dispatcher_post_task(d, index, &task);
     }
     if (err != TROUPE_OK) {
-        (void)trp_children_remove(children, order->id, order->child_index);
+        (void)trp_children_remove(children, request->id, request->child_index);
     }
     return err;
 }
 
 /* Adds the name, args and options to the request, and sends it. Releases them on an error. */
-static troupe_err_t order_fill(trp_dispatcher_t *d, troupe_actor_t *parent,
-                               const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
-                               spawn_order_t *order)
+static troupe_err_t request_fill(trp_dispatcher_t *d, troupe_actor_t *parent,
+                                 const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
+                                 spawn_request_t *request)
 {
-    troupe_err_t err = order_name(d, parent, options, order);
+    troupe_err_t err = request_name(d, parent, options, request);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = order_set_args(options, order);
+    err = request_set_args(options, request);
     if (err == TROUPE_OK) {
-        err = spec_new(options, waiter, &order->spec);
+        err = spec_new(options, waiter, &request->spec);
     }
     if (err == TROUPE_OK) {
-        err = order_send(d, parent, order);
+        err = request_send(d, parent, request);
     }
     if (err != TROUPE_OK) {
-        trp_free(order->spec);
-        trp_free(order->large_args);
-        if (order->is_named) {
-            trp_names_remove(&trp_runtime_core(d->runtime)->names, &order->name);
+        trp_free(request->spec);
+        trp_free(request->large_args);
+        if (request->is_named) {
+            trp_names_remove(&trp_runtime_core(d->runtime)->names, &request->name);
         }
     }
     return err;
@@ -397,24 +401,24 @@ troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *
     if (err != TROUPE_OK) {
         return err;
     }
-    spawn_order_t order;
-    memset(&order, 0, offsetof(spawn_order_t, args));
-    order.parent = parent->id;
-    order.behavior = behavior;
-    err = spawn_lease(d, index, &order.id);
+    spawn_request_t request;
+    memset(&request, 0, offsetof(spawn_request_t, args));
+    request.parent = parent->id;
+    request.behavior = behavior;
+    err = spawn_lease(d, index, &request.id);
     if (err != TROUPE_OK) {
         return err;
     }
     if (waiter != NULL) { /* Once the request is sent, the waiter may be gone. */
-        waiter->ref = trp_dispatcher_ref(d, order.id);
+        waiter->ref = trp_dispatcher_ref(d, request.id);
     }
-    err = order_fill(d, parent, options, waiter, &order);
+    err = request_fill(d, parent, options, waiter, &request);
     if (err != TROUPE_OK) {
-        lease_return(d, order.id);
+        lease_return(d, request.id);
         return err;
     }
     if (ret_ref != NULL) {
-        *ret_ref = trp_dispatcher_ref(d, order.id);
+        *ret_ref = trp_dispatcher_ref(d, request.id);
     }
     return TROUPE_OK;
 }
@@ -440,25 +444,26 @@ troupe_err_t troupe_spawn(troupe_actor_t *self, const troupe_behavior_t *behavio
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,
                                 const char *name, uint64_t *ret_id)
 {
-    spawn_order_t order;
-    memset(&order, 0, offsetof(spawn_order_t, args));
-    order.behavior = behavior;
-    order.is_named = true;
-    troupe_err_t err = spawn_lease(d, d->index, &order.id);
+    spawn_request_t request;
+    memset(&request, 0, offsetof(spawn_request_t, args));
+    request.behavior = behavior;
+    request.is_named = true;
+    troupe_err_t err = spawn_lease(d, d->index, &request.id);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_names_add(&trp_runtime_core(d->runtime)->names, NULL, order.id, name, &order.name);
+    err =
+        trp_names_add(&trp_runtime_core(d->runtime)->names, NULL, request.id, name, &request.name);
     if (err != TROUPE_OK) {
-        lease_return(d, order.id);
+        lease_return(d, request.id);
         return err;
     }
-    err = order_carry_out(d, &order);
+    err = request_execute(d, &request);
     if (err != TROUPE_OK) {
-        trp_names_remove(&trp_runtime_core(d->runtime)->names, &order.name);
-        lease_return(d, order.id);
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &request.name);
+        lease_return(d, request.id);
         return err;
     }
-    *ret_id = order.id;
+    *ret_id = request.id;
     return TROUPE_OK;
 }

@@ -72,36 +72,36 @@ void trp_supervise_fini(trp_extra_t *extra)
 /* The actor's policy, with the defaults filled in. */
 static troupe_supervision_t supervision_of(const trp_extra_t *extra)
 {
-    troupe_supervision_t wish = extra->supervision;
-    wish.directive = (int)wish.directive == 0 ? TROUPE_RESTART : wish.directive;
-    wish.restarts_max = wish.restarts_max == 0 ? TRP_RESTARTS_MAX_DEFAULT : wish.restarts_max;
-    wish.window_ms = wish.window_ms == 0 ? TRP_WINDOW_MS_DEFAULT : wish.window_ms;
-    wish.backoff_max_ms =
-        wish.backoff_max_ms == 0 ? TRP_BACKOFF_MAX_MS_DEFAULT : wish.backoff_max_ms;
-    if (wish.backoff_max_ms < wish.backoff_min_ms) {
-        wish.backoff_max_ms = wish.backoff_min_ms;
+    troupe_supervision_t policy = extra->supervision;
+    policy.directive = (int)policy.directive == 0 ? TROUPE_RESTART : policy.directive;
+    policy.restarts_max = policy.restarts_max == 0 ? TRP_RESTARTS_MAX_DEFAULT : policy.restarts_max;
+    policy.window_ms = policy.window_ms == 0 ? TRP_WINDOW_MS_DEFAULT : policy.window_ms;
+    policy.backoff_max_ms =
+        policy.backoff_max_ms == 0 ? TRP_BACKOFF_MAX_MS_DEFAULT : policy.backoff_max_ms;
+    if (policy.backoff_max_ms < policy.backoff_min_ms) {
+        policy.backoff_max_ms = policy.backoff_min_ms;
     }
-    return wish;
+    return policy;
 }
 
 /* Records a restart. Returns false if there were too many in the window. */
 static bool restart_allowed(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t child,
                             uint64_t *ret_delay_ns)
 {
-    troupe_supervision_t wish = supervision_of(extra);
+    troupe_supervision_t policy = supervision_of(extra);
     trp_restart_window_t *restarts = restarts_get(d, extra, restarts_key(extra, child));
-    if (restarts == NULL || !trp_restart_window_add(restarts, &wish, d->now)) {
+    if (restarts == NULL || !trp_restart_window_add(restarts, &policy, d->now)) {
         return false;
     }
-    *ret_delay_ns = trp_restart_window_delay(restarts, &wish, d->now, &d->random);
+    *ret_delay_ns = trp_restart_window_delay(restarts, &policy, d->now, &d->random);
     return true;
 }
 
 static troupe_directive_t decide(trp_dispatcher_t *d, troupe_actor_t *cell,
                                  const trp_child_failed_t *failed)
 {
-    troupe_supervision_t wish = supervision_of(cell->extra);
-    troupe_directive_t directive = wish.directive;
+    troupe_supervision_t policy = supervision_of(cell->extra);
+    troupe_directive_t directive = policy.directive;
     if (cell->behavior->supervise != NULL && (cell->flags & TRP_CELL_NO_INIT) == 0) {
         trp_restart_window_t *restarts =
             restarts_find(cell->extra, restarts_key(cell->extra, failed->child));
@@ -109,7 +109,7 @@ static troupe_directive_t decide(trp_dispatcher_t *d, troupe_actor_t *cell,
             .child = trp_dispatcher_ref(d, failed->child),
             .error = (troupe_err_t)failed->error,
             .restart_count =
-                restarts == NULL ? 0 : trp_restart_window_count(restarts, &wish, d->now),
+                restarts == NULL ? 0 : trp_restart_window_count(restarts, &policy, d->now),
         };
         directive = cell->behavior->supervise(cell, cell->state, &failure);
     }
@@ -162,7 +162,6 @@ static void verdict_open(trp_dispatcher_t *d, troupe_actor_t *cell,
     extra->token_next = extra->token_next == UINT32_MAX ? 1 : extra->token_next + 1;
     extra->verdict = (trp_verdict_t){.token = extra->token_next,
                                      .waiting = 1, /* For the loop itself. */
-                                     .child = failed->child,
                                      .directive = directive,
                                      .delay_ns = delay_ns};
     for (uint32_t index = 0; index < children->len;) {
@@ -270,9 +269,9 @@ void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
 #define CAPACITY_MIN 4u
 
 /* How many restarts share a time. */
-static uint32_t restart_window_share(const troupe_supervision_t *wish)
+static uint32_t restart_window_share(const troupe_supervision_t *policy)
 {
-    return (wish->restarts_max - 1) / TRP_RESTART_WINDOW_TIMES_MAX + 1;
+    return (policy->restarts_max - 1) / TRP_RESTART_WINDOW_TIMES_MAX + 1;
 }
 
 static void restart_window_expire(trp_restart_window_t *restarts, uint64_t window_ns, uint64_t now)
@@ -287,22 +286,22 @@ static void restart_window_expire(trp_restart_window_t *restarts, uint64_t windo
     }
 }
 
-uint32_t trp_restart_window_count(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
-                                  uint64_t now)
+uint32_t trp_restart_window_count(trp_restart_window_t *restarts,
+                                  const troupe_supervision_t *policy, uint64_t now)
 {
-    restart_window_expire(restarts, trp_clock_from_ms(wish->window_ms), now);
+    restart_window_expire(restarts, trp_clock_from_ms(policy->window_ms), now);
     return restarts->len == 0
                ? 0
-               : (restarts->len - 1) * restart_window_share(wish) + restarts->last_len;
+               : (restarts->len - 1) * restart_window_share(policy) + restarts->last_len;
 }
 
-bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
+bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *policy,
                             uint64_t now)
 {
-    if (trp_restart_window_count(restarts, wish, now) >= wish->restarts_max) {
+    if (trp_restart_window_count(restarts, policy, now) >= policy->restarts_max) {
         return false;
     }
-    if (restarts->len == 0 || restarts->last_len == restart_window_share(wish)) {
+    if (restarts->len == 0 || restarts->last_len == restart_window_share(policy)) {
         if (TRP_ARRAY_RESERVE(restarts->times, restarts->capacity, restarts->len + 1,
                               CAPACITY_MIN) != TROUPE_OK) {
             return false;
@@ -315,19 +314,20 @@ bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervi
     return true;
 }
 
-uint64_t trp_restart_window_delay(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
-                                  uint64_t now, trp_random_t *random)
+uint64_t trp_restart_window_delay(trp_restart_window_t *restarts,
+                                  const troupe_supervision_t *policy, uint64_t now,
+                                  trp_random_t *random)
 {
-    if (wish->backoff_min_ms == 0) {
+    if (policy->backoff_min_ms == 0) {
         return 0;
     }
     trp_backoff_t *backoff = &restarts->backoff;
     bool is_first = backoff->min_ns == 0;
     bool was_calm =
-        now > restarts->due_ns && now - restarts->due_ns > trp_clock_from_ms(wish->window_ms);
+        now > restarts->due_ns && now - restarts->due_ns > trp_clock_from_ms(policy->window_ms);
     if (is_first || was_calm) {
-        trp_backoff_init(backoff, trp_clock_from_ms(wish->backoff_min_ms),
-                         trp_clock_from_ms(wish->backoff_max_ms), 0.0);
+        trp_backoff_init(backoff, trp_clock_from_ms(policy->backoff_min_ms),
+                         trp_clock_from_ms(policy->backoff_max_ms), 0.0);
     }
     uint64_t delay_ns = trp_backoff_next(backoff, random);
     restarts->due_ns = now + delay_ns;

@@ -12,8 +12,8 @@
 
 #define WATCHING_MAX (1u << 22) /* Per actor. */
 /* The retry period for a congested link, and the maximum number of pairs in one retry. */
-#define FAR_LOOK_NS (50 * TRP_NS_PER_MS)
-#define FAR_TURN_LEN_MAX 16384u
+#define REMOTE_RETRY_NS (50 * TRP_NS_PER_MS)
+#define REMOTE_RETRY_LEN_MAX 16384u
 
 /* One watch, in the watcher's table. */
 typedef struct trp_watching {
@@ -69,14 +69,15 @@ void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
  * there is space. A pair thus costs at most one message and one entry, and no change is lost. */
 
 /* Whether a message would have to wait in the link now. */
-static bool far_is_waiting(trp_dispatcher_t *d, uint64_t node)
+static bool remote_is_waiting(trp_dispatcher_t *d, uint64_t node)
 {
     const trp_remote_port_t *port = &d->runtime->remote;
     return port->is_waiting != NULL && port->is_waiting(port->context, d, node);
 }
 
 /* Returns false if there is no space, and the caller must retry. */
-static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_system_kind_t kind)
+static bool remote_send(trp_dispatcher_t *d, const trp_remote_watch_key_t *key,
+                        trp_system_kind_t kind)
 {
     troupe_drop_t reason = trp_system_offer(d, key->who, kind, key->watcher, (trp_view_t){NULL, 0});
     if (reason == TROUPE_DROP_LEN) {
@@ -94,94 +95,94 @@ static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_
 }
 
 /* Sends pending changes while there is space. Returns true if none is left. */
-static bool far_catch_up(trp_dispatcher_t *d, trp_remote_watch_node_t *node)
+static bool remote_catch_up(trp_dispatcher_t *d, trp_remote_watch_node_t *node)
 {
     trp_remote_watch_pair_t *pair = NULL;
     for (uint32_t len = 0; (pair = trp_remote_watch_node_first(node)) != NULL; len++) {
-        if (len == FAR_TURN_LEN_MAX || far_is_waiting(d, node->uid) ||
-            (pair->unsaid != 0 && !far_say(d, &pair->key, (trp_system_kind_t)pair->unsaid))) {
+        if (len == REMOTE_RETRY_LEN_MAX || remote_is_waiting(d, node->uid) ||
+            (pair->pending != 0 && !remote_send(d, &pair->key, (trp_system_kind_t)pair->pending))) {
             return false;
         }
-        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
+        trp_remote_watch_pair_remove(trp_core(d)->remote_watches, pair);
     }
     return true;
 }
 
-static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void remote_retry(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    trp_remote_watch_watches_t *watches = trp_core(d)->far_watches;
+    trp_remote_watch_watches_t *watches = trp_core(d)->remote_watches;
     TRP_TABLE_FOREACH (entry, &watches->nodes) {
         trp_remote_watch_node_t *node = TRP_CONTAINER_OF(entry, trp_remote_watch_node_t, entry);
-        if (far_catch_up(d, node)) {
+        if (remote_catch_up(d, node)) {
             trp_remote_watch_node_remove(watches, node);
         }
     }
     if (trp_table_len(&watches->nodes) > 0) {
-        trp_alarm_set(d, alarm, d->now + FAR_LOOK_NS);
+        trp_alarm_set(d, alarm, d->now + REMOTE_RETRY_NS);
     }
 }
 
 /* Keeps a pair until there is space. Returns false without memory. */
-static bool far_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uint32_t unsaid)
+static bool remote_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uint32_t pending)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (core->far_watches == NULL) {
-        core->far_watches = trp_alloc(sizeof(*core->far_watches));
-        if (core->far_watches == NULL) {
+    if (core->remote_watches == NULL) {
+        core->remote_watches = trp_alloc(sizeof(*core->remote_watches));
+        if (core->remote_watches == NULL) {
             return false;
         }
-        trp_remote_watch_watches_init(core->far_watches, trp_random_next(&d->random));
-        core->far_watches->alarm.fn = far_look;
+        trp_remote_watch_watches_init(core->remote_watches, trp_random_next(&d->random));
+        core->remote_watches->alarm.fn = remote_retry;
     }
-    bool is_first = trp_table_len(&core->far_watches->nodes) == 0;
-    bool is_kept = trp_remote_watch_pair_add(core->far_watches, key, unsaid);
+    bool is_first = trp_table_len(&core->remote_watches->nodes) == 0;
+    bool is_kept = trp_remote_watch_pair_add(core->remote_watches, key, pending);
     if (is_kept && is_first) {
-        trp_alarm_set(d, &core->far_watches->alarm, trp_dispatcher_now(d) + FAR_LOOK_NS);
+        trp_alarm_set(d, &core->remote_watches->alarm, trp_dispatcher_now(d) + REMOTE_RETRY_NS);
     }
     return is_kept;
 }
 
-static trp_remote_watch_pair_t *far_find(const trp_dispatcher_t *d,
-                                         const trp_remote_watch_key_t *key)
+static trp_remote_watch_pair_t *remote_find(const trp_dispatcher_t *d,
+                                            const trp_remote_watch_key_t *key)
 {
-    return trp_core(d)->far_watches == NULL
+    return trp_core(d)->remote_watches == NULL
                ? NULL
-               : trp_remote_watch_pair_find(trp_core(d)->far_watches, key);
+               : trp_remote_watch_pair_find(trp_core(d)->remote_watches, key);
 }
 
 void trp_watch_fini(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (core->far_watches != NULL) {
-        trp_remote_watch_watches_fini(core->far_watches);
-        trp_free(core->far_watches);
-        core->far_watches = NULL;
+    if (core->remote_watches != NULL) {
+        trp_remote_watch_watches_fini(core->remote_watches);
+        trp_free(core->remote_watches);
+        core->remote_watches = NULL;
     }
 }
 
 /* ---- the watcher's side ---------------------------------------------------------------------- */
 
 /* Sends WATCH or UNWATCH, which must alternate. After ENOMEM it is neither sent nor pending. */
-static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who,
-                                 trp_system_kind_t kind)
+static troupe_err_t watching_send(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who,
+                                  trp_system_kind_t kind)
 {
     if (who.node == d->uid) {
         trp_system_send(d, who, kind, watcher, NULL, 0);
         return TROUPE_OK;
     }
     const trp_remote_watch_key_t key = {watcher, who};
-    trp_remote_watch_pair_t *pair = far_find(d, &key);
+    trp_remote_watch_pair_t *pair = remote_find(d, &key);
     if (pair != NULL) {
-        pair->unsaid = pair->unsaid == 0 ? (uint32_t)kind : 0; /* Two changes cancel out. */
+        pair->pending = pair->pending == 0 ? (uint32_t)kind : 0; /* Two changes cancel out. */
         return TROUPE_OK;
     }
-    bool is_waiting = far_is_waiting(d, who.node);
-    bool is_said = far_say(d, &key, kind);
-    if (is_said && !is_waiting) {
+    bool is_waiting = remote_is_waiting(d, who.node);
+    bool is_sent = remote_send(d, &key, kind);
+    if (is_sent && !is_waiting) {
         return TROUPE_OK;
     }
-    bool is_kept = far_keep(d, &key, is_said ? 0 : (uint32_t)kind);
-    return is_said || is_kept ? TROUPE_OK : TROUPE_ENOMEM;
+    bool is_kept = remote_keep(d, &key, is_sent ? 0 : (uint32_t)kind);
+    return is_sent || is_kept ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 static trp_watching_t *watching_find(troupe_actor_t *cell, troupe_ref_t who)
@@ -228,7 +229,7 @@ troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who)
         trp_free(watching);
         return err;
     }
-    err = watching_say(d, self->id, who, TRP_SYSTEM_WATCH);
+    err = watching_send(d, self->id, who, TRP_SYSTEM_WATCH);
     if (err != TROUPE_OK) {
         watching_remove(self, watching);
     }
@@ -246,7 +247,7 @@ void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who)
     }
     trp_dispatcher_t *d = self->dispatcher;
     watching_remove(self, watching);
-    (void)!watching_say(d, self->id, who, TRP_SYSTEM_UNWATCH); /* May fail harmlessly. */
+    (void)!watching_send(d, self->id, who, TRP_SYSTEM_UNWATCH); /* May fail harmlessly. */
 }
 
 troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
@@ -258,9 +259,9 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
     bool is_credible = sender.node == terminated.who.node || sender.node == 0 ||
                        (message->flags & TRP_MESSAGE_FOREIGN) == 0;
     const trp_remote_watch_key_t key = {cell->id, terminated.who};
-    trp_remote_watch_pair_t *pair = is_credible ? far_find(d, &key) : NULL;
+    trp_remote_watch_pair_t *pair = is_credible ? remote_find(d, &key) : NULL;
     if (pair != NULL) {
-        pair->unsaid = 0; /* An ended actor needs no unwatch. */
+        pair->pending = 0; /* An ended actor needs no unwatch. */
     }
     trp_watching_t *watching = watching_find(cell, terminated.who);
     if (watching == NULL || !is_credible) {
@@ -276,10 +277,10 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
 static void watching_end(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
 {
     const trp_remote_watch_key_t key = {watcher, who};
-    (void)!watching_say(d, watcher, who, TRP_SYSTEM_UNWATCH);
-    trp_remote_watch_pair_t *pair = who.node != d->uid ? far_find(d, &key) : NULL;
-    if (pair != NULL && pair->unsaid == 0) {
-        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
+    (void)!watching_send(d, watcher, who, TRP_SYSTEM_UNWATCH);
+    trp_remote_watch_pair_t *pair = who.node != d->uid ? remote_find(d, &key) : NULL;
+    if (pair != NULL && pair->pending == 0) {
+        trp_remote_watch_pair_remove(trp_core(d)->remote_watches, pair);
     }
 }
 
@@ -330,10 +331,11 @@ void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason
 {
     trp_dispatcher_core_t *core = trp_core(d);
     troupe_actor_t *cell = NULL;
-    trp_remote_watch_node_t *far =
-        core->far_watches == NULL ? NULL : trp_remote_watch_node_find(core->far_watches, node);
-    if (far != NULL) {
-        trp_remote_watch_node_remove(core->far_watches, far);
+    trp_remote_watch_node_t *remote = core->remote_watches == NULL
+                                          ? NULL
+                                          : trp_remote_watch_node_find(core->remote_watches, node);
+    if (remote != NULL) {
+        trp_remote_watch_node_remove(core->remote_watches, remote);
     }
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         if (cell->extra != NULL) {
@@ -345,15 +347,15 @@ void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason
 /* ---- a node has missed something ------------------------------------------------------------- */
 
 /* The node may or may not have the watch. Unwatching first avoids a duplicate. */
-static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
+static void watching_resend(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
 {
     const trp_remote_watch_key_t key = {watcher, who};
-    trp_remote_watch_pair_t *pair = far_find(d, &key);
+    trp_remote_watch_pair_t *pair = remote_find(d, &key);
     if (pair != NULL) {
-        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
+        trp_remote_watch_pair_remove(trp_core(d)->remote_watches, pair);
     }
-    (void)far_say(d, &key, TRP_SYSTEM_UNWATCH);
-    troupe_err_t err = watching_say(d, watcher, who, TRP_SYSTEM_WATCH);
+    (void)remote_send(d, &key, TRP_SYSTEM_UNWATCH);
+    troupe_err_t err = watching_send(d, watcher, who, TRP_SYSTEM_WATCH);
     if (err != TROUPE_OK) {
         tell_terminated(d, trp_dispatcher_ref(d, watcher), who, err);
     }
@@ -368,7 +370,7 @@ void trp_watch_again(trp_dispatcher_t *d, uint64_t node)
         }
         TRP_TABLE_FOREACH (watched, &cell->extra->watching) {
             if (watching_of(watched)->who.node == node) {
-                watching_say_again(d, cell->id, watching_of(watched)->who);
+                watching_resend(d, cell->id, watching_of(watched)->who);
             }
         }
     }

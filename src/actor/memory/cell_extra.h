@@ -33,9 +33,6 @@ typedef struct trp_children {
 typedef struct trp_verdict {
     uint32_t token; /* 0: none is open. */
     uint32_t waiting;
-    uint64_t child;
-    uint32_t child_index;
-    uint32_t error;
     troupe_directive_t directive;
     uint64_t delay_ns;
 } trp_verdict_t;
@@ -69,7 +66,6 @@ struct trp_extra {
     /* lifecycle/spawn.c */
     troupe_overflow_t overflow;
     troupe_supervision_t supervision;
-    void *args;                      /* Copied; NULL: none. */
     struct trp_spawn_waiter *waiter; /* A plain thread that waits for init; NULL: none. */
     /* lifecycle/children.c, lifecycle/supervise.c, lifecycle/lifecycle.c */
     trp_children_t children;

@@ -43,7 +43,7 @@ static trp_magazine_t *magazines_pop(trp_magazine_t **first)
 }
 
 /* A magazine from the depot is in another core's cache, so fetch all its lines at once. */
-static void magazine_warm(const trp_magazine_t *magazine)
+static void magazine_prefetch(const trp_magazine_t *magazine)
 {
     for (size_t at = 0; at < sizeof(*magazine); at += TRP_CACHE_LINE) {
         trp_prefetch_write((const char *)magazine + at);
@@ -222,7 +222,7 @@ static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index,
     trp_magazine_t *magazine = NULL;
     pthread_mutex_lock(&depot->mutex);
     if (class->full != NULL || depot_gather(depot, class_index) || depot_grow(depot, class_index)) {
-        magazine_warm(class->full);
+        magazine_prefetch(class->full);
         size_t charge = class->full->len * trp_pool_block_size(class_index);
         if (trp_depot_charge(depot, charge, is_system)) {
             magazine = magazines_pop(&class->full);
@@ -251,7 +251,7 @@ static trp_magazine_t *depot_take_empty(trp_depot_t *depot, uint32_t class_index
     if (magazine == NULL) {
         return depot_magazine_new(class_index);
     }
-    magazine_warm(magazine);
+    magazine_prefetch(magazine);
     return magazine;
 }
 
@@ -402,19 +402,20 @@ void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t le
 
 /* ---- pools ----------------------------------------------------------------------------------- */
 
-static void hand_load(trp_hand_t *hand, trp_magazine_t *magazine)
+static void cursor_load(trp_pool_cursor_t *cursor, trp_magazine_t *magazine)
 {
     void **items = magazine->items;
-    *hand = (trp_hand_t){items + magazine->len, items, items + magazine->capacity, magazine};
+    *cursor =
+        (trp_pool_cursor_t){items + magazine->len, items, items + magazine->capacity, magazine};
 }
 
 /* The loaded magazine with its `len` updated, or NULL. */
-static trp_magazine_t *hand_magazine(const trp_hand_t *hand)
+static trp_magazine_t *cursor_magazine(const trp_pool_cursor_t *cursor)
 {
-    if (hand->magazine != NULL) {
-        hand->magazine->len = (uint32_t)(hand->top - hand->begin);
+    if (cursor->magazine != NULL) {
+        cursor->magazine->len = (uint32_t)(cursor->top - cursor->begin);
     }
-    return hand->magazine;
+    return cursor->magazine;
 }
 
 static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
@@ -429,14 +430,14 @@ troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
 {
     *pool = (trp_pool_t){.depot = depot};
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        pool->shelves[i].room = shelf_capacity(depot, i);
+        pool->shelves[i].space = shelf_capacity(depot, i);
         pool->spare[i] = depot_take_empty(depot, i);
         trp_magazine_t *loaded = pool->spare[i] != NULL ? depot_take_empty(depot, i) : NULL;
         if (loaded == NULL) {
             trp_pool_close(pool);
             return TROUPE_ENOMEM;
         }
-        hand_load(&pool->loaded[i], loaded);
+        cursor_load(&pool->loaded[i], loaded);
     }
     return TROUPE_OK;
 }
@@ -456,14 +457,14 @@ static void pool_close_magazine(trp_pool_t *pool, uint32_t class_index, trp_maga
 void trp_pool_close(trp_pool_t *pool)
 {
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        pool_close_magazine(pool, i, hand_magazine(&pool->loaded[i]));
+        pool_close_magazine(pool, i, cursor_magazine(&pool->loaded[i]));
         pool_close_magazine(pool, i, pool->spare[i]);
         trp_shelf_t *shelf = &pool->shelves[i];
         while (shelf->full != NULL || shelf->empty != NULL) {
             pool_close_magazine(pool, i, magazines_pop(&shelf->full));
             pool_close_magazine(pool, i, magazines_pop(&shelf->empty));
         }
-        pool->loaded[i] = (trp_hand_t){0};
+        pool->loaded[i] = (trp_pool_cursor_t){0};
         pool->spare[i] = NULL;
     }
 }
@@ -480,7 +481,7 @@ static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
     trp_magazine_t *full = depot_take_full(pool->depot, class_index, is_system);
     if (full != NULL) {
         depot_put_empty(pool->depot, class_index, empty);
-        shelf->drawn += shelf->drawn < shelf->room ? 1 : 0;
+        shelf->drawn += shelf->drawn < shelf->space ? 1 : 0;
     }
     return full;
 }
@@ -496,7 +497,7 @@ static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, t
     trp_magazine_t *empty = depot_take_empty(pool->depot, class_index);
     if (empty != NULL && shelf->drawn > 0) {
         shelf->drawn--;
-        shelf->room--;
+        shelf->space--;
         magazines_push(&shelf->full, full);
     } else if (empty != NULL) {
         depot_put_full(pool->depot, class_index, full);
@@ -506,18 +507,18 @@ static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, t
 
 TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
 {
-    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_pool_cursor_t *cursor = &pool->loaded[class_index];
     trp_magazine_t *full = pool->spare[class_index];
-    TRP_ASSERT(hand->top == hand->begin);
+    TRP_ASSERT(cursor->top == cursor->begin);
     if (full->len > 0) {
-        pool->spare[class_index] = hand_magazine(hand);
+        pool->spare[class_index] = cursor_magazine(cursor);
     } else {
-        full = pool_trade_empty(pool, class_index, hand_magazine(hand), is_system);
+        full = pool_trade_empty(pool, class_index, cursor_magazine(cursor), is_system);
     }
     if (full == NULL) {
         return NULL;
     }
-    hand_load(hand, full);
+    cursor_load(cursor, full);
     for (uint32_t i = 1; i <= TRP_POOL_PREFETCH && i <= full->len; i++) {
         trp_pool_prefetch(full->items[full->len - i], class_index);
     }
@@ -526,20 +527,20 @@ TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bo
 
 TRP_NOINLINE void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block)
 {
-    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_pool_cursor_t *cursor = &pool->loaded[class_index];
     trp_magazine_t *empty = pool->spare[class_index];
-    TRP_ASSERT(hand->top == hand->end);
+    TRP_ASSERT(cursor->top == cursor->end);
     if (empty->len == 0) {
-        pool->spare[class_index] = hand_magazine(hand);
+        pool->spare[class_index] = cursor_magazine(cursor);
     } else {
-        empty = pool_trade_full(pool, class_index, hand_magazine(hand));
+        empty = pool_trade_full(pool, class_index, cursor_magazine(cursor));
     }
     if (empty == NULL) {
         trp_depot_put(pool->depot, class_index, block);
         return;
     }
-    hand_load(hand, empty);
-    *hand->top++ = block;
+    cursor_load(cursor, empty);
+    *cursor->top++ = block;
 }
 
 size_t trp_depot_used(const trp_depot_t *depot)

@@ -11,10 +11,10 @@
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
 
-#define LOOK_LEN 16u /* Messages between two clock checks. */
-#define LOOK_LEN_TIMED 1u
-#define LOOK_LEN_BRISK 48u /* The next step, if the first took less than FAST_NS. */
-#define BRISK_NS 1000u     /* At that speed a check would add a tenth. */
+#define CHECK_LEN 16u /* Messages between two clock checks. */
+#define CHECK_LEN_TIMED 1u
+#define CHECK_LEN_FAST 48u /* The next step, if the first took less than FAST_NS. */
+#define FAST_NS 1000u      /* At that speed a check would add a tenth. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
@@ -234,28 +234,28 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
 
 /* The same until the slice is over, with a clock check after every `check_len` messages. */
 static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                              uint32_t len, uint32_t look_len)
+                                              uint32_t len, uint32_t check_len)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (look_len == LOOK_LEN) { /* A timed actor's slice has started already. */
+    if (check_len == CHECK_LEN) { /* A timed actor's slice has started already. */
         trp_time_slice_start(&core->slices);
     }
-    uint32_t step = look_len;
+    uint32_t step = check_len;
     while (activation_take_some(d, cell, len < step ? len : step) && len > step &&
            !trp_time_slice_is_over(&core->slices, cell)) {
         len -= step;
-        step = step == LOOK_LEN && core->slices.looked - core->slices.began < BRISK_NS
-                   ? LOOK_LEN_BRISK
-                   : look_len;
+        step = step == CHECK_LEN && core->slices.checked_at - core->slices.began < FAST_NS
+                   ? CHECK_LEN_FAST
+                   : check_len;
     }
 }
 
 static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   uint32_t look_len)
+                                                   uint32_t check_len)
 {
     uint32_t budget = cell->mail_len < d->throughput ? cell->mail_len : d->throughput;
-    if (budget > look_len) {
-        activation_take_many(d, cell, budget, look_len);
+    if (budget > check_len) {
+        activation_take_many(d, cell, budget, check_len);
     } else {
         (void)activation_take_some(d, cell, budget);
     }
@@ -290,8 +290,8 @@ static void activation_on_debt(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 /* The slow path at the end of an activation. Returns false if the cell is gone. */
-static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                          const trp_parking_t *parking)
+static TRP_NOINLINE bool activation_end_slow(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                             const trp_parking_t *parking)
 {
     if (parking != NULL && parking->node != 0 &&
         (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_ENTITY | TRP_CELL_ATTACHED)) ==
@@ -325,8 +325,8 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_parking_t *parking = d->park_on;
     d->park_on = NULL;
     cell->flags &= ~(uint32_t)TRP_CELL_RUNNING;
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TRAILING) != 0) &&
-        !activation_trail(d, cell, parking)) {
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_SLOW_END) != 0) &&
+        !activation_end_slow(d, cell, parking)) {
         return;
     }
     if (TRP_UNLIKELY(parking != NULL) && (cell->flags & TRP_CELL_PARKED) == 0) {
@@ -359,7 +359,7 @@ static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
         __builtin_prefetch(next->run_next->state);
     }
     if (TRP_UNLIKELY(d->backlog >= TRP_PREFETCH_BACKLOG) && next->mail_len > 1) {
-        core->scouted = (core->scouted > 0 ? core->scouted : trp_prefetch_mail(next)) - 1;
+        core->prefetched = (core->prefetched > 0 ? core->prefetched : trp_prefetch_mail(next)) - 1;
     }
 }
 
@@ -407,31 +407,31 @@ static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
  * is over. */
 static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    uint32_t look_len = LOOK_LEN;
+    uint32_t check_len = CHECK_LEN;
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
         /* The receivers of earlier activations must not wait for this one. */
         trp_channel_set_settle(&trp_core(d)->channel_set);
         trp_time_slice_start(&trp_core(d)->slices);
-        look_len = LOOK_LEN_TIMED;
+        check_len = CHECK_LEN_TIMED;
     }
     bool goes_on = (cell->flags & TRP_CELL_ENTITY) != 0 ? activation_prepare_entity(d, cell)
                                                         : activation_take_urgent(d, cell, true);
-    return goes_on ? look_len : 0;
+    return goes_on ? check_len : 0;
 }
 
 /* Runs the init if it is due, and then the mail. */
 static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                                   uint32_t look_len)
+                                                   uint32_t check_len)
 {
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) &&
         (cell->flags & TRP_CELL_BLOCKED) == 0) {
-        trp_birth(d, cell);
+        trp_cell_run_init(d, cell);
         if (d->attention) {
             activation_attend(d, cell);
         }
     }
     if (cell->head != NULL && (cell->flags & TRP_CELL_BLOCKED) == 0) {
-        activation_take_mail(d, cell, look_len);
+        activation_take_mail(d, cell, check_len);
         if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
             trp_idle_touch(d, cell);
         }
@@ -448,13 +448,13 @@ void trp_activation_run(trp_dispatcher_t *d)
         return;
     }
     activation_enter(d, cell);
-    uint32_t look_len = LOOK_LEN;
+    uint32_t check_len = CHECK_LEN;
     if (TRP_UNLIKELY(cell->urgent != NULL ||
                      (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED | TRP_CELL_ENTITY)) != 0)) {
-        look_len = activation_prepare(d, cell);
+        check_len = activation_prepare(d, cell);
     }
-    if (TRP_LIKELY(look_len > 0)) {
-        activation_take_turn(d, cell, look_len);
+    if (TRP_LIKELY(check_len > 0)) {
+        activation_take_turn(d, cell, check_len);
     }
     activation_leave(d, cell);
 }
@@ -472,22 +472,22 @@ void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_par
 
 /* ---- inline delivery-------------------------------------------------------------------------- */
 
-void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot)
+void trp_inline_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *ret_batch)
 {
-    TRP_ASSERT_DEBUG(trp_spot_is_free(cell) && d->current == NULL);
+    TRP_ASSERT_DEBUG(trp_inline_is_possible(cell) && d->current == NULL);
     activation_enter(d, cell);
-    ret_spot->header = (trp_message_t){.target = cell->id, .type = TROUPE_TYPE_BYTES.id};
-    ret_spot->view = (troupe_message_t){.type = TROUPE_TYPE_BYTES, .is_frame = true};
-    ret_spot->left = d->throughput;
+    ret_batch->header = (trp_message_t){.target = cell->id, .type = TROUPE_TYPE_BYTES.id};
+    ret_batch->view = (troupe_message_t){.type = TROUPE_TYPE_BYTES, .is_frame = true};
+    ret_batch->left = d->throughput;
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_TIMED) != 0)) {
-        ret_spot->left = activation_prepare(d, cell);
+        ret_batch->left = activation_prepare(d, cell);
     }
-    ret_spot->rest = d->throughput - ret_spot->left;
+    ret_batch->rest = d->throughput - ret_batch->left;
 }
 
 /* Copies a frame that was forwarded or stashed into a message cell. */
-static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *header,
-                                   trp_view_t body)
+static TRP_NOINLINE void inline_keep(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                     trp_message_t *header, trp_view_t body)
 {
     trp_incoming_t in = {.target = header->target,
                          .data = body.data,
@@ -506,11 +506,12 @@ static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, tr
     trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), header->type, NULL);
 }
 
-bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err)
+bool trp_inline_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_inline_batch_t *batch,
+                       troupe_err_t err)
 {
     const bool is_stashed = d->fate == TRP_FATE_STASH; /* The reader must check its mark. */
     if (d->fate != TRP_FATE_FREE) {
-        spot_keep(d, cell, &spot->header, trp_view_make(spot->view.body, spot->view.size));
+        inline_keep(d, cell, &batch->header, trp_view_make(batch->view.body, batch->view.size));
     }
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
@@ -522,14 +523,15 @@ bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot
         (cell->flags & TRP_CELL_BLOCKED) != 0) {
         return false;
     }
-    if (spot->left == 0 && spot->rest > 0 && !trp_time_slice_is_over(&trp_core(d)->slices, cell)) {
-        spot->left++;
-        spot->rest--;
+    if (batch->left == 0 && batch->rest > 0 &&
+        !trp_time_slice_is_over(&trp_core(d)->slices, cell)) {
+        batch->left++;
+        batch->rest--;
     }
-    return spot->left > 0;
+    return batch->left > 0;
 }
 
-void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+void trp_inline_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
         trp_idle_touch(d, cell);
@@ -594,14 +596,14 @@ static uint32_t run_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_
 {
     trp_time_slices_t *slices = &trp_core(d)->slices;
     const uint32_t len = run.len = run.len < d->throughput ? run.len : d->throughput;
-    uint32_t step = LOOK_LEN;
+    uint32_t step = CHECK_LEN;
     activation_enter(d, cell);
     trp_time_slice_start(slices);
     while (run_take_some(d, cell, &run, run.len < step ? run.len : step) && run.len > 0 &&
            !trp_time_slice_is_over(slices, cell)) {
-        step = slices->looked - slices->began < BRISK_NS ? LOOK_LEN_BRISK : LOOK_LEN;
+        step = slices->checked_at - slices->began < FAST_NS ? CHECK_LEN_FAST : CHECK_LEN;
     }
-    trp_spot_end(d, cell);
+    trp_inline_end(d, cell);
     return len - run.len;
 }
 
@@ -610,8 +612,9 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
 {
     /* An inbox, which is never paused, moves its mail in batches. */
     const uint32_t by_mailbox = TRP_CELL_TIMED | TRP_CELL_ENTITY | TRP_CELL_UNPAUSABLE;
-    if (may_run && run->len >= LOOK_LEN && trp_mailbox_is_plain(cell) && trp_spot_is_free(cell) &&
-        (cell->flags & by_mailbox) == 0 && trp_core(d)->borrower_here == NULL) {
+    if (may_run && run->len >= CHECK_LEN && trp_mailbox_is_plain(cell) &&
+        trp_inline_is_possible(cell) && (cell->flags & by_mailbox) == 0 &&
+        trp_core(d)->borrower_here == NULL) {
         return run_take(d, cell, *run);
     }
     const trp_message_run_t all = *run;

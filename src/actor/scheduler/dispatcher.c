@@ -88,13 +88,13 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
     }
 }
 
-void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index)
+void trp_dispatcher_open_route(trp_dispatcher_t *d, uint32_t index)
 {
     trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     trp_parking_release(d, &channel->parking);
-    if (channel->is_shut) {
-        channel->is_shut = false;
-        trp_injector_open_way(&trp_core(d)->injector, index);
+    if (channel->blocks_ports) {
+        channel->blocks_ports = false;
+        trp_injector_open_route(&trp_core(d)->injector, index);
     }
 }
 

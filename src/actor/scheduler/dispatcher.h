@@ -41,8 +41,8 @@
 typedef struct trp_dispatcher_core {
     trp_dispatcher_t api;
     trp_channel_set_t channel_set;
-    uint32_t scouted; /* Actors in the run queue whose mail is prefetched. */
-    bool is_ending;   /* The callback is `stop`: it can't spawn. */
+    uint32_t prefetched; /* Actors in the run queue whose mail is prefetched. */
+    bool is_ending;      /* The callback is `stop`: it can't spawn. */
     troupe_ref_t forward_to;
     size_t backlog_before;     /* The backlog when the present lap began. */
     size_t debt;               /* Backlog to work off before more may come in. */
@@ -51,7 +51,7 @@ typedef struct trp_dispatcher_core {
     trp_message_t *task_first; /* Posted to itself. */
     trp_message_t *task_last;
     bool is_in_task;
-    bool is_warm;           /* Another dispatcher has sent something since the last sleep. */
+    bool should_spin;       /* Another dispatcher has sent something since the last sleep. */
     trp_message_t *reserve; /* Cells for system messages when there is no memory. */
     uint32_t reserve_len;
     trp_time_slices_t slices;
@@ -64,7 +64,8 @@ typedef struct trp_dispatcher_core {
     trp_cell_slab_t cells;
     trp_ask_table_t asks;
     struct trp_early_mail *early_mail; /* Mail for leased slots whose spawn has not come yet. */
-    struct trp_remote_watch_watches *far_watches; /* Allocated on first use (lifecycle/watch.c). */
+    struct trp_remote_watch_watches
+        *remote_watches; /* Allocated on first use (lifecycle/watch.c). */
     trp_wheel_t wheel;
     uint64_t wheel_next; /* When to advance the wheel. */
     int epoll_fd;
@@ -106,7 +107,7 @@ void trp_dispatcher_run(trp_dispatcher_t *d);
 void trp_dispatcher_fill_reserve(trp_dispatcher_t *d);
 
 /* Resumes the actors and ports that wait for the channel to that dispatcher. */
-void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index);
+void trp_dispatcher_open_route(trp_dispatcher_t *d, uint32_t index);
 
 /* A channel is full: starts the checks of flow/channel_stall.h, unless they run. */
 void trp_dispatcher_watch_channels(trp_dispatcher_t *d);

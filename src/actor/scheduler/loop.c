@@ -17,13 +17,13 @@
 #include "base/tsan.h"
 
 #define ROUND_ACTIVATIONS 64u          /* Between two checks of channels, timers and sockets. */
-#define ROUND_LOOK 8u                  /* Activations before the first clock check. */
+#define ROUND_CHECK 8u                 /* Activations before the first clock check. */
 #define DRAIN_LEN 256u                 /* Entries taken from one channel in a round. */
 #define DRAIN_AHEAD 16u                /* Prefetch distance. */
 #define DRAIN_LEN_BUSY 64u             /* DRAIN_LEN while the dispatcher is behind. */
 #define POLL_PERIOD_NS UINT64_C(50000) /* The socket polling period while busy. */
 #define SPIN_NS UINT64_C(20000)        /* How long to spin before sleeping. */
-#define POLL_WARM_SIZE 448u
+#define POLL_PREFETCH_SIZE 448u
 #define EVENTS_LEN 64
 #define BORROW_GAP_NS 3000u /* A thread that sends again sooner is in a burst. */
 #define BORROW_TURNS 16u
@@ -51,9 +51,9 @@ static bool round_timers(trp_dispatcher_t *d)
 /* ---- descriptors ----------------------------------------------------------------------------- */
 
 /* Prefetches the fields that follow the poll in its owner. With thousands of descriptors, they are not cached. */
-static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
+static TRP_ALWAYS_INLINE void poll_prefetch(const trp_poll_t *poll)
 {
-    for (uintptr_t at = 0; poll != NULL && at < POLL_WARM_SIZE; at += TRP_CACHE_LINE) {
+    for (uintptr_t at = 0; poll != NULL && at < POLL_PREFETCH_SIZE; at += TRP_CACHE_LINE) {
         __builtin_prefetch((const void *)((uintptr_t)poll + at));
     }
 }
@@ -80,7 +80,7 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
         pthread_mutex_lock(&core->owner);
         atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         d->now = trp_clock_now();
-        core->slices.looked = d->now;
+        core->slices.checked_at = d->now;
         work_clock_toggle(d);
     }
     d->ready_len = len;
@@ -93,13 +93,13 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     }
     for (int i = 0; i < len; i++) {
         trp_poll_t *poll = events[i].data.ptr;
-        poll_warm(i + 1 < len ? events[i + 1].data.ptr : NULL);
+        poll_prefetch(i + 1 < len ? events[i + 1].data.ptr : NULL);
         if (poll != NULL) { /* Else it is the waker. */
             poll->fn(d, poll, events[i].events);
         }
         /* So that many quick callbacks do not look slow. */
-        if ((uint32_t)(i + 1) % ROUND_LOOK == 0) {
-            trp_time_slice_look(&core->slices);
+        if ((uint32_t)(i + 1) % ROUND_CHECK == 0) {
+            trp_time_slice_check(&core->slices);
         }
     }
     return len > 0;
@@ -108,10 +108,10 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 static bool round_sockets(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (core->polls == 0 || core->slices.looked < core->poll_next) {
+    if (core->polls == 0 || core->slices.checked_at < core->poll_next) {
         return false;
     }
-    core->poll_next = core->slices.looked + POLL_PERIOD_NS;
+    core->poll_next = core->slices.checked_at + POLL_PERIOD_NS;
     return dispatcher_poll(d, 0);
 }
 
@@ -208,10 +208,10 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         return false;
     }
     trp_tsan_take(channel);
-    trp_core(d)->is_warm = trp_core(d)->is_warm || from < d->runtime->len;
+    trp_core(d)->should_spin = trp_core(d)->should_spin || from < d->runtime->len;
     uint32_t len = ready < len_max ? ready : len_max;
     size_t backlog_max = backlog_mark(d, len_max);
-    trp_channel_warm(channel, len);
+    trp_channel_prefetch(channel, len);
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
         trp_prefetch_write(trp_channel_peek(channel, i)); /* The append writes `next`. */
     }
@@ -256,9 +256,9 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     trp_channel_release(channel, len);
     /* Pairs with the fence in trp_channel_set_wants_space: either the producer sees the space, or we see its flag. */
     atomic_thread_fence(memory_order_seq_cst);
-    if (TRP_UNLIKELY(atomic_load_explicit(&channel->wants_room, memory_order_relaxed)) &&
+    if (TRP_UNLIKELY(atomic_load_explicit(&channel->wants_space, memory_order_relaxed)) &&
         trp_channel_poll(channel) <= TRP_CHANNEL_LOW) {
-        atomic_store_explicit(&channel->wants_room, false, memory_order_relaxed);
+        atomic_store_explicit(&channel->wants_space, false, memory_order_relaxed);
         producer_wake(d->runtime, from);
     }
     return true;
@@ -364,8 +364,8 @@ static void dispatcher_publish(trp_dispatcher_t *d)
     }
     for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
-        if (trp_channel_is_awaited(channel) && trp_channel_has_room(channel)) {
-            trp_dispatcher_open_way(d, channel_set->dirty[i]);
+        if (trp_channel_is_awaited(channel) && trp_channel_has_space(channel)) {
+            trp_dispatcher_open_route(d, channel_set->dirty[i]);
         }
     }
 }
@@ -377,9 +377,9 @@ static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     if (*rest > 0) {
-        trp_time_slice_look(&core->slices);
+        trp_time_slice_check(&core->slices);
     }
-    core->slices.left = core->slices.looked < core->slices.round_end ? *rest : 0;
+    core->slices.left = core->slices.checked_at < core->slices.round_end ? *rest : 0;
     *rest = 0;
     return core->slices.left > 0;
 }
@@ -387,12 +387,12 @@ static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
 static bool round_activations(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    uint32_t rest = ROUND_ACTIVATIONS - ROUND_LOOK;
+    uint32_t rest = ROUND_ACTIVATIONS - ROUND_CHECK;
     if (d->run_first == NULL) {
         return false;
     }
-    core->slices.round_end = core->slices.looked + TRP_ROUND_NS;
-    core->slices.left = ROUND_LOOK;
+    core->slices.round_end = core->slices.checked_at + TRP_ROUND_NS;
+    core->slices.left = ROUND_CHECK;
     do {
         trp_activation_run(d);
         dispatcher_publish(d);
@@ -415,8 +415,8 @@ static bool dispatcher_round(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
     trp_runtime_t *runtime = d->runtime;
-    trp_time_slice_look(&core->slices);
-    d->now = core->slices.looked;
+    trp_time_slice_check(&core->slices);
+    d->now = core->slices.checked_at;
     if (TRP_UNLIKELY(core->reserve_len < TRP_SYSTEM_RESERVE)) {
         trp_dispatcher_fill_reserve(d);
     }
@@ -460,7 +460,7 @@ static bool dispatcher_has_work(trp_dispatcher_t *d)
         }
     }
     for (uint32_t i = 0; i < core->channel_set.dirty_len; i++) {
-        if (trp_channel_has_room(core->channel_set.out[core->channel_set.dirty[i]])) {
+        if (trp_channel_has_space(core->channel_set.out[core->channel_set.dirty[i]])) {
             return true;
         }
     }
@@ -485,7 +485,7 @@ static bool dispatcher_spin(trp_dispatcher_t *d)
 
 void trp_dispatcher_skip_spin(trp_dispatcher_t *d)
 {
-    trp_core(d)->is_warm = false;
+    trp_core(d)->should_spin = false;
 }
 
 static int sleep_timeout_ms(trp_dispatcher_t *d)
@@ -504,7 +504,7 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
     /* Pairs with the fence in trp_waker_wake: either the sender sees the flag, or the check below sees its message. */
     atomic_thread_fence(memory_order_seq_cst);
     if (dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
-        trp_channel_set_wants_room(&core->channel_set)) {
+        trp_channel_set_wants_space(&core->channel_set)) {
         atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         return;
     }
@@ -523,10 +523,11 @@ void trp_dispatcher_run(trp_dispatcher_t *d)
         if (dispatcher_round(d)) {
             continue;
         }
-        if (may_spin && (core->is_warm || core->channel_set.dirty_len > 0) && dispatcher_spin(d)) {
+        if (may_spin && (core->should_spin || core->channel_set.dirty_len > 0) &&
+            dispatcher_spin(d)) {
             continue;
         }
-        core->is_warm = false;
+        core->should_spin = false;
         dispatcher_sleep(d);
     }
     pthread_mutex_unlock(&core->owner);
@@ -541,9 +542,9 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
         return false;
     }
     if (*end_ns == 0) {
-        trp_time_slice_look(slices);
-        *end_ns = slices->looked + budget_ns;
-        is_over = slices->looked >= d->now + TRP_ROUND_NS;
+        trp_time_slice_check(slices);
+        *end_ns = slices->checked_at + budget_ns;
+        is_over = slices->checked_at >= d->now + TRP_ROUND_NS;
     }
     for (uint32_t ran = 0; d->run_first != NULL && ran < len_max && !is_over; ran++) {
         is_over = (d->run_first->flags & TRP_CELL_TIMED) != 0;
@@ -551,8 +552,8 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
             trp_activation_run(d);
         }
     }
-    trp_time_slice_look(slices);
-    return !is_over && slices->looked < *end_ns;
+    trp_time_slice_check(slices);
+    return !is_over && slices->checked_at < *end_ns;
 }
 
 /* ---- borrowing ------------------------------------------------------------------------------- */
@@ -576,7 +577,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
         pthread_mutex_unlock(&core->owner);
         return false;
     }
-    d->now = core->slices.looked = now > d->now ? now : d->now;
+    d->now = core->slices.checked_at = now > d->now ? now : d->now;
     core->is_sending = is_sending;
     core->is_in_task = true;
     core->borrower_here = trp_here;

@@ -12,14 +12,14 @@ void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_
 {
     slices->slots = slots;
     slices->slice_ns = slice_ns;
-    slices->looked = trp_clock_now();
+    slices->checked_at = trp_clock_now();
 }
 
 /* Marks the actors that ran since the last check as timed, except the current one. */
 static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
 {
-    bool are_kept = end - slices->looked_turn <= TRP_TIME_SLICES_KEPT;
-    for (uint64_t at = are_kept ? slices->looked_turn : end - TRP_TIME_SLICES_KEPT; at != end;
+    bool are_kept = end - slices->checked_turn <= TRP_TIME_SLICES_KEPT;
+    for (uint64_t at = are_kept ? slices->checked_turn : end - TRP_TIME_SLICES_KEPT; at != end;
          at++) {
         uint64_t id =
             atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
@@ -30,29 +30,29 @@ static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
     }
 }
 
-void trp_time_slice_look(trp_time_slices_t *slices)
+void trp_time_slice_check(trp_time_slices_t *slices)
 {
     uint64_t now = trp_clock_now();
     uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed) / 2;
-    if (TRP_UNLIKELY(now - slices->looked >= TRP_ROUND_NS)) {
+    if (TRP_UNLIKELY(now - slices->checked_at >= TRP_ROUND_NS)) {
         time_slice_blame(slices, turn);
     }
-    slices->looked = now;
-    slices->looked_turn = turn;
+    slices->checked_at = now;
+    slices->checked_turn = turn;
 }
 
 void trp_time_slice_start(trp_time_slices_t *slices)
 {
-    trp_time_slice_look(slices);
-    slices->began = slices->looked;
+    trp_time_slice_check(slices);
+    slices->began = slices->checked_at;
 }
 
 bool trp_time_slice_is_over(trp_time_slices_t *slices, troupe_actor_t *cell)
 {
     trp_time_slice_end(slices);
-    trp_time_slice_look(slices);
+    trp_time_slice_check(slices);
     trp_time_slice_begin(slices, cell);
-    if (slices->looked - slices->began < slices->slice_ns) {
+    if (slices->checked_at - slices->began < slices->slice_ns) {
         return false;
     }
     cell->flags |= TRP_CELL_TIMED;
@@ -61,11 +61,11 @@ bool trp_time_slice_is_over(trp_time_slices_t *slices, troupe_actor_t *cell)
 
 void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
 {
-    trp_time_slice_look(slices);
-    if (slices->looked >= slices->round_end) {
+    trp_time_slice_check(slices);
+    if (slices->checked_at >= slices->round_end) {
         slices->left = 1; /* Ends the round after this activation. */
     }
-    if (slices->looked - slices->began < slices->slice_ns / SHORT_DIVISOR) {
+    if (slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
     } else {
         cell->flags |= TRP_CELL_SLOW;

@@ -28,9 +28,9 @@
 typedef struct trp_time_slices {
     trp_slots_t *slots; /* The dispatcher's. */
     uint64_t slice_ns;
-    uint64_t looked;      /* When the clock was last read between callbacks. */
-    uint64_t looked_turn; /* `turn` / 2 at that time. */
-    uint64_t began;       /* The start of the current activation, if it is long or timed. */
+    uint64_t checked_at;   /* When the clock was last read between callbacks. */
+    uint64_t checked_turn; /* `turn` / 2 at that time. */
+    uint64_t began;        /* The start of the current activation, if it is long or timed. */
     uint64_t round_end;
     uint32_t left; /* Activations until the next clock check or the round's end. */
     /* The watchdog reads these too. */
@@ -45,7 +45,7 @@ static inline void trp_time_slice_begin(trp_time_slices_t *slices, const troupe_
     atomic_store_explicit(&slices->ids[turn / 2 % TRP_TIME_SLICES_KEPT], cell->id,
                           memory_order_relaxed);
     atomic_store_explicit(&slices->name, cell->name, memory_order_relaxed);
-    /* Release: pairs with the acquire in watchdog_look. */
+    /* Release: pairs with the acquire in watchdog_check. */
     atomic_store_explicit(&slices->turn, turn + 1, memory_order_release);
 }
 
@@ -58,7 +58,7 @@ static inline void trp_time_slice_end(trp_time_slices_t *slices)
 void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_t slice_ns);
 
 /* Reads the clock into `checked_at`. If too much time has passed, the actors that ran meanwhile become timed. */
-void trp_time_slice_look(trp_time_slices_t *slices);
+void trp_time_slice_check(trp_time_slices_t *slices);
 
 /* Starts the slice of a long or timed activation. */
 void trp_time_slice_start(trp_time_slices_t *slices);

@@ -12,7 +12,7 @@
 #include "base/log.h"
 #include "base/text.h"
 
-#define LOOKS_PER_BOUND 2u
+#define CHECKS_PER_BOUND 2u
 #define REST_NS (10 * TRP_NS_PER_S) /* The period while no actor runs. */
 
 /* Finds the actor of that activation, and returns its id. 0: the activation is over. */
@@ -57,7 +57,7 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
 }
 
 /* An odd count means a running activation. It is slow if the count stays the same for the whole bound. */
-static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_t index)
+static void watchdog_check(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_t index)
 {
     const trp_dispatcher_t *other = d->runtime->dispatchers[index];
     /* Acquire: pairs with the release in trp_time_slice_begin. While the count is unchanged, the name is the running
@@ -102,7 +102,7 @@ static void watchdog_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
     for (uint32_t i = 0; i < runtime->len; i++) {
         if (i != d->index) {
             uint64_t seen = watchdog->seen[i];
-            watchdog_look(d, watchdog, i);
+            watchdog_check(d, watchdog, i);
             is_idle = is_idle && seen == watchdog->seen[i] && seen % 2 == 0;
         }
     }
@@ -148,6 +148,6 @@ void trp_watchdog_start(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint64_t 
     memset(watchdog, 0, sizeof(*watchdog));
     watchdog->alarm.fn = watchdog_fired;
     watchdog->bound_ns = bound_ns;
-    watchdog->period_ns = bound_ns / LOOKS_PER_BOUND;
+    watchdog->period_ns = bound_ns / CHECKS_PER_BOUND;
     trp_alarm_set(d, &watchdog->alarm, d->now + watchdog->period_ns);
 }

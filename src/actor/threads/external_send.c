@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
-_Static_assert(TRP_INJECTOR_WAYS >= TRP_DISPATCHERS_MAX, "there is a way to each dispatcher");
+_Static_assert(TRP_INJECTOR_ROUTES >= TRP_DISPATCHERS_MAX, "there is a way to each dispatcher");
 
 bool trp_external_is_inside(const trp_runtime_t *runtime)
 {
@@ -31,7 +31,7 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
     bool goes_on = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
     uint32_t next = goes_on ? trp_id_dispatcher(to.id) : index;
     trp_injector_t *injector = &trp_core(runtime->dispatchers[index])->injector;
-    if (TRP_LIKELY(trp_injector_has_room(injector, next))) {
+    if (TRP_LIKELY(trp_injector_has_space(injector, next))) {
         return TROUPE_OK;
     }
     /* A dispatcher must not block: it might wait for itself. */
@@ -55,7 +55,8 @@ static trp_body_t *external_body(trp_runtime_t *runtime, const trp_external_lett
  * use this one dispatcher, which keeps their order. */
 #define EXTERNAL_DISPATCHER 0u
 
-static uint32_t external_way(const trp_runtime_t *runtime, const trp_external_letter_t *letter)
+static uint32_t external_dispatcher(const trp_runtime_t *runtime,
+                                    const trp_external_letter_t *letter)
 {
     if (!troupe_ref_is_none(letter->from) && !trp_id_is_caller(letter->from.id)) {
         return trp_id_dispatcher(letter->from.id);
@@ -67,8 +68,8 @@ static uint32_t external_way(const trp_runtime_t *runtime, const trp_external_le
 static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
                                         const trp_external_letter_t *letter)
 {
-    size_t room = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t);
-    bool is_shared = letter->size > room || letter->shared != NULL;
+    size_t inline_max = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t);
+    bool is_shared = letter->size > inline_max || letter->shared != NULL;
     trp_message_t *message =
         trp_post_cell(runtime, 0, is_shared ? sizeof(void *) : letter->size, false);
     if (message == NULL) {
@@ -94,58 +95,58 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
     return TROUPE_OK;
 }
 
-typedef struct remote_order {
+typedef struct remote_request {
     troupe_ref_t to;
     uint64_t from;
     trp_body_t *body;
-    void *place; /* Space reserved in the link, or NULL. */
-} remote_order_t;
+    void *reservation; /* Space reserved in the link, or NULL. */
+} remote_request_t;
 
 /* Releases a request that was sent or abandoned. */
-static void remote_end(const trp_runtime_t *runtime, const remote_order_t *order)
+static void remote_end(const trp_runtime_t *runtime, const remote_request_t *request)
 {
-    if (order->place != NULL) {
-        runtime->remote.vacate(order->place, order->body->size);
+    if (request->reservation != NULL) {
+        runtime->remote.vacate(request->reservation, request->body->size);
     }
-    trp_body_unref(order->body);
+    trp_body_unref(request->body);
 }
 
 static void remote_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    remote_order_t order = TRP_PAYLOAD(remote_order_t, payload, size);
-    (void)!trp_send_shared(d, order.to, order.from, order.body);
-    remote_end(d->runtime, &order);
+    remote_request_t request = TRP_PAYLOAD(remote_request_t, payload, size);
+    (void)!trp_send_shared(d, request.to, request.from, request.body);
+    remote_end(d->runtime, &request);
 }
 
 static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    remote_order_t order = TRP_PAYLOAD(remote_order_t, payload, size);
-    remote_end(d->runtime, &order);
+    remote_request_t request = TRP_PAYLOAD(remote_request_t, payload, size);
+    remote_end(d->runtime, &request);
 }
 
 static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
                                          const trp_external_letter_t *letter)
 {
     const trp_remote_port_t *remote = &runtime->remote;
-    remote_order_t order = {letter->to, letter->from.id, external_body(runtime, letter), NULL};
-    if (order.body == NULL) {
+    remote_request_t request = {letter->to, letter->from.id, external_body(runtime, letter), NULL};
+    if (request.body == NULL) {
         return TROUPE_EOVERLOAD;
     }
     troupe_err_t err = TROUPE_OK;
     if (remote->reserve != NULL) {
         err = remote->reserve(remote->context, letter->to.node, letter->size, letter->deadline_ns,
-                              &order.place);
+                              &request.reservation);
     }
     trp_dispatcher_t *d = err == TROUPE_OK ? trp_dispatcher_borrow_to_send(runtime, index) : NULL;
     if (d != NULL) {
-        remote_task(d, &order, sizeof(order));
+        remote_task(d, &request, sizeof(request));
         trp_dispatcher_give_back(d);
     } else if (err == TROUPE_OK) {
-        trp_task_t task = {remote_task, remote_abandon, &order, sizeof(order)};
+        trp_task_t task = {remote_task, remote_abandon, &request, sizeof(request)};
         err = trp_runtime_post_task(runtime, index, &task);
     }
     if (err != TROUPE_OK) {
-        remote_end(runtime, &order);
+        remote_end(runtime, &request);
     }
     return err;
 }
@@ -176,11 +177,11 @@ static void external_tell_of_replies(trp_dispatcher_t *d, void *payload, size_t 
 }
 
 /* If there is no memory for the task, a reply after the next sweep tries again. */
-void trp_external_pass_reply(trp_runtime_t *runtime, troupe_ref_t asker)
+void trp_external_charge_reply(trp_runtime_t *runtime, troupe_ref_t asker)
 {
     const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = asker};
     if (trp_is_throttled(runtime) && trp_throttle_may_apply(runtime, &to, 0) &&
-        trp_throttle_pass_reply(&trp_runtime_core(runtime)->throttles, &to)) {
+        trp_throttle_charge_reply(&trp_runtime_core(runtime)->throttles, &to)) {
         (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime),
                                 external_tell_of_replies, &asker, sizeof(asker));
     }
@@ -207,7 +208,7 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
         external_is_closed(runtime, is_local)) {
         return TROUPE_ESTOPPED;
     }
-    uint32_t index = external_way(runtime, letter);
+    uint32_t index = external_dispatcher(runtime, letter);
     if (index >= runtime->len || (is_local && (trp_id_slot(letter->to.id) == TRP_SLOT_DISPATCHER ||
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {
         return TROUPE_EINVAL;
@@ -226,7 +227,7 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
     err = is_local ? external_send_local(runtime, index, letter)
                    : external_send_remote(runtime, index, letter);
     if (err == TROUPE_OK && is_reply) {
-        trp_external_pass_reply(runtime, letter->to);
+        trp_external_charge_reply(runtime, letter->to);
     }
     if (err == TROUPE_EOVERLOAD) {
         trp_shared_counters_t *external = &trp_runtime_core(runtime)->external;
@@ -248,45 +249,46 @@ troupe_err_t trp_external_tell(void *context, uint64_t deadline_ns)
     return external_send(tell->runtime, &tell->letter, tell->is_reply);
 }
 
-bool trp_external_has_room(trp_runtime_t *runtime, const trp_external_letter_t *letter)
+bool trp_external_has_space(trp_runtime_t *runtime, const trp_external_letter_t *letter)
 {
     const trp_remote_port_t *remote = &runtime->remote;
     const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
-    void *place = NULL;
+    void *reservation = NULL;
     if (!trp_external_has_credit(runtime, &to, letter->from.id) ||
-        trp_external_wait(runtime, external_way(runtime, letter), letter->to, 0) == TROUPE_EFULL ||
+        trp_external_wait(runtime, external_dispatcher(runtime, letter), letter->to, 0) ==
+            TROUPE_EFULL ||
         (letter->to.node != runtime->uid && remote->reserve != NULL &&
-         remote->reserve(remote->context, letter->to.node, letter->size, 0, &place) ==
+         remote->reserve(remote->context, letter->to.node, letter->size, 0, &reservation) ==
              TROUPE_EFULL)) {
         return false;
     }
-    if (place != NULL) {
-        remote->vacate(place, letter->size);
+    if (reservation != NULL) {
+        remote->vacate(reservation, letter->size);
     }
     return true;
 }
 
 /* ---- system messages ------------------------------------------------------------------------- */
 
-typedef struct system_order {
+typedef struct system_request {
     troupe_ref_t to;
     uint64_t sender;
     uint16_t kind;
-} system_order_t;
+} system_request_t;
 
 static void system_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    system_order_t order = TRP_PAYLOAD(system_order_t, payload, size);
-    trp_system_send(d, order.to, (trp_system_kind_t)order.kind, order.sender, NULL, 0);
+    system_request_t request = TRP_PAYLOAD(system_request_t, payload, size);
+    trp_system_send(d, request.to, (trp_system_kind_t)request.kind, request.sender, NULL, 0);
 }
 
 troupe_err_t trp_external_system_as(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
                                     uint64_t sender)
 {
-    system_order_t order = {to, sender, kind};
+    system_request_t request = {to, sender, kind};
     bool is_local = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
     uint32_t index = is_local ? trp_id_dispatcher(to.id) : EXTERNAL_DISPATCHER;
-    return trp_runtime_post(runtime, index, system_task, &order, sizeof(order));
+    return trp_runtime_post(runtime, index, system_task, &request, sizeof(request));
 }
 
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind)

@@ -51,7 +51,7 @@ troupe_err_t trp_handle_retry(trp_handle_t *handle, uint32_t timeout_ms, trp_att
     troupe_err_t err = TROUPE_EFULL;
     trp_handle_ref(handle);
     while (err == TROUPE_EFULL && now >= until && now < deadline_ns) {
-        until = trp_min(now + TRP_HANDLE_LOOK_NS, deadline_ns);
+        until = trp_min(now + TRP_HANDLE_CHECK_NS, deadline_ns);
         err = attempt(context, until);
         err = err == TROUPE_EFULL && trp_handle_is_closed(handle) ? TROUPE_ESTOPPED : err;
         now = trp_clock_now();

@@ -654,7 +654,7 @@ troupe_err_t troupe_inbox_reply_error(troupe_inbox_t *inbox, troupe_ref_t to, tr
                                 : TROUPE_ENOENT;
 }
 
-static troupe_err_t inbox_wait_for_room(void *context, uint64_t deadline_ns)
+static troupe_err_t inbox_wait_for_space(void *context, uint64_t deadline_ns)
 {
     const trp_external_tell_t *tell = context;
     return trp_external_wait(tell->runtime, trp_id_dispatcher(tell->letter.from.id),
@@ -694,8 +694,8 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
                             .handle = &inbox->handle,
                             .replies = ret_reply,
                             .replies_max = 1};
-    trp_external_tell_t way = {runtime, {.to = to, .from = inbox->ref}, false};
-    troupe_err_t err = trp_handle_try(&inbox->handle, timeout_ms, inbox_wait_for_room, &way);
+    trp_external_tell_t route = {runtime, {.to = to, .from = inbox->ref}, false};
+    troupe_err_t err = trp_handle_try(&inbox->handle, timeout_ms, inbox_wait_for_space, &route);
     if (err != TROUPE_OK) {
         return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
     }

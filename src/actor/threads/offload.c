@@ -162,7 +162,7 @@ static bool offload_is_busy(const trp_offload_t *offload)
     return is_busy;
 }
 
-static void worker_say_awaited(offload_worker_t *worker)
+static void worker_log_awaited(offload_worker_t *worker)
 {
     trp_offload_t *offload = worker->offload;
     pthread_mutex_lock(&offload->mutex);
@@ -184,7 +184,7 @@ static void offload_wait(trp_offload_t *offload)
     }
     pthread_mutex_unlock(&offload->mutex);
     for (uint32_t i = 0; i < offload->workers_len; i++) {
-        worker_say_awaited(&offload->workers[i]);
+        worker_log_awaited(&offload->workers[i]);
     }
 }
 

@@ -161,7 +161,7 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
                                const trp_thread_ask_t *ask)
 {
-    const uint64_t end_ns = trp_min(trp_clock_now() + TRP_HANDLE_LOOK_NS, ask->deadline_ns);
+    const uint64_t end_ns = trp_min(trp_clock_now() + TRP_HANDLE_CHECK_NS, ask->deadline_ns);
     while (atomic_load_explicit(&ask->handle->link_tries, memory_order_relaxed) > 0) {
         trp_link_wait_arm(asker->link_wait);
         if (trp_latch_is_set(&asker->latch) || trp_clock_now() + TRP_NS_PER_MS >= end_ns) {
@@ -175,8 +175,8 @@ static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
 /* Returns the error for an ask that is not settled by then. */
 static troupe_err_t asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
 {
-    while (trp_clock_now() + TRP_HANDLE_LOOK_NS < ask->deadline_ns &&
-           !trp_latch_wait(&asker->latch, trp_clock_now() + TRP_HANDLE_LOOK_NS)) {
+    while (trp_clock_now() + TRP_HANDLE_CHECK_NS < ask->deadline_ns &&
+           !trp_latch_wait(&asker->latch, trp_clock_now() + TRP_HANDLE_CHECK_NS)) {
         if (trp_handle_is_closed(ask->handle)) {
             return TROUPE_ESTOPPED;
         }

@@ -41,7 +41,7 @@ typedef struct trp_cluster_timings {
     uint32_t probe_timeout_ms;   /* 200: then others are asked to probe too. */
     uint32_t suspicion_ms;       /* 1,000: least time from suspect to unreachable, before it is
                                     scaled by the logarithm of the members' number. */
-    uint32_t gossip_interval_ms; /* 150: between rounds while there is news. */
+    uint32_t gossip_interval_ms; /* 150: between rounds while there are rumors. */
     uint32_t stable_after_ms;    /* 3,000: a member that is unreachable this long is downed. */
     uint32_t seek_interval_ms;   /* 300: between two calls to the seeds. */
     uint32_t form_wait_ms;     /* 2,000: before a cluster is formed, so that a running one can find

@@ -175,7 +175,7 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
     if (err == TROUPE_OK && options->seeds_len == 0 &&
         (options->peers_len > 0 || has_last_view || options->is_rejoin)) {
         /* A node without seeds is its own seed, but calls its known peers before it founds a cluster. */
-        err = trp_contacts_add(core, options->address, TRP_CONTACT_TOLD);
+        err = trp_contacts_add(core, options->address, TRP_CONTACT_ADDED);
     }
     if (err == TROUPE_OK && has_last_view) {
         core->join.saves_promise = options->saves_promise;
@@ -403,7 +403,7 @@ void trp_cluster_core_member_seen(trp_cluster_core_t *core, uint64_t now, uint64
 void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
 {
     if (core_begin(core, now)) {
-        trp_core_given_up(core, uid);
+        trp_core_on_fenced(core, uid);
         core_end(core);
     }
 }
@@ -447,7 +447,7 @@ void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *c
     if (!core_begin(core, now)) {
         return;
     }
-    if (core_add_contacts(core, addresses, len, TRP_CONTACT_TOLD) != TROUPE_OK) {
+    if (core_add_contacts(core, addresses, len, TRP_CONTACT_ADDED) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
     core->join.seek_at = core->time.now;

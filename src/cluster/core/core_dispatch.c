@@ -58,7 +58,7 @@ static bool dispatch_must_renew(const trp_cluster_core_t *core, uint64_t strange
     return true;
 }
 
-void trp_core_given_up(trp_cluster_core_t *core, uint64_t from)
+void trp_core_on_fenced(trp_cluster_core_t *core, uint64_t from)
 {
     const trp_member_t *member = trp_members_find(&core->members, from);
     bool is_member = member != NULL && member->state < TROUPE_MEMBER_DOWN;
@@ -131,7 +131,7 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
         trp_voters_on_set(core, wire, items);
         break;
     case TRP_WIRE_FENCED:
-        trp_core_given_up(core, from);
+        trp_core_on_fenced(core, from);
         break;
     case TRP_WIRE_BYE:
         dispatch_bye(core, from);
@@ -187,7 +187,7 @@ static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp
     case TRP_WIRE_FENCED:
         /* The cluster removed this node before the welcome arrived. It can join with a new uid. */
         if (core->phase == TRP_PHASE_SEEKING) {
-            trp_core_given_up(core, from);
+            trp_core_on_fenced(core, from);
         }
         return core->phase != TRP_PHASE_MEMBER;
     default:
@@ -196,7 +196,7 @@ static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp
 }
 
 /* Messages whose items are news about members. */
-static bool dispatch_has_news(trp_wire_type_t type)
+static bool dispatch_has_updates(trp_wire_type_t type)
 {
     return type == TRP_WIRE_PING || type == TRP_WIRE_ACK || type == TRP_WIRE_GOSSIP ||
            type == TRP_WIRE_RECORDS || type == TRP_WIRE_CHANGE;
@@ -214,7 +214,7 @@ static void dispatch_known(trp_cluster_core_t *core, uint64_t from, const trp_wi
                            trp_unpack_t items)
 {
     dispatch_heard(core, from);
-    if (dispatch_has_news(wire->type)) {
+    if (dispatch_has_updates(wire->type)) {
         trp_merge_items(core, from, items);
     }
     /* The news may have been that this node is down, or that the sender is. */
@@ -235,8 +235,8 @@ static void dispatch_decoded(trp_cluster_core_t *core, uint64_t from, const trp_
         core->stats.spoofed++;
         return;
     }
-    bool is_last_word = wire->type == TRP_WIRE_FENCED || wire->type == TRP_WIRE_BYE;
-    if (!is_last_word && trp_core_fence(core, from)) {
+    bool is_final = wire->type == TRP_WIRE_FENCED || wire->type == TRP_WIRE_BYE;
+    if (!is_final && trp_core_fence(core, from)) {
         return;
     }
     if (dispatch_stranger(core, from, wire, items)) {

@@ -17,6 +17,6 @@ bool trp_core_fence(trp_cluster_core_t *core, uint64_t uid);
 
 /* `from` reports that this node is no longer a member. A member stops if `from` is a member too. A seeker stops in
  * any case, because a new uid costs it nothing. */
-void trp_core_given_up(trp_cluster_core_t *core, uint64_t from);
+void trp_core_on_fenced(trp_cluster_core_t *core, uint64_t from);
 
 #endif

@@ -67,8 +67,8 @@ static bool outputs_may_be_lost(const trp_output_t *output)
 void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)
 {
     bool lossy = outputs_may_be_lost(output);
-    bool has_room = !lossy || outputs->len < TRP_OUTPUTS_MAX / 2;
-    if (!has_room || !outputs_grow(outputs)) {
+    bool has_space = !lossy || outputs->len < TRP_OUTPUTS_MAX / 2;
+    if (!has_space || !outputs_grow(outputs)) {
         outputs->dropped_sends += lossy ? 1 : 0;
         outputs->events_lost = outputs->events_lost || !lossy;
         trp_output_fini(output);

@@ -20,7 +20,7 @@ bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wi
     if (!trp_view_is_connected(core, to)) {
         trp_member_t *member = trp_members_find(&core->members, to);
         if (member != NULL) {
-            trp_view_reach_out(core, member);
+            trp_view_dial(core, member);
         }
         return false;
     }
@@ -162,32 +162,32 @@ static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rum
 }
 
 /* The message that rumors are put into: core->items, up to a size. */
-typedef struct gossip_send_news {
+typedef struct gossip_send_fill {
     trp_cluster_core_t *core;
     size_t size_max;
-} gossip_send_news_t;
+} gossip_send_fill_t;
 
 static trp_rumor_fate_t gossip_send_put(void *context, const trp_rumor_t *rumor)
 {
-    const gossip_send_news_t *news = context;
+    const gossip_send_fill_t *fill = context;
     trp_item_t item;
-    if (!gossip_send_rumor_item(news->core, rumor, &item)) {
+    if (!gossip_send_rumor_item(fill->core, rumor, &item)) {
         return TRP_RUMOR_OBSOLETE;
     }
-    return trp_items_add(&news->core->items, &item, news->size_max) ? TRP_RUMOR_SENT
-                                                                    : TRP_RUMOR_NO_ROOM;
+    return trp_items_add(&fill->core->items, &item, fill->size_max) ? TRP_RUMOR_SENT
+                                                                    : TRP_RUMOR_NO_SPACE;
 }
 
-bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                          size_t news_size)
+bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                            size_t rumors_size)
 {
     trp_wire_t full = *wire;
     full.digest = trp_view_digest(core);
     full.epoch = core->settle.epoch;
     trp_items_clear(&core->items);
     if (trp_view_is_connected(core, to)) {
-        gossip_send_news_t news = {.core = core, .size_max = news_size};
-        trp_rumors_fill(&core->rumors, gossip_send_put, &news);
+        gossip_send_fill_t fill = {.core = core, .size_max = rumors_size};
+        trp_rumors_fill(&core->rumors, gossip_send_put, &fill);
     }
     return trp_gossip_send(core, to, &full, &core->items);
 }
@@ -252,7 +252,7 @@ void trp_gossip_tick(trp_cluster_core_t *core)
     trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
     size_t len = trp_gossip_choose(core, 0, targets, TRP_GOSSIP_FANOUT);
     for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
-        (void)trp_gossip_send_news(core, targets[i], &wire, TRP_GOSSIP_SIZE);
+        (void)trp_gossip_send_rumors(core, targets[i], &wire, TRP_GOSSIP_SIZE);
     }
     if (core->members.len == 1) { /* No rumors are needed: a joining node gets the whole view. */
         core->rumors.len = 0;

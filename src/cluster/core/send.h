@@ -13,9 +13,9 @@
 bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
                      const trp_items_t *items);
 
-/* The same with the digest, the epoch and as much news as fits `news_size`. */
-bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                          size_t news_size);
+/* The same with the digest, the epoch and as many rumors as fit `rumors_size`. */
+bool trp_gossip_send_rumors(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                            size_t rumors_size);
 
 /* A message with this node's own record as its item. */
 bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);

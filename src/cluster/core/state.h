@@ -96,8 +96,9 @@ typedef struct trp_detector {
     size_t order_next;
     size_t order_capacity;
     bool has_urgent;     /* A member may have probe_soon set. */
-    bool must_reckon;    /* A suspicion was confirmed in this step. */
-    uint64_t knock_next; /* The uid at which the round robin over unreachable members continues. */
+    bool must_recompute; /* A suspicion was confirmed in this step. */
+    uint64_t
+        unreachable_next; /* The uid at which the round robin over unreachable members continues. */
     uint64_t suspicion_at; /* The earliest suspect_until of all; NEVER when nobody is suspected. */
 } trp_detector_t;
 
@@ -115,20 +116,20 @@ typedef struct trp_voters {
     uint64_t checked_at;
     bool accept_came; /* A member has accepted since the last check. */
     uint64_t blocked_note_at;
-    uint64_t ghost_since; /* Since when the set has held unknown uids, or NEVER. */
-    uint64_t ghost_at;    /* When to ask about them again. */
-    uint64_t behind_of;   /* A member that knows a later epoch, or 0. */
-    trp_uids_t partial;   /* A whole set that is arriving in parts. */
+    uint64_t unknown_since;  /* Since when the set has held unknown uids, or NEVER. */
+    uint64_t unknown_ask_at; /* When to ask about them again. */
+    uint64_t behind_of;      /* A member that knows a later epoch, or 0. */
+    trp_uids_t partial;      /* A whole set that is arriving in parts. */
     uint64_t partial_epoch;
     uint64_t partial_hash;
 } trp_voters_t;
 
 /* How a node has heard of an address. */
 typedef enum trp_contact_origin {
-    TRP_CONTACT_MET = 0, /* From an earlier run, or because it called here. */
-    TRP_CONTACT_TOLD,    /* A seed that was added apart from the list. */
-    TRP_CONTACT_LISTED,  /* A seed in the current list. */
-    TRP_CONTACT_STRUCK,  /* A seed that was removed from the list. */
+    TRP_CONTACT_MET = 0,  /* From an earlier run, or because it called here. */
+    TRP_CONTACT_ADDED,    /* A seed that was added apart from the list. */
+    TRP_CONTACT_LISTED,   /* A seed in the current list. */
+    TRP_CONTACT_DELISTED, /* A seed that was removed from the list. */
 } trp_contact_origin_t;
 
 /* An address that a seeker calls. */
@@ -233,7 +234,7 @@ struct trp_cluster_core {
     trp_uids_t connected; /* Uids with a session, members or not. */
     trp_outputs_t outputs;
     trp_rumors_t rumors;
-    uint64_t gossip_at; /* NEVER while there is no news. */
+    uint64_t gossip_at; /* NEVER while there are no rumors. */
     trp_items_t items;  /* Scratch space for composing a message. */
 
     trp_detector_t detector;
@@ -243,7 +244,6 @@ struct trp_cluster_core {
     trp_keep_all_t keep_all;
 
     uint64_t links_at; /* When to look for members without a session; NEVER: all have one. */
-    bool leaving;      /* Asked to leave. */
     uint64_t leave_until;
     uint64_t finish_at; /* When an exiting node stops, or NEVER. */
 

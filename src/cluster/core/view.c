@@ -151,7 +151,7 @@ void trp_view_connect(trp_cluster_core_t *core, const char *address, uint64_t ui
     trp_outputs_push(&core->outputs, &output);
 }
 
-void trp_view_reach_out(trp_cluster_core_t *core, trp_member_t *member)
+void trp_view_dial(trp_cluster_core_t *core, trp_member_t *member)
 {
     if (member == core->self || core->time.now < member->dial_at) {
         return;
@@ -186,8 +186,8 @@ static void view_event(trp_cluster_core_t *core, troupe_member_event_kind_t kind
     trp_outputs_push(&core->outputs, &output);
 }
 
-void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
-                   uint32_t incarnation)
+void trp_view_gossip(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
+                     uint32_t incarnation)
 {
     trp_rumors_add(&core->rumors, kind, uid, by, incarnation, view_rumor_count(core));
     if (core->gossip_at == TRP_CLOCK_NEVER) {
@@ -207,7 +207,7 @@ static void view_tell_status(trp_cluster_core_t *core, const trp_member_t *membe
 {
     /* A queued full record includes the status, so renew that rumor instead. */
     bool is_new = trp_rumors_has(&core->rumors, TRP_RUMOR_MEMBER, member->uid);
-    trp_view_tell(core, is_new ? TRP_RUMOR_MEMBER : TRP_RUMOR_STATUS, member->uid, 0, 0);
+    trp_view_gossip(core, is_new ? TRP_RUMOR_MEMBER : TRP_RUMOR_STATUS, member->uid, 0, 0);
 }
 
 trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *view)
@@ -232,7 +232,7 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
     view_edit_end(core, member);
     core->changed_at = core->time.now;
     if (view_may_tell_join(core)) {
-        trp_view_tell(core, TRP_RUMOR_MEMBER, member->uid, 0, 0);
+        trp_view_gossip(core, TRP_RUMOR_MEMBER, member->uid, 0, 0);
     }
     view_event(core, TROUPE_MEMBER_EVENT_JOINED, member);
     return member;
@@ -242,7 +242,7 @@ void trp_view_enter(trp_cluster_core_t *core)
 {
     core->phase = TRP_PHASE_MEMBER;
     trp_view_changed(core);
-    trp_view_tell(core, TRP_RUMOR_MEMBER, core->self->uid, 0, 0);
+    trp_view_gossip(core, TRP_RUMOR_MEMBER, core->self->uid, 0, 0);
     view_event(core, TROUPE_MEMBER_EVENT_JOINED, core->self);
 }
 
@@ -361,7 +361,7 @@ void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t
     }
 }
 
-void trp_view_bury(trp_cluster_core_t *core, uint64_t uid)
+void trp_view_add_tombstone(trp_cluster_core_t *core, uint64_t uid)
 {
     TRP_ASSERT(trp_members_find(&core->members, uid) == NULL);
     uint64_t until = core->time.now + core->timings.tombstone;
@@ -369,7 +369,7 @@ void trp_view_bury(trp_cluster_core_t *core, uint64_t uid)
         core->stats.out_of_memory++;
         return;
     }
-    trp_view_tell(core, TRP_RUMOR_STATUS, uid, 0, 0);
+    trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
 }
 
 void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member)
@@ -397,7 +397,7 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     }
     trp_rumors_forget(&core->rumors, TRP_RUMOR_SUSPECT, uid);
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
-    trp_view_tell(core, TRP_RUMOR_STATUS, uid, 0, 0);
+    trp_view_gossip(core, TRP_RUMOR_STATUS, uid, 0, 0);
     bool had_role = view_has_role(&core->holders, member);
     view_count(&core->totals, member, -1);
     member->state = TROUPE_MEMBER_REMOVED;

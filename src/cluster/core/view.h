@@ -15,12 +15,12 @@ bool trp_view_is_connected(const trp_cluster_core_t *core, uint64_t uid);
 void trp_view_connect(trp_cluster_core_t *core, const char *address, uint64_t uid);
 
 /* Asks the driver to dial a member, at a limited rate. */
-void trp_view_reach_out(trp_cluster_core_t *core, trp_member_t *member);
+void trp_view_dial(trp_cluster_core_t *core, trp_member_t *member);
 
 void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t uid, uint64_t count);
 
-void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
-                   uint32_t incarnation);
+void trp_view_gossip(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
+                     uint32_t incarnation);
 
 /* Makes this node a member, and announces it. */
 void trp_view_enter(trp_cluster_core_t *core);
@@ -50,7 +50,7 @@ void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member);
 void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member);
 
 /* Records the removal of a uid that was never in this node's table. */
-void trp_view_bury(trp_cluster_core_t *core, uint64_t uid);
+void trp_view_add_tombstone(trp_cluster_core_t *core, uint64_t uid);
 
 /* Ends this incarnation: the last thing a core does. */
 void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);

@@ -18,7 +18,7 @@
 #define DETECTOR_TROUBLE_NS (300 * TRP_NS_PER_S) /* This long without trouble ends an episode. */
 #define DETECTOR_REFUTED_MAX 3  /* Failed and refuted probes in a row that are worth a warning. */
 #define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without any message. */
-#define DETECTOR_WARY_NS_MAX TRP_NS_PER_S /* Limits how long a gap blocks recovery. */
+#define DETECTOR_RECOVERY_NS_MAX TRP_NS_PER_S /* Limits how long a gap blocks recovery. */
 
 static void detector_expire_relays(trp_cluster_core_t *core);
 static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
@@ -54,7 +54,8 @@ void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t ga
     int seconds = gap > TRP_HEALTH_MAX * TRP_NS_PER_S ? TRP_HEALTH_MAX : (int)(gap / TRP_NS_PER_S);
     detector_add_health(core, seconds < 1 ? 1 : seconds);
     core->detector.was_away |= gap >= core->timings.stable_after;
-    core->detector.recovers_at = now + (gap < DETECTOR_WARY_NS_MAX ? gap : DETECTOR_WARY_NS_MAX);
+    core->detector.recovers_at =
+        now + (gap < DETECTOR_RECOVERY_NS_MAX ? gap : DETECTOR_RECOVERY_NS_MAX);
 }
 
 /* Scales a timeout by the local health. */
@@ -195,20 +196,20 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
     if (detector_is_paired(core) && !member->indirect_only && !core->detector.probe.asked) {
         wire.code = TRP_WIRE_PING_PAIRED;
     }
-    return trp_gossip_send_news(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
+    return trp_gossip_send_rumors(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
 }
 
 /* Unreachable members are not probed. They are pinged in turn instead, so that they can refute. */
-static void detector_knock(trp_cluster_core_t *core)
+static void detector_ping_unreachable(trp_cluster_core_t *core)
 {
     if (core->totals.unreachable_len == 0) {
         return;
     }
-    size_t start = trp_members_position(&core->members, core->detector.knock_next);
+    size_t start = trp_members_position(&core->members, core->detector.unreachable_next);
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[(start + i) % core->members.len];
         if (member->reach == TRP_UNREACHABLE && trp_member_is_live(member)) {
-            core->detector.knock_next = member->uid + 1;
+            core->detector.unreachable_next = member->uid + 1;
             (void)detector_ping(core, member, core->detector.next_seq);
             core->detector.next_seq++;
             return;
@@ -220,7 +221,7 @@ static void detector_begin(trp_cluster_core_t *core)
 {
     trp_detector_t *detector = &core->detector;
     trp_member_t *member = detector_choose(core);
-    detector_knock(core);
+    detector_ping_unreachable(core);
     detector->next_probe_at = core->time.now + detector_stretch(core, core->timings.probe_interval);
     if (member == NULL) {
         return;
@@ -308,7 +309,7 @@ static void detector_count_failure(trp_cluster_core_t *core, trp_member_t *membe
 
 /* After many intervals without any message, this node is the one that is cut off. It suspects all members at once,
  * since probing each would only take longer, and does not gossip these suspicions. */
-static void detector_doubt_all(trp_cluster_core_t *core)
+static void detector_suspect_all(trp_cluster_core_t *core)
 {
     uint64_t silence = core->timings.probe_interval * DETECTOR_DEAF_FACTOR;
     if (core->time.now - core->detector.heard_at < silence) {
@@ -337,7 +338,7 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
     /* Between two members, only the suspect hears of the suspicion, and can then refute it. */
     bool tells = detector->heard_at >= probe->started_at || core->totals.live_len == 2;
     trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, tells);
-    detector_doubt_all(core);
+    detector_suspect_all(core);
 }
 
 static void detector_succeed(trp_cluster_core_t *core, bool is_direct)
@@ -419,7 +420,7 @@ void trp_detector_dial_all(trp_cluster_core_t *core)
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *other = core->members.items[i];
         if (trp_member_is_live(other) && !trp_view_is_connected(core, other->uid)) {
-            trp_view_reach_out(core, other);
+            trp_view_dial(core, other);
         }
     }
 }
@@ -449,7 +450,7 @@ void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wir
     }
     trp_wire_t ack = {
         .type = TRP_WIRE_ACK, .seq = wire->seq, .incarnation = core->self->incarnation};
-    (void)trp_gossip_send_news(core, from, &ack, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_rumors(core, from, &ack, TRP_PIGGYBACK_SIZE);
 }
 
 void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
@@ -573,7 +574,7 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
                        .seq = relay->seq,
                        .uid = wire->uid,
                        .incarnation = wire->incarnation};
-    (void)trp_gossip_send_news(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_rumors(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
 }
 
 /* Forwards the ACK of an indirect probe to its requester. */

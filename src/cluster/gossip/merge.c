@@ -48,21 +48,21 @@ static void merge_known(trp_cluster_core_t *core, uint64_t from, trp_member_t *m
 static void merge_unknown(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item)
 {
     if (item->state == TROUPE_MEMBER_REMOVED) {
-        trp_view_bury(core, item->uid);
+        trp_view_add_tombstone(core, item->uid);
         return;
     }
     if (item->kind != TRP_ITEM_MEMBER) {
         return; /* Digests differ now, so the record will be asked for. */
     }
     if (trp_voters_is_out(core, item->uid, item->up_number)) {
-        trp_view_bury(core, item->uid); /* It has left the voter set already. */
+        trp_view_add_tombstone(core, item->uid); /* It has left the voter set already. */
         return;
     }
     trp_member_t *member = trp_view_add(core, &item->identity);
     if (member == NULL) {
         return;
     }
-    trp_view_reach_out(core, member);
+    trp_view_dial(core, member);
     merge_known(core, from, member, item);
 }
 
@@ -81,7 +81,7 @@ static void merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item
     }
     if (trp_tombstones_find(&core->tombstones, item->uid) != NULL) {
         if (item->state != TROUPE_MEMBER_REMOVED) {
-            trp_view_tell(core, TRP_RUMOR_STATUS, item->uid, 0, 0);
+            trp_view_gossip(core, TRP_RUMOR_STATUS, item->uid, 0, 0);
         }
         return;
     }

@@ -5,7 +5,7 @@
 
 #include "cluster/core/view.h"
 
-#define MISSING_LINKS_LOOK_MS 500u
+#define MISSING_LINKS_CHECK_MS 500u
 #define MISSING_LINKS_LONG_MS 10000u /* A broken or silent connection is replaced well before. */
 /* The link takes longer than this to give up a silent connection, so one that ends sooner was closed by the peer. */
 #define MISSING_LINKS_CLOSED_MS 2000u
@@ -58,7 +58,7 @@ void trp_missing_links_tick(trp_cluster_core_t *core)
             member->unlinked_since = core->time.now;
         }
         missing_links_set(core, member, missing_links_judge(core, member));
-        core->links_at = core->time.now + trp_clock_from_ms(MISSING_LINKS_LOOK_MS);
+        core->links_at = core->time.now + trp_clock_from_ms(MISSING_LINKS_CHECK_MS);
     }
 }
 

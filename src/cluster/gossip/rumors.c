@@ -80,7 +80,7 @@ static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
     rumors->len = heap_len;
 }
 
-static trp_rumor_t *rumors_make_room(trp_rumors_t *rumors)
+static trp_rumor_t *rumors_append(trp_rumors_t *rumors)
 {
     if (rumors->len == TRP_RUMORS_MAX ||
         TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) !=
@@ -97,7 +97,7 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
     TRP_ASSERT(count > 0);
     trp_rumor_t *rumor = rumors_find(rumors, kind, uid, by);
     if (rumor == NULL) {
-        rumor = rumors_make_room(rumors);
+        rumor = rumors_append(rumors);
     }
     if (rumor == NULL) {
         rumors->dropped++;
@@ -134,7 +134,7 @@ void trp_rumors_fill(trp_rumors_t *rumors, trp_rumor_put_fn put, void *context)
         case TRP_RUMOR_SENT:
             rumor->left--;
             break;
-        case TRP_RUMOR_NO_ROOM:
+        case TRP_RUMOR_NO_SPACE:
             misses++;
             break;
         case TRP_RUMOR_OBSOLETE:

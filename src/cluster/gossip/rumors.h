@@ -54,7 +54,7 @@ void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid
 
 typedef enum trp_rumor_fate {
     TRP_RUMOR_SENT,     /* The rumor is in the message. */
-    TRP_RUMOR_NO_ROOM,  /* It does not fit, and keeps its count. */
+    TRP_RUMOR_NO_SPACE, /* It does not fit, and keeps its count. */
     TRP_RUMOR_OBSOLETE, /* It is out of date, and is dropped. */
 } trp_rumor_fate_t;
 

@@ -63,13 +63,13 @@ static uint64_t suspicion_due_at(const trp_cluster_core_t *core, const trp_membe
 }
 
 /* Recomputes all deadlines, because a new suspect can no longer confirm other suspicions. */
-static void suspicion_reckon(trp_cluster_core_t *core)
+static void suspicion_recompute(trp_cluster_core_t *core)
 {
     size_t live_len = (size_t)core->totals.live_len;
     /* Only other members that are not suspected can confirm. */
     size_t reachable_len =
         (size_t)core->totals.reachable_len - (trp_member_is_live(core->self) ? 1 : 0);
-    core->detector.must_reckon = false;
+    core->detector.must_recompute = false;
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         if (member->reach != TRP_SUSPECT || member->confirmed_len == 0) {
@@ -117,9 +117,9 @@ void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint3
     }
     member->confirmed_by[member->confirmed_len] = by;
     member->confirmed_len++;
-    core->detector.must_reckon = true; /* Once a step: one message may hold many suspicions. */
+    core->detector.must_recompute = true; /* Once a step: one message may hold many suspicions. */
     if (tell) {
-        trp_view_tell(core, TRP_RUMOR_SUSPECT, member->uid, by, member->incarnation);
+        trp_view_gossip(core, TRP_RUMOR_SUSPECT, member->uid, by, member->incarnation);
     }
 }
 
@@ -145,14 +145,14 @@ static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
     trp_view_set_reach(core, member, TRP_UNREACHABLE);
     /* Add this node's confirmation, unless it has heard nothing during the suspicion. */
     if (core->detector.heard_at >= member->suspect_since) {
-        trp_view_tell(core, TRP_RUMOR_SUSPECT, member->uid, core->self->uid, member->incarnation);
+        trp_view_gossip(core, TRP_RUMOR_SUSPECT, member->uid, core->self->uid, member->incarnation);
     }
 }
 
 void trp_suspicion_tick(trp_cluster_core_t *core)
 {
-    if (core->detector.must_reckon) {
-        suspicion_reckon(core);
+    if (core->detector.must_recompute) {
+        suspicion_recompute(core);
     }
     if (core->time.now < core->detector.suspicion_at) {
         return;

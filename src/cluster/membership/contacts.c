@@ -71,7 +71,7 @@ bool trp_contact_was_seeking(const trp_cluster_core_t *core, const trp_contact_t
 
 bool trp_contact_is_seed(const trp_contact_t *contact)
 {
-    return contact->origin == TRP_CONTACT_TOLD || contact->origin == TRP_CONTACT_LISTED;
+    return contact->origin == TRP_CONTACT_ADDED || contact->origin == TRP_CONTACT_LISTED;
 }
 
 bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *contact)
@@ -103,12 +103,12 @@ static void contact_forget(trp_cluster_core_t *core, trp_contact_t *contact)
     trp_outputs_push(&core->outputs, &output);
 }
 
-static void contacts_forget_struck(trp_cluster_core_t *core)
+static void contacts_forget_delisted(trp_cluster_core_t *core)
 {
     size_t i = 0;
     while (i < core->join.contacts_len) {
         trp_contact_t *contact = &core->join.contacts[i];
-        if (contact->origin == TRP_CONTACT_STRUCK && contact_is_gone(core, contact)) {
+        if (contact->origin == TRP_CONTACT_DELISTED && contact_is_gone(core, contact)) {
             contact_forget(core, contact);
         } else {
             i++;
@@ -118,7 +118,7 @@ static void contacts_forget_struck(trp_cluster_core_t *core)
 
 /* Evicts a silent contact that is not a seed. Otherwise addresses that change at each start would fill the table,
  * and keep the current seeds out for ever. */
-static bool contacts_make_room(trp_cluster_core_t *core)
+static bool contacts_evict(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         if (contact_is_gone(core, &core->join.contacts[i])) {
@@ -156,7 +156,7 @@ static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *addres
     for (const char *at = address; *at != '\0'; at++) {
         contact->mark = trp_mix64(contact->mark ^ (uint8_t)*at);
     }
-    contact->is_first = join->contacts_len == 0 && origin == TRP_CONTACT_TOLD;
+    contact->is_first = join->contacts_len == 0 && origin == TRP_CONTACT_ADDED;
     contact->is_self = strcmp(address, core->self->identity->address) == 0;
     join->contacts_len++;
     return TROUPE_OK;
@@ -171,7 +171,7 @@ troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
         return TROUPE_OK;
     }
     if (address[0] == '\0' ||
-        (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_make_room(core))) {
+        (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_evict(core))) {
         return TROUPE_OK;
     }
     return contacts_append(core, address, origin);
@@ -185,7 +185,7 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
         trp_contact_t *contact = &join->contacts[i];
         contact->is_first = false;
         contact->origin =
-            contact->origin == TRP_CONTACT_LISTED ? TRP_CONTACT_STRUCK : contact->origin;
+            contact->origin == TRP_CONTACT_LISTED ? TRP_CONTACT_DELISTED : contact->origin;
     }
     /* Mark the seeds that stay first, so that adding the new ones cannot evict them. */
     for (size_t i = 0; i < len; i++) {
@@ -201,6 +201,6 @@ troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addr
     if (first != NULL) {
         first->is_first = true;
     }
-    contacts_forget_struck(core);
+    contacts_forget_delisted(core);
     return err;
 }

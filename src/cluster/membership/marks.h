@@ -4,10 +4,8 @@
 /* Marks keep a remembered address from leading into a foreign cluster of the same name.
  *
  * A node that calls or announces itself to anybody but its own seeds shows its marks: its cluster, the cluster that
- * it
- * remembers, and its seeds. The receiver ignores the message unless it shares a mark, or has the sender as a seed.
- * With
- * keep-all, all clusters have one id, so a node's uid stands for its cluster.
+ * it remembers, and its seeds. The receiver ignores the message unless it shares a mark, or has the sender as a
+ * seed. With keep-all, all clusters have one id, so a node's uid stands for its cluster.
  *
  * Thread rule: the core's thread. */
 

@@ -37,7 +37,7 @@ void trp_split_brain_fini(trp_cluster_core_t *core)
 
 /* The members that count as this side: all that may be on it, or only those that have voted. */
 typedef enum split_brain_side {
-    SPLIT_BRAIN_HOPED,
+    SPLIT_BRAIN_POSSIBLE,
     SPLIT_BRAIN_VOTED,
 } split_brain_side_t;
 
@@ -50,8 +50,8 @@ static bool split_brain_on_side(const trp_cluster_core_t *core, const trp_member
     if (member == core->self) {
         return true;
     }
-    return side == SPLIT_BRAIN_HOPED ? member->reach != TRP_UNREACHABLE
-                                     : trp_uids_has(&core->split.votes, member->uid);
+    return side == SPLIT_BRAIN_POSSIBLE ? member->reach != TRP_UNREACHABLE
+                                        : trp_uids_has(&core->split.votes, member->uid);
 }
 
 static size_t split_brain_fill_voters(const trp_cluster_core_t *core, const trp_uids_t *set,
@@ -175,7 +175,7 @@ static bool split_brain_is_decider(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED) &&
+        if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_POSSIBLE) &&
             trp_uids_has(&core->settle.settled, member->uid) &&
             trp_identity_compare(member->identity, core->self->identity) < 0) {
             return false;
@@ -248,7 +248,8 @@ static troupe_err_t split_brain_fill_poll(trp_cluster_core_t *core)
         const trp_member_t *member = core->members.items[i];
         if (split_brain_is_target(member)) {
             err = trp_uids_add(&split->targets, member->uid);
-        } else if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED) &&
+        } else if (member != core->self &&
+                   split_brain_on_side(core, member, SPLIT_BRAIN_POSSIBLE) &&
                    trp_voters_has(core, member->uid)) {
             err = trp_uids_add(&split->asked, member->uid);
         }
@@ -307,7 +308,7 @@ static void split_brain_give_up(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED) &&
+        if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_POSSIBLE) &&
             trp_view_is_connected(core, member->uid)) {
             (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_BYE);
         }
@@ -321,7 +322,7 @@ static void split_brain_judge_newcomer(trp_cluster_core_t *core)
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         const trp_member_t *member =
             trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member != NULL && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED)) {
+        if (member != NULL && split_brain_on_side(core, member, SPLIT_BRAIN_POSSIBLE)) {
             core->split.retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
             return;
         }
@@ -364,7 +365,7 @@ bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
 {
     bool wins = false;
     if (core->strategy == TRP_QUORUM_DOWN_ALL || !split_brain_may_be_blackout(core) ||
-        (split_brain_wins(core, SPLIT_BRAIN_HOPED, &wins) == TROUPE_OK && wins)) {
+        (split_brain_wins(core, SPLIT_BRAIN_POSSIBLE, &wins) == TROUPE_OK && wins)) {
         return true;
     }
     if (core->split.sought_at <= core->detector.heard_at) {
@@ -389,7 +390,7 @@ static void split_brain_judge(trp_cluster_core_t *core)
         split_brain_judge_newcomer(core);
         return;
     }
-    if (split_brain_wins(core, SPLIT_BRAIN_HOPED, &wins) != TROUPE_OK) {
+    if (split_brain_wins(core, SPLIT_BRAIN_POSSIBLE, &wins) != TROUPE_OK) {
         core->stats.out_of_memory++;
         core->split.retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
         return;

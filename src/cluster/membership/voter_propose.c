@@ -180,7 +180,7 @@ static void propose_announce(trp_cluster_core_t *core, trp_items_t *items)
             (void)trp_gossip_send(core, member->uid, &wire, items);
         }
     }
-    trp_view_tell(core, TRP_RUMOR_SETTLED, 0, 0, 0);
+    trp_view_gossip(core, TRP_RUMOR_SETTLED, 0, 0, 0);
 }
 
 static void propose_finish(trp_cluster_core_t *core)
@@ -216,7 +216,7 @@ static void propose_push_on(trp_cluster_core_t *core)
     }
     if (core->time.now >= settle->resend_at) {
         propose_send_open(core);
-        trp_view_tell(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
+        trp_view_gossip(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
     }
     if (core->time.now - settle->proposed_at >= core->timings.stable_after) {
         propose_note_blocker(core, awaited);
@@ -227,7 +227,7 @@ static void propose_push_on(trp_cluster_core_t *core)
 
 /* A settled uid that has neither a member nor a tombstone here. Its record may just not have arrived yet. It never
  * will if the member was removed while a proposal that added it was held elsewhere, and was settled later. */
-static bool propose_is_ghost(const trp_cluster_core_t *core, uint64_t uid)
+static bool propose_is_unknown(const trp_cluster_core_t *core, uint64_t uid)
 {
     return trp_members_find(&core->members, uid) == NULL &&
            trp_tombstones_find(&core->tombstones, uid) == NULL;
@@ -235,18 +235,18 @@ static bool propose_is_ghost(const trp_cluster_core_t *core, uint64_t uid)
 
 /* Asks a random member for their records. After a long time, treats them as removed instead, because a living member
  * would have made contact. */
-static void propose_ask_about_ghosts(trp_cluster_core_t *core, bool is_over)
+static void propose_ask_about_unknown(trp_cluster_core_t *core, bool is_over)
 {
     uint64_t helper = 0;
     trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
     trp_items_clear(&core->items);
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         trp_item_t item = {.kind = TRP_ITEM_UID, .uid = core->settle.settled.items[i]};
-        if (!propose_is_ghost(core, item.uid)) {
+        if (!propose_is_unknown(core, item.uid)) {
             continue;
         }
         if (is_over) {
-            trp_view_bury(core, item.uid);
+            trp_view_add_tombstone(core, item.uid);
         } else if (!trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX)) {
             break;
         }
@@ -256,35 +256,35 @@ static void propose_ask_about_ghosts(trp_cluster_core_t *core, bool is_over)
     }
 }
 
-static bool propose_has_ghosts(const trp_cluster_core_t *core)
+static bool propose_has_unknown(const trp_cluster_core_t *core)
 {
     if (core->totals.settled_len == core->settle.settled.len) {
         return false;
     }
     for (size_t i = 0; i < core->settle.settled.len; i++) {
-        if (propose_is_ghost(core, core->settle.settled.items[i])) {
+        if (propose_is_unknown(core, core->settle.settled.items[i])) {
             return true;
         }
     }
     return false;
 }
 
-static void propose_see_to_ghosts(trp_cluster_core_t *core)
+static void propose_resolve_unknown(trp_cluster_core_t *core)
 {
     trp_voters_t *settle = &core->settle;
-    if (!propose_has_ghosts(core)) {
-        settle->ghost_since = TRP_CLOCK_NEVER;
-        settle->ghost_at = TRP_CLOCK_NEVER;
+    if (!propose_has_unknown(core)) {
+        settle->unknown_since = TRP_CLOCK_NEVER;
+        settle->unknown_ask_at = TRP_CLOCK_NEVER;
         return;
     }
-    if (settle->ghost_since == TRP_CLOCK_NEVER) {
-        settle->ghost_since = core->time.now;
-        settle->ghost_at = core->time.now + core->timings.settle_resend;
+    if (settle->unknown_since == TRP_CLOCK_NEVER) {
+        settle->unknown_since = core->time.now;
+        settle->unknown_ask_at = core->time.now + core->timings.settle_resend;
     }
-    if (core->time.now >= settle->ghost_at) {
-        settle->ghost_at = core->time.now + core->timings.settle_resend;
-        propose_ask_about_ghosts(core, core->time.now - settle->ghost_since >=
-                                           core->timings.leave_timeout);
+    if (core->time.now >= settle->unknown_ask_at) {
+        settle->unknown_ask_at = core->time.now + core->timings.settle_resend;
+        propose_ask_about_unknown(core, core->time.now - settle->unknown_since >=
+                                            core->timings.leave_timeout);
     }
 }
 
@@ -390,7 +390,7 @@ void trp_propose_tick(trp_cluster_core_t *core)
     core->settle.accept_came = false;
     core->settle.checked_at = core->time.now;
     propose_clear_gone(core);
-    propose_see_to_ghosts(core);
+    propose_resolve_unknown(core);
     for (size_t i = 0; i < PROPOSE_ROUNDS_MAX && core->phase == TRP_PHASE_MEMBER; i++) {
         uint64_t epoch = core->settle.epoch;
         uint64_t ballot = core->settle.change.ballot;
@@ -426,7 +426,7 @@ uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
         return TRP_CLOCK_NEVER;
     }
     uint64_t next = propose_exit_wakeup(core);
-    next = settle->ghost_at < next ? settle->ghost_at : next;
+    next = settle->unknown_ask_at < next ? settle->unknown_ask_at : next;
     if (core->changed_at >= settle->checked_at && core->changed_at + delay < next) {
         next = core->changed_at + delay;
     }

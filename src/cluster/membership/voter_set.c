@@ -15,8 +15,8 @@
 
 void trp_voters_init(trp_cluster_core_t *core)
 {
-    core->settle.ghost_since = TRP_CLOCK_NEVER;
-    core->settle.ghost_at = TRP_CLOCK_NEVER;
+    core->settle.unknown_since = TRP_CLOCK_NEVER;
+    core->settle.unknown_ask_at = TRP_CLOCK_NEVER;
 }
 
 bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid)
@@ -197,7 +197,7 @@ void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
         return;
     }
     if (from != change->proposer) {
-        trp_view_tell(core, TRP_RUMOR_SETTLED, 0, 0, 0);
+        trp_view_gossip(core, TRP_RUMOR_SETTLED, 0, 0, 0);
     }
 }
 
@@ -218,7 +218,7 @@ static bool voters_is_slow(const trp_cluster_core_t *core)
 }
 
 /* If the proposal was relayed, the link to its proposer may be cut, so the acceptance is gossiped too. */
-static void voters_accept(trp_cluster_core_t *core, bool passed_on)
+static void voters_accept(trp_cluster_core_t *core, bool is_relayed)
 {
     const trp_member_change_t *change = &core->settle.change;
     if (!trp_uids_has(&core->settle.settled, core->self->uid)) {
@@ -234,13 +234,13 @@ static void voters_accept(trp_cluster_core_t *core, bool passed_on)
                        .uid = change->proposer,
                        .digest = change->result};
     bool sent = trp_gossip_send(core, change->proposer, &wire, NULL);
-    if (!sent || passed_on || voters_is_slow(core)) {
-        trp_view_tell(core, TRP_RUMOR_ACKED, core->self->uid, 0, 0);
+    if (!sent || is_relayed || voters_is_slow(core)) {
+        trp_view_gossip(core, TRP_RUMOR_ACKED, core->self->uid, 0, 0);
     }
 }
 
 troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
-                             bool passed_on)
+                             bool is_relayed)
 {
     trp_voters_t *settle = &core->settle;
     trp_uids_t next = {0};
@@ -253,7 +253,7 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
         settle->ballot_seen =
             change->ballot > settle->ballot_seen ? change->ballot : settle->ballot_seen;
         settle->proposed_at = core->time.now;
-        voters_accept(core, passed_on);
+        voters_accept(core, is_relayed);
     }
     trp_uids_fini(&next);
     return err;
@@ -261,13 +261,13 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
 
 /* Handles a repeat of the current proposal. If the proposer repeats it, the proposal or an acceptance has not got
  * through, so a slow one is gossiped. */
-static void voters_hear_again(trp_cluster_core_t *core, bool passed_on)
+static void voters_hear_again(trp_cluster_core_t *core, bool is_relayed)
 {
-    if (!passed_on || voters_is_slow(core)) {
-        voters_accept(core, passed_on);
+    if (!is_relayed || voters_is_slow(core)) {
+        voters_accept(core, is_relayed);
     }
-    if (!passed_on && voters_is_slow(core)) {
-        trp_view_tell(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
+    if (!is_relayed && voters_is_slow(core)) {
+        trp_view_gossip(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
     }
 }
 
@@ -286,17 +286,17 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
         trp_voters_send_proposal(core, from);
         return;
     }
-    bool passed_on = from != change->proposer;
+    bool is_relayed = from != change->proposer;
     if (order == 0) {
-        voters_hear_again(core, passed_on);
+        voters_hear_again(core, is_relayed);
         return;
     }
-    if (trp_voters_hold(core, change, passed_on) != TROUPE_OK) {
+    if (trp_voters_hold(core, change, is_relayed) != TROUPE_OK) {
         core->stats.malformed++;
         return;
     }
-    if (passed_on) {
-        trp_view_tell(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
+    if (is_relayed) {
+        trp_view_gossip(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
     }
 }
 
@@ -314,7 +314,7 @@ void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
     core->settle.accept_came |= is_new;
     /* A member that repeats its acceptance cannot reach the proposer, and the first rumor may have died out. */
     if (is_new ? gossiper != 0 : gossiper == uid && voters_is_slow(core)) {
-        trp_view_tell(core, TRP_RUMOR_ACKED, uid, 0, 0);
+        trp_view_gossip(core, TRP_RUMOR_ACKED, uid, 0, 0);
     }
 }
 

@@ -76,6 +76,6 @@ troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_
 /* Adopts and accepts a proposal that is higher than the current one. `is_relayed`: it did not come from its
  * proposer. Errors as above. */
 troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
-                             bool passed_on);
+                             bool is_relayed);
 
 #endif

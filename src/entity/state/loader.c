@@ -158,7 +158,7 @@ static void loader_take_page(troupe_actor_t *self, void *context)
 {
     loader_page_t *page = context;
     if ((self->flags & TRP_CELL_NEWBORN) != 0) {
-        trp_birth(self->dispatcher, self);
+        trp_cell_run_init(self->dispatcher, self);
     }
     if ((self->flags & TRP_CELL_STOPPING) != 0) {
         return;

@@ -244,7 +244,7 @@ static void loop_sleep(trp_link_t *link)
     bool has_work = !trp_work_queue_is_empty(&link->work_queue) ||
                     !trp_list_is_empty(&link->transmit) ||
                     atomic_load_explicit(&link->must_stop, memory_order_relaxed) ||
-                    (link->has_channel_set && trp_channel_set_wants_room(&link->channel_set));
+                    (link->has_channel_set && trp_channel_set_wants_space(&link->channel_set));
     const bool naps = !has_work && link->externals.flooded_len > 0;
     if (naps) {
         loop_nap(link);

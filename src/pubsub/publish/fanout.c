@@ -145,7 +145,8 @@ static TRP_NOINLINE bool fanout_sink(trp_pubsub_shard_t *shard,
                                      const trp_publication_t *what)
 {
     troupe_actor_t *cell = trp_cell_find(shard->d, subscription->actor);
-    if (cell == NULL || !trp_spot_is_free(cell) || subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
+    if (cell == NULL || !trp_inline_is_possible(cell) ||
+        subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
         trp_fanout_is_echo(shard, subscription, what) ||
         !subscription->sink->take(subscription->sink, cell, trp_atom_view(topic->name), what)) {
         return false;

@@ -165,12 +165,12 @@ static void outgoing_name(const trp_atom_t *name, trp_link_name_t *ret_name)
 
 /* The group's name, with one reference. False when it is gone. */
 static bool outgoing_group(trp_pubsub_shard_t *shard, uint32_t id, trp_link_name_t *ret_name,
-                           const trp_atom_t **ret_atom)
+                           const trp_atom_t **ret_interned)
 {
-    if (trp_intern_get(&shard->pubsub->names, id, 0, ret_atom) != TROUPE_OK) {
+    if (trp_intern_get(&shard->pubsub->names, id, 0, ret_interned) != TROUPE_OK) {
         return false;
     }
-    outgoing_name(*ret_atom, ret_name);
+    outgoing_name(*ret_interned, ret_name);
     return true;
 }
 

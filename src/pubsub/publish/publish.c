@@ -84,7 +84,7 @@ static TRP_NOINLINE troupe_err_t publish_misfit(trp_pubsub_shard_t *shard,
                                                 size_t size)
 {
     trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, NULL, size};
-    return trp_send_misfit(shard->d, &spec);
+    return trp_send_invalid(shard->d, &spec);
 }
 
 /* A body that is too large for a cell: written once, shared by all receivers. */

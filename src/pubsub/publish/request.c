@@ -59,7 +59,7 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
     trp_dispatcher_t *d = shard->d;
     if (!trp_types_fits(d->types, spec->type, spec->size) ||
         (spec->body == NULL && spec->size > 0)) {
-        return trp_send_misfit(d, spec);
+        return trp_send_invalid(d, spec);
     }
     if (trp_publish_is_closed(shard, topic)) {
         return TROUPE_ESTOPPED;

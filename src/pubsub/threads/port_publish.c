@@ -42,20 +42,20 @@ static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_p
         return TROUPE_OK;
     }
     trp_pubsub_t *pubsub = publisher->runtime->topics.context;
-    const trp_atom_t *atom = NULL;
+    const trp_atom_t *interned = NULL;
     if (name.size == 0) {
-        troupe_err_t err =
-            trp_intern_get(&pubsub->names, publish->handle.id, publish->handle.generation, &atom);
-        if (err != TROUPE_OK || atom->space != TRP_SPACE_TOPIC) {
-            trp_intern_unref(&pubsub->names, &atom);
+        troupe_err_t err = trp_intern_get(&pubsub->names, publish->handle.id,
+                                          publish->handle.generation, &interned);
+        if (err != TROUPE_OK || interned->space != TRP_SPACE_TOPIC) {
+            trp_intern_unref(&pubsub->names, &interned);
             return TROUPE_ENOENT;
         }
-        name = trp_atom_view(atom);
+        name = trp_atom_view(interned);
     }
     trp_copy(publisher->name, name.data, name.size);
     publisher->name_size = name.size;
     publisher->handle = publish->handle;
-    trp_intern_unref(&pubsub->names, &atom);
+    trp_intern_unref(&pubsub->names, &interned);
     return TROUPE_OK;
 }
 
@@ -98,14 +98,16 @@ static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64
     trp_port_publisher_t *publisher = publish->publisher;
     const trp_port_extra_t extra = publish->extra != NULL ? *publish->extra : (trp_port_extra_t){0};
     trp_pubsub_t *pubsub = publisher->runtime->topics.context;
-    const trp_atom_t *atom = NULL;
+    const trp_atom_t *interned = NULL;
     troupe_err_t err = TROUPE_OK;
-    if (publish->name.size == 0 && trp_intern_get(&pubsub->names, publish->handle.id,
-                                                  publish->handle.generation, &atom) != TROUPE_OK) {
+    if (publish->name.size == 0 &&
+        trp_intern_get(&pubsub->names, publish->handle.id, publish->handle.generation, &interned) !=
+            TROUPE_OK) {
         return TROUPE_OK;
     }
     const trp_destination_t to = {TRP_FLOW_TOPIC, extra.to,
-                                  .name = atom != NULL ? trp_atom_view(atom) : publish->name};
+                                  .name =
+                                      interned != NULL ? trp_atom_view(interned) : publish->name};
     const troupe_ref_t from = {publisher->runtime->uid,
                                extra.sender != 0 ? extra.sender : trp_port_actor(publisher)};
     if (is_refused) {
@@ -113,7 +115,7 @@ static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64
     } else if (!extra.choice.never_wait) {
         err = trp_external_pace(publisher->runtime, &to, from.id, deadline_ns);
     }
-    trp_intern_unref(&pubsub->names, &atom);
+    trp_intern_unref(&pubsub->names, &interned);
     return err;
 }
 

@@ -48,7 +48,7 @@ static bool port_has_room(const trp_port_publisher_t *publisher)
     if (refusal->to.space == TRP_FLOW_ACTOR) {
         const trp_external_letter_t letter = {refusal->to.ref, refusal->from,
                                               .size = refusal->size};
-        return trp_external_has_room(publisher->runtime, &letter);
+        return trp_external_has_space(publisher->runtime, &letter);
     }
     return publisher->filling->weight < TRP_PORT_BUFFER_SIZE &&
            (!refusal->is_paced ||

@@ -69,7 +69,7 @@ static void answer_send(trp_dispatcher_t *d, const trp_port_request_t *request,
     answer->type = reply->type.id;
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_route(d, answer);
-    trp_external_pass_reply(d->runtime, trp_dispatcher_ref(d, request->inbox));
+    trp_external_charge_reply(d->runtime, trp_dispatcher_ref(d, request->inbox));
 }
 
 void trp_port_request_fail(trp_dispatcher_t *d, const trp_port_request_t *request,

@@ -76,7 +76,7 @@ static void parked_senders_go_on_at_the_low_mark_and_not_before(void)
     }
     (void)trp_channel_publish(channel);
     for (uint32_t left = TRP_CHANNEL_HIGH + 1; left > 0; left--) {
-        CHECK_EQ_U64(trp_channel_has_room(channel), left <= TRP_CHANNEL_LOW);
+        CHECK_EQ_U64(trp_channel_has_space(channel), left <= TRP_CHANNEL_LOW);
         (void)channel_take(channel);
     }
     trp_free(channel);
@@ -114,7 +114,7 @@ static void large_bodies_reach_the_marks_by_their_bytes(void)
     CHECK_TRUE(trp_channel_outbox_move(channel));
     (void)trp_channel_publish(channel);
     CHECK_EQ_U64(channel_take_all(channel, len - 1), 1);
-    CHECK_TRUE(trp_channel_has_room(channel));
+    CHECK_TRUE(trp_channel_has_space(channel));
     trp_free(channel);
 }
 
@@ -126,9 +126,9 @@ static void there_is_no_room_while_the_outbox_waits(void)
     }
     (void)trp_channel_publish(channel);
     trp_channel_release(channel, TRP_CHANNEL_LEN);
-    CHECK_FALSE(trp_channel_has_room(channel));
+    CHECK_FALSE(trp_channel_has_space(channel));
     CHECK_TRUE(trp_channel_outbox_move(channel));
-    CHECK_TRUE(trp_channel_has_room(channel));
+    CHECK_TRUE(trp_channel_has_space(channel));
     trp_free(channel);
 }
 
@@ -212,7 +212,7 @@ static void two_threads_keep_the_order(void)
                 (void)trp_channel_outbox_move(ends.channel);
                 (void)trp_channel_publish(ends.channel);
                 (void)sched_yield();
-            } while (!trp_channel_has_room(ends.channel));
+            } while (!trp_channel_has_space(ends.channel));
         }
         if (i % 7 == 0) {
             (void)trp_channel_publish(ends.channel);

@@ -312,7 +312,7 @@ static void who_ends_meanwhile_is_no_watcher_afterwards(void)
 
 static troupe_err_t act_count_pairs(troupe_actor_t *self, probe_t *probe, void *argument)
 {
-    const trp_remote_watch_watches_t *watches = trp_core(self->dispatcher)->far_watches;
+    const trp_remote_watch_watches_t *watches = trp_core(self->dispatcher)->remote_watches;
     (void)probe;
     *(size_t *)argument = watches != NULL ? trp_table_len(&watches->pairs) : 0;
     return TROUPE_OK;

@@ -60,7 +60,7 @@ static void *producer_run(void *argument)
         trp_message_t *message = trp_calloc(1, sizeof(*message));
         message->sender = producer->index;
         message->target = i;
-        if (producer->waits && !trp_injector_has_room(producer->injector, 0)) {
+        if (producer->waits && !trp_injector_has_space(producer->injector, 0)) {
             CHECK_OK(trp_injector_wait(producer->injector, 0, trp_clock_now() + 60 * TRP_NS_PER_S));
         }
         trp_injector_push(producer->injector, message);
@@ -145,11 +145,11 @@ static void large_messages_count_for_more(void)
                                 {.size = TRP_INJECTOR_HIGH / 2 * TRP_MESSAGE_WEIGHT}};
     REQUIRE_OK(trp_injector_init(&injector));
     trp_injector_push(&injector, &messages[0]);
-    CHECK_TRUE(trp_injector_has_room(&injector, 0));
+    CHECK_TRUE(trp_injector_has_space(&injector, 0));
     trp_injector_push(&injector, &messages[1]);
-    CHECK_FALSE(trp_injector_has_room(&injector, 0));
+    CHECK_FALSE(trp_injector_has_space(&injector, 0));
     CHECK_NOT_NULL(trp_injector_pop(&injector));
-    CHECK_TRUE(trp_injector_has_room(&injector, 0));
+    CHECK_TRUE(trp_injector_has_space(&injector, 0));
     CHECK_NOT_NULL(trp_injector_pop(&injector));
     CHECK_TRUE(trp_injector_is_empty(&injector));
     trp_injector_fini(&injector);
@@ -160,8 +160,8 @@ static void large_messages_count_for_more(void)
 static void *open_run(void *argument)
 {
     trp_injector_t *injector = argument;
-    CHECK_TRUE(CHECK_WAIT(atomic_load(&injector->room.waiting) > 0, 20000));
-    trp_injector_open_way(injector, SHUT_WAY);
+    CHECK_TRUE(CHECK_WAIT(atomic_load(&injector->space.waiting) > 0, 20000));
+    trp_injector_open_route(injector, SHUT_WAY);
     return NULL;
 }
 
@@ -170,9 +170,9 @@ static void who_waits_before_a_shut_way_goes_on_when_it_opens(void)
     trp_injector_t injector;
     pthread_t thread;
     REQUIRE_OK(trp_injector_init(&injector));
-    trp_injector_shut_way(&injector, SHUT_WAY);
-    CHECK_TRUE(trp_injector_has_room(&injector, SHUT_WAY - 1));
-    CHECK_FALSE(trp_injector_has_room(&injector, SHUT_WAY));
+    trp_injector_block_route(&injector, SHUT_WAY);
+    CHECK_TRUE(trp_injector_has_space(&injector, SHUT_WAY - 1));
+    CHECK_FALSE(trp_injector_has_space(&injector, SHUT_WAY));
     CHECK_ERR(trp_injector_wait(&injector, SHUT_WAY, 0), TROUPE_ETIMEOUT);
     REQUIRE(pthread_create(&thread, NULL, open_run, &injector) == 0);
     CHECK_OK(trp_injector_wait(&injector, SHUT_WAY, trp_clock_now() + 60 * TRP_NS_PER_S));

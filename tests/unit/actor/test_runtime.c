@@ -379,7 +379,7 @@ static void an_endpoint_that_waits_for_room_is_woken(void)
         while (trp_channel_set_flush(&endpoint)) {
             struct pollfd poll_fd = {.fd = endpoint.waker.fd, .events = POLLIN};
             atomic_store(&endpoint.waker.is_sleeping, true);
-            if (!trp_channel_set_wants_room(&endpoint)) {
+            if (!trp_channel_set_wants_space(&endpoint)) {
                 REQUIRE(poll(&poll_fd, 1, 20000) == 1);
             }
             atomic_store(&endpoint.waker.is_sleeping, false);

@@ -215,7 +215,7 @@ static trp_rumor_fate_t message_put(void *context, const trp_rumor_t *rumor)
         return TRP_RUMOR_OBSOLETE;
     }
     if (message->len == message->room) {
-        return TRP_RUMOR_NO_ROOM;
+        return TRP_RUMOR_NO_SPACE;
     }
     message->rumors[message->len++] = *rumor;
     return TRP_RUMOR_SENT;

@@ -71,17 +71,17 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t
     trp_view_t rest = *bytes; /* A local copy stays in registers. */
     trp_view_t body;
     bool is_free = true;
-    trp_spot_t spot;
-    trp_spot_begin(d, cell, &spot);
+    trp_inline_batch_t batch;
+    trp_inline_begin(d, cell, &batch);
     while (is_free && (verdict = reader_next(session, &rest, has_types, &body)) == READER_LATER) {
         if (has_types) {
-            spot.view.type = reader_type(session, body);
-            spot.header.type = spot.view.type.id;
+            batch.view.type = reader_type(session, body);
+            batch.header.type = batch.view.type.id;
         }
-        is_free = trp_spot_take(d, cell, &spot, body);
+        is_free = trp_inline_take(d, cell, &batch, body);
     }
     *bytes = rest;
-    trp_spot_end(d, cell);
+    trp_inline_end(d, cell);
     return reader_is_over(session) ? READER_OVER : verdict;
 }
 
@@ -223,7 +223,7 @@ static TRP_NOINLINE reader_verdict_t reader_overtake_all(trp_gateway_session_t *
     trp_view_t body;
     while (!session->is_paused && !reader_is_over(session) &&
            (verdict = reader_next(session, bytes, false, &body)) == READER_LATER) {
-        trp_balance_pass_many(session->shard->d, 1);
+        trp_balance_expand_many(session->shard->d, 1);
         trp_reader_overtake(session, body);
     }
     return reader_is_over(session) ? READER_OVER : verdict;
@@ -238,7 +238,7 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
         if (reader_is_over(session)) {
             return READER_OVER;
         }
-        if (!trp_spot_is_free(session->cell) ||
+        if (!trp_inline_is_possible(session->cell) ||
             trp_mail_mark_is_reached(&session->source->rules.mail, session->cell)) {
             return session->is_duplex && (session->cell->flags & TRP_CELL_STOPPING) == 0
                        ? reader_overtake_all(session, bytes)

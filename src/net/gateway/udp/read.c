@@ -88,7 +88,8 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
 /* ---- to the actor ---------------------------------------------------------------------------- */
 
 /* The fast path for equal-sized, unframed datagrams. Returns whether the actor can take more inline. */
-static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry, trp_spot_t *spot)
+static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry,
+                                       trp_inline_batch_t *inline_batch)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
     troupe_actor_t *cell = peer->session.cell;
@@ -103,7 +104,7 @@ static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry
     for (; is_free && body.data < last; body.data += body.size) {
         peer->session.bytes_in += body.size;
         peer->session.frames_in++;
-        is_free = trp_spot_take(d, cell, spot, body);
+        is_free = trp_inline_take(d, cell, inline_batch, body);
     }
     const uint32_t taken_size = (uint32_t)(body.data - entry->data);
     entry->data = body.data;
@@ -118,14 +119,14 @@ static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entr
     trp_dispatcher_t *d = peer->session.shard->d;
     troupe_actor_t *cell = peer->session.cell;
     trp_view_t body;
-    trp_spot_t spot;
-    trp_spot_begin(d, cell, &spot);
-    bool is_free = peer_hand_over_even(peer, entry, &spot);
+    trp_inline_batch_t inline_batch;
+    trp_inline_begin(d, cell, &inline_batch);
+    bool is_free = peer_hand_over_even(peer, entry, &inline_batch);
     while (is_free && peer_next(peer, entry, &body)) {
         peer->session.frames_in++;
-        is_free = trp_spot_take(d, cell, &spot, body);
+        is_free = trp_inline_take(d, cell, &inline_batch, body);
     }
-    trp_spot_end(d, cell);
+    trp_inline_end(d, cell);
     return entry->left > 0 || entry->frames.size > 0;
 }
 
@@ -159,7 +160,7 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
     bool has_more = true;
     bool may_take = true;
     while (has_more && may_take && peer->session.cell != NULL &&
-           trp_spot_is_free(peer->session.cell)) {
+           trp_inline_is_possible(peer->session.cell)) {
         has_more = peer_hand_over(peer, entry);
         may_take = !trp_dispatcher_has_runnable(d);
     }

@@ -160,7 +160,7 @@ static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, c
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
-    trp_balance_pass_many(delivery->d, 1);
+    trp_balance_expand_many(delivery->d, 1);
     trp_balance_enter(delivery->d, TRP_USER, TRP_MADE);
     trp_mailbox_append(delivery->d, cell, message);
     return true;
@@ -207,7 +207,7 @@ static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
                        : deliver_publish(delivery, at, cell, body);
     }
     if (!is_tell) {
-        trp_balance_pass_many(d, len);
+        trp_balance_expand_many(d, len);
     }
     if (!is_tell && hooks->delivered != NULL) {
         hooks->delivered(hooks->context, d, trp_frame_scan_placed_topic(target), len - 1);
