@@ -248,6 +248,8 @@ static void sends_that_make_no_sense_are_refused(void)
     begin(false);
     CHECK_ERR(troupe_port_open(NULL, &port), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_open(&stage.node, NULL), TROUPE_EINVAL);
+    troupe_port_poison(NULL, who);
+    troupe_port_kill(NULL, who);
     CHECK_ERR(troupe_port_tell(NULL, who, none, TROUPE_TYPE_BYTES, NULL, 0, 0), TROUPE_EINVAL);
     CHECK_ERR(troupe_port_tell(stage.port, none, none, TROUPE_TYPE_BYTES, NULL, 0, 0),
               TROUPE_EINVAL);
