@@ -177,6 +177,37 @@ static void every_restore_stops_the_running_node(void)
     }
 }
 
+/* The backup has the last commit of the node that is cut off, so its fence alone cannot show the restore. */
+static void a_restore_does_not_undo_a_takeover(void)
+{
+    static const char *const keys[] = {"ann", "bob", "cem", "dan", "eve", "fay", "gus", "hal"};
+    for (uint32_t cut = 0; cut < 2; cut++) {
+        uint64_t epochs[TRP_ARRAY_LEN(keys)];
+        scene_prepare(2, true);
+        REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+        REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+        (void)scene_do(0, "ann", "add?");
+        REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        troupe_sim_sleep(scene.sim, 10000);
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, cut, true));
+        troupe_sim_sleep(scene.sim, 1000);
+        REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+        troupe_sim_sleep(scene.sim, 25000);
+        for (size_t i = 0; i < TRP_ARRAY_LEN(keys); i++) {
+            epochs[i] = scene_do(1 - cut, keys[i], "add?").epoch;
+        }
+        REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, cut, false));
+        troupe_sim_sleep(scene.sim, 25000);
+        CHECK(store_info(1 - cut).has_failed);
+        CHECK_EQ_U64(scene_info(cut).shards, cut == 0 ? TROUPE_KIND_SHARDS : 0);
+        for (size_t i = 0; i < TRP_ARRAY_LEN(keys) && cut == 0; i++) {
+            CHECK_GT_U64(scene_do(cut, keys[i], "get?").epoch, epochs[i]);
+        }
+        scene_end();
+    }
+}
+
 static void a_node_that_joins_with_a_copy_never_owns_a_shard(void)
 {
     scene_prepare(2, true);
@@ -527,6 +558,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_bad_row_fails_only_its_entity_and_the_writes_after_it),
     CHECK_CASE(a_full_store_still_reads_compacts_and_deletes),
     CHECK_CASE(every_restore_stops_the_running_node),
+    CHECK_CASE(a_restore_does_not_undo_a_takeover),
     CHECK_CASE(a_node_that_joins_with_a_copy_never_owns_a_shard),
     CHECK_CASE(a_member_whose_database_becomes_a_copy_is_refused),
     CHECK_CASE(a_cluster_of_another_name_is_refused_while_the_first_is_stopped),

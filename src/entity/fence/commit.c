@@ -230,8 +230,13 @@ static troupe_err_t commit_try(trp_writer_t *writer)
     const troupe_store_batch_t fenced = {writer->id, writer->turn, (void *)batch->rows.data,
                                          batch->len};
     uint64_t turn = 0;
+    const bool is_denied = atomic_load(&writer->options.status->denied_id) == writer->id;
     err = writer->store->commit(writer->store, &fenced, &turn);
-    if (err == TROUPE_OK) {
+    if (err == TROUPE_OK && is_denied) { /* Other nodes may have owned the shards meanwhile. */
+        atomic_store(&writer->options.status->differs, true);
+        writer->was_ended = true;
+        commit_end_generation(writer);
+    } else if (err == TROUPE_OK) {
         commit_landed(writer);
         commit_confirm(writer);
     } else if (err == TROUPE_EREFUSED) {

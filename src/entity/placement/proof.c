@@ -42,6 +42,20 @@ static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uin
     return witness != &entities->self ? witness : NULL;
 }
 
+/* While the oldest member has no lease, a younger one may end its writer, and a restore may bring that writer back. */
+static const trp_entity_peer_t *proof_find_successor(trp_entities_t *entities)
+{
+    if (trp_clock_boot() < atomic_load(&entities->store.lease_until)) {
+        return NULL;
+    }
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (!peer->is_unreachable && (peer->flags & TRP_STATUS_PROVES) != 0) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
 uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
 {
     trp_proof_t *proof = &entities->proof;
@@ -54,16 +68,17 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     trp_control_t challenge = {.kind = TRP_CONTROL_CHALLENGE};
     challenge.serial = trp_writer_turn(writer, &challenge.id);
     const trp_entity_peer_t *witness = proof_find_witness(entities, store_id);
-    proof->denied_writer = proof->denied_writer == challenge.id ? challenge.id : 0;
-    if (proof->denied_writer != 0) {
-        if (challenge.serial >= proof->denied_turn) {
-            proof_refuse(entities, trp_peers_find(entities, proof->witness),
-                         "that member does not see this node's commits; one of the two has a copy "
-                         "of the database, or it was restored");
-        }
+    if (atomic_exchange(&entities->store.differs, false) && proof->denier != 0) {
+        proof_refuse(entities, trp_peers_find(entities, proof->denier),
+                     "that member does not see this node's commits; one of the two has a copy "
+                     "of the database, or it was restored");
+        return TRP_CLOCK_NEVER;
+    }
+    if (challenge.id != 0 && challenge.id == atomic_load(&entities->store.denied_id)) {
         return now + PROOF_FIRST_NS;
     }
     proof->is_admitted |= witness == NULL;
+    witness = witness != NULL ? witness : proof_find_successor(entities);
     if (witness == NULL || !witness->is_heard || challenge.id == 0) {
         return TRP_CLOCK_NEVER;
     }
@@ -121,8 +136,11 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     trp_proof_t *proof = &entities->proof;
     trp_writer_t *writer = atomic_load(&entities->writer);
     uint64_t id = 0;
-    const uint64_t turn = writer != NULL ? trp_writer_turn(writer, &id) : 0;
-    if (peer->uid != proof->witness || answer->id != id || proof->denied_writer != 0) {
+    if (writer != NULL) {
+        (void)trp_writer_turn(writer, &id);
+    }
+    if (peer->uid != proof->witness || answer->id != id ||
+        id == atomic_load(&entities->store.denied_id)) {
         return;
     }
     proof->denials = answer->flags != 0 ? 0 : proof->denials + 1;
@@ -131,8 +149,9 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
         proof->ask_at = trp_clock_now() + PROOF_AGAIN_NS;
     }
     if (proof->denials > proof->is_admitted) {
-        proof->denied_writer = id;
-        proof->denied_turn = turn + 2;
+        proof->denials = 0;
+        proof->denier = trp_peer_is_older(peer, &entities->self) ? peer->uid : 0;
+        atomic_store(&entities->store.denied_id, id);
     }
     trp_entities_poke(entities);
 }
