@@ -82,13 +82,6 @@ troupe_err_t trp_buf_append_u8(trp_buf_t *buf, uint8_t value)
     return trp_buf_append(buf, &value, sizeof(value));
 }
 
-troupe_err_t trp_buf_append_u32(trp_buf_t *buf, uint32_t value)
-{
-    uint8_t bytes[sizeof(value)];
-    trp_store_le32(bytes, value);
-    return trp_buf_append(buf, bytes, sizeof(bytes));
-}
-
 troupe_err_t trp_buf_append_u64(trp_buf_t *buf, uint64_t value)
 {
     uint8_t bytes[sizeof(value)];
@@ -145,13 +138,4 @@ void trp_buf_consume(trp_buf_t *buf, size_t size)
     }
     buf->size -= size;
     memmove(buf->data, buf->data + size, buf->size);
-}
-
-uint8_t *trp_buf_take(trp_buf_t *buf, size_t *ret_size)
-{
-    TRP_ASSERT(buf != NULL);
-    uint8_t *data = buf->data;
-    *ret_size = buf->size;
-    *buf = (trp_buf_t){NULL, 0, 0, buf->limit};
-    return data;
 }

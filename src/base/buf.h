@@ -55,7 +55,6 @@ troupe_err_t trp_buf_append(trp_buf_t *buf, const void *data, size_t size);
 
 troupe_err_t trp_buf_append_string(trp_buf_t *buf, const char *text);
 troupe_err_t trp_buf_append_u8(trp_buf_t *buf, uint8_t value);
-troupe_err_t trp_buf_append_u32(trp_buf_t *buf, uint32_t value);
 troupe_err_t trp_buf_append_u64(trp_buf_t *buf, uint64_t value);
 troupe_err_t trp_buf_append_varint(trp_buf_t *buf, uint64_t value);
 
@@ -67,9 +66,5 @@ troupe_err_t trp_buf_append_format(trp_buf_t *buf, const char *format, ...) TRP_
 
 /* Drops the first `size` bytes and moves the rest to the front. */
 void trp_buf_consume(trp_buf_t *buf, size_t size);
-
-/* Gives the bytes away: the caller frees them with trp_free (NULL when nothing was ever reserved);
- * the buffer is then empty. */
-uint8_t *trp_buf_take(trp_buf_t *buf, size_t *ret_size);
 
 #endif

@@ -27,12 +27,12 @@ static void bytes_are_kept_while_it_grows(void)
     trp_buf_t buf;
     trp_buf_init(&buf, 100000);
     for (unsigned i = 0; i < 10000; i++) {
-        REQUIRE_OK(trp_buf_append_u32(&buf, i));
+        REQUIRE_OK(trp_buf_append_u64(&buf, i));
     }
     trp_view_t view = trp_buf_view(&buf);
     for (unsigned i = 0; i < 10000; i++) {
-        uint32_t value = 0;
-        CHECK_OK(trp_view_take_u32(&view, &value));
+        uint64_t value = 0;
+        CHECK_OK(trp_view_take_u64(&view, &value));
         CHECK_EQ_U64(value, i);
     }
     trp_buf_fini(&buf);
@@ -96,22 +96,6 @@ static void the_front_is_consumed(void)
     trp_buf_fini(&buf);
 }
 
-static void the_bytes_are_given_away(void)
-{
-    trp_buf_t buf;
-    trp_buf_init(&buf, 100);
-    CHECK_OK(trp_buf_append(&buf, "\1\2", 2));
-    CHECK_OK(trp_buf_append_u64(&buf, 3));
-    size_t size = 0;
-    uint8_t *data = trp_buf_take(&buf, &size);
-    CHECK_EQ_BYTES(data, size, "\x01\x02\x03\0\0\0\0\0\0\0", 10);
-    CHECK_NULL(buf.data);
-    CHECK_EQ_U64(buf.limit, 100);
-    trp_free(data);
-    CHECK_NULL(trp_buf_take(&buf, &size));
-    CHECK_EQ_U64(size, 0);
-}
-
 static void clearing_keeps_the_memory(void)
 {
     trp_buf_t buf;
@@ -155,8 +139,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_new_buffer_has_no_memory),  CHECK_CASE(bytes_are_kept_while_it_grows),
     CHECK_CASE(the_limit_holds_to_the_byte), CHECK_CASE(a_block_that_does_not_fit_leaves_nothing),
     CHECK_CASE(text_is_formatted_into_it),   CHECK_CASE(the_front_is_consumed),
-    CHECK_CASE(the_bytes_are_given_away),    CHECK_CASE(clearing_keeps_the_memory),
-    CHECK_CASE(every_allocation_may_fail),   CHECK_CASE(misuse_is_noticed),
+    CHECK_CASE(clearing_keeps_the_memory),   CHECK_CASE(every_allocation_may_fail),
+    CHECK_CASE(misuse_is_noticed),
 };
 
 CHECK_MAIN("base.buf", cases)

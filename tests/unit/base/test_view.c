@@ -6,6 +6,7 @@
 #include "base/view.h"
 
 #include "base/buf.h"
+#include "base/bytes.h"
 #include "base/random.h"
 #include "support/check.h"
 
@@ -92,7 +93,9 @@ static void what_a_buffer_writes_a_view_reads(void)
         values[i] = trp_random_next(&random) >> trp_random_below(&random, 64);
         CHECK_OK(trp_buf_append_varint(&buf, values[i]));
         CHECK_OK(trp_buf_append_block(&buf, &values[i], sizeof(values[i])));
-        CHECK_OK(trp_buf_append_u32(&buf, (uint32_t)values[i]));
+        uint8_t low[4];
+        trp_store_le32(low, (uint32_t)values[i]);
+        CHECK_OK(trp_buf_append(&buf, low, sizeof(low)));
     }
     trp_view_t view = trp_buf_view(&buf);
     for (size_t i = 0; i < TRP_ARRAY_LEN(values); i++) {
