@@ -52,6 +52,10 @@ foreach(file troupe.pc troupe-sim.pc)
 endforeach()
 
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/docs/" DESTINATION "${CMAKE_INSTALL_DOCDIR}/manual" OPTIONAL)
+# The manual links to these.
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/examples" "${PROJECT_SOURCE_DIR}/deploy" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
+        OPTIONAL USE_SOURCE_PERMISSIONS PATTERN node_modules EXCLUDE PATTERN "*.key" EXCLUDE
+        PATTERN monitor.token EXCLUDE)
 if(EXISTS "${PROJECT_SOURCE_DIR}/LICENSE")
     install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}")
 endif()
