@@ -143,7 +143,7 @@ TROUPE_API bool troupe_entry_header_at(const troupe_entry_t *entry, size_t index
 /* For a consumer, `return troupe_entry_give_up(entry);` makes the entry a dead letter at once. It returns
  * TROUPE_EFAILED, and has no effect if the callback then succeeds. */
 TROUPE_API troupe_err_t troupe_entry_give_up(const troupe_entry_t *entry);
-/* In a long callback of troupe_consumer_run: starts `ack_timeout_ms` anew. Does not wait for an answer, and may be
+/* In a long callback of troupe_consumer_run: restarts `ack_timeout_ms`. Does not wait for an answer, and may be
  * called often. EPERM in other callbacks. */
 TROUPE_API troupe_err_t troupe_entry_progress(const troupe_entry_t *entry);
 

@@ -55,7 +55,7 @@ typedef struct troupe_kind_options {
     troupe_receive_fn apply; /* Also called by troupe_entity_append. Must only change the state. */
     troupe_err_t (*start)(troupe_actor_t *self, void *state);
     /* Args, group, place, mailbox bounds and supervision of the entities. Copied. If the kind is durable or has one of
-     * the three callbacks, a failed entity is not supervised, but replaced by one that is loaded anew. */
+     * the three callbacks, a failed entity is not supervised, but replaced by one loaded from the store. */
     const troupe_spawn_options_t *spawn;
 } troupe_kind_options_t;
 

@@ -64,7 +64,7 @@ typedef struct troupe_node_options {
     const char *bind;      /* "host:port"; port 0 takes a free one. NULL: no links. */
     const char *advertise; /* What others dial, when it isn't what is bound. */
     troupe_string_list_t seeds;
-    const char *seeds_file; /* One "host:port" a line; read anew while the node runs. */
+    const char *seeds_file; /* One "host:port" a line; reread while the node runs. */
     const char *seeds_dns;  /* "name:port": every address of the name is a seed. */
     troupe_string_list_t roles;
 

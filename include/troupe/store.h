@@ -117,7 +117,7 @@ struct troupe_store {
      * nothing was changed; ENOENT: no such folder or database. SQLite also ends all earlier writers. */
     troupe_err_t (*open)(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id);
     /* Returns OK once the batch would survive a power failure. EREFUSED: the writer has another turn, which `ret_turn`
-     * gets, or no row, and then it gets 0. Nothing was changed then, and no earlier attempt is still under way. */
+     * gets, or no row, and then it gets 0. Nothing was changed then, and no earlier attempt is still in flight. */
     troupe_err_t (*commit)(troupe_store_t *store, const troupe_store_batch_t *batch,
                            uint64_t *ret_turn);
     /* Answers the queries in order. Sees every batch that was committed before the call. */

@@ -145,7 +145,7 @@ TROUPE_API troupe_err_t troupe_sim_heal(troupe_sim_t *sim);
 
 /* These hit one connection that `from` has made to `to`, chosen by the seed. ENOENT: there is none. */
 
-/* Resets the connection. What is under way is lost. */
+/* Resets the connection. Data in flight is lost. */
 TROUPE_API troupe_err_t troupe_sim_break_connection(troupe_sim_t *sim, uint32_t from, uint32_t to);
 /* The connection carries nothing ever again, and neither end is told, as when a firewall forgets it. */
 TROUPE_API troupe_err_t troupe_sim_silence_connection(troupe_sim_t *sim, uint32_t from,

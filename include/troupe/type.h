@@ -9,7 +9,7 @@
  *    has just that size (a struct that is declared little-endian without padding; see
  *    TROUPE_TYPE_ASSERT_FIXED); without it, any size up to `size_max`.
  *  - *object*: the body is a pointer to an object of the program. It is never encoded for a local
- *    receiver; for another node `encode` writes it and `decode` makes it anew there; `free_object`
+ *    receiver; for another node `encode` writes it and `decode` rebuilds it there; `free_object`
  *    ends its life when the last receiver has handled it. Bodies are immutable once sent.
  *
  * A raw C struct with padding or host byte order must never be registered as bytes. Since 0.1. */

@@ -51,7 +51,7 @@ troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_cli
 troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client);
 
 /* From a thread: asks the topic until it answers or refuses. Frees the letter that `answer` has from an earlier call. A
- * FETCH that is under way is not cut short by the deadline. */
+ * FETCH that is in flight is not cut short by the deadline. */
 troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_t *inbox,
                                      const trp_durable_frame_t *frame, uint64_t deadline_ns,
                                      trp_durable_answer_t *answer);

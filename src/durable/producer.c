@@ -4,7 +4,7 @@
 /* A producer is an actor that gathers entries into batches, and sends each batch until the topic has answered it. What
  * arrives meanwhile forms the next batch. A thread's handle is such an actor and an inbox for its receipts.
  *
- *     entries   | the batch under way | waiting ...
+ *     entries   | the batch in flight | waiting ...
  *     senders   |  batch_len refs     | ...
  *
  * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. If the producer gives
@@ -36,10 +36,10 @@ typedef struct producer_state {
     trp_buf_t entries;
     trp_buf_t senders; /* Of troupe_ref_t. */
     uint64_t batch;    /* The number of the last batch. */
-    size_t batch_len;  /* 0: no batch is under way. */
+    size_t batch_len;  /* 0: no batch is in flight. */
     size_t batch_size;
     uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
-    bool has_ids;      /* In the batch under way. */
+    bool has_ids;      /* In the batch in flight. */
     bool has_retried;
     troupe_err_t error; /* What the senders get if the actor stops. */
 } producer_state_t;
@@ -180,7 +180,7 @@ static troupe_err_t producer_receive(troupe_actor_t *self, void *state,
     return producer_begin_batch(self, producer);
 }
 
-/* After a retry, a copy of a batch may still be under way, so the mark must stay until it expires. */
+/* After a retry, a copy of a batch may still be in flight, so the mark must stay until it expires. */
 static void producer_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     producer_state_t *producer = state;

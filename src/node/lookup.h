@@ -25,7 +25,7 @@
 
 typedef struct trp_node trp_node_t;
 
-#define TRP_LOOKUP_WAITING_MAX 1024u /* Lookups under way; the oldest gives way to a new one. */
+#define TRP_LOOKUP_WAITING_MAX 1024u /* Pending lookups; the oldest gives way to a new one. */
 
 /* Registers the type and, when there are links, the service. Before the link starts. */
 troupe_err_t trp_lookup_init(trp_node_t *node);

@@ -401,7 +401,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     return err;
 }
 
-/* True for the one caller that is to stop the node; the others wait for it. A start that is under way is
+/* True for the one caller that is to stop the node; the others wait for it. A start in progress is
  * waited for: what it makes is to be stopped, too. */
 static bool node_begin_stop(trp_node_t *node)
 {

@@ -8,7 +8,7 @@
 #include "pubsub/shard.h"
 
 typedef struct eviction {
-    _Atomic uint32_t refs; /* One for each task that is under way. */
+    _Atomic uint32_t refs; /* One for each task that is in flight. */
     _Atomic bool has_failed;
     trp_directory_t *directory;
     trp_evicted_t batch;

@@ -48,7 +48,7 @@ typedef struct trp_flush {
     bool has_nodes; /* The mediator has said how many nodes it has asked. */
 } trp_flush_t;
 
-/* An acknowledgement that is under way to an actor of this shard. */
+/* An acknowledgement that is in flight to an actor of this shard. */
 typedef struct trp_op {
     trp_alarm_t alarm; /* A group's new member has been pending for long, or a drain ends. */
     trp_flush_t flush; /* Of a drain. */

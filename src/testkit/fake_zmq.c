@@ -48,7 +48,7 @@ int trp_fake_zmq_msg_init_size(zmq_msg_t *message, size_t size)
     return mock_set(message, (trp_mock_part_t){.bytes = trp_mock_bytes_create(NULL, size)});
 }
 
-/* Copies at once, because the bytes may be under way after their sender has crashed. */
+/* Copies at once, because the bytes may be in flight after their sender has crashed. */
 TRP_FAKE(zmq_msg_init_data);
 int trp_fake_zmq_msg_init_data(zmq_msg_t *message, void *data, size_t size, zmq_free_fn *release,
                                void *hint)

@@ -35,7 +35,7 @@ typedef enum trp_mock_packet_kind {
     TRP_MOCK_CLOSE,
 } trp_mock_packet_kind_t;
 
-/* What is under way on a connection, or waits in a socket. */
+/* Data that is in flight on a connection, or waits in a socket. */
 typedef struct trp_mock_packet {
     trp_node_link_t link;
     trp_mock_packet_kind_t kind;

@@ -96,7 +96,7 @@ bool trp_plan_parse(const char *text, uint32_t nodes, const char *const *more,
 void trp_plan_shrink(trp_plan_t *plan, bool (*fails)(const trp_plan_t *plan, void *user),
                      void *user);
 
-/* Applies a plan as time passes. Faults may overlap, so the state of the world is worked out anew from all faults
+/* Applies a plan as time passes. Faults may overlap, so the state of the world is recomputed from all faults
  * whenever one begins or ends. The caller starts and pauses the processes. */
 typedef struct trp_plan_player {
     troupe_sim_t *sim;

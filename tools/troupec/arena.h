@@ -14,7 +14,7 @@
 /* Zeroed and aligned for any type; never NULL. */
 void *trc_arena_take(trp_arena_t *arena, size_t size);
 
-/* The bytes anew, with a zero behind them. */
+/* Copies the bytes and adds a terminating zero. */
 char *trc_arena_text(trp_arena_t *arena, const char *text, size_t size);
 
 /* As printf, into the arena. */

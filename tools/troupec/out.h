@@ -29,7 +29,7 @@ void trc_out_put_bytes(trc_out_t *out, const char *text, size_t size);
 void trc_out_format(trc_out_t *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Writes it to a file; one that has the same bytes is left as it is, so that what depends on it isn't built
- * anew. NULL, or why it failed. */
+ * again. NULL, or why it failed. */
 const char *trc_out_save(const trc_out_t *out, const char *path);
 
 #endif

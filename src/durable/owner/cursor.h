@@ -3,7 +3,7 @@
 
 /* A consumer on its topic's owner, the *cursor*: its window (window.h), and its waiting workers.
  *
- * Workers pull. A worker has one FETCH under way, which carries its verdicts on the last batch and waits here for the
+ * Workers pull. A worker has one FETCH in flight, which carries its verdicts on the last batch and waits here for the
  * next. So the owner needs to know no worker across a move or a crash.
  *
  * Thread rule: as log.h. */

@@ -289,7 +289,7 @@ troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic, trp_durable_log_t 
                                     : log_trim_cancel(topic, log);
 }
 
-/* The size of the rest is not known without reading it, so retention counts it anew. */
+/* The size of the rest is not known without reading it, so retention recounts it. */
 troupe_err_t trp_durable_log_purge(trp_durable_topic_t *topic, trp_durable_log_t *log, uint64_t seq)
 {
     seq = trp_min(seq, log->last);

@@ -5,7 +5,7 @@
  *
  *     expired | first ........................ last | next
  *
- * Thread rule: in a callback of the topic's entity. An error fails the entity, which is then loaded anew. */
+ * Thread rule: in a callback of the topic's entity. An error fails the entity, which is then reloaded. */
 
 #ifndef TROUPE_DURABLE_OWNER_LOG_H
 #define TROUPE_DURABLE_OWNER_LOG_H
@@ -75,7 +75,7 @@ typedef struct trp_durable_topic {
     trp_map_t ids;
     size_t ids_len;
     trp_buf_t new_ids;      /* That are in no block yet. */
-    bool is_reading_outbox; /* A page is under way, */
+    bool is_reading_outbox; /* A page is in flight, */
     bool is_outbox_due;     /* and may lack the newest cells. */
     uint64_t outbox_from;   /* The clock at which that page begins. */
     uint64_t outbox_next;   /* The next page must reach back to this clock. */

@@ -3,7 +3,7 @@
 
 /* A topic's entity, and how it stores a retried publish once.
  *
- * A producer has one batch under way, and numbers its batches. The topic keeps a *mark* for each producer, in the
+ * A producer has one batch in flight, and numbers its batches. The topic keeps a *mark* for each producer, in the
  * transaction of the batch: the batch's number, and the answer to it. */
 
 #include "durable/owner/topic.h"

@@ -27,7 +27,7 @@ typedef struct router_search {
     uint64_t delay_ns;
     uint64_t until_ns;
     bool has_states;    /* It has had some, so it owes their end. */
-    size_t states_size; /* Sent before the marker that is under way. */
+    size_t states_size; /* Sent before the marker that is in flight. */
     trp_mail_queue_t states;
     trp_mail_queue_t returned;
     trp_mail_queue_t waiting;

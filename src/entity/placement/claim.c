@@ -96,7 +96,7 @@ static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
     return stranger != 0 && trp_shard_set_len(&kind->held) == 0;
 }
 
-/* A shard without a row is free, with the epoch 0. Only one look is under way at a time, and it sees all that was
+/* A shard without a row is free, with the epoch 0. Only one look is in flight at a time, and it sees all that was
  * appended before. So a shard that was asked for and names this writer was won. */
 static void claim_take_look(trp_dispatcher_t *d, troupe_kind_t *kind, trp_view_t rows)
 {

@@ -10,7 +10,7 @@
 
 #include "entity/state.h"
 
-/* Begins anew, because the offers have changed. */
+/* Starts over, because the offers have changed. */
 void trp_claim_reset(troupe_kind_t *kind, uint64_t now);
 
 /* Asks again if shards are missing and that is due. Returns when to call it again. */

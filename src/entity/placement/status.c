@@ -116,7 +116,7 @@ static troupe_err_t status_update(trp_entities_t *entities)
     return err;
 }
 
-/* A link may renew a session without an event, and lose what was under way. So a status is sent until it is heard. */
+/* A link may renew a session without an event, and lose what was in flight. So a status is sent until it is heard. */
 bool trp_status_step(trp_entities_t *entities, uint64_t now)
 {
     bool is_done = status_update(entities) == TROUPE_OK;

@@ -20,7 +20,7 @@ static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t
            shard->generation != trp_writer_generation(&local->entities->store);
 }
 
-/* The boot clock when this round began. Reading it anew would cost as much as a message. */
+/* The boot clock when this round began. Reading it again would cost as much as a message. */
 static inline uint64_t trp_lease_now(trp_local_t *local)
 {
     if (TRP_UNLIKELY(local->boot_read_at != local->d->now)) {
@@ -46,7 +46,7 @@ static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
            !trp_shard_is_lost(local, shard);
 }
 
-/* For a durable kind, it reads the clock anew, and is also false while too much waits for commits. */
+/* For a durable kind, it reads the clock again, and is also false while too much waits for commits. */
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard);
 
 /* The hook `may_run`. */

@@ -80,7 +80,7 @@ void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char 
 static const char *driver_obstacle(const troupe_hub_client_t *client, troupe_connector_info_t *info)
 {
     if (client->socket.session != NULL) {
-        return "authentication, or a call before it, is under way";
+        return "authentication, or a call before it, is in progress";
     }
     if (troupe_connector_get(client->runtime->node, client->connector, info) == TROUPE_OK &&
         info->error[0] != '\0') {

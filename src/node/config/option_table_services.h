@@ -22,7 +22,7 @@
     X("endpoint.proxy_protocol", BOOL, node.endpoint_proxy_protocol, "false", 0, 1, "",            \
       "Connections from gateway.trusted_proxies begin with a PROXY protocol header.")              \
     X("endpoint.calls_max", U32, node.endpoint_calls_max, "4096", 1, 1000000, "",                  \
-      "Calls of one client under way; what is more is refused at once.")                           \
+      "Pending calls of one client. Further calls are refused at once.")                           \
     X("endpoint.idle_ms", U32, node.endpoint_idle_ms, "600000", 1, TRP_OPTION_MS_MAX, "",          \
       "A client without calls is sent away when it was silent for so long.")                       \
     X("services.addresses", MAP, node.service_addresses, "", 0, 0, "",                             \

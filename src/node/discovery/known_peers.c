@@ -28,8 +28,8 @@
 #define KNOWN_PEERS_MARK "\n# cluster "
 #define KNOWN_PEERS_UID_LEN 16u /* Hexadecimal digits, as in the log. */
 
-static const char known_peers_head[] =
-    "# Addresses of members that this node knew, the newest first. It writes this file anew.\n";
+static const char known_peers_head[] = "# Addresses of members that this node knew, the newest "
+                                       "first. The node overwrites this file.\n";
 
 _Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
                        (TRP_LAST_VIEW_MAX + 4) *

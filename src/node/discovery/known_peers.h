@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Known peers: the addresses of those who were members with this node, kept in a file, so that it finds
- * them again when it is started anew and its seeds have gone or moved.
+ * them again when it restarts and its seeds have gone or moved.
  *
  *     events of members --> list (newest first) --> actor, once a second --> offload: file
  *

@@ -18,7 +18,7 @@ typedef struct trp_log_sink {
 
 /* False: the file can't be opened; errno says why. */
 bool trp_log_sink_open(trp_log_sink_t *sink, const char *path, bool is_json);
-/* Opens the file anew under the same descriptor, after it was renamed. */
+/* Reopens the file under the same descriptor, after it was renamed. */
 bool trp_log_sink_reopen(trp_log_sink_t *sink);
 void trp_log_sink_close(trp_log_sink_t *sink);
 

@@ -140,7 +140,7 @@ static bool notify_probe(trp_notify_t *notify, trp_runtime_t *runtime)
     return true;
 }
 
-/* Only one probe is under way at a time, so probes do not pile up at a stuck dispatcher. */
+/* Only one probe is in flight at a time, so probes do not pile up at a stuck dispatcher. */
 static void notify_feed_watchdog(trp_notify_t *notify, troupe_node_t *node)
 {
     if (atomic_load_explicit(&notify->pending, memory_order_relaxed) > 0) {

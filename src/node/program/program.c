@@ -273,7 +273,7 @@ static void *node_stop_main(void *user)
     return NULL;
 }
 
-/* Waits for the stop. The second signal ends the process at once: the first asks for what is under way already, when an
+/* Waits for the stop. The second signal ends the process at once: the first asks for a stop already in progress, when an
  * operator or the cluster has ended the node. */
 static void node_stop_wait(node_program_t *program)
 {

@@ -355,7 +355,7 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
 /* The turns of confirmed publishes at a topic: one that waits, or may yet have to, is not overtaken by the
  * next one of its publisher.
  *
- * One that is under way to the targets of now holds up nobody: the next one takes the same ways behind it. One
+ * One that is in flight to the targets of now holds up nobody: the next one takes the same ways behind it. One
  * that went to others does, until somebody has taken it, for it is sent again if those had left; and so does
  * one that is sent again. */
 
@@ -483,7 +483,7 @@ static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t
     return TROUPE_OK;
 }
 
-/* Puts it among those that are under way and may come back. TROUPE_ENOMEM. */
+/* Puts it among those that are in flight and may come back. TROUPE_ENOMEM. */
 static troupe_err_t confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = trp_waiting_get(topic);
@@ -509,7 +509,7 @@ static void order_pass(const trp_confirm_t *confirm, trp_waiting_t *waiting)
     }
 }
 
-/* Takes it out of the topic's lists. Who was behind one that was under way is woken; for one that waited the caller
+/* Takes it out of the topic's lists. Who was behind one that was in flight is woken; for one that waited the caller
  * looks after them. */
 static void confirm_leave(trp_confirm_t *confirm)
 {

@@ -39,7 +39,7 @@ typedef struct trp_pending_acks {
     bool has_jobs; /* A plain publish goes to queue groups too. Only their answers have one part. */
 } trp_pending_acks_t;
 
-/* Begins anew, for this node and up to `others`. TROUPE_ENOMEM. All zero is a valid one that awaits
+/* Starts over, for this node and up to `others`. TROUPE_ENOMEM. All zero is a valid one that awaits
  * nothing. */
 troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others);
 void trp_pending_acks_fini(trp_pending_acks_t *awaited);

@@ -10,7 +10,7 @@
  *     RETIRED        RESUME -> all
  *
  * Forwarding instead of pausing would let a publisher's later appends overtake its earlier ones.
- * Each wait has a deadline; a history that is lost on the way begins anew, which readers see.
+ * Each wait has a deadline; a history that is lost on the way begins again, which readers see.
  *
  * Thread rule: the history owner's actor. */
 

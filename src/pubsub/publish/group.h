@@ -70,7 +70,7 @@ const trp_target_member_t *trp_group_choose_other(trp_pubsub_shard_t *shard,
 /* The runtime's hooks `shed` and `unread`. */
 void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell);
 bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message);
-/* Sends to a chosen member, with words that say how. True when it is under way. */
+/* Sends to a chosen member, with words that say how. True when it is in flight. */
 bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_target_member_t *member, const trp_publication_t *what,
                     const trp_routing_words_t *words);

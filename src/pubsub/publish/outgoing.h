@@ -255,7 +255,7 @@ bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
 /* Plain, to one dispatcher of this node. */
 void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, uint8_t cache,
                       const trp_publication_t *what);
-/* To another node; `words` NULL: plain. True when it is under way. */
+/* To another node; `words` NULL: plain. True when it is in flight. */
 bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                         uint64_t node, const trp_publication_t *what,
                         const trp_routing_words_t *words);

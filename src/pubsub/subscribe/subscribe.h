@@ -12,7 +12,7 @@
 
 #define TRP_SUBSCRIBE_TIMEOUT_MS 5000u
 #define TRP_SUBSCRIBE_QUEUE_LEN 1024u
-#define TRP_PUBSUB_OPS_MAX (1u << 20) /* Acknowledgements under way on one dispatcher. */
+#define TRP_PUBSUB_OPS_MAX (1u << 20) /* Acknowledgements in flight on one dispatcher. */
 
 /* Copies a program's options, which may be NULL or of an earlier release. False: they are not valid. Any thread. */
 bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,

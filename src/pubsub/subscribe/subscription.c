@@ -314,7 +314,7 @@ void trp_subscription_remove(trp_route_cache_t *cache, trp_subscription_t *subsc
     subscription_free(cache->directory->names, subscription);
 }
 
-/* Removing an actor's subscriptions changes the map, so each turn looks for the first anew. */
+/* Removing an actor's subscriptions changes the map, so each turn looks for the first again. */
 static trp_subscription_t *subscription_any(const trp_route_cache_t *cache)
 {
     TRP_MAP_FOREACH(entry, &cache->actors)

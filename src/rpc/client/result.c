@@ -469,7 +469,7 @@ const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error)
     case TROUPE_EUNREACHABLE:
         return error_text_of_loss(proxy);
     case TROUPE_EFULL:
-        return "too many calls wait for the servant, or are under way";
+        return "too many calls wait for the servant, or are in flight";
     case TROUPE_ETIMEOUT:
         return "the call's time was over before it was answered";
     case TROUPE_ETOOBIG:

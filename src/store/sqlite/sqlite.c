@@ -191,7 +191,7 @@ static int sqlite_on_wal(void *context, sqlite3 *db TRP_UNUSED, const char *name
     return SQLITE_OK;
 }
 
-/* Never waits for a reader. The next commit begins the WAL anew, and cuts it to `limit` pages and a batch. */
+/* Never waits for a reader. The next commit restarts the WAL, and cuts it to `limit` pages and a batch. */
 static void sqlite_checkpoint(sqlite_store_t *self, uint64_t limit)
 {
     int len = 0;

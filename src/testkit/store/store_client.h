@@ -12,7 +12,7 @@
 
 /* Creates the database `trp_world.store`. */
 void trp_store_clients_open(void);
-/* Drops the commits that are under way, and destroys the database if there is one. */
+/* Drops the commits that are in flight, and destroys the database if there is one. */
 void trp_store_clients_close(void);
 
 /* Makes `*to`, which may be NULL, a copy of a database. If `from` is NULL, destroys it. */
