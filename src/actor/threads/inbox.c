@@ -539,9 +539,6 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
             trp_letter_prefetch(batch.messages[i]);
         }
     }
-    if (copied > 0) {
-        trp_link_wait_note(&inbox->handle, batch.messages[0]);
-    }
     inbox->users++;
     queue->batches++;
     queue->reader = pthread_self();
@@ -566,6 +563,9 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
         trp_inbox_reader.inbox = inbox->ref;
         trp_inbox_reader.unanswered = 1;
         goes_on = fn(&letter, context);
+    }
+    if (batch.taken > 0) {
+        trp_link_wait_note(&inbox->handle, batch.messages[0]);
     }
     *len = batch.taken;
     return goes_on;
