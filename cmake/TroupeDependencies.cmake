@@ -25,7 +25,6 @@ pkg_check_modules(CRYPTO IMPORTED_TARGET libcrypto>=3.0)
 pkg_check_modules(SSL IMPORTED_TARGET libssl>=3.0)
 
 pkg_check_modules(ZLIB IMPORTED_TARGET zlib)
-pkg_check_modules(CRYPT IMPORTED_TARGET libcrypt)
 pkg_check_modules(LLHTTP QUIET IMPORTED_TARGET libllhttp)
 pkg_check_modules(HIREDIS IMPORTED_TARGET hiredis>=0.14)
 if(HIREDIS_FOUND)
@@ -92,7 +91,9 @@ troupe_add_optional("openssl/.*\\.h" libcrypto CRYPTO crypto)
 if(TROUPE_DEFLATE)
     troupe_add_optional("zlib\\.h" zlib ZLIB z)
 endif()
-troupe_add_optional("crypt\\.h" libcrypt CRYPT crypt)
+if(TROUPE_NATS)
+    pkg_check_modules(CRYPT REQUIRED libcrypt) # Only its header: the library is loaded at run time.
+endif()
 troupe_add_optional("hiredis/hiredis\\.h" hiredis HIREDIS hiredis)
 
 # Debian 12 has llhttp as sources only, in the package that its Node.js is built with.

@@ -7,6 +7,8 @@
 #include "nats/users.h"
 
 #include <crypt.h>
+#include <dlfcn.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <strings.h>
 
@@ -30,6 +32,27 @@ struct trp_nats_users {
 };
 
 static const char users_no_memory[] = "no memory";
+
+/* libcrypt is loaded for the first password, because the static link commands of release 0.2.0 do not name it. */
+static __typeof__(crypt_rn) *users_crypt;
+static __typeof__(crypt_checksalt) *users_checksalt;
+
+static void users_load_crypt(void)
+{
+    void *library = dlopen("libcrypt.so.1", RTLD_NOW | RTLD_LOCAL);
+    library = library != NULL ? library : dlopen("libcrypt.so.2", RTLD_NOW | RTLD_LOCAL);
+    if (library != NULL) {
+        memcpy(&users_crypt, &(void *){dlsym(library, "crypt_rn")}, sizeof(void *));
+        memcpy(&users_checksalt, &(void *){dlsym(library, "crypt_checksalt")}, sizeof(void *));
+    }
+}
+
+static bool users_has_crypt(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, users_load_crypt);
+    return users_crypt != NULL && users_checksalt != NULL;
+}
 
 /* ---- checking -------------------------------------------------------------------------------- */
 
@@ -75,7 +98,7 @@ const trp_nats_user_t *trp_nats_users_log_in(const trp_nats_users_t *users, cons
     }
     struct crypt_data data = {0};
     const char *hash =
-        user != NULL ? crypt_rn(password, user->credential, &data, sizeof(data)) : NULL;
+        user != NULL ? users_crypt(password, user->credential, &data, sizeof(data)) : NULL;
     const bool is_right = hash != NULL && users_is_secret(user->credential, hash);
     explicit_bzero(&data, sizeof(data));
     return is_right && user == named ? user : NULL;
@@ -176,7 +199,7 @@ static const char *users_add(trp_nats_users_t *users, char *rest, uint32_t line)
 
 static bool users_is_hash(const char *text)
 {
-    return text != NULL && text[0] == '$' && crypt_checksalt(text) != CRYPT_SALT_INVALID &&
+    return text != NULL && text[0] == '$' && users_checksalt(text) != CRYPT_SALT_INVALID &&
            strlen(strrchr(text, '$') + 1) >= USERS_HASH_SIZE_MIN;
 }
 
@@ -187,6 +210,9 @@ static const char *users_set_credential(trp_nats_users_t *users, trp_nats_creden
         kind == TRP_NATS_CERTIFICATE && rest != NULL ? trp_text_trim(rest) : users_only_word(rest);
     if (users->first->credential != NULL) {
         return "a user has only one password, token or certificate";
+    }
+    if (kind == TRP_NATS_PASSWORD && !users_has_crypt()) {
+        return "`password` needs the library libcrypt (libxcrypt), which cannot be loaded";
     }
     if (kind == TRP_NATS_PASSWORD && !users_is_hash(text)) {
         return "`password` needs a hash, as `openssl passwd -6` or bcrypt makes it";

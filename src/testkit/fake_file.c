@@ -248,9 +248,9 @@ int trp_fake_close(int fd)
 
 /* A real engine of the store would block the only thread, and use the real clock. */
 TRP_FAKE(dlopen);
-void *trp_fake_dlopen(const char *file TRP_UNUSED, int flags TRP_UNUSED)
+void *trp_fake_dlopen(const char *file, int flags)
 {
-    return NULL;
+    return strstr(file, "libcrypt.") == file ? dlopen(file, flags) : NULL; /* It only computes. */
 }
 
 TRP_FAKE(dlerror);
