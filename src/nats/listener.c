@@ -9,7 +9,6 @@
 #include <troupe/websocket.h>
 
 #include "base/address.h"
-#include "base/latch.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "nats/state.h"
@@ -205,18 +204,10 @@ uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter)
     return sum;
 }
 
-void trp_nats_stop(trp_nats_t *nats, uint64_t deadline_ns)
+void trp_nats_begin_drain(trp_nats_t *nats)
 {
-    if (nats == NULL) {
-        return;
-    }
-    trp_latch_t never;
-    trp_latch_init(&never);
-    atomic_store(&nats->is_stopping, true);
-    atomic_fetch_add(&nats->info_version, 1);
-    trp_nats_tell_changed(nats);
-    while (trp_nats_counter(nats, TRP_NATS_CLIENTS) > 0 && trp_clock_now() < deadline_ns &&
-           atomic_load(nats->options.state) != TROUPE_NODE_DOWN) {
-        (void)trp_latch_wait(&never, trp_clock_now() + trp_clock_from_ms(TRP_NATS_RETRY_MS));
+    if (nats != NULL && !atomic_exchange(&nats->is_stopping, true)) {
+        atomic_fetch_add(&nats->info_version, 1);
+        trp_nats_tell_changed(nats);
     }
 }

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/thread.h"
+#include "nats/listener.h"
 #include "net/link/topic_hooks.h"
 #include "node/node_cluster.h"
 #include "pubsub/pubsub.h"
@@ -305,6 +306,16 @@ void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err,
     }
 }
 
+void trp_node_move_nats_clients(trp_node_t *node, uint64_t end_ns)
+{
+    const uint64_t deadline_ns = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
+    trp_nats_begin_drain(node->nats);
+    while (trp_nats_counter(node->nats, TRP_NATS_CLIENTS) != 0 &&
+           troupe_node_state(&node->base) != TROUPE_NODE_DOWN &&
+           drain_rest(node, deadline_ns) == TROUPE_OK) {
+    }
+}
+
 void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err)
 {
     if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
@@ -319,7 +330,7 @@ void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err)
 
 /* ---- leave -------------------------------------------------------------------------------------- */
 
-/* The steps of a stop that other members depend on. The actors and their clients stay. */
+/* The steps of a stop that other members depend on. The program's actors and their clients stay. */
 static void *drain_leave_main(void *context)
 {
     trp_node_t *node = context;
@@ -327,6 +338,7 @@ static void *drain_leave_main(void *context)
     uint64_t end =
         trp_clock_now() + trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : DRAIN_LEAVE_TIMEOUT_MS);
     troupe_err_t err = TROUPE_OK;
+    trp_node_move_nats_clients(node, end);
     trp_rpc_begin_drain(node->rpc);
     trp_entities_leave(node->entities);
     trp_node_finish_work(node, end, &err);

@@ -20,6 +20,9 @@ uint64_t trp_node_time_share(uint64_t end_ns, uint32_t percent);
 /* Logs a step that was cut short, and keeps the first such error in `*first`. */
 void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err, const char *step);
 
+/* Waits until they have gone to other nodes, for a share of the time. */
+void trp_node_move_nats_clients(trp_node_t *node, uint64_t end_ns);
+
 /* Turns new work away to other members, and finishes the work that was accepted. */
 void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err);
 

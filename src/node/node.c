@@ -365,7 +365,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = TROUPE_OK;
     if (node->has_runtime_started) {
-        trp_nats_stop(node->nats, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE));
+        trp_node_move_nats_clients(node, end);
         trp_rpc_begin_drain(node->rpc);
         trp_entities_leave(node->entities);
         trp_node_note_step(node, &err, node_drain(node, end), "drain");

@@ -219,7 +219,55 @@ static void a_frame_that_is_sent_on_is_none_on_another_node(void)
     nodes_close();
 }
 
+#ifndef TRP_WITHOUT_NATS
+#define LINE_SIZE 2048
+
+static void note_nats_url(const troupe_log_record_t *record, void *line)
+{
+    if (strcmp(record->event, "nats.listen") == 0) {
+        (void)troupe_log_format_text(record, line, LINE_SIZE);
+    }
+}
+
+static bool client_reads_until(int fd, const char *text)
+{
+    char seen[LINE_SIZE] = "";
+    for (size_t size = 0; strstr(seen, text) == NULL; size++) {
+        if (size + 1 == sizeof(seen) || !client_read(fd, seen + size, 1)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void a_node_that_leaves_moves_its_nats_clients(void)
+{
+    static const char hello[] = "CONNECT {\"protocol\":1}\r\nPING\r\n";
+    char line[LINE_SIZE] = "";
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    options.bind = "127.0.0.1:0";
+    options.nats_address = "127.0.0.1:0";
+    options.nats_lame_duck_ms = 50;
+    options.log = note_nats_url;
+    options.log_user = line;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    const int fd = client_connect(line);
+    REQUIRE(write(fd, hello, strlen(hello)) > 0 && client_reads_until(fd, "PONG"));
+    CHECK_OK(troupe_node_leave(node));
+    CHECK(client_reads_until(fd, "\"ldm\":true") && client_reads_until(fd, "\r\n") &&
+          read(fd, line, 1) == 0);
+    (void)close(fd);
+    CHECK_EVENTUALLY(troupe_node_state(node) == TROUPE_NODE_LEFT, PATIENCE_MS);
+    troupe_node_destroy(&node);
+}
+#endif
+
 static const check_case_t cases[] = {
+#ifndef TRP_WITHOUT_NATS
+    CHECK_CASE(a_node_that_leaves_moves_its_nats_clients),
+#endif
     CHECK_CASE(an_actor_of_another_node_tells_a_session),
     CHECK_CASE(a_frame_that_is_sent_on_is_none_on_another_node),
 };
