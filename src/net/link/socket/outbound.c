@@ -24,7 +24,7 @@
 /* A handshake step gets this multiple of the elapsed time as extra timeout, since it needs more round trips than the
  * earlier steps. */
 #define OUTBOUND_STEP_FACTOR 3u
-#define OUTBOUND_RENEW_MS 1000u /* A redial leaves a younger TCP connect alone. */
+#define OUTBOUND_RENEW_MS 1000u /* A redial ends a TCP connect at this age. */
 /* An attempt gives up its slot in `attempts` after this long, so that a silent name server or address, or a distant
  * peer, does not block others. */
 #define OUTBOUND_PACE_LOOKUP_MS 20u
@@ -772,9 +772,13 @@ void trp_dials_renew(trp_link_t *link, const char *address, bool is_recheck)
         trp_dials_add(link, address, 0, NULL);
         return;
     }
-    if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT &&
-        link->now - dial->conn->begun_ns >= trp_clock_from_ms(OUTBOUND_RENEW_MS)) {
-        outbound_time_out(link, dial->conn);
+    if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT) {
+        const uint64_t end_ns = dial->conn->begun_ns + trp_clock_from_ms(OUTBOUND_RENEW_MS);
+        if (link->now >= end_ns) {
+            outbound_time_out(link, dial->conn);
+        } else {
+            trp_timer_set(link, &dial->conn->deadline, end_ns - link->now);
+        }
     }
     trp_peer_unref(&dial->peer);
     trp_backoff_reset(&dial->backoff);
