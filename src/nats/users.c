@@ -49,8 +49,8 @@ static void users_load_crypt(void)
 
 static bool users_has_crypt(void)
 {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, users_load_crypt);
+    static pthread_once_t users_once = PTHREAD_ONCE_INIT;
+    pthread_once(&users_once, users_load_crypt);
     return users_crypt != NULL && users_checksalt != NULL;
 }
 
