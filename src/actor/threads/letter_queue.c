@@ -71,7 +71,7 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, trp_message_ma
         at++;
     }
     if (at == queue->tail) {
-        atomic_store_explicit(&queue->head, first, memory_order_relaxed);
+        atomic_store_explicit(&queue->head, first, memory_order_release);
     } else {
         found = trp_letter_queue_at(queue, at)->message;
         for (; at > first; at--) {

@@ -39,7 +39,8 @@ typedef struct trp_letter_queue {
     pthread_t reader;    /* The thread that has taken a message last. */
     uint32_t batches;    /* Batches that troupe_inbox_run is handling. */
     _Atomic uint64_t dropped;
-    /* Relaxed: the mutex passes the messages, and this only decides who owns one. */
+    /* The mutex passes the messages, and this decides who owns one. A removal that finds no match releases the messages
+     * that it has read, and the next claim acquires them. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
 } trp_letter_queue_t;
 
@@ -65,7 +66,7 @@ static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t po
                                           uint32_t len)
 {
     return atomic_compare_exchange_strong_explicit(&queue->head, &position, position + len,
-                                                   memory_order_relaxed, memory_order_relaxed);
+                                                   memory_order_acquire, memory_order_relaxed);
 }
 
 /* Takes up to `len_max` messages. Returns their number, and the position of the first. */
