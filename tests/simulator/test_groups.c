@@ -341,6 +341,37 @@ static void the_unread_jobs_of_a_closed_inbox_go_to_another_member(void)
     finish_without_loss();
 }
 
+/* If the group was gone in between, the jobs may stay, but none is lost. */
+static void the_unread_jobs_of_a_former_member_go_to_another(void)
+{
+    for (uint32_t pause_ms = 0; pause_ms <= 30000; pause_ms += 30000) {
+        member_t other = {0};
+        const troupe_subscribe_options_t options = options_of(&other);
+        troupe_inbox_t *inbox = NULL;
+        troupe_letter_t *letter = NULL;
+        start();
+        REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 0), NULL, &inbox));
+        REQUIRE_OK(troupe_inbox_subscribe(inbox, "jobs", &options));
+        if (pause_ms == 0) {
+            join(&other, 2, 0);
+        }
+        publish(100, TROUPE_ROUTING_RANDOM);
+        REQUIRE_OK(troupe_inbox_unsubscribe(inbox, "jobs", &options));
+        if (pause_ms > 0) {
+            troupe_sim_sleep(sim, pause_ms);
+            join(&other, 2, 0);
+        }
+        troupe_sim_sleep(sim, 2000);
+        CHECK(pause_ms > 0 || other.jobs == 100);
+        while (troupe_inbox_receive(inbox, 0, &letter) == TROUPE_OK) {
+            job_see(troupe_letter_message(letter));
+            troupe_letter_free(&letter);
+        }
+        troupe_inbox_close(&inbox);
+        finish_without_loss();
+    }
+}
+
 /* A keyed job would arrive behind later ones with its key, and a forwarded job has been read. */
 static void unread_jobs_that_cannot_move_are_counted(void)
 {
@@ -555,6 +586,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(keyed_jobs_wait_in_order_for_a_member_that_joins_slowly),
     CHECK_CASE(the_unread_jobs_of_a_stopped_member_go_to_another),
     CHECK_CASE(the_unread_jobs_of_a_closed_inbox_go_to_another_member),
+    CHECK_CASE(the_unread_jobs_of_a_former_member_go_to_another),
     CHECK_CASE(unread_jobs_that_cannot_move_are_counted),
     CHECK_CASE(a_member_that_waits_for_its_children_gets_no_jobs),
     CHECK_CASE(a_confirmed_job_that_finds_its_member_gone_goes_to_another_node),

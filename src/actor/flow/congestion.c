@@ -67,6 +67,7 @@ typedef struct trp_congestion {
     uint64_t root_at;
     /* Its jobs were moved away, so it stays busy until then or until it takes one. */
     uint64_t stuck_until;
+    bool has_had_jobs; /* Some may still wait after it has left their group. */
     bool is_measured;
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */
@@ -286,7 +287,7 @@ static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
 {
     const trp_topic_hooks_t *topics = &d->runtime->topics;
     const uint32_t before = congestion->sample.len;
-    if (topics->shed != NULL) {
+    if (topics->shed != NULL && congestion->has_had_jobs) {
         topics->shed(topics->context, d, congestion->cell);
     }
     congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
@@ -524,8 +525,11 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
 
 void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    if (cell->head != NULL || (cell->flags & TRP_CELL_BLOCKED) != 0 || congestion_is_inbox(cell)) {
-        (void)congestion_measure(d, cell);
+    const bool may_wait =
+        cell->head != NULL || (cell->flags & TRP_CELL_BLOCKED) != 0 || congestion_is_inbox(cell);
+    trp_congestion_t *congestion = may_wait ? congestion_measure(d, cell) : NULL;
+    if (congestion != NULL) {
+        congestion->has_had_jobs = true;
     }
 }
 

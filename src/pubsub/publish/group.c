@@ -399,19 +399,29 @@ static trp_job_words_t group_job_words(trp_message_t *message)
     return job;
 }
 
+/* 0: the group's name is gone, and its id may be another's now. */
+static uint32_t group_id_of_job(trp_pubsub_shard_t *shard, const trp_job_words_t *job)
+{
+    const trp_atom_t *group = NULL;
+    if (trp_intern_get(&shard->pubsub->names, trp_name_word_id(job->group), 0, &group) !=
+        TROUPE_OK) {
+        return 0;
+    }
+    const uint32_t id = trp_name_word(group) == job->group ? group->id : 0;
+    trp_intern_unref(&shard->pubsub->names, &group);
+    return id;
+}
+
 /* The topic of an unread job, and its group's id. NULL: the message is no job of that actor, or its names are gone. */
 static trp_route_cache_topic_t *group_of_job(trp_pubsub_shard_t *shard, uint64_t id,
                                              trp_message_t *message, uint32_t *ret_group)
 {
     const trp_job_words_t job = group_job_words(message);
     trp_route_cache_topic_t *topic = NULL;
-    const trp_atom_t *group = NULL;
-    if (job.member != ~id || trp_intern_get(&shard->pubsub->names, trp_name_word_id(job.group), 0,
-                                            &group) != TROUPE_OK) {
+    *ret_group = job.member == ~id ? group_id_of_job(shard, &job) : 0;
+    if (*ret_group == 0) {
         return NULL;
     }
-    *ret_group = trp_name_word(group) == job.group ? group->id : 0;
-    trp_intern_unref(&shard->pubsub->names, &group);
     if ((message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
         return trp_topic_of_word(shard, job.topic);
     }
@@ -500,9 +510,9 @@ static bool group_is_like(trp_message_t *message, const void *context)
 static bool group_has_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job)
 {
     static const trp_publication_t nothing = {0};
-    const trp_routing_words_t words = {.group = trp_name_word_id(job->group)};
+    const trp_routing_words_t words = {.group = group_id_of_job(shard, job)};
     const trp_route_cache_topic_t *topic = trp_topic_of_word(shard, job->topic);
-    if (topic == NULL) {
+    if (topic == NULL || words.group == 0) {
         return false;
     }
     const trp_target_member_t *other = trp_group_choose_other(shard, topic, &words, 0);
@@ -516,14 +526,9 @@ static bool group_has_free(trp_pubsub_shard_t *shard, const trp_job_words_t *job
 void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    const trp_subscription_t *subscription =
-        shard != NULL ? trp_subscription_first(&shard->cache, cell->id) : NULL;
     group_search_t state = {.job.member = ~cell->id};
     group_search_t *search = &state;
-    while (subscription != NULL && subscription->group == NULL) {
-        subscription = subscription->actor_next;
-    }
-    if (subscription != NULL) {
+    if (shard != NULL) {
         (void)trp_mailbox_take_oldest(d, cell, group_peek, &search);
     }
     if (!state.is_found || !group_has_free(shard, &state.job)) {
