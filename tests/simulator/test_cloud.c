@@ -223,6 +223,32 @@ static void the_queues_of_dead_members_share_half_of_the_ceiling(void)
     check_queues_of_dead_members(LARGE_SIZE);
 }
 
+static void configure_balancer(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    static const char *const balancer[] = {"10.1.0.1:7000"};
+    (void)index;
+    (void)user;
+    options->seeds = (troupe_string_list_t){balancer, 1};
+    options->log_level = TROUPE_LOG_OFF;
+}
+
+/* Half of its connections lead back to the node itself. */
+static void a_node_behind_a_balancer_finds_the_only_member(void)
+{
+    const troupe_sim_options_t options = {
+        .size = sizeof(options), .seed = 1, .nodes = 2, .configure = configure_balancer};
+    REQUIRE_OK(troupe_sim_create(&options, &sim));
+    REQUIRE_OK(troupe_sim_start_all(sim));
+    for (uint32_t i = 0; i < 150 && members_of(1) == 2; i++) {
+        REQUIRE_OK(troupe_sim_stop(sim, 1));
+        troupe_sim_sleep(sim, 3000);
+        REQUIRE_OK(troupe_sim_start(sim, 1));
+        troupe_sim_sleep(sim, 2500);
+    }
+    CHECK_EQ_U64(members_of(1), 2);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(seeds_found_beside_a_hidden_majority_and_then_give_way),
     CHECK_CASE(pods_that_cannot_be_dialled_back_wait_for_the_serving_one),
@@ -230,6 +256,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_serving_cluster_does_not_give_way_to_a_node_that_wakes_up),
     CHECK_CASE(a_majority_that_wakes_up_keeps_all_its_members),
     CHECK_CASE(a_set_that_is_scaled_to_one_survives_a_restart),
+    CHECK_CASE(a_node_behind_a_balancer_finds_the_only_member),
     CHECK_CASE(a_confirmed_publish_names_the_member_without_a_link),
     CHECK_CASE(the_queues_of_dead_members_share_half_of_the_ceiling),
     CHECK_CASE(an_idle_lane_closes_and_opens_again),

@@ -27,6 +27,8 @@
 #define JOIN_RECHECK_FIRST_MS 200
 #define JOIN_RECHECK_SEEKER_MS 2000
 #define JOIN_RECHECK_MEMBER_MS 20000
+/* The interval during form_wait for an alias that has led to this node. A balancer may do that many times in a row. */
+#define JOIN_RECHECK_SELF_MS 50
 #define JOIN_SEED_WATCHERS 2u
 #define JOIN_SELF_MS 30000 /* An alias that has led to this node counts as its own for this long. */
 
@@ -65,11 +67,16 @@ static void join_recheck(trp_cluster_core_t *core)
             continue;
         }
         join_dial_again(core, contact);
+        join->recheck_next = at + 1;
+        if (core->phase == TRP_PHASE_SEEKING && contact->is_self &&
+            core->time.now < join->started_at + core->timings.form_wait) {
+            join->recheck_at = core->time.now + trp_clock_from_ms(JOIN_RECHECK_SELF_MS);
+            return;
+        }
         const uint64_t max = trp_clock_from_ms(
             core->phase == TRP_PHASE_SEEKING ? JOIN_RECHECK_SEEKER_MS : JOIN_RECHECK_MEMBER_MS);
         join->recheck_interval = trp_min(join->recheck_interval * 3 / 2, max);
         join->recheck_at = core->time.now + join->recheck_interval;
-        join->recheck_next = at + 1;
         return;
     }
 }
@@ -90,6 +97,7 @@ void trp_join_on_self(trp_cluster_core_t *core, const char *address)
     contact->alias_of = 0;
     /* The name may stand for other nodes too, which the list of seeds shows a moment later. */
     core->join.started_at = core->time.now;
+    core->join.recheck_at = core->time.now + trp_clock_from_ms(JOIN_RECHECK_SELF_MS);
     trp_view_note(core, TRP_NOTE_SEED_IS_SELF, core->self->uid, 0);
 }
 
