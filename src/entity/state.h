@@ -155,7 +155,7 @@ typedef struct trp_proof {
     uint32_t denials; /* In a row. */
     uint64_t witness; /* The member that was asked last. */
     uint64_t ask_at;
-    uint64_t denier; /* The older member that misses this node's writer; 0: none. */
+    uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
 } trp_proof_t;
 
 struct trp_entities {

@@ -233,7 +233,7 @@ static troupe_err_t commit_try(trp_writer_t *writer)
     const bool is_denied = atomic_load(&writer->options.status->denied_id) == writer->id;
     err = writer->store->commit(writer->store, &fenced, &turn);
     if (err == TROUPE_OK && is_denied) { /* Other nodes may have owned the shards meanwhile. */
-        atomic_store(&writer->options.status->differs, true);
+        atomic_store(&writer->options.status->has_diverged, true);
         writer->was_ended = true;
         commit_end_generation(writer);
     } else if (err == TROUPE_OK) {

@@ -45,7 +45,7 @@ typedef struct trp_writer_status {
     _Atomic uint64_t
         no_room_until; /* The database is full: appends that add data are rejected. Of trp_clock_now. */
     _Atomic uint64_t denied_id; /* Set by the node: a member's database lacks this writer. */
-    _Atomic bool differs;       /* This node's database still had it afterwards. */
+    _Atomic bool has_diverged;  /* This node's database still had it afterwards. */
     _Atomic uint32_t rejecting; /* Dispatchers that have rejections to take. */
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
     _Atomic bool has_failed; /* For good: the database has lost commits, or is another cluster's. */

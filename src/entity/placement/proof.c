@@ -68,8 +68,8 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     trp_control_t challenge = {.kind = TRP_CONTROL_CHALLENGE};
     challenge.serial = trp_writer_turn(writer, &challenge.id);
     const trp_entity_peer_t *witness = proof_find_witness(entities, store_id);
-    if (atomic_exchange(&entities->store.differs, false) && proof->denier != 0) {
-        proof_refuse(entities, trp_peers_find(entities, proof->denier),
+    if (atomic_exchange(&entities->store.has_diverged, false) && proof->denied_by != 0) {
+        proof_refuse(entities, trp_peers_find(entities, proof->denied_by),
                      "that member does not see this node's commits; one of the two has a copy "
                      "of the database, or it was restored");
         return TRP_CLOCK_NEVER;
@@ -150,7 +150,7 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     }
     if (proof->denials > proof->is_admitted) {
         proof->denials = 0;
-        proof->denier = trp_peer_is_older(peer, &entities->self) ? peer->uid : 0;
+        proof->denied_by = trp_peer_is_older(peer, &entities->self) ? peer->uid : 0;
         atomic_store(&entities->store.denied_id, id);
     }
     trp_entities_poke(entities);
