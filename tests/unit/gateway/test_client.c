@@ -485,7 +485,9 @@ static void many_connect_and_the_node_ends_with_them(void)
     dial("no-such-host.invalid:7000");
     CHECK_OK(trp_runtime_stop_users(lobby.stage.node.runtime,
                                     trp_clock_now() + STAGE_PATIENCE_MS * TRP_NS_PER_MS));
-    CHECK_EQ_U64(atomic_load(&made.closed), CROWD);
+    /* A connector whose server's session ends first may connect again before it is stopped. */
+    CHECK_GE_U64(atomic_load(&made.opened), CROWD);
+    CHECK_EQ_U64(atomic_load(&made.closed), atomic_load(&made.opened));
     CHECK_EVENTUALLY(stage_stats(&lobby.stage).timers == 1, STAGE_PATIENCE_MS);
     lobby_close(&lobby);
 }
