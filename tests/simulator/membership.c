@@ -308,11 +308,7 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
 void membership_on_log(const troupe_log_record_t *line, void *user)
 {
     life_t *life = user;
-    if (record.is_verbose && !record.is_over) {
-        char text[1024];
-        (void)troupe_log_format_text(line, text, sizeof(text));
-        printf("%8.3f node%u %s\n", (double)record_now() / 1000, life->host, strchr(text, ' ') + 1);
-    }
+    record_print_log(line, life->host);
     if (strcmp(line->event, "cluster.downed") == 0) {
         record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
     }

@@ -107,3 +107,12 @@ void record_must_start(const life_t *life, troupe_err_t err)
                     troupe_err_name(err));
     }
 }
+
+void record_print_log(const troupe_log_record_t *line, uint32_t host)
+{
+    if (record.is_verbose && !record.is_over) {
+        char text[1024];
+        (void)troupe_log_format_text(line, text, sizeof(text));
+        printf("%8.3f node%u %s\n", (double)record_now() / 1000, host, strchr(text, ' ') + 1);
+    }
+}

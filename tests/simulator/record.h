@@ -139,5 +139,7 @@ void record_fail(const char *invariant, const char *format, ...) TRP_PRINTF(2, 3
 void record_must(troupe_err_t err, const char *text);
 /* The same for a spawn, which a node that has ended may refuse. */
 void record_must_start(const life_t *life, troupe_err_t err);
+/* Prints only with --log. */
+void record_print_log(const troupe_log_record_t *line, uint32_t host);
 
 #endif

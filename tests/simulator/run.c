@@ -217,6 +217,14 @@ static excuse_t run_severity(const trp_fault_t *fault, int32_t delay_ms)
                            EXCUSE_SLOW);
 }
 
+/* The balancer has no health check, so it may lead a node only to itself and to hosts without a member. */
+static bool run_balancer_may_mislead(uint32_t index)
+{
+    const life_t *life = record.hosts[index].life;
+    const uint32_t others_up = count_up() - (life != NULL && life->was_up && !life->has_ended);
+    return record.plan->names == PLAN_NAMES_BALANCER && 2 * others_up < record.plan->nodes;
+}
+
 /* Notes what the faults that are active now can excuse. */
 static void run_judge_faults(void)
 {
@@ -242,9 +250,7 @@ static void run_judge_faults(void)
         }
     }
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
-        /* A balancer may happen to lead a node only to itself. */
-        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0 ||
-            record.plan->names == PLAN_NAMES_BALANCER) {
+        if (severe != EXCUSE_NONE || (misled >> i & 1) != 0 || run_balancer_may_mislead(i)) {
             record.hosts[i].blind_until_ms = record_now() + RECORD_RECOVERY_MS;
         }
     }
@@ -322,9 +328,10 @@ static void run_keep_process(uint32_t index)
 /* Brings the world up to date. Returns when the next fault begins or ends, or UINT64_MAX. */
 static uint64_t run_apply(void)
 {
+    const uint64_t begin = record_now();
     run_judge_faults();
     database_keep(&run.player);
-    const uint64_t next = trp_plan_play(&run.player);
+    uint64_t next = trp_plan_play(&run.player);
     if (run.player.restored_ms != record.restored_ms) {
         record.restored_ms = run.player.restored_ms;
         ledger_on_restore();
@@ -334,6 +341,11 @@ static uint64_t run_apply(void)
         if (database_must_restart(&run.player, i) && troupe_sim_crash(record.sim, i) == TROUPE_OK) {
             run_on_ended(&(trp_fault_t){.kind = TRP_FAULT_CRASH}, i);
             run_keep_process(i);
+        }
+        /* A start waits for a slow store. Faults that are due meanwhile go before the next start. */
+        if (record_now() > begin + RUN_STEP_MS) {
+            next = record_now();
+            break;
         }
     }
     cloud_run_foreign();

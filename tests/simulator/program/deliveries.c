@@ -208,7 +208,10 @@ static uint32_t audit_subscriber(const step_t *reader)
             !(reader->stays || is_passed || is_drained)) {
             continue;
         }
-        if (!is_seen && link_drops > 0 && item->sender->host != reader->host) {
+        /* An append travels to the history's owner, which may be on any node. */
+        const bool may_cross_link =
+            item->sender->host != reader->host || reader->choices[STEP_TOPIC] == TOPIC_HISTORY;
+        if (!is_seen && link_drops > 0 && may_cross_link) {
             link_drops--;
             has_order = false; /* The newest message may be among them. */
             continue;

@@ -187,12 +187,18 @@ static void program_watch_memory(troupe_node_t *node, void *host)
 
 /* ---- the run --------------------------------------------------------------------------------- */
 
+static void program_on_log(const troupe_log_record_t *line, void *host)
+{
+    record_print_log(line, (uint32_t)(uintptr_t)host);
+}
+
 static void program_configure(uint32_t index, troupe_node_options_t *options, void *user)
 {
-    (void)index;
     (void)user;
     options->dispatchers = record.plan->dispatchers;
     options->offload_threads = record.plan->faults.len;
+    options->log = program_on_log;
+    options->log_user = (void *)(uintptr_t)index;
     options->log_level = record.is_verbose ? TROUPE_LOG_INFO : TROUPE_LOG_OFF;
 }
 
