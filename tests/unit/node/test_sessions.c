@@ -14,6 +14,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 20000
@@ -240,15 +241,16 @@ static bool client_reads_until(int fd, const char *text)
     return true;
 }
 
-static void a_node_that_leaves_moves_its_nats_clients(void)
+/* Returns the socket of a client that has been told of the leave. */
+static int leave_with_a_client(uint32_t lame_duck_ms, troupe_node_t **ret_node)
 {
     static const char hello[] = "CONNECT {\"protocol\":1}\r\nPING\r\n";
-    char line[LINE_SIZE] = "";
+    static char line[LINE_SIZE];
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
     options.bind = "127.0.0.1:0";
     options.nats_address = "127.0.0.1:0";
-    options.nats_lame_duck_ms = 50;
+    options.nats_lame_duck_ms = lame_duck_ms;
     options.log = note_nats_url;
     options.log_user = line;
     REQUIRE_OK(troupe_node_create(&options, &node));
@@ -256,8 +258,29 @@ static void a_node_that_leaves_moves_its_nats_clients(void)
     const int fd = client_connect(line);
     REQUIRE(write(fd, hello, strlen(hello)) > 0 && client_reads_until(fd, "PONG"));
     CHECK_OK(troupe_node_leave(node));
-    CHECK(client_reads_until(fd, "\"ldm\":true") && client_reads_until(fd, "\r\n") &&
-          read(fd, line, 1) == 0);
+    CHECK(client_reads_until(fd, "\"ldm\":true") && client_reads_until(fd, "\r\n"));
+    *ret_node = node;
+    return fd;
+}
+
+static void a_stop_cuts_the_lame_duck_time_of_a_leave_short(void)
+{
+    troupe_node_t *node = NULL;
+    const int fd = leave_with_a_client(60000, &node);
+    const uint64_t begin = trp_clock_now();
+    (void)!troupe_node_stop(node, 400);
+    CHECK_LT_U64(trp_clock_now() - begin, trp_clock_from_ms(4000) * check_slowness());
+    CHECK_EQ_U64(troupe_node_state(node), TROUPE_NODE_STOPPED);
+    (void)close(fd);
+    troupe_node_destroy(&node);
+}
+
+static void a_node_that_leaves_moves_its_nats_clients(void)
+{
+    troupe_node_t *node = NULL;
+    const int fd = leave_with_a_client(50, &node);
+    char byte = 0;
+    CHECK(read(fd, &byte, 1) == 0);
     (void)close(fd);
     CHECK_EVENTUALLY(troupe_node_state(node) == TROUPE_NODE_LEFT, PATIENCE_MS);
     troupe_node_destroy(&node);
@@ -267,6 +290,7 @@ static void a_node_that_leaves_moves_its_nats_clients(void)
 static const check_case_t cases[] = {
 #ifndef TRP_WITHOUT_NATS
     CHECK_CASE(a_node_that_leaves_moves_its_nats_clients),
+    CHECK_CASE(a_stop_cuts_the_lame_duck_time_of_a_leave_short),
 #endif
     CHECK_CASE(an_actor_of_another_node_tells_a_session),
     CHECK_CASE(a_frame_that_is_sent_on_is_none_on_another_node),
