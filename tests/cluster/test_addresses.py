@@ -69,7 +69,7 @@ class Relay:
 
 def a_name_that_nobody_knows_is_told_once_and_stops_nothing():
     with Fleet(3) as fleet:
-        unknown = [f"no-such-host.invalid:{fleet[0].port}", "a_b:7001"]
+        unknown = [f"no-such-host..invalid:{fleet[0].port}", "a_b..invalid:7001"]
         fleet[0].seeds = [fleet[0].address]
         fleet[1].seeds = [*unknown, fleet[0].address]
         fleet[2].seeds = unknown
@@ -88,7 +88,7 @@ def a_name_that_nobody_knows_is_told_once_and_stops_nothing():
 def a_name_of_many_seeds_that_nobody_knows_is_told_once():
     with Fleet(1) as fleet:
         fleet[0].seeds = [""]
-        fleet[0].options["cluster.seeds_dns"] = "no-such-host.invalid:7001"
+        fleet[0].options["cluster.seeds_dns"] = "no-such-host..invalid:7001"
         fleet[0].start()
         wait(5, "it is told", lambda: "node.name_unknown" in fleet[0].log())
         begin = time.monotonic()

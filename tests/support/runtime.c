@@ -69,7 +69,8 @@ static void stage_end(stage_t *stage)
     troupe_port_close(&stage->port);
     trp_runtime_stop(stage->node.runtime);
     trp_runtime_destroy(&stage->node.runtime);
-    CHECK_EQ_I64(trp_memory_live(), stage->memory_before);
+    /* A stop does not wait for a name lookup, whose thread frees its own job. */
+    CHECK_EVENTUALLY(trp_memory_live() == stage->memory_before, STAGE_PATIENCE_MS);
 }
 
 void stage_close(stage_t *stage)

@@ -13,6 +13,8 @@
 #include "papers.h"
 
 #define CROWD 100u
+/* With an empty label, the lookup fails without a query to a name server. */
+#define UNKNOWN_HOST "no-such-host..invalid:7000"
 
 static lobby_t lobby; /* The server's side is its listener. */
 static troupe_connect_options_t options;
@@ -324,7 +326,7 @@ static void who_fails_too_often_gives_up(void)
     CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
     CHECK_EQ_U64(atomic_load(&made.opened), 0);
     options.attempts_max = 1;
-    dial("no-such-host.invalid:7000");
+    dial(UNKNOWN_HOST);
     CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
     lobby_close(&lobby);
     (void)close(reserved);
@@ -359,7 +361,7 @@ static void sessions_that_end_at_once_are_failures(void)
 static void a_name_that_is_nobody_s_is_told_of(void)
 {
     begin();
-    dial("no-such-host.invalid:7000");
+    dial(UNKNOWN_HOST);
     CHECK_EVENTUALLY(info_of(connector).unresolved > 1, STAGE_PATIENCE_MS);
     CHECK_TRUE(info_of(connector).error[0] != '\0');
     hang_up();
@@ -482,7 +484,7 @@ static void many_connect_and_the_node_ends_with_them(void)
         dial_lobby();
     }
     CHECK_EVENTUALLY(atomic_load(&echoes) == CROWD, STAGE_PATIENCE_MS);
-    dial("no-such-host.invalid:7000");
+    dial(UNKNOWN_HOST);
     CHECK_OK(trp_runtime_stop_users(lobby.stage.node.runtime,
                                     trp_clock_now() + STAGE_PATIENCE_MS * TRP_NS_PER_MS));
     /* A connector whose server's session ends first may connect again before it is stopped. */
@@ -498,7 +500,7 @@ static void a_runtime_that_ends_without_asking_leaves_nothing(void)
     dial_lobby();
     CHECK_EVENTUALLY(atomic_load(&echoes) == 1, STAGE_PATIENCE_MS);
     dial("127.0.0.1:1");
-    dial("no-such-host.invalid:7000");
+    dial(UNKNOWN_HOST);
     stage_close_hard(&lobby.stage);
     trp_gateway_destroy(&lobby.gateway);
     CHECK_EQ_I64(trp_memory_live(), lobby.memory_before);
