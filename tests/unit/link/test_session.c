@@ -3,6 +3,10 @@
 
 /* Sessions between links in one process: how they begin, end and begin again. */
 
+#include <netinet/in.h>
+#include <stdio.h>
+#include <unistd.h>
+
 #include "pair.h"
 
 #define UID_A UINT64_C(0xa1)
@@ -218,15 +222,27 @@ static void a_failure_is_told_once_however_often_one_dials_anew(void)
 
 static void an_end_that_is_stopped_with_work_left_ends_soon(void)
 {
+    /* A connect hangs while the listener's backlog is full. */
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(at);
+    char hanging[32];
+    const int listener = socket(AF_INET, SOCK_STREAM, 0);
+    const int waiting = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(bind(listener, (struct sockaddr *)&at, size) == 0 && listen(listener, 0) == 0 &&
+            getsockname(listener, (struct sockaddr *)&at, &size) == 0 &&
+            connect(waiting, (struct sockaddr *)&at, size) == 0);
+    (void)snprintf(hanging, sizeof(hanging), "127.0.0.1:%u", ntohs(at.sin_port));
     for (uint64_t i = 0; i < check_count(5, 100); i++) {
         pair_end_t a;
         pair_open(&a, UID_A);
         CHECK_OK(trp_link_dial(a.link, "127.0.0.1:1", UID_B));
-        CHECK_OK(trp_link_dial(a.link, "192.0.2.1:7", 0));
+        CHECK_OK(trp_link_dial(a.link, hanging, 0));
         uint64_t before = check_now_ms();
         trp_link_destroy(&a.link);
         CHECK_LT_U64(check_now_ms() - before, 2000 * check_slowness());
     }
+    (void)close(waiting);
+    (void)close(listener);
 }
 
 static const check_case_t cases[] = {
