@@ -39,10 +39,11 @@ typedef struct cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
-    bool has_worker;     /* Since the load. Until then it keeps no entries in memory. */
-    uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
-    uint64_t unreadable; /* This entry is not read again */
-    uint64_t reread_ns;  /* before this time. */
+    uint64_t loaded_epoch; /* Of the owner that had last stored the window. */
+    bool has_worker;       /* Since the load. Until then it keeps no entries in memory. */
+    uint64_t reading;      /* The first entry of the page that is being read; 0: none. */
+    uint64_t unreadable;   /* This entry is not read again */
+    uint64_t reread_ns;    /* before this time. */
     trp_list_t waiters;
     uint32_t waiters_len;
     trp_durable_gauge_t gauge; /* Has the name. */
@@ -88,9 +89,10 @@ static cursor_t *cursor_create(trp_durable_topic_t *topic, trp_view_t name)
 }
 
 /* Release 0.2 deletes a consumer without its second cell. */
-troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t name,
-                                        trp_view_t body)
+troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row)
 {
+    const trp_view_t name = trp_durable_view(row->name);
+    const trp_view_t body = trp_durable_view(row->body);
     const trp_view_t consumer = trp_view_make(name.data + 1, name.size - 1);
     if (consumer.size == 0 || consumer.size > TROUPE_DURABLE_NAME_SIZE_MAX) {
         return TROUPE_EBODY;
@@ -100,7 +102,11 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t n
         return cursor != NULL ? trp_window_merge(&cursor->window, body) : TROUPE_OK;
     }
     cursor_t *cursor = cursor_create(topic, consumer);
-    return cursor != NULL ? trp_window_restore(&cursor->window, body) : TROUPE_ENOMEM;
+    if (cursor == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    cursor->loaded_epoch = row->version;
+    return trp_window_restore(&cursor->window, body);
 }
 
 static void cursor_remove_waiter(cursor_t *cursor, cursor_waiter_t *waiter)
@@ -514,13 +520,18 @@ troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* After a restore, numbers are given out again, and a worker may still hold the lost entries. So the generation in an
- * answer is at least the owner's epoch, and a verdict counts only for entries that the same owner can have delivered. */
-static uint64_t cursor_last_known(const trp_durable_topic_t *topic, uint64_t generation)
+/* A restored or copied database gives the same numbers to other entries. So an answer's generation names its owner, and
+ * a verdict counts only if that is this owner, or the last one that served the consumer from this database. */
+static uint64_t cursor_last_known(const trp_durable_topic_t *topic, const cursor_t *cursor,
+                                  uint64_t generation)
 {
-    return generation >= troupe_entity_epoch(topic->self) ? topic->entries.last
-           : generation >= topic->loaded_epoch            ? topic->loaded_last
-                                                          : 0;
+    const uint64_t least = cursor->window.generation;
+    if (generation == trp_max(least, troupe_entity_epoch(topic->self))) {
+        return topic->entries.last;
+    }
+    return generation == trp_max(least, trp_max(cursor->loaded_epoch, topic->loaded_epoch))
+               ? topic->loaded_last
+               : 0;
 }
 
 /* An earlier owner may have delivered entries that have no slot here. */
@@ -547,7 +558,7 @@ static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *c
     trp_window_t *window = &cursor->window;
     trp_view_t verdicts =
         frame->generation >= window->generation ? frame->items : trp_view_make(NULL, 0);
-    const uint64_t last = cursor_last_known(topic, frame->generation);
+    const uint64_t last = cursor_last_known(topic, cursor, frame->generation);
     uint64_t seq = 0;
     bool is_done = false;
     troupe_err_t err = TROUPE_OK;
@@ -604,6 +615,8 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
                                  const trp_durable_frame_t *frame)
 {
     const troupe_ref_t asker = troupe_sender(topic->self);
+    /* The next owner must find this one's epoch. */
+    cursor->window.is_changed |= !cursor->has_worker;
     cursor->has_worker = true;
     cursor_take_options(&cursor->window, frame);
     TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {

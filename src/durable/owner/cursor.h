@@ -13,9 +13,8 @@
 
 #include "durable/owner/log.h"
 
-/* Takes either cell of a cursor at the load. `name` has the cell's first byte. */
-troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t name,
-                                        trp_view_t body);
+/* Takes either cell of a cursor at the load. */
+troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe_store_row_t *row);
 /* Answers the waiting workers, so that they ask the next owner, and frees all cursors. */
 void trp_durable_cursors_fini(trp_durable_topic_t *topic);
 

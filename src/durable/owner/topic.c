@@ -515,8 +515,7 @@ static troupe_err_t topic_restore(trp_durable_topic_t *state, const troupe_store
         return topic_restore_mark(state, name, trp_durable_view(row->body));
     case TRP_DURABLE_CELL_CURSOR:
     case TRP_DURABLE_CELL_CONSUMER:
-        return trp_durable_cursor_restore(state, trp_durable_view(row->name),
-                                          trp_durable_view(row->body));
+        return trp_durable_cursor_restore(state, row);
     case TRP_DURABLE_CELL_IDS:
         return trp_durable_ids_restore(state, trp_durable_view(row->body));
     default:
