@@ -310,7 +310,9 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     life_t *life = user;
     record_print_log(line, life->host);
     if (strcmp(line->event, "cluster.downed") == 0) {
-        record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
+        life_t *member = record_find_life(strtoull(line->fields[1].value, NULL, 16));
+        member->is_voted_out = true;
+        life->opinions[member->index].is_own_verdict = true;
     }
     /* The link drops a downed member's bulk bodies before a subscriber hears of the event. */
     if (strcmp(line->event, "cluster.event") == 0 &&
@@ -346,6 +348,19 @@ static bool has_fault_beginning_now(void)
     return false;
 }
 
+/* Whether the life can only have heard a verdict that was cut off, and whose judge the member has downed since. */
+static bool repeats_lost_verdict(const life_t *life, const life_t *member)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const opinion_t *verdict = &record.lives[i]->opinions[member->index];
+        if (verdict->is_own_verdict &&
+            (i == life->index || !verdict->may_be_lost || !member->opinions[i].is_down)) {
+            return false;
+        }
+    }
+    return member->is_voted_out;
+}
+
 /* A node that is cut off with a verdict that nobody else has heard may be downed in turn. It then has the usual time
  * to stop. */
 static void on_member_down(life_t *life, life_t *member)
@@ -356,8 +371,10 @@ static void on_member_down(life_t *life, life_t *member)
     opinion->is_down = true;
     member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
     const bool do_both_go_on = other->is_down && !member->has_ended && !life->has_ended;
-    if (member != life && record_check("split-brain", do_both_go_on,
-                                       excuse_if(other->may_be_lost, EXCUSE_VERDICT_CUT))) {
+    const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) ||
+                         repeats_lost_verdict(member, life);
+    if (member != life &&
+        record_check("split-brain", do_both_go_on, excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
                     life->host, member->host);
     }

@@ -27,6 +27,7 @@ typedef struct opinion {
     bool is_down; /* Or removed. It is final. */
     bool is_removed;
     bool may_be_lost; /* A fault began as the verdict was reached, so it may never have spread. */
+    bool is_own_verdict;
 } opinion_t;
 
 /* What one incarnation has sent to another, and what has arrived. */
