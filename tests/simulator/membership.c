@@ -348,7 +348,7 @@ static bool has_fault_beginning_now(void)
     return false;
 }
 
-/* Whether the life can only have heard a verdict that was cut off, and whose judge the member has downed since. */
+/* Whether `life` only repeats the verdict of others, who were cut off with it, and whom `member` has downed since. */
 static bool repeats_lost_verdict(const life_t *life, const life_t *member)
 {
     for (uint32_t i = 0; i < record.lives_len; i++) {

@@ -67,7 +67,7 @@ typedef struct trp_congestion {
     uint64_t root_at;
     /* Its jobs were moved away, so it stays busy until then or until it takes one. */
     uint64_t stuck_until;
-    bool has_had_jobs; /* Some may still wait after it has left their group. */
+    bool has_had_jobs; /* Jobs may still wait after the actor has left their group. */
     bool is_measured;
     bool is_busy;
     bool is_counted; /* Limits did not suffice, so its mail counts in the backlog. */

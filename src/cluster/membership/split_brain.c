@@ -224,7 +224,7 @@ static void split_brain_count(trp_cluster_core_t *core)
     trp_split_t *split = &core->split;
     bool wins = false;
     bool is_over = core->time.now >= split->poll_until;
-    /* After a stall, the voters may be free again, and have downed this node. Its own vote is the oldest. */
+    /* Votes expire during a stall, and the voters may then down this node. This node's own vote expires first. */
     if (core->time.raw + trp_clock_from_ms(SPLIT_BRAIN_POLL_MS) >= split->voted_until) {
         split->polling = false;
         return;
