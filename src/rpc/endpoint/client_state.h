@@ -44,6 +44,7 @@ typedef struct trp_guest {
     uint32_t size_max;       /* The request limit, sent with descriptions; 0: not sent. */
     troupe_text_t principal; /* Authenticated, never taken from a frame; may be empty. */
     uint64_t unserved;       /* The last version reported to the client as not served. */
+    uint64_t own_key; /* Names the sessions that have no key from the client; 0: not drawn yet. */
     trp_guest_home_t homes[TRP_GUEST_HOMES];
     uint32_t home_next; /* The entry to replace next. */
     trp_list_t asked;   /* Calls and pulls that wait for their answer. */

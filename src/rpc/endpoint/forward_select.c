@@ -5,6 +5,7 @@
 
 #include "actor/api/actor.h"
 #include "base/clock.h"
+#include "base/random.h"
 
 uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns)
 {
@@ -80,7 +81,12 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
     }
     parts->has_own_key = choice.instances == TROUPE_INSTANCE_CALLER && parts->key.size == 0;
     if (parts->has_own_key) {
-        parts->key = (troupe_text_t){(const char *)&self->id, sizeof(self->id)};
+        /* The key is random, so that no other node repeats it and no client can guess it. */
+        if (guest->own_key == 0 &&
+            trp_random_system(&guest->own_key, sizeof(guest->own_key)) != TROUPE_OK) {
+            return TROUPE_ESYSTEM;
+        }
+        parts->key = (troupe_text_t){(const char *)&guest->own_key, sizeof(guest->own_key)};
         guest_set_home(guest, &choice);
     }
     parts->servant = choice.servant;

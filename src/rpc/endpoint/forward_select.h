@@ -36,7 +36,7 @@ struct trp_forward {
     trp_rpc_buffer_t request; /* Kept for retries; empty: no retry. */
     uint32_t tries;           /* Servants that have failed the call. */
     uint32_t repeats;         /* Retries on the same host. */
-    bool has_own_key;         /* The key is the session's id. */
+    bool has_own_key;         /* The key is the client's `own_key`. */
     uint8_t key_size;         /* The key is kept for cancels and retries. */
     char key[TRP_FORWARD_KEY_SIZE_MAX];
 };
@@ -47,7 +47,7 @@ typedef struct trp_forward_parts {
     trp_view_t headers;
     trp_view_t body;
     troupe_text_t key;
-    bool has_own_key; /* The key is the session's id. */
+    bool has_own_key; /* The key is the client's `own_key`. */
     troupe_ref_t servant;
 } trp_forward_parts_t;
 
