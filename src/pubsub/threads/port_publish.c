@@ -325,15 +325,26 @@ troupe_err_t troupe_port_flush(troupe_port_t *port, uint32_t timeout_ms)
     return err;
 }
 
-/* A trp_attempt_fn that waits for the actor's init. */
+/* With the mutex held. */
+static bool port_is_ready(const trp_port_publisher_t *publisher, uint64_t buffer_number)
+{
+    return trp_port_actor(publisher) != 0 && publisher->done >= buffer_number;
+}
+
+/* A trp_attempt_fn that waits for the actor's init. It also waits for the records of a flood, which the ask would
+ * otherwise force into a full link. */
 static troupe_err_t port_await_actor(void *context, uint64_t deadline_ns)
 {
     trp_port_publisher_t *publisher = context;
     pthread_mutex_lock(&publisher->mutex);
-    while (trp_port_actor(publisher) == 0 && !publisher->is_over && deadline_ns != 0 &&
+    const bool is_flood =
+        !publisher->is_over &&
+        (publisher->is_flooded || publisher->filling->weight >= TRP_PORT_FLOOD_SIZE);
+    const uint64_t number = is_flood ? publisher->begun : 0;
+    while (!port_is_ready(publisher, number) && !publisher->is_over && deadline_ns != 0 &&
            trp_cond_wait(&publisher->changed, &publisher->mutex, deadline_ns)) {
     }
-    troupe_err_t err = trp_port_actor(publisher) != 0 ? TROUPE_OK : TROUPE_EFULL;
+    troupe_err_t err = port_is_ready(publisher, number) ? TROUPE_OK : TROUPE_EFULL;
     err = publisher->is_over ? TROUPE_ESTOPPED : err;
     pthread_mutex_unlock(&publisher->mutex);
     return err;
@@ -342,7 +353,7 @@ static troupe_err_t port_await_actor(void *context, uint64_t deadline_ns)
 static troupe_err_t port_ask_start(troupe_actor_t *self, uint64_t ask_id, void *context)
 {
     const trp_thread_ask_t *ask = context;
-    trp_port_drain_now(self, NULL);
+    trp_port_drain_all(self);
     return ask->start(self, ask_id, ask->context);
 }
 

@@ -14,7 +14,6 @@
 #include "base/tsan.h"
 #include "pubsub/publish/publish.h"
 
-#define PORT_FLOOD_SIZE 1024u
 #define PORT_LOOK_MAX_NS                                                                           \
     (16 * TRP_NS_PER_MS) /* The looks for room begin at 1 ms, and double up to this. */
 
@@ -92,16 +91,27 @@ static TRP_NOINLINE void port_drop(trp_dispatcher_t *d, const trp_publication_t 
     }
 }
 
-/* Publishes the records, or drops them if `self` is NULL. */
+/* NULL without memory. */
+static trp_route_cache_topic_t *port_resolve(trp_pubsub_shard_t *shard, trp_view_t name)
+{
+    trp_route_cache_topic_t *topic = NULL;
+    return trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, name, &topic) == TROUPE_OK
+               ? topic
+               : NULL;
+}
+
+/* Publishes the records, or drops them if `self` is NULL. With `may_pause`, stops when the actor is to be parked. */
 static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
-                                const trp_port_buffer_t *buffer)
+                                trp_port_buffer_t *buffer, bool may_pause)
 {
     const uint64_t actor = self != NULL ? self->id : 0;
     const trp_port_extra_t plain = {.to = TROUPE_TO_SUBSCRIBERS};
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
-    trp_route_cache_topic_t *topic = NULL;
-    const uint8_t *at = buffer->data;
-    while (at < buffer->data + buffer->size) {
+    trp_route_cache_topic_t *topic =
+        buffer->published_size > 0 && self != NULL ? port_resolve(shard, buffer->topic) : NULL;
+    const uint8_t *at = buffer->data + buffer->published_size;
+    const uint8_t *end = buffer->data + buffer->size;
+    while (at < end && !(TRP_UNLIKELY(trp_parking_is_entered(d)) && may_pause)) {
         trp_port_record_t record;
         const trp_port_extra_t *extra = &plain;
         memcpy(&record, at, sizeof(record));
@@ -114,10 +124,9 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
             extra->sender != 0 ? extra->sender : actor, 0, at, extra->shared, record.size,
             (uint16_t)(record.type & ~TRP_PORT_EXTRA),  0};
         at += extra->shared == NULL ? trp_port_pad(record.size) : 0;
-        if (record.name_size > 0 && self != NULL &&
-            trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
-                                    trp_view_make(at, record.name_size), &topic) != TROUPE_OK) {
-            topic = NULL;
+        if (record.name_size > 0 && self != NULL) {
+            buffer->topic = trp_view_make(at, record.name_size);
+            topic = port_resolve(shard, buffer->topic);
         }
         at += trp_port_pad(record.name_size);
         if (TRP_UNLIKELY(topic == NULL)) {
@@ -136,35 +145,86 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
             trp_body_unref(extra->shared);
         }
     }
+    buffer->published_size = (size_t)(at - buffer->data);
 }
 
-/* Without `self`, the records are dropped. */
-static void port_drain(trp_dispatcher_t *d, troupe_actor_t *self, trp_port_publisher_t *publisher)
+static trp_port_buffer_t *port_draining(const trp_port_publisher_t *publisher)
 {
+    return &publisher->buffers[publisher->filling == publisher->buffers ? 1 : 0];
+}
+
+/* Works off the draining buffer. False: records are left. */
+static bool port_finish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
+                               trp_port_publisher_t *publisher, bool may_pause)
+{
+    trp_port_buffer_t *buffer = port_draining(publisher);
+    if (buffer->published_size == buffer->size) {
+        return true;
+    }
+    port_publish_buffer(d, self, buffer, may_pause);
+    if (buffer->published_size < buffer->size) {
+        return false;
+    }
+    pthread_mutex_lock(&publisher->mutex);
+    publisher->done = self == NULL ? publisher->done : buffer->number;
+    pthread_mutex_unlock(&publisher->mutex);
+    pthread_cond_broadcast(&publisher->changed);
+    return true;
+}
+
+/* Works off both buffers, and stops the actor of a closed port. Without `self`, the records are dropped. False: records
+ * are left. */
+static bool port_drain(trp_dispatcher_t *d, troupe_actor_t *self, trp_port_publisher_t *publisher,
+                       bool may_pause)
+{
+    if (!port_finish_buffer(d, self, publisher, may_pause)) {
+        return false;
+    }
     pthread_mutex_lock(&publisher->mutex);
     trp_port_buffer_t *buffer = publisher->filling;
-    uint64_t number = publisher->begun;
-    publisher->is_flooded = buffer->weight >= PORT_FLOOD_SIZE;
-    publisher->filling = &publisher->buffers[buffer == publisher->buffers ? 1 : 0];
+    buffer->number = publisher->begun;
+    buffer->published_size = 0;
+    publisher->is_flooded = buffer->weight >= TRP_PORT_FLOOD_SIZE;
+    publisher->filling = port_draining(publisher);
     publisher->filling->size = 0;
     publisher->filling->weight = 0;
     const bool must_look = publisher->look_ns != 0;
+    const bool is_last = publisher->is_over;
     pthread_mutex_unlock(&publisher->mutex);
     pthread_cond_broadcast(&publisher->changed);
     if (TRP_UNLIKELY(must_look)) {
         port_look(d, &publisher->look);
     }
-    port_publish_buffer(d, self, buffer);
-    pthread_mutex_lock(&publisher->mutex);
-    publisher->done = self == NULL ? publisher->done : number;
-    pthread_mutex_unlock(&publisher->mutex);
-    pthread_cond_broadcast(&publisher->changed);
+    const bool is_done = port_finish_buffer(d, self, publisher, may_pause);
+    if (is_done && is_last && self != NULL) {
+        troupe_stop(self);
+    }
+    return is_done;
 }
 
-void trp_port_drain_now(troupe_actor_t *self, void *context)
+void trp_port_drain_all(troupe_actor_t *self)
+{
+    (void)port_drain(self->dispatcher, self, port_of(self->state), false);
+}
+
+/* Makes the actor drain when it can run again. False without memory. */
+static bool port_remind(troupe_actor_t *cell)
+{
+    trp_port_publisher_t *publisher = port_of(cell->state);
+    const trp_letter_spec_t reminder = {trp_dispatcher_ref(cell->dispatcher, cell->id), cell->id,
+                                        TROUPE_TYPE_BYTES, NULL, 0};
+    publisher->is_reminded =
+        publisher->is_reminded || trp_send(cell->dispatcher, &reminder) == TROUPE_OK;
+    return publisher->is_reminded;
+}
+
+/* Publishes until the buffers are empty or the actor is to be parked. */
+static void port_drain_some(troupe_actor_t *self, void *context)
 {
     (void)context;
-    port_drain(self->dispatcher, self, port_of(self->state));
+    if (!port_drain(self->dispatcher, self, port_of(self->state), true) && !port_remind(self)) {
+        trp_port_drain_all(self);
+    }
 }
 
 /* A send was refused. */
@@ -176,7 +236,7 @@ static void port_on_refusal(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-/* A buffer has its first record. An actor that cannot run now is sent a message, and drains when it takes that. */
+/* An actor that cannot run now is sent a message, and drains when it takes that. */
 void trp_port_on_records(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
@@ -184,10 +244,8 @@ void trp_port_on_records(trp_dispatcher_t *d, void *payload, size_t size)
     if (cell == NULL || (cell->flags & TRP_CELL_STOPPING) != 0) {
         return;
     }
-    const trp_letter_spec_t reminder = {trp_dispatcher_ref(d, id), id, TROUPE_TYPE_BYTES, NULL, 0};
-    if ((cell->flags & (TRP_CELL_BLOCKED | TRP_CELL_SCHEDULED)) == 0 ||
-        trp_send(d, &reminder) != TROUPE_OK) {
-        trp_activation_call(d, cell, true, trp_port_drain_now, NULL);
+    if ((cell->flags & (TRP_CELL_BLOCKED | TRP_CELL_SCHEDULED)) == 0 || !port_remind(cell)) {
+        trp_activation_call(d, cell, true, port_drain_some, NULL);
     }
 }
 
@@ -201,23 +259,20 @@ static troupe_err_t port_init(troupe_actor_t *self, void *state, const void *arg
     trp_cell_never_pause(self);
     pthread_mutex_lock(&publisher->mutex);
     atomic_store_explicit(&publisher->actor, self->id, memory_order_relaxed);
-    const bool is_closed = publisher->is_over;
     pthread_mutex_unlock(&publisher->mutex);
-    trp_port_drain_now(self, NULL);
-    if (is_closed) {
-        troupe_stop(self);
-    }
+    port_drain_some(self, NULL);
     return TROUPE_OK;
 }
 
-/* Nobody reads replies to a port. */
+/* Nobody reads replies to a port. Any message serves as the reminder, which a mailbox full of replies drops. */
 static troupe_err_t port_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
-    (void)state;
-    if (troupe_ref_equal(message->sender, troupe_self(self))) {
-        trp_port_drain_now(self, NULL);
-    } else {
+    if (!troupe_ref_equal(message->sender, troupe_self(self))) {
         trp_drop_taken(self, message, TROUPE_DROP_NO_ACTOR);
+    }
+    if (port_of(state)->is_reminded) {
+        port_of(state)->is_reminded = false;
+        port_drain_some(self, NULL);
     }
     return TROUPE_OK;
 }
@@ -229,7 +284,7 @@ static void port_end(trp_dispatcher_t *d, trp_port_publisher_t *publisher)
     publisher->is_over = true;
     port_set_ready(publisher);
     pthread_mutex_unlock(&publisher->mutex);
-    port_drain(d, NULL, publisher);
+    (void)port_drain(d, NULL, publisher, false);
     trp_free(publisher->buffers);
     publisher->buffers = NULL;
     port_unref(publisher);
@@ -260,13 +315,12 @@ static const troupe_behavior_t port_behavior = {
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-/* The poison follows the task of the last records. Without memory the actor stays until the node stops. */
+/* The actor stops after the last record. Without memory it stays until the node stops. */
 static void port_close(void *context)
 {
     trp_port_publisher_t *publisher = context;
     pthread_mutex_lock(&publisher->mutex);
-    const troupe_ref_t actor = {publisher->runtime->uid,
-                                publisher->is_over ? 0 : trp_port_actor(publisher)};
+    const uint64_t actor = publisher->is_over ? 0 : trp_port_actor(publisher);
     publisher->is_over = true;
     port_set_ready(publisher);
     if (publisher->fd >= 0) {
@@ -276,8 +330,9 @@ static void port_close(void *context)
     }
     pthread_mutex_unlock(&publisher->mutex);
     pthread_cond_broadcast(&publisher->changed);
-    if (actor.id != 0) {
-        (void)!trp_external_system(publisher->runtime, actor, TRP_SYSTEM_POISON);
+    if (actor != 0) {
+        (void)!trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor), trp_port_on_records,
+                                &actor, sizeof(actor));
     }
 }
 
@@ -322,8 +377,8 @@ static troupe_err_t port_open(troupe_port_t *port)
         trp_free(publisher);
         return TROUPE_ENOMEM;
     }
-    buffers->size = 0;
-    buffers->weight = 0;
+    memset(&buffers[0], 0, offsetof(trp_port_buffer_t, data));
+    memset(&buffers[1], 0, offsetof(trp_port_buffer_t, data));
     trp_cond_init(&publisher->changed);
     (void)pthread_mutex_init(&publisher->mutex, NULL);
     atomic_init(&publisher->refs, 2);

@@ -1,12 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Publishing through ports. Threads write records into a buffer, and a dispatcher publishes a whole buffer at once.
+/* Publishing through ports. Threads write records into a buffer, and a dispatcher publishes them as a batch.
  *
  *     threads --> [ filling ]  <-- swapped -->  [ draining ] --> the port's actor publishes
  *
  * The first record of a buffer posts a task. The publishes are an actor's, so a full channel or link parks that actor.
- * The buffer then fills, and the threads wait. For a slow subscriber they wait before they write.
+ * It stops in the middle of its buffer, because the buffers of many ports together would overflow a link's queue. The
+ * other buffer then fills, and the threads wait. For a slow subscriber they wait before they write.
  *
  *     record: | size u32 | type u16 | name size u16 | [ trp_port_extra_t ] | body | name |     each part padded to 8
  *
@@ -27,6 +28,7 @@
 #define TRP_PORT_BUFFER_SIZE (64u * 1024u) /* A buffer with so many bytes is full, */
 #define TRP_PORT_SHARED_FACTOR 16u         /* or with so many times that in shared bodies. */
 #define TRP_PORT_INLINE_MAX (8u * 1024u)   /* Larger bodies are shared ones. */
+#define TRP_PORT_FLOOD_SIZE 1024u          /* A buffer with this weight is part of a flood. */
 #define TRP_PORT_EXTRA 0x8000u             /* Bit of a record's type. */
 
 _Static_assert(TROUPE_TYPES_MAX <= TRP_PORT_EXTRA, "the bit is free");
@@ -48,6 +50,10 @@ typedef struct trp_port_extra {
 typedef struct trp_port_buffer {
     size_t size;
     size_t weight;
+    /* Only the actor uses these three. */
+    size_t published_size; /* The offset of the next record. */
+    trp_view_t topic;      /* The topic of the record before it. */
+    uint64_t number;       /* The publisher's `begun` when the buffers were swapped. */
     TRP_ALIGNED(TRP_CACHE_LINE)
     uint8_t data[TRP_PORT_BUFFER_SIZE + sizeof(trp_port_record_t) + sizeof(trp_port_extra_t) +
                  TRP_PORT_INLINE_MAX + TRP_ATOM_SIZE_MAX];
@@ -72,8 +78,9 @@ typedef struct trp_port_publisher {
     trp_port_buffer_t *filling;
     uint64_t begun; /* Buffers that have had a record. */
     uint64_t done;
-    bool is_flooded;       /* The last buffer had many bytes. */
-    bool is_over;          /* Closed or stopped. */
+    bool is_flooded;  /* The last buffer had many bytes. */
+    bool is_reminded; /* The actor has a message that makes it drain. Only the actor uses this. */
+    bool is_over;     /* Closed or stopped. */
     troupe_topic_t handle; /* That `name` is of; generation 0: none. */
     size_t name_size;      /* Of the last record's topic. */
     uint8_t name[TRP_ATOM_SIZE_MAX];
@@ -114,10 +121,10 @@ static inline troupe_err_t trp_port_get(troupe_port_t *port, trp_port_publisher_
     return err;
 }
 
-/* The task for a buffer's first record. Its payload is the actor's id. */
+/* The task for a buffer's first record, and for the close. Its payload is the actor's id. */
 void trp_port_on_records(trp_dispatcher_t *d, void *payload, size_t size);
-/* Publishes what the threads have written. In a callback of the actor; `context` is unused. */
-void trp_port_drain_now(troupe_actor_t *self, void *context);
+/* Publishes all that the threads have written, even if a link is full. In a callback of the actor. */
+void trp_port_drain_all(troupe_actor_t *self);
 
 /* Makes the descriptor, if there is one, wait for room. An actor that is still to come looks in its init. */
 void trp_port_refuse(trp_port_publisher_t *publisher, const trp_destination_t *to,
