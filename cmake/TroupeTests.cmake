@@ -291,6 +291,7 @@ troupe_add_driven_program(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/compat/progr
 troupe_contract(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
 troupe_add_driven_program(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.c")
 troupe_contract(troupe-stored "${PROJECT_SOURCE_DIR}/tests/compat/programs/stored.troupe")
+troupe_add_driven_program(troupe-entries "${PROJECT_SOURCE_DIR}/tests/compat/programs/entries.c")
 
 if(TARGET troupe_sim)
     include(TroupeSimTests)

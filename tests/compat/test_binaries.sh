@@ -22,6 +22,11 @@ for file in "$TROUPE_SOURCE_DIR"/tests/compat/*/commit; do
             "$TROUPE_SOURCE_DIR/tests/compat/programs/structs.c" -L "$TROUPE_BUILD_DIR" -ltroupe
         run 0 env "LD_LIBRARY_PATH=$TROUPE_BUILD_DIR" "$WORK/$commit/structs"
     done
+    if [ -e "$WORK/$commit/include/troupe/troupe.hpp" ]; then # The nightly run adds the release's own C++ programs.
+        run 0 c++ -std=c++20 -I "$WORK/$commit/include" -o "$WORK/$commit/typed" \
+            "$TROUPE_SOURCE_DIR/tests/compat/programs/typed.cpp" -L "$TROUPE_BUILD_DIR" -ltroupe
+        run 0 env "LD_LIBRARY_PATH=$TROUPE_BUILD_DIR" "$WORK/$commit/typed"
+    fi
 done
 
 finish

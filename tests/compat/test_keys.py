@@ -14,6 +14,7 @@ import re
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -22,7 +23,7 @@ BUILD = Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
 sys.path.insert(0, str(HERE.parent / "support"))
 sys.path.insert(0, str(HERE.parent / "monitor"))
 from fleet import SLOWNESS, TOOL, Fleet, Puppets, are_whole, free_port, run, wait  # noqa: E402
-from watched import PROGRAM, cluster, node_with_store, overload  # noqa: E402
+from watched import cluster, node_with_store, overload  # noqa: E402
 
 TYPES = {bool: "boolean", int: "number", float: "number", str: "string"}
 
@@ -131,11 +132,42 @@ def overloaded():
         yield lambda: tool(fleet[0].admin, "pub nobody hello", "top --tree") | monitor(fleet[0]) | monitor(fleet[1])
 
 
-SCENES = [nodes, departures, actors, services, store, overloaded]
+@contextlib.contextmanager
+def stored_data():
+    with node_with_store() as node:
+        def look():
+            return tool(node.admin, "pub --durable log one --id a --header trace=1", "pub --durable log two",
+                        "sub log --consumer audit --count 1", "durable", "durable log", "durable log read",
+                        "durable log retain --age 7d --size 1MiB --yes", "entities troupe.topics --keys",
+                        "entities troupe.topics log --show", f"backup {node.folder}/{time.monotonic_ns()}.db")
+
+        yield look
+
+
+@contextlib.contextmanager
+def nats_clients():
+    port = free_port()
+    with tempfile.NamedTemporaryFile(buffering=0) as users:
+        users.write(b"user ann\n token word\n subscribe >\n")
+        with cluster(1, **{"nats.address": f"127.0.0.1:{port}", "nats.users_file": users.name}) as (node,), \
+                socket.create_connection(("127.0.0.1", port)) as client:
+            client.sendall(b'CONNECT {"auth_token":"word"}\r\nSUB news.* readers 1\r\nPUB news 0\r\n\r\n')
+
+            def look():
+                replier = launch(node.admin, "reply greet hello --header trace=1 --count 1")
+                wait(30, "the replier has subscribed", lambda: "greet" in node.tool("topics"))
+                keys = tool(node.admin, "topics", "tree", "sessions", "subscribers", "subscribers news.today",
+                            "request greet Ann --header trace=1")
+                return keys | printed(replier) | {key for key in monitor(node) if "nats" in key}
+
+            yield look
+
+
+SCENES = [nodes, departures, actors, services, store, overloaded, stored_data, nats_clients]
 
 
 def record():
-    for scene in SCENES if os.path.exists(PROGRAM) else SCENES[:-2]:
+    for scene in SCENES:
         with scene() as look:
             keys, end = set(), time.monotonic() + 4
             while time.monotonic() < end:

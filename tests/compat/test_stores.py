@@ -2,9 +2,9 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""The stores that each release wrote with programs/stored.c open whole, and take new writes.
+"""The stores that each release wrote with programs/stored.c and programs/entries.c open whole, and take new writes.
 
-    test_stores.py --record PROGRAM FOLDER    records the stores of a release
+    test_stores.py --record FOLDER    records the stores of the build that the environment names
 """
 
 import contextlib
@@ -18,11 +18,13 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 BUILD = Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
 sys.path.insert(0, str(HERE.parent / "support"))
-from fleet import run  # noqa: E402
-from skips import Skip  # noqa: E402
+from fleet import TOOL, run  # noqa: E402
+from skips import Skip, need  # noqa: E402
 
-PROGRAM = os.environ.get("TROUPE_STORED", BUILD / "tests" / "troupe-stored")
-RELEASES = [path.parent for path in sorted(HERE.glob("*/commit"))[1:]]  # 0.1.0 has no store.
+STORED = os.environ.get("TROUPE_STORED", BUILD / "tests" / "troupe-stored")
+ENTRIES = os.environ.get("TROUPE_ENTRIES", BUILD / "tests" / "troupe-entries")
+RELEASES = [path.parent for path in sorted(HERE.glob("*/commit"))]
+OUTBOX_SHARD = (1 << 62) + 1
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("PG")}
 
 
@@ -42,45 +44,112 @@ def postgres():
             output(script, "stop", folder)
 
 
-def record(program, release):
-    with tempfile.TemporaryDirectory() as folder, postgres() as url:
-        output(program, "write", f"{folder}/closed.db")
-        output(program, "crash", f"{folder}/crashed.db")
-        output(program, "write", url)
-        output("pg_dump", "--no-owner", "--file", f"{folder}/postgres.sql", url)
-        for name in ("closed.db", "crashed.db", "crashed.db-wal", "postgres.sql"):
-            data = Path(folder, name).read_bytes()
-            if name.endswith(".sql"):  # An older psql does not know these commands.
-                data = b"\n".join(line for line in data.split(b"\n")
-                                  if not line.startswith((b"\\restrict", b"\\unrestrict")))
-            Path(release, f"{name}.gz").write_bytes(gzip.compress(data, mtime=0))
+def psql(url, script):
+    return output("psql", "--no-psqlrc", "-Atq", "--set", "ON_ERROR_STOP=1", url, data=script)
 
 
-def check_sqlite(*names):
-    for release in RELEASES:
+# ---- Recording ----
+
+def write_stored(mode, store):
+    output(STORED, mode, store)
+
+
+def write_entries(mode, store, *backup):
+    """While the program runs, the topic "held" has an unreadable cell, so its entries stay in the outbox."""
+    def sql(place, script):
+        if not place.endswith(".db"):
+            return psql(place, script.replace("blob", "bytea").encode())
+        return output(need("sqlite3"), place, f".dbconfig no_ckpt_on_close {int(mode == 'crash')}", script)
+
+    cell = "FROM troupe_cells WHERE key = CAST('held' AS blob) AND name = CAST('{}' AS blob)"
+    output(ENTRIES, "begin", store)
+    sql(store, "INSERT INTO troupe_cells (shard, key, name, seq, time_ms, type, version, body) "
+               f"SELECT shard, key, CAST('x' AS blob), 0, 0, type, 0, body {cell.format('s')}")
+    output(ENTRIES, mode, store, *backup)
+    waiting = sql(backup[0] if backup else store,
+                  f"DELETE {cell.format('x')}; SELECT count(*) FROM troupe_cells WHERE shard = {OUTBOX_SHARD}")
+    assert int(waiting.split()[-1]) >= 3
+
+
+def record(release):
+    for write, target in ((write_stored, Path(release)), (write_entries, Path(release, "entries"))):
+        target.mkdir(exist_ok=True)
+        names = ["closed.db", "crashed.db", "crashed.db-wal", "postgres.sql"]
+        with tempfile.TemporaryDirectory() as folder, postgres() as url:
+            write("write", f"{folder}/closed.db")
+            write("crash", f"{folder}/crashed.db")
+            write("write", url)
+            output("pg_dump", "--no-owner", "--file", f"{folder}/postgres.sql", url)
+            if write is write_entries:
+                write("write", f"{folder}/live.db", f"{folder}/backup.db")
+                names.append("backup.db")
+            for name in names:
+                data = Path(folder, name).read_bytes()
+                if name.endswith(".sql"):  # An older psql does not know these commands.
+                    data = b"\n".join(line for line in data.split(b"\n")
+                                      if not line.startswith((b"\\restrict", b"\\unrestrict")))
+                (target / f"{name}.gz").write_bytes(gzip.compress(data, mtime=0))
+
+
+# ---- Checking ----
+
+def check_stored(store):
+    output(STORED, "check", store)
+
+
+def check_entries(store):
+    output(ENTRIES, "stranger", store)
+    found = output(ENTRIES, "check", store).decode()
+    assert found == (HERE / "programs" / "entries.txt").read_text(), found
+
+
+# Stores came with the second release, and what entries.c writes with the third.
+WITH_BACKUP = [(release / "entries", check_entries) for release in RELEASES[2:]]
+RECORDS = [(release, check_stored) for release in RELEASES[1:]] + WITH_BACKUP
+
+
+def unpacked(records, *names):
+    """Yields the path of each record's first file, and its check."""
+    for source, check in records:
         with tempfile.TemporaryDirectory() as folder:
             for name in names:
-                Path(folder, name).write_bytes(gzip.decompress((release / f"{name}.gz").read_bytes()))
-            output(PROGRAM, "check", f"{folder}/{names[0]}")
+                Path(folder, name).write_bytes(gzip.decompress((source / f"{name}.gz").read_bytes()))
+            yield Path(folder, names[0]), check
 
 
 def a_closed_sqlite_file_opens_whole():
-    check_sqlite("closed.db")
+    for path, check in unpacked(RECORDS, "closed.db"):
+        check(path)
 
 
 def a_sqlite_file_opens_whole_after_a_crash():
-    check_sqlite("crashed.db", "crashed.db-wal")
+    for path, check in unpacked(RECORDS, "crashed.db", "crashed.db-wal"):
+        check(path)
 
 
-def a_postgres_database_opens_whole():
-    for release in RELEASES:
-        with postgres() as url:
-            dump = gzip.decompress((release / "postgres.sql.gz").read_bytes())
-            output("psql", "--no-psqlrc", "--set", "ON_ERROR_STOP=1", url, data=dump)
-            output(PROGRAM, "check", url)
+def a_backup_opens_whole():
+    for path, check in unpacked(WITH_BACKUP, "backup.db"):
+        check(path)
 
 
-CASES = [a_closed_sqlite_file_opens_whole, a_sqlite_file_opens_whole_after_a_crash, a_postgres_database_opens_whole]
+def a_postgres_database_opens_whole_and_so_does_an_imported_backup():
+    empty = b"SET client_min_messages = warning; DROP SCHEMA public CASCADE; CREATE SCHEMA public;"
+    with postgres() as url:
+        for path, check in unpacked(RECORDS, "postgres.sql"):
+            psql(url, empty + path.read_bytes())
+            check(url)
+        for path, check in unpacked(WITH_BACKUP, "backup.db"):
+            psql(url, empty)
+            output(TOOL, "store", "import", path, f"--store.url={url}")
+            check(url)
+
+
+CASES = [
+    a_closed_sqlite_file_opens_whole,
+    a_sqlite_file_opens_whole_after_a_crash,
+    a_backup_opens_whole,
+    a_postgres_database_opens_whole_and_so_does_an_imported_backup,
+]
 
 if __name__ == "__main__":
-    sys.exit(record(*sys.argv[2:]) if sys.argv[1:2] == ["--record"] else run(CASES))
+    sys.exit(record(sys.argv[2]) if sys.argv[1:2] == ["--record"] else run(CASES))
