@@ -30,6 +30,7 @@ from skips import Skip, need, need_module, prefer_python_with  # noqa: E402
 DEPLOY = SOURCE / "deploy"
 EXPOSURE_MAX = 20  # Of 100, by `systemd-analyze security`.
 DYNAMIC_UID = 61184
+GROUPS = {"troupe-secrets": 990}  # What the package creates.
 DOMAIN = "default.svc.cluster.local"
 SPARE, KUBELET = 3, 4  # The namespaces after those of the three pods. The kubelet's also has the name server.
 
@@ -77,6 +78,9 @@ class Confined(Node):
         os.chown(self.path(inside), uid, gid)
         self.path(inside).chmod(mode)
 
+    def write_secret(self, inside, text):
+        self.write(inside, text, 0o640, gid=GROUPS["troupe-secrets"])
+
     @property
     def admin(self):
         return str(self.path(self.socket))
@@ -118,35 +122,69 @@ def the_unit_is_valid_and_hardened():
         netns.command(need("systemd-analyze"), "security", "--offline=true", f"--threshold={EXPOSURE_MAX}", unit)
 
 
-def the_units_commands_start_and_reload_a_node_with_a_credential():
+@contextlib.contextmanager
+def unit_node(edit):
+    """Yields the running node, and a function that reloads it. `edit` changes the configuration."""
     unit = dict(re.findall(r"^(\w+)=(.*)", (DEPLOY / "troupe.service").read_text(), re.M))
     # The sample with its options for a cluster, but as its own only seed.
     config = re.sub(r"^#(security\.)", r"\1", (DEPLOY / "troupe.yaml").read_text(), flags=re.M)
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     with manager, network(1) as net, Fleet(1, Confined) as fleet:
         node = fleet[0]
-        node.prepare(net.names[0], DYNAMIC_UID, [DYNAMIC_UID])
-        node.write("/etc/troupe/troupe.yaml", config)
+        node.prepare(net.names[0], DYNAMIC_UID, [GROUPS.get(unit.get("Group"), DYNAMIC_UID)])
+        node.write("/etc/troupe/troupe.yaml", edit(config))
+        node.write_secret("/etc/troupe/users", "user ann\n token first\nuser bob\n token second\n")
         for kind, parent in (("Runtime", "/run"), ("State", "/var/lib")):
             node.make_folder(f"{parent}/{unit[kind + 'Directory']}", int(unit[kind + "DirectoryMode"], 8), DYNAMIC_UID)
         credential, key = unit["LoadCredential"].split(":")
         netns.command(TOOL, "keygen", "--out", node.path(key))
         node.write(f"/run/credentials/troupe.service/{credential}", node.path(key).read_text(), 0o400, DYNAMIC_UID)
+        node.write_secret(key, node.path(key).read_text())
         node.write("/etc/troupe/allowed", node.path(key + ".pub").read_text())
         manager.bind(str(node.path("/run/notify")))
         manager.settimeout(20 * SLOWNESS)
         node.path("/run/notify").chmod(0o777)
         node.command, node.variables = shlex.split(unit["ExecStart"]), {"NOTIFY_SOCKET": "/run/notify"}
+        node.variables["CREDENTIALS_DIRECTORY"] = "/run/credentials/troupe.service"
         node.socket = re.search(r"^admin.socket: (.*)", config, re.M)[1]
         node.start()
         while manager.recv(4096) != b"READY=1":
             pass
         assert node.info()["state"] == "up"
         netns.command(need("nsenter"), f"--target={node.pid}", "--mount", "--root", "/usr/bin/troupe", "ping")
-        netns.command(*shlex.split(unit["ExecReload"].replace("${MAINPID}", str(node.pid))))
-        wait(10, "the reload", lambda: "node.keys_reloaded" in node.log())
+
+        def reload():
+            netns.command(*shlex.split(unit["ExecReload"].replace("${MAINPID}", str(node.pid))))
+            wait(10, "the reload", lambda: "node.keys_reloaded" in node.log())
+
+        yield node, reload
         node.stop(int(unit["TimeoutStopSec"].rstrip("s")))
         assert "node.peers_file" not in node.log()
+
+
+def is_admitted(node, token):
+    script = 'exec 3<>/dev/tcp/127.0.0.1/4222 && printf %s "$0" >&3 && head -n 2 <&3'
+    login = f'CONNECT {{"verbose":false,"auth_token":"{token}"}}\r\nPING\r\n'
+    return b"PONG" in subprocess.check_output(["ip", "netns", "exec", node.namespace, "bash", "-c", script, login])
+
+
+def the_units_reload_reads_a_new_key_and_new_users():
+    nats = 'nats: {address: "127.0.0.1:4222", users_file: /etc/troupe/users, lame_duck_ms: 1}\n'
+    with unit_node(lambda config: config + nats) as (node, reload):
+        assert is_admitted(node, "second")
+        netns.command(TOOL, "keygen", "--out", node.path("/new.key"))
+        node.write_secret("/etc/troupe/node.key", node.path("/new.key").read_text())
+        node.write_secret("/etc/troupe/users", "user ann\n token first\n")
+        reload()
+        assert is_admitted(node, "first") and not is_admitted(node, "second")
+        assert node.path("/new.key.pub").read_text().strip() in node.log() and "credential" not in node.log()
+
+
+def a_key_that_is_a_credential_works_and_a_reload_warns_of_it():
+    credential = "/run/credentials/troupe.service/node.key"
+    with unit_node(lambda config: config.replace("/etc/troupe/node.key", credential)) as (node, reload):
+        reload()
+        assert re.search(r"node.credential_not_reloaded +option=security.secret_key_file", node.log())
 
 
 # ---- Containers ----
@@ -341,7 +379,8 @@ def a_set_that_is_scaled_to_one_survives_a_restart_of_its_pod():
 
 CASES = [
     the_unit_is_valid_and_hardened,
-    the_units_commands_start_and_reload_a_node_with_a_credential,
+    the_units_reload_reads_a_new_key_and_new_users,
+    a_key_that_is_a_credential_works_and_a_reload_warns_of_it,
     the_images_command_runs_a_node_that_stops_as_process_1,
     three_pods_form_a_cluster_and_a_killed_one_rejoins_from_another_address,
     a_set_that_is_scaled_to_one_survives_a_restart_of_its_pod,

@@ -41,6 +41,7 @@ apt-get update -qq
 install_packages ./troupe-tools_*.deb
 is_shipped troupe.service /lib/systemd/system
 is_shipped troupe.yaml /etc/troupe
+getent group "$(sed -n 's/^Group=//p' deploy/troupe.service)"
 is_shipped alerts.yml /usr/share/troupe
 [ -z "$(find /etc -type l -name troupe.service)" ] # The unit is not enabled.
 ls /usr/share/man/man1/troupe{,-bench}.1.gz /usr/share/{bash-completion/completions/,zsh/vendor-completions/_}troupe

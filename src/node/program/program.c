@@ -14,6 +14,7 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
@@ -188,6 +189,23 @@ static void node_end_asked(node_program_t *program)
     }
 }
 
+/* systemd copies a credential when the unit starts, so a reload finds the old content. */
+static void node_warn_of_credentials(node_program_t *program)
+{
+    const char *folder = getenv("CREDENTIALS_DIRECTORY"); /* NOLINT(concurrency-mt-unsafe) */
+    const size_t size = folder != NULL ? strlen(folder) : 0;
+    const troupe_config_option_t *option = NULL;
+    for (size_t i = 0; size > 0 && (option = troupe_config_option(i)) != NULL; i++) {
+        char path[NODE_PATH_SIZE];
+        if (troupe_config_get(program->config, option->key, path, sizeof(path), NULL) ==
+                TROUPE_OK &&
+            strncmp(path, folder, size) == 0 && path[size] == '/') {
+            node_log(program, TROUPE_LOG_WARN, "node.credential_not_reloaded", "option",
+                     option->key);
+        }
+    }
+}
+
 /* Takes the signals that wait. */
 static void node_take_signals(node_program_t *program)
 {
@@ -197,6 +215,7 @@ static void node_take_signals(node_program_t *program)
             bool is_open = trp_log_sink_reopen(&program->sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");
+            node_warn_of_credentials(program);
             (void)!troupe_node_reload_keys(program->node); /* The node logs the result. */
         } else {
             node_end_asked(program);
