@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/text.h"
 
@@ -146,15 +147,46 @@ void print_fields(const cJSON *object)
     }
 }
 
+/* Prints the first character so that it cannot control a terminal, and returns its size. */
+static size_t print_character(const char *text, size_t size)
+{
+    const bool is_layout =
+        text[0] == '\n' || text[0] == '\t' || (text[0] == '\r' && size > 1 && text[1] == '\n');
+    const size_t step = is_layout ? 1 : trp_text_printable_size(text, size);
+    if (step == 0) {
+        printf("\\x%02x", (unsigned char)text[0]);
+        return 1;
+    }
+    (void)fwrite(text, 1, step, stdout);
+    return step;
+}
+
 void print_raw(const cJSON *row, const char *key)
 {
-    const cJSON *item = cJSON_GetObjectItemCaseSensitive(row, key);
+    static int is_terminal = -1; /* Asked once, because `sub --raw` prints many bodies. */
+    is_terminal = is_terminal < 0 ? isatty(STDOUT_FILENO) : is_terminal;
+    const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(row, key));
     const char *hex = print_hex_of(row, key);
-    if (cJSON_IsString(item)) {
-        fputs(item->valuestring, stdout);
+    if (text != NULL && !is_terminal) {
+        fputs(text, stdout);
+    } else if (text != NULL) {
+        for (size_t at = 0, size = strlen(text); at < size;) {
+            at += print_character(text + at, size - at);
+        }
     }
-    for (size_t i = 0; hex != NULL && hex[i] != '\0' && hex[i + 1] != '\0'; i += 2) {
-        putchar(print_digit(hex[i]) << 4 | print_digit(hex[i + 1]));
+    for (size_t at = 0, size = hex != NULL ? strlen(hex) / 2 : 0; at < size;) {
+        char next[4]; /* The longest character of UTF-8. */
+        size_t len = 0;
+        for (; len < (is_terminal ? sizeof(next) : 1) && at + len < size; len++) {
+            const char *digits = hex + 2 * (at + len);
+            next[len] = (char)(print_digit(digits[0]) << 4 | print_digit(digits[1]));
+        }
+        if (is_terminal) {
+            at += print_character(next, len);
+        } else {
+            putchar(next[0]);
+            at += 1;
+        }
     }
 }
 

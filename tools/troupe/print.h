@@ -39,7 +39,8 @@ char *print_cell(const cJSON *row, const char *key);
 /* Prints the fields of an object that are no objects themselves, one a line. */
 void print_fields(const cJSON *object);
 
-/* Writes the field's bytes as they are. */
+/* Writes the field's bytes as they are. A terminal gets invalid UTF-8, and control characters other than tabs and
+ * line ends, as \xhh. */
 void print_raw(const cJSON *row, const char *key);
 
 #endif
