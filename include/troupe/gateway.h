@@ -5,7 +5,7 @@
  * (<troupe/session.h>), on the dispatcher that owns the socket. A listener is an actor with one
  * acceptor per dispatcher, whose children are the sessions. Stopping the listener ends its
  * sessions. A session that fails is stopped, and its connection closed. A poisoned session first
- * handles its earlier input.
+ * handles its earlier input, for at most a second if the poison comes from outside.
  *
  * With TROUPE_TRANSPORT_DATAGRAM the first datagram from an address starts a session. If that actor
  * stops, the next datagram starts another.
@@ -132,7 +132,8 @@ TROUPE_API troupe_err_t troupe_node_listen(troupe_node_t *node,
 TROUPE_API troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t listener,
                                             troupe_listener_info_t *ret_info);
 
-/* Replaces the TLS options for new connections, also across a restart of the listener. Rereads the
+/* Replaces the TLS options, also across a restart of the listener. Open connections whose
+ * certificates are no longer accepted end as TROUPE_SESSION_REVOKED (since 0.4). Rereads the
  * files at once, which otherwise happens within seconds of a change. Tickets stay valid unless
  * client certificates are verified. ENOENT: no such listener or file; EPERM: an unreadable file;
  * EINVAL: an invalid option or file, or a listener without TLS. An error changes nothing. Any

@@ -101,7 +101,7 @@ typedef struct troupe_session_options {
     uint32_t half_closed_ms;
     troupe_heartbeat_t heartbeat;
     /* Mailbox limits; more messages are dead letters ("mailbox full"). The client's frames use at
-     * most half. 0: 1,000,000 messages and 64 MiB. */
+     * most half. 0: 1,000,000 messages and 64 MiB. If both are 0, a slow client is closed there. */
     uint32_t mail_len_max;
     size_t mail_size_max;
     /* SO_RCVBUF and SO_SNDBUF, capped by net.core.rmem_max and wmem_max. 0: the kernel's automatic
@@ -134,12 +134,13 @@ typedef enum troupe_session_end {
     TROUPE_SESSION_IDLE, /* Nothing came for `idle_ms`, or no frame at all: `first_frame_ms`. */
     TROUPE_SESSION_FRAME_SLOW, /* The rest of a frame did not come within `frame_ms`. */
     /* The client did not read under TROUPE_SLOW_CLIENT_CLOSE, or had the most queued output when
-     * the node reached `limits.output`. */
+     * the node reached `limits.output`, or fell too far behind its mail. */
     TROUPE_SESSION_SLOW,
     TROUPE_SESSION_DRAINED,    /* The listener was drained, or the node stops. */
     TROUPE_SESSION_UNANSWERED, /* Nothing came after a heartbeat. */
     /* DATAGRAM: replaced by a new client; see `replaces_silent` and `unconfirmed_max`. */
     TROUPE_SESSION_REPLACED,
+    TROUPE_SESSION_REVOKED, /* The client's credentials are no longer accepted. Since 0.4. */
 } troupe_session_end_t;
 
 #define TROUPE_SESSION_ENDS 16 /* Array size, with spare entries. */
@@ -213,6 +214,12 @@ TROUPE_API troupe_err_t troupe_session_send(troupe_actor_t *self, const void *bo
  * bytes, and call this when the client echoes them. No effect on streams or connectors' sessions.
  * EINVAL: `self` is not a session. */
 TROUPE_API troupe_err_t troupe_session_confirm(troupe_actor_t *self);
+
+/* Lets this session slow its senders for as long as it makes progress, and handle all mail before a
+ * poison, like any other actor. By default, a listener's session slows them only briefly, then falls
+ * behind, and ends as TROUPE_SESSION_SLOW when its mailbox is full. Connectors' sessions are always
+ * trusted. EINVAL: `self` is not a session. Since 0.4. */
+TROUPE_API troupe_err_t troupe_session_trust(troupe_actor_t *self);
 
 /* Half-closes the connection after queued output is written (TLS: with close_notify). Input
  * continues. EINVAL: `self` is not a stream session; ESTOPPED: already shut, or the connection is

@@ -65,9 +65,9 @@ typedef struct troupe_tls_peer {
  * Must not block. */
 typedef bool (*troupe_tls_verify_fn)(const troupe_tls_peer_t *peer, void *context);
 
-/* Copied. Files are read by the call that takes the options, and again within seconds of a change,
- * for new connections. If a changed file is unusable, the node logs why and keeps the old
- * content. */
+/* Copied. Files are read by the call that takes the options, and again within a second of a change.
+ * The clients of open connections are then verified again, also by `verify_fn`. If a changed file is
+ * unusable, the node logs why and keeps the old content. */
 typedef struct troupe_tls_options {
     size_t size; /* sizeof(troupe_tls_options_t) */
     /* At least one. The first without a name is the default. */

@@ -85,7 +85,7 @@ typedef struct troupe_websocket_options {
     size_t route_len;
     /* Allowed origins, "https://a.example,https://b.example:8443"; "*": any. NULL: the request's
      * own host and port. Others get 403. Requests without an origin, which are not from browsers,
-     * are accepted. */
+     * are accepted. "" accepts only those. */
     const char *origins;
     const troupe_http_file_t *files;
     size_t file_len;

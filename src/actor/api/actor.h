@@ -46,6 +46,7 @@ enum {
     TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
     TRP_CELL_ATTACHED = 1 << 25,   /* See trp_cell_attach. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
+    TRP_CELL_CLIENT = 1 << 27,     /* See trp_cell_set_client. */
 
     /* The actor takes no mail while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
@@ -212,6 +213,12 @@ static inline void trp_cell_set(troupe_actor_t *cell, uint32_t flags, bool is_se
 static inline void trp_cell_attach(troupe_actor_t *cell)
 {
     cell->flags |= TRP_CELL_ATTACHED;
+}
+
+/* An attached actor that serves an untrusted client slows its senders only briefly: see flow/client_pacing.h. */
+static inline void trp_cell_set_client(troupe_actor_t *cell, bool is_client)
+{
+    trp_cell_set(cell, TRP_CELL_CLIENT, is_client);
 }
 
 static inline void *trp_cell_attachment(const troupe_actor_t *cell)

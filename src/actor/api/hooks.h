@@ -146,6 +146,11 @@ typedef struct trp_attach_port {
     void (*ended)(trp_dispatcher_t *d, void *attachment);
     /* The actor has had a turn, so it may have less mail. See trp_cell_set_awaited. */
     void (*eased)(trp_dispatcher_t *d, void *attachment);
+
+    /* The next two are for actors with TRP_CELL_CLIENT, and may run inside any callback. */
+
+    void (*overrun)(void *attachment);  /* The actor is too far behind, and must end. */
+    void (*poisoned)(void *attachment); /* A poison from outside waits behind the actor's mail. */
 } trp_attach_port_t;
 
 /* ---- entities -------------------------------------------------------------------------------- */

@@ -82,6 +82,11 @@ void trp_mailbox_append_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
         trp_drop(d, message, TROUPE_DROP_STOPPED);
         return;
     }
+    if ((cell->flags & TRP_CELL_CLIENT) != 0 && message->type == TRP_SYSTEM_POISON &&
+        message->sender != 0 &&
+        !troupe_ref_equal(trp_message_sender(d, message), trp_dispatcher_ref(d, cell->id))) {
+        d->runtime->attach.poisoned(trp_cell_attachment(cell));
+    }
     if ((cell->flags & (TRP_CELL_HELD | TRP_CELL_STOPPING)) != 0 &&
         !system_keeps_place(message->type)) {
         trp_mailbox_append_urgent(d, cell, message);
@@ -250,7 +255,8 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
     if ((cell->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_DROP_STOPPED;
     }
-    if ((cell->flags & TRP_CELL_PARKED) != 0 && d->current != NULL && d->current != cell) {
+    if ((cell->flags & (TRP_CELL_PARKED | TRP_CELL_CLIENT)) == TRP_CELL_PARKED &&
+        d->current != NULL && d->current != cell) {
         /* A sender to a parked actor waits for the same thing. */
         trp_parking_enter(d, cell->parking);
     }

@@ -4,6 +4,7 @@
 #include "actor/flow/congestion.h"
 
 #include "actor/delivery/mailbox.h"
+#include "actor/flow/client_pacing.h"
 #include "actor/flow/sources.h"
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
@@ -59,7 +60,8 @@ typedef struct trp_congestion {
     uint64_t arrived; /* Messages from its sources since then. */
     uint64_t tick_ns;
     congestion_pace_t pace;
-    uint64_t quarters; /* Quarter credits carried over to the next grant. */
+    trp_client_pacing_t client; /* With TRP_CELL_CLIENT. */
+    uint64_t quarters;          /* Quarter credits carried over to the next grant. */
     uint64_t progress_at;
     uint64_t high_at; /* When the backlog was last at half of its limit or more. */
     uint64_t renew_at;
@@ -175,6 +177,48 @@ static uint64_t congestion_credits(trp_congestion_t *congestion, trp_backlog_t b
     const uint64_t quarters = congestion->quarters + 3 * taken;
     congestion->quarters = quarters % 4;
     return trp_max(quarters / 4, (space + 1) / 2);
+}
+
+/* ---- outside clients ------------------------------------------------------------------------- */
+
+/* Whether the actor serves a client that may not limit its senders now. */
+static bool congestion_is_left_behind(const trp_dispatcher_t *d, const trp_congestion_t *congestion)
+{
+    return (congestion->cell->flags & TRP_CELL_CLIENT) != 0 &&
+           (congestion->is_stalled || trp_client_pacing_is_spent(&congestion->client) ||
+            (trp_client_pacing_is_slow(&congestion->client) &&
+             (d->now < trp_core(d)->flow.slow_clients_at ||
+              !trp_mailbox_is_half_full(congestion->cell))));
+}
+
+/* A late alarm is the dispatcher's delay, and does not count. Once a client has spent its time, slow clients get none
+ * for a while. Otherwise they could take turns, or reconnect. */
+static void congestion_sample_client(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t ns,
+                                     uint64_t taken)
+{
+    const troupe_actor_t *cell = congestion->cell;
+    const bool is_limiting = !trp_sources_is_empty(&congestion->sources);
+    const bool is_delayed = (cell->flags & TRP_CELL_BLOCKED) != 0 ||
+                            (cell->head != NULL && (cell->head->flags & TRP_MESSAGE_FRAME) != 0);
+    trp_client_pacing_add(&congestion->client, is_delayed ? trp_min(ns, CONGESTION_TICK_NS) : 0,
+                          taken, congestion->mean_size, is_limiting);
+    if (is_limiting && trp_client_pacing_is_spent(&congestion->client)) {
+        trp_core(d)->flow.slow_clients_at = d->now + TRP_CLIENT_PACING_NS;
+    }
+    if (congestion_is_left_behind(d, congestion)) {
+        trp_sources_lift(d, &congestion->sources, false);
+    }
+}
+
+/* Closes a client that is left behind, before it misses a message or exhausts the node's memory. A mailbox with bounds
+ * of its own has asked for drops instead. */
+static void congestion_check_overrun(trp_dispatcher_t *d, const troupe_actor_t *cell, bool is_high)
+{
+    const trp_runtime_t *runtime = d->runtime;
+    if (((cell->flags & TRP_CELL_BOUNDED) == 0 && trp_mailbox_is_full(cell)) ||
+        (is_high && trp_depot_used(runtime->depot) > runtime->options.ceiling / 4 * 3)) {
+        runtime->attach.overrun(trp_cell_attachment(cell));
+    }
 }
 
 /* ---- sampling -------------------------------------------------------------------------------- */
@@ -311,6 +355,9 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     congestion_check_waits(d, congestion, taken > 0 || backlog.len == 0);
     const uint64_t delay_ns = congestion_delay_ns(congestion, backlog);
     congestion_fill_notice(d, congestion, delay_ns);
+    if ((congestion->cell->flags & TRP_CELL_CLIENT) != 0) {
+        congestion_sample_client(d, congestion, ns, taken);
+    }
     if (!trp_sources_is_empty(&congestion->sources)) {
         congestion_serve_sources(d, congestion, backlog, taken);
     }
@@ -357,6 +404,8 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
     }
     if (!congestion->is_measured) {
         congestion->is_measured = true;
+        trp_client_pacing_recover(&congestion->client,
+                                  trp_dispatcher_now(d) - congestion->sampled_at);
         congestion->sample = trp_mailbox_backlog(cell);
         congestion->sampled_at = trp_dispatcher_now(d);
         congestion->pace = (congestion_pace_t){0};
@@ -425,13 +474,17 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     trp_congestion_t *congestion = congestion_of(cell);
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     const bool is_high = congestion_has_reached(congestion, backlog, 1);
+    congestion->is_stalled = congestion->is_stalled && backlog.taken == congestion->sample.taken;
+    const bool may_limit = !is_lossy && !congestion_is_left_behind(d, congestion);
+    if (!is_lossy && !may_limit) {
+        congestion_check_overrun(d, cell, is_high);
+    }
     /* The mail of an actor that cannot run is no reason to stop draining. */
     congestion->is_counted =
-        !is_blocked && !is_lossy && !congestion_is_inbox(cell) &&
+        !is_blocked && may_limit && !congestion_is_inbox(cell) &&
         (congestion->is_counted || (is_high && trp_mailbox_is_half_full(cell)));
     congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    congestion->is_stalled = congestion->is_stalled && backlog.taken == congestion->sample.taken;
-    return !congestion->is_stalled && !is_lossy &&
+    return !congestion->is_stalled && may_limit &&
            (is_high || !trp_sources_is_empty(&congestion->sources)) &&
            congestion_note(d, congestion, message, arrival, is_high);
 }

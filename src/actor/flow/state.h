@@ -36,6 +36,7 @@ typedef struct trp_flow_control {
     uint64_t lap_at;    /* When the last lap of a dispatcher that is behind began. */
     uint64_t lap_taken; /* The count of taken messages at that time. */
     uint32_t slow_laps;
+    uint64_t slow_clients_at; /* No slow client may pace its senders before this time. */
     /* pause.c */
     bool is_settling;
     trp_alarm_t sweep;

@@ -211,6 +211,18 @@ troupe_err_t troupe_session_confirm(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
+troupe_err_t troupe_session_trust(troupe_actor_t *self)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    if (trp_gateway_session_of(self) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_cell_set_client(self, false);
+    return TROUPE_OK;
+}
+
 troupe_err_t troupe_session_shut(troupe_actor_t *self)
 {
     if (!trp_is_here(self)) {

@@ -109,7 +109,6 @@ void trp_drain_session(trp_gateway_session_t *session)
 /* Aborts a session at the deadline. A session that is only lingering has lost nothing, and is not counted. */
 static void session_cut(trp_gateway_session_t *session)
 {
-    trp_dispatcher_t *d = session->shard->d;
     const troupe_actor_t *cell = session->cell;
     if (cell != NULL || session->output.size > 0) {
         trp_counter_add_shared(&session->source->cut, 1);
@@ -120,17 +119,7 @@ static void session_cut(trp_gateway_session_t *session)
         }
         return;
     }
-    /* First, or the reason would be LOST. */
-    trp_gateway_session_end(session, TROUPE_SESSION_DRAINED);
-    if (session_is_stream(session)) {
-        /* Sends the close frame if the output is empty. */
-        if (session->source->framer.opcode != 0) {
-            trp_gateway_session_shut(session);
-        }
-        trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
-        trp_gateway_session_break(session);
-    }
-    trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_KILL, 0, NULL, 0);
+    trp_gateway_session_abort(session, TROUPE_SESSION_DRAINED);
 }
 
 /* A client with an unfinished handshake counts as not admitted. */

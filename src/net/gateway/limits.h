@@ -35,6 +35,8 @@
 /* How long a closing session may flush, and how long it then waits for the client to close. */
 #define TRP_GATEWAY_FLUSH_MS 10000u
 #define TRP_GATEWAY_LINGER_MS 2000u
+/* How long a session that was poisoned from outside may handle its earlier mail. */
+#define TRP_GATEWAY_POISON_MS 1000u
 /* How long a client may take for the rest of a frame, by default. */
 #define TRP_GATEWAY_FRAME_MS 30000u
 /* The default timeout for a client's first frame, if nothing is sent to it. */
@@ -94,8 +96,10 @@
 #define TRP_GATEWAY_QUIET_LEN 10u
 
 /* The intervals for checking certificate files, and for retrying unchanged ones. */
-#define TRP_GATEWAY_FILES_MS 1000u
+#define TRP_GATEWAY_FILES_MS 500u
 #define TRP_GATEWAY_FILES_AGAIN_MS 60000u
+/* After a reload, a dispatcher verifies one open connection in this time. */
+#define TRP_GATEWAY_VERIFY_US 200u
 
 /* Failures of one kind that a dispatcher reports per second. */
 #define TRP_GATEWAY_NEWS_PER_S 10u

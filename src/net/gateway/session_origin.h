@@ -80,6 +80,8 @@ typedef struct trp_session_origin_ops {
                      const troupe_http_request_t *request);
     /* Listeners only: returns 0 to allow a valid upgrade request, or an HTTP status to refuse it. */
     uint32_t (*admit)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* Listeners only: aborts the session if its certificate is no longer accepted. */
+    void (*verify)(trp_session_origin_t *source, trp_gateway_session_t *session);
     /* The handshake failed before an actor existed. May be NULL. */
     void (*failed)(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text);
     /* The session's actor has started. May be NULL. */

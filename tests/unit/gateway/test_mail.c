@@ -50,6 +50,7 @@ static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *a
     (void)args;
     atomic_fetch_add(&record.kernel_size,
                      buffer_size(session, SO_RCVBUF) + buffer_size(session, SO_SNDBUF));
+    CHECK_OK(troupe_session_trust(self)); /* A full mailbox would close it otherwise. */
     latest_set(&record.who, troupe_self(self));
     atomic_fetch_add(&record.book.opened, 1);
     return TROUPE_OK;

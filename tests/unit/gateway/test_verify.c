@@ -325,6 +325,77 @@ static void who_comes_by_tickets_alone_is_looked_at_again(void)
     }
 }
 
+static bool is_served(tls_client_t *client)
+{
+    char body[8];
+    return tls_client_send(client, "again", 5) &&
+           tls_client_receive(client, body, sizeof(body)) == 5;
+}
+
+/* Opens a connection with a full handshake, and a second one with its ticket. */
+static void enter_twice(tls_client_t clients[2], tls_wish_t wish, const paper_t *middle)
+{
+    for (int i = 0; i < 2; i++) {
+        tls_client_prepare(&clients[i], lobby_info(&lobby).address, &wish);
+        REQUIRE(SSL_add1_chain_cert(clients[i].ssl, middle->certificate) == 1);
+        REQUIRE(SSL_connect(clients[i].ssl) == 1 && is_served(&clients[i]));
+        CHECK_EQ_I64(SSL_session_reused(clients[i].ssl), i);
+        wish.ticket = SSL_get_session(clients[i].ssl);
+    }
+}
+
+static void a_new_list_closes_only_the_open_connections_that_it_names(void)
+{
+    paper_t middle;
+    paper_t leaves[2];
+    tls_client_t clients[8];
+    prepare();
+    paper_issue(&middle, "middle", "Middle Authority", &authority, true);
+    paper_make(&leaves[0], "good", "device-1", &middle);
+    paper_make(&leaves[1], "bad", "device-2", &middle);
+    tls.crl_file = list_make("list", &middle, &gone, -60, DAY_S);
+    list_add(tls.crl_file, &authority, &gone);
+    lobby_start(&lobby);
+    tls_client_hold_pipe(true);
+    for (size_t i = 0; i < 8; i += 2) {
+        const tls_wish_t wish = {.paper = &leaves[i / 4],
+                                 .version = i % 4 == 0 ? TLS1_2_VERSION : TLS1_3_VERSION};
+        enter_twice(&clients[i], wish, &middle);
+    }
+    const char *next = list_make("next", &middle, &leaves[1], -60, DAY_S);
+    list_add(next, &authority, &gone);
+    REQUIRE(rename(next, tls.crl_file) == 0);
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_REVOKED] == 4, STAGE_PATIENCE_MS);
+    for (size_t i = 0; i < 8; i++) {
+        tls_client_hold_pipe(true);
+        CHECK_EQ_I64(is_served(&clients[i]), i < 4);
+        tls_client_leave(&clients[i]);
+    }
+    paper_free(&middle);
+    paper_free(&leaves[0]);
+    paper_free(&leaves[1]);
+    finish();
+}
+
+static void a_removed_authority_ends_open_connections_and_handshakes(void)
+{
+    const tls_wish_t wish = {.paper = &guest};
+    tls_client_t late;
+    tls_client_t open;
+    prepare();
+    lobby_start(&lobby);
+    tls_client_prepare(&late, lobby_info(&lobby).address, &wish);
+    REQUIRE(tls_client_enter(&open, lobby_info(&lobby).address, &wish));
+    tls.ca_file = server.certificate_file;
+    REQUIRE_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_REVOKED] == 1, STAGE_PATIENCE_MS);
+    CHECK_FALSE(SSL_connect(late.ssl) == 1 && is_served(&late));
+    tls_client_leave(&late);
+    tls_client_hold_pipe(true);
+    tls_client_leave(&open);
+    finish();
+}
+
 static void a_server_whose_certificate_was_revoked_is_not_believed(void)
 {
     prepare();
@@ -682,6 +753,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_client_whose_certificate_was_revoked_is_refused),
     CHECK_CASE(a_ticket_lets_nobody_in_whose_certificate_was_revoked),
     CHECK_CASE(who_comes_by_tickets_alone_is_looked_at_again),
+    CHECK_CASE(a_new_list_closes_only_the_open_connections_that_it_names),
+    CHECK_CASE(a_removed_authority_ends_open_connections_and_handshakes),
     CHECK_CASE(a_server_whose_certificate_was_revoked_is_not_believed),
     CHECK_CASE(an_authority_that_was_revoked_vouches_for_nobody),
     CHECK_CASE(a_connector_reads_files_that_have_changed),

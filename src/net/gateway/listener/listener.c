@@ -19,6 +19,7 @@
 #include "net/gateway/sockaddr.h"
 #include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/tls/tls.h"
+#include "net/gateway/tls/tls_verify.h"
 #include "net/gateway/websocket/websocket.h"
 
 /* ---- options --------------------------------------------------------------------------------- */
@@ -233,9 +234,23 @@ static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t 
     trp_failure_events_raise(&shard->handshakes, shard->d, &item);
 }
 
-/* A session that starts during a drain may have missed the drain step. */
+static void listener_verify(trp_session_origin_t *source, trp_gateway_session_t *session)
+{
+    trp_tls_context_t *context = trp_gateway_listener_tls(trp_gateway_listener_of(source));
+    if (context != session->tls->context &&
+        !trp_tls_peer_is_accepted(&context->config.verifier, context->identities[0],
+                                  session->tls->ssl)) {
+        trp_gateway_session_abort(session, TROUPE_SESSION_REVOKED);
+    }
+    trp_tls_context_unref(&context);
+}
+
+/* During its handshake, a session may have missed a reload or the drain step. */
 static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
+    if (session->tls != NULL) {
+        listener_verify(source, session);
+    }
     if (trp_session_origin_is_draining(source)) {
         trp_drain_session(session);
     }
@@ -275,6 +290,7 @@ static const trp_session_origin_ops_t listener_ops = {
     .encrypt = listener_encrypt,
     .identify = listener_identify,
     .admit = listener_admit,
+    .verify = listener_verify,
     .failed = listener_failed,
     .opened = listener_opened,
     .ended = listener_ended,
@@ -375,6 +391,10 @@ static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_con
     if (before == NULL || before == listener->tls) {
         old = listener->tls;
         listener->tls = next;
+        /* Relaxed: the mutex orders the context. */
+        atomic_store_explicit(&listener->must_verify,
+                              old != NULL && next->config.verify != TROUPE_TLS_VERIFY_NONE,
+                              memory_order_relaxed);
     }
     pthread_mutex_unlock(&listener->tls_mutex);
     trp_tls_context_unref(&old);

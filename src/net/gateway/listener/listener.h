@@ -72,7 +72,8 @@ typedef struct trp_gateway_listener {
     uint64_t id;                                     /* The actor's id. */
     trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
-    trp_tls_context_t *tls; /* For new connections. Reference; guarded by `tls_mutex`. */
+    trp_tls_context_t *tls;   /* For new connections. Reference; guarded by `tls_mutex`. */
+    _Atomic bool must_verify; /* Open connections have yet to be checked against `tls`. */
     /* A request's purpose shows only when it has been read. So a WebSocket listener takes some more connections
      * from an address, and applies the limit itself to upgrades. */
     trp_address_limit_t address_limit;

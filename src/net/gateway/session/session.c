@@ -146,6 +146,7 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
         TRP_ASSERT(session->cell != NULL);
         session->actor = who.id;
         trp_cell_attach(session->cell);
+        trp_cell_set_client(session->cell, session->source->host == NULL);
     }
     return err;
 }
@@ -214,11 +215,26 @@ static void session_tell(trp_gateway_session_t *session, trp_system_kind_t kind)
     trp_system_send(d, trp_dispatcher_ref(d, session->actor), kind, 0, NULL, 0);
 }
 
+/* A kill in the parent's name stops the actor in order, so that its output is still written. */
+static void session_on_poison_due(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    const troupe_actor_t *cell = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline)->cell;
+    trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_KILL, cell->parent, NULL, 0);
+}
+
 static void session_on_half_closed(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_gateway_session_end(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline),
                             TROUPE_SESSION_BY_CLIENT);
+}
+
+static void session_verify(trp_gateway_session_t *session)
+{
+    if (session->must_verify) {
+        session->must_verify = false;
+        session->source->ops->verify(session->source, session);
+    }
 }
 
 /* The actor may keep sending for `half_closed_ms`. */
@@ -227,6 +243,7 @@ static void session_half_close(trp_gateway_session_t *session)
     session->is_half_closed = true;
     session_tell(session, TRP_SYSTEM_CLIENT_ENDED);
     session_set_deadline(session, session_on_half_closed, session->source->rules.half_closed_ms);
+    session_verify(session); /* Its alarm has just been replaced. */
 }
 
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end)
@@ -247,7 +264,8 @@ void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_
     if (session->cell == NULL) {
         return;
     }
-    if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0) {
+    if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0 &&
+        session->deadline.fn != session_on_poison_due) {
         session_half_close(session);
     } else {
         session_tell(session, TRP_SYSTEM_POISON);
@@ -269,6 +287,25 @@ void trp_gateway_session_evict(trp_gateway_session_t *session)
     trp_gateway_session_discard(session, TROUPE_UNSENT_SLOW);
     trp_gateway_session_end(session, TROUPE_SESSION_SLOW);
     trp_gateway_session_break(session);
+}
+
+void trp_gateway_session_abort(trp_gateway_session_t *session, troupe_session_end_t end)
+{
+    if (session->is_aborted) {
+        return;
+    }
+    session->is_aborted = true;
+    trp_gateway_session_end(session, end); /* First, or the reason would be LOST. */
+    if (session->transport->read != NULL) {
+        /* Sends the close frame if the output is empty. */
+        if (session->source->framer.opcode != 0) {
+            trp_gateway_session_shut(session);
+        }
+        trp_gateway_session_discard(session, end == TROUPE_SESSION_SLOW ? TROUPE_UNSENT_SLOW
+                                                                        : TROUPE_UNSENT_STOPPED);
+        trp_gateway_session_break(session);
+    }
+    session_tell(session, TRP_SYSTEM_KILL);
 }
 
 /* A completed shutdown must not be repeated, or OpenSSL would treat further input as an error. So a stale
@@ -390,6 +427,19 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     }
 }
 
+void trp_gateway_session_on_overrun(void *attachment)
+{
+    trp_gateway_session_abort(attachment, TROUPE_SESSION_SLOW);
+}
+
+void trp_gateway_session_on_poisoned(void *attachment)
+{
+    trp_gateway_session_t *session = attachment;
+    if (session->deadline.fn != session_on_poison_due) {
+        session_set_deadline(session, session_on_poison_due, TRP_GATEWAY_POISON_MS);
+    }
+}
+
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 {
     return self == NULL ? NULL : trp_cell_attachment(self);
@@ -413,7 +463,7 @@ static void session_arm(trp_gateway_session_t *session)
     const trp_timeouts_limits_t limits = session_limits(session);
     uint64_t due = trp_timeouts_due(&session->timeouts, &limits);
     due = session->resume_ns < due ? session->resume_ns : due;
-    if (due < session->alarm_ns) {
+    if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due) {
         session->alarm_ns = due;
         trp_alarm_set(session->shard->d, &session->deadline, due);
     }
@@ -479,7 +529,7 @@ static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 void trp_gateway_session_resume(trp_gateway_session_t *session)
 {
     session->resume_ns = TRP_CLOCK_NEVER;
-    if (!session->is_held) {
+    if (!session->is_held && !session->is_read_out) {
         session->is_paused = false;
         trp_gateway_shard_resume_soon(session);
     }
@@ -491,7 +541,7 @@ void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held)
     if (is_held) {
         session->is_paused = true;
         trp_gateway_session_watch(session);
-    } else if (!session->is_read_out) {
+    } else {
         trp_gateway_session_resume(session);
     }
 }
@@ -507,6 +557,7 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
     session->alarm_ns = TRP_CLOCK_NEVER;
+    session_verify(session);
     if (session->is_ended) {
         return; /* Its actor is about to end. */
     }
@@ -517,6 +568,17 @@ static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_gateway_session_resume(session);
     }
     session_check_timeouts(session, d->now);
+}
+
+void trp_gateway_session_verify_at(trp_gateway_session_t *session, uint64_t due_ns)
+{
+    session->must_verify = true;
+    if (session->deadline.fn != session_on_timeout) {
+        session_verify(session);
+    } else if (due_ns < session->alarm_ns) {
+        session->alarm_ns = due_ns;
+        trp_alarm_set(session->shard->d, &session->deadline, due_ns);
+    }
 }
 
 static void session_start_timeouts(trp_gateway_session_t *session)
@@ -625,6 +687,7 @@ static const char *const end_names[] = {
     [TROUPE_SESSION_DRAINED] = "drained",
     [TROUPE_SESSION_UNANSWERED] = "no answer",
     [TROUPE_SESSION_REPLACED] = "replaced",
+    [TROUPE_SESSION_REVOKED] = "revoked",
 };
 
 const char *troupe_session_end_name(troupe_session_end_t end)

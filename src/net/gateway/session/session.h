@@ -71,6 +71,8 @@ struct trp_gateway_session {
     bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
     bool had_backlog : 1;         /* Output waited before the last heartbeat. */
     bool is_duplex : 1;           /* Its frames overtake the mailbox: see trp_reader_overtake. */
+    bool is_aborted : 1;          /* The actor is being killed. */
+    bool must_verify : 1;         /* See trp_gateway_session_verify_at. */
     bool is_broken;               /* Nothing can be sent any more. */
     bool is_shut;                 /* The end of the output was signalled to the client. */
     bool is_leaving;              /* Draining: see drain.c. */
@@ -144,6 +146,10 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
 
 /* Stops reading and records the reason. The actor ends after its queued mail. */
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end);
+/* Kills the actor, whatever mail waits, and discards the output. The session has an actor, and is not freed here. */
+void trp_gateway_session_abort(trp_gateway_session_t *session, troupe_session_end_t end);
+/* Has the origin verify the client again, at that time or earlier. The session is a stream, and has an actor. */
+void trp_gateway_session_verify_at(trp_gateway_session_t *session, uint64_t due_ns);
 /* Marks the connection as broken, discards its output, and ends the actor. */
 void trp_gateway_session_break(trp_gateway_session_t *session);
 /* Refuses further sends, and half-closes once the output is empty. */
@@ -192,5 +198,7 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self);
 /* ---- hooks of the actor module ----------------------------------------------------------------- */
 
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment);
+void trp_gateway_session_on_overrun(void *attachment);
+void trp_gateway_session_on_poisoned(void *attachment);
 
 #endif

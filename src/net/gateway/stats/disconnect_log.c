@@ -57,7 +57,9 @@ static const char *end_explain(const trp_disconnect_t *ended)
     case TROUPE_SESSION_FRAME_SLOW:
         return "see frame_ms";
     case TROUPE_SESSION_SLOW:
-        return "see send_size_max, limits.output and a hub's broadcast_ms";
+        return "see send_size_max, limits.output, troupe_session_trust and a hub's broadcast_ms";
+    case TROUPE_SESSION_REVOKED:
+        return "the client's credentials are no longer accepted";
     default:
         return ended->has_failed ? "the actor has failed" : "";
     }

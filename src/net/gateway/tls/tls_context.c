@@ -66,6 +66,7 @@ static troupe_err_t context_set_verify(const trp_tls_config_t *config, SSL_CTX *
         return trp_tls_file_error(ret_text, "no authority can be read", config->ca_file);
     }
     SSL_CTX_set_client_CA_list(ssl, names);
+    trp_tls_peer_keep_chains(ssl);
     bool must = config->verify == TROUPE_TLS_VERIFY_REQUIRED;
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | (must ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), NULL);
     return trp_tls_peer_attach(&config->verifier, ssl, ret_text);

@@ -6,7 +6,48 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/shard.h"
 #include "net/gateway/tls/tls_verify.h"
+
+/* ---- open connections ------------------------------------------------------------------------ */
+
+typedef struct reload_visit {
+    uint64_t listener;
+    uint64_t due_ns;
+} reload_visit_t;
+
+/* The checks are spread over time, so that the dispatcher keeps serving. */
+static void reload_visit_session(trp_gateway_session_t *session, void *context)
+{
+    reload_visit_t *visit = context;
+    if (session->cell != NULL && session->tls != NULL && session->source->ops->verify != NULL &&
+        trp_gateway_listener_of(session->source)->id == visit->listener) {
+        trp_gateway_session_verify_at(session, visit->due_ns);
+        visit->due_ns += TRP_GATEWAY_VERIFY_US * TRP_NS_PER_US;
+    }
+}
+
+static void reload_visit_shard(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    reload_visit_t visit = {TRP_PAYLOAD(uint64_t, payload, size), trp_dispatcher_now(d)};
+    if (trp_gateway_shard_of(d) != NULL) {
+        trp_gateway_shard_visit(trp_gateway_shard_of(d), reload_visit_session, &visit);
+    }
+}
+
+/* If a task cannot be posted, the next check retries. Relaxed: `tls_mutex` orders the context. */
+static void reload_verify_clients(trp_gateway_listener_t *listener)
+{
+    trp_runtime_t *runtime = listener->config.runtime;
+    const bool is_due =
+        atomic_exchange_explicit(&listener->must_verify, false, memory_order_relaxed);
+    for (uint32_t i = 0; is_due && i < runtime->len; i++) {
+        if (trp_runtime_post(runtime, i, reload_visit_shard, &listener->id, sizeof(listener->id)) !=
+            TROUPE_OK) {
+            atomic_store_explicit(&listener->must_verify, true, memory_order_relaxed);
+        }
+    }
+}
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
@@ -35,6 +76,7 @@ static troupe_err_t job_done(troupe_actor_t *self, void *state, troupe_err_t res
     reload_job_t *job = context;
     if (self != NULL) {
         job->watch->is_reading = false;
+        reload_verify_clients(job->listener);
     }
     if (result == TROUPE_OK) {
         TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
@@ -96,6 +138,7 @@ static void reload_check(trp_tls_watch_t *watch)
         reload_read(watch, context);
     }
     reload_check_crls(watch, context);
+    reload_verify_clients(watch->listener);
     trp_tls_context_unref(&context);
 }
 

@@ -3,9 +3,10 @@
 
 /* Watches a listener's certificate, key and CRL files, and warns while a CRL is not valid.
  *
- * The files are checked once a second. Changed files are loaded on the offload pool after two equal checks, so that
+ * The files are checked twice a second. Changed files are loaded on the offload pool after two equal checks, so that
  * files written in sequence are loaded together. After a failure the old context stays. Loading is retried at the
  * next change, and once a minute, because a CRL may not be valid yet.
+ * After a reload, each dispatcher verifies the clients of its open connections again.
  *
  * Thread rule: the listener's dispatcher. */
 

@@ -14,6 +14,7 @@
 #include "base/text.h"
 
 #define PEER_TEXTS_SIZE 16384u
+#define PEER_CHAIN_SIZE_MAX 16384 /* In a ticket. */
 
 /* ---- certificate fields ---------------------------------------------------------------------------- */
 
@@ -234,6 +235,76 @@ static troupe_err_t verifier_load(const char *path, SSL_CTX *ssl, char *ret_text
     (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl),
                                       X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
     return err;
+}
+
+/* ---- open connections ------------------------------------------------------------------------ */
+
+/* If the chain cannot be kept, a reload disconnects the resumed client, which then makes a full handshake. */
+static int chain_on_ticket(SSL *ssl, void *argument)
+{
+    (void)argument;
+    unsigned char bytes[PEER_CHAIN_SIZE_MAX];
+    unsigned char *end = bytes;
+    const STACK_OF(X509) *chain = SSL_get0_verified_chain(ssl);
+    for (int i = 1; i < sk_X509_num(chain) - 1; i++) {
+        const int size = i2d_X509(sk_X509_value(chain, i), NULL);
+        if (size > 0 && size <= bytes + sizeof(bytes) - end) {
+            (void)i2d_X509(sk_X509_value(chain, i), &end);
+        }
+    }
+    if (end > bytes) {
+        (void)SSL_SESSION_set1_ticket_appdata(SSL_get_session(ssl), bytes, (size_t)(end - bytes));
+    }
+    return 1;
+}
+
+void trp_tls_peer_keep_chains(SSL_CTX *ssl)
+{
+    (void)SSL_CTX_set_session_ticket_cb(ssl, chain_on_ticket, NULL, NULL);
+}
+
+static STACK_OF(X509) * chain_of_ticket(const SSL *ssl)
+{
+    void *bytes = NULL;
+    size_t size = 0;
+    STACK_OF(X509) *chain = sk_X509_new_null();
+    (void)SSL_SESSION_get0_ticket_appdata(SSL_get_session(ssl), &bytes, &size);
+    for (const unsigned char *at = bytes; chain != NULL && size > 0;) {
+        const unsigned char *start = at;
+        X509 *certificate = d2i_X509(NULL, &at, (long)size);
+        if (certificate == NULL || sk_X509_push(chain, certificate) <= 0) {
+            X509_free(certificate);
+            break;
+        }
+        size -= (size_t)(at - start);
+    }
+    return chain;
+}
+
+bool trp_tls_peer_is_accepted(const trp_tls_verifier_t *verifier, SSL_CTX *trust, const SSL *ssl)
+{
+    X509 *certificate = SSL_get0_peer_certificate(ssl);
+    const int mode = SSL_CTX_get_verify_mode(trust);
+    if (certificate == NULL || mode == SSL_VERIFY_NONE) {
+        return (mode & SSL_VERIFY_FAIL_IF_NO_PEER_CERT) == 0;
+    }
+    STACK_OF(X509) *kept = SSL_session_reused(ssl) == 1 ? chain_of_ticket(ssl) : NULL;
+    X509_STORE_CTX *store = X509_STORE_CTX_new();
+    bool is_accepted =
+        store != NULL &&
+        X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(trust), certificate,
+                            kept != NULL ? kept : SSL_get_peer_cert_chain(ssl)) == 1 &&
+        X509_STORE_CTX_set_default(store, "ssl_client") == 1;
+    if (is_accepted) {
+        X509_STORE_CTX_set_flags(store, X509_VERIFY_PARAM_get_flags(SSL_CTX_get0_param(trust)) |
+                                            X509_V_FLAG_NO_CHECK_TIME);
+        is_accepted = X509_verify_cert(store) == 1 &&
+                      (verifier->fn == NULL || verifier_call(verifier, certificate));
+    }
+    X509_STORE_CTX_free(store);
+    sk_X509_pop_free(kept, X509_free);
+    ERR_clear_error();
+    return is_accepted;
 }
 
 /* ---- setup ------------------------------------------------------------------------------------ */

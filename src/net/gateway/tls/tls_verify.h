@@ -19,6 +19,12 @@ troupe_err_t trp_tls_peer_attach(const trp_tls_verifier_t *verifier, SSL_CTX *ss
 troupe_err_t trp_tls_peer_check_lists(const trp_tls_verifier_t *verifier, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE]);
 
+/* Whether the authorities, CRLs and callback of `trust` accept the client of an established connection. Dates are not
+ * checked again. */
+bool trp_tls_peer_is_accepted(const trp_tls_verifier_t *verifier, SSL_CTX *trust, const SSL *ssl);
+/* Makes tickets carry the client's intermediate certificates, which that check needs after a resumption. */
+void trp_tls_peer_keep_chains(SSL_CTX *ssl);
+
 /* Either is "" when there is no memory. */
 void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE]);
 void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_FINGERPRINT_SIZE]);

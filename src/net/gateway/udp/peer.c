@@ -227,6 +227,7 @@ static void peer_ended(trp_gateway_session_t *session)
         trp_datagram_forget(peer);
     }
     session->cell = NULL;
+    trp_alarm_cancel(session->shard->d, &session->deadline); /* A closed peer may be poisoned. */
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
     }

@@ -435,6 +435,7 @@ static troupe_close_code_t close_code_of(const trp_gateway_session_t *session)
     case TROUPE_SESSION_OVERLOAD:
         return TROUPE_CLOSE_TRY_LATER;
     case TROUPE_SESSION_FRAME_SLOW:
+    case TROUPE_SESSION_REVOKED:
         return TROUPE_CLOSE_POLICY;
     default:
         return TROUPE_CLOSE_GOING_AWAY;

@@ -1,0 +1,140 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A session that is behind with its mail delays neither its senders nor its own end. */
+
+#include "actor/api/mailbox.h"
+#include "actor/flow/client_pacing.h"
+#include "lobby.h"
+
+#define FOREVER_MS 600000u
+#define BODY_SIZE 32768u
+#define FULL_LEN ((uint32_t)(TRP_MAILBOX_SIZE_MAX / BODY_SIZE))
+
+static lobby_t lobby;
+static lobby_book_t book;
+static latest_t session;
+
+/* Any frame blocks the session. With "t", its client is trusted. */
+static troupe_err_t busy_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)state;
+    if (*(const char *)message->body == 't') {
+        CHECK_OK(troupe_session_trust(self));
+    }
+    latest_set(&session, troupe_self(self));
+    atomic_fetch_add(&book.opened, 1);
+    return troupe_hold(self, FOREVER_MS);
+}
+
+static void busy_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)state;
+    (void)reason;
+    lobby_note_end(&book, self);
+}
+
+static int begin(const char *frame, size_t ceiling)
+{
+    static const troupe_behavior_t busy = {
+        .size = sizeof(busy), .name = "busy", .receive = busy_receive, .stop = busy_stop};
+    memset(&book, 0, sizeof(book));
+    lobby_prepare(&lobby, &busy);
+    lobby.runtime.stall_ms = FOREVER_MS;
+    lobby.runtime.ceiling = ceiling;
+    lobby_start(&lobby);
+    const int client = client_connect(&lobby);
+    REQUIRE(client_send(client, frame, 1));
+    CHECK_EVENTUALLY(atomic_load(&book.opened) == 1, STAGE_PATIENCE_MS);
+    return client;
+}
+
+static void finish(int client)
+{
+    troupe_port_kill(lobby.stage.port, latest_ref(&session));
+    (void)close(client);
+    lobby_close(&lobby);
+}
+
+/* Sends until the session ends or a send fails. The counting waits for the dispatchers. */
+static troupe_err_t flood(uint32_t len, uint32_t timeout_ms)
+{
+    static const char body[BODY_SIZE];
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; i < len && err == TROUPE_OK && atomic_load(&book.closed) == 0; i++) {
+        err = troupe_port_tell(lobby.stage.port, latest_ref(&session), troupe_ref_none(),
+                               TROUPE_TYPE_BYTES, body, sizeof(body), timeout_ms);
+        if (i % 16 == 0) {
+            (void)stage_stats(&lobby.stage);
+        }
+    }
+    return err;
+}
+
+static void a_busy_client_falls_behind_alone_and_is_closed_at_the_bound(void)
+{
+    const int client = begin("b", 0);
+    CHECK_OK(flood(FULL_LEN - 1, STAGE_PATIENCE_MS));
+    CHECK_EQ_U64(stage_stats(&lobby.stage).user.dropped[TROUPE_DROP_MAILBOX_FULL], 0);
+    CHECK_EQ_U64(atomic_load(&book.closed), 0);
+    CHECK_OK(flood(FULL_LEN, STAGE_PATIENCE_MS));
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_SLOW] == 1, STAGE_PATIENCE_MS);
+    finish(client);
+}
+
+static void a_busy_client_is_closed_before_the_node_runs_out_of_memory(void)
+{
+    const int client = begin("b", TRP_MAILBOX_SIZE_MAX);
+    CHECK_OK(flood(FULL_LEN, STAGE_PATIENCE_MS));
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_SLOW] == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(stage_stats(&lobby.stage).user.dropped[TROUPE_DROP_OVERLOAD], 0);
+    finish(client);
+}
+
+static void a_trusted_client_keeps_its_senders_waiting(void)
+{
+    const int client = begin("t", 0);
+    CHECK_ERR(flood(2 * FULL_LEN, 700), TROUPE_EFULL);
+    CHECK_EQ_U64(atomic_load(&book.closed), 0);
+    CHECK_ERR(troupe_session_trust(NULL), TROUPE_EINVAL);
+    finish(client);
+}
+
+static void a_poison_ends_a_session_whose_mail_waits(void)
+{
+    const int client = begin("b", 0);
+    CHECK_OK(flood(2, STAGE_PATIENCE_MS));
+    troupe_port_poison(lobby.stage.port, latest_ref(&session));
+    CHECK_TRUE(client_is_closed(client));
+    CHECK_EQ_I64(atomic_load(&book.last_end), TROUPE_SESSION_BY_ACTOR);
+    finish(client);
+}
+
+/* Returns how long a client may pace its senders if it takes that many messages of 1 kB in a millisecond. */
+static uint32_t pacing_ms(trp_client_pacing_t *pacing, uint64_t taken)
+{
+    uint32_t ms = 0;
+    for (; !trp_client_pacing_is_spent(pacing); ms++) {
+        trp_client_pacing_add(pacing, TRP_NS_PER_MS, taken, 1000, true);
+    }
+    return ms;
+}
+
+static void a_fast_client_may_pace_a_long_burst_and_regains_its_time(void)
+{
+    trp_client_pacing_t pacing = {0};
+    CHECK_LT_U64(pacing_ms(&pacing, 1), 700);
+    trp_client_pacing_recover(&pacing, 2 * TRP_CLIENT_PACING_NS);
+    CHECK_EQ_U64(pacing_ms(&pacing, 10), 10000);
+    CHECK_FALSE(trp_client_pacing_is_slow(&pacing));
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_busy_client_falls_behind_alone_and_is_closed_at_the_bound),
+    CHECK_CASE(a_busy_client_is_closed_before_the_node_runs_out_of_memory),
+    CHECK_CASE(a_trusted_client_keeps_its_senders_waiting),
+    CHECK_CASE(a_poison_ends_a_session_whose_mail_waits),
+    CHECK_CASE(a_fast_client_may_pace_a_long_burst_and_regains_its_time),
+};
+
+CHECK_MAIN("gateway.pacing", cases)
