@@ -21,7 +21,7 @@ export interface RequestPolicy {
 }
 
 export interface RequestOptions extends RequestPolicy {
-    /** Ends the waiting. What has been sent still runs. */
+    /** Ends the waiting, and cancels the request at the hub. The request may have run. */
     signal?: AbortSignal;
 }
 

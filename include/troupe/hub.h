@@ -75,7 +75,7 @@ typedef struct troupe_hub_hooks {
     void (*disconnected)(troupe_actor_t *self, void *context);
     /* A message from another actor, a topic or a timer. */
     troupe_err_t (*message)(troupe_actor_t *self, const troupe_message_t *message, void *context);
-    /* Whether the client may `@join` this group. NULL: never. */
+    /* Whether the client may `@join` this group; asked again at a refresh. NULL: never. */
     bool (*may_join)(troupe_actor_t *self, troupe_text_t group, void *context);
 } troupe_hub_hooks_t;
 
@@ -182,7 +182,7 @@ typedef struct troupe_hub_info {
     uint64_t succeeded;
     uint64_t rejected;                     /* With an error of the program's. */
     uint64_t errors[TROUPE_HUB_ERROR_LEN]; /* With one of the hub's. */
-    uint64_t abandoned;                    /* The connection ended first. */
+    uint64_t abandoned;                    /* Cancelled, or the connection ended first. */
     uint64_t refused;                      /* Upgrades and `auth:`, by the authenticator. */
     uint64_t broadcasts;                   /* Made here. */
     uint64_t deliveries;                   /* Put into connections' output, one for each. */

@@ -78,10 +78,18 @@ TROUPE_API troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_targ
                                         troupe_ref_t *ret_connections, size_t capacity,
                                         size_t *ret_len);
 
-/* Replaces the session's groups on this node's connections, asynchronously. ENOENT: the session has
- * no connection here; EINVAL; ENOMEM; the errors of troupe_port_tell. Any thread. */
+/* Replaces the session's groups on this node's connections, asynchronously, but ahead of their mail.
+ * The hook `may_join` is asked again about the groups that the client has joined. ENOENT: the session
+ * has no connection here; EINVAL; ENOMEM; ESTOPPED. Any thread. */
 TROUPE_API troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                            const troupe_text_t *groups, size_t group_len);
+/* The same on all nodes of release 0.4 or later. The order travels like a broadcast, so a node that is
+ * cut off misses it. Errors as troupe_hub_post, with a timeout of 5 s. Any thread. Since 0.4. */
+TROUPE_API troupe_err_t troupe_hub_refresh_all(troupe_hub_t *hub, troupe_text_t session,
+                                               const troupe_text_t *groups, size_t group_len);
+/* Closes the session's connections on all nodes with 1008, ahead of their mail. Delivery and errors
+ * as troupe_hub_refresh_all. Any thread. Since 0.4. */
+TROUPE_API troupe_err_t troupe_hub_disconnect(troupe_hub_t *hub, troupe_text_t session);
 
 TROUPE_END_DECLS
 

@@ -112,7 +112,7 @@ typedef uintptr_t troupe_hub_ticket_t;
 TROUPE_API troupe_err_t troupe_hub_defer(troupe_hub_request_t *request,
                                          troupe_hub_ticket_t *ret_ticket);
 
-/* Returns the deferred request; NULL if it was answered or has timed out. */
+/* Returns the deferred request; NULL if it was answered or cancelled, or has timed out. */
 TROUPE_API troupe_hub_request_t *troupe_hub_resume(troupe_actor_t *self,
                                                    troupe_hub_ticket_t ticket);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A hub: its life cycle, its counters, its listeners, and looking up its connections. */
+/* A hub: its life cycle, its counters and its listeners. */
 
 #include <inttypes.h>
 
@@ -11,7 +11,6 @@
 #include "base/sized.h"
 #include "base/text.h"
 #include "hub/backplane/bridge.h"
-#include "hub/broadcast/target_index.h"
 #include "hub/codec/broadcast_message.h"
 #include "hub/codec/envelope.h"
 #include "hub/connection/builtin_actions.h"
@@ -149,7 +148,6 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
         [TRP_HUB_MAIL_RECEIPT] = "troupe.hub.receipt",
         [TRP_HUB_MAIL_RESUME] = "troupe.hub.resume",
         [TRP_HUB_MAIL_WAKE] = "troupe.hub.wake",
-        [TRP_HUB_MAIL_REFRESH] = "troupe.hub.refresh",
         [TRP_HUB_MAIL_TEXT] = "troupe.hub.text",
     };
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
@@ -349,91 +347,4 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     listener.session.websocket = &websocket;
     troupe_err_t err = listen_guard(hub, &websocket);
     return err == TROUPE_OK ? troupe_node_listen(hub->runtime->node, &listener, ret_listener) : err;
-}
-
-/* ---- looking up connections ------------------------------------------------------------------ */
-
-#define REFRESH_MS 5000u /* How long a plain thread waits for a dispatcher that is behind. */
-
-typedef struct found {
-    troupe_ref_t *refs;
-    size_t capacity;
-    size_t len;
-} found_t;
-
-static void found_add(trp_hub_connection_t *connection, void *context)
-{
-    found_t *found = context;
-    if (found->len < found->capacity) {
-        found->refs[found->len] = troupe_self(connection->self);
-    }
-    found->len++;
-}
-
-static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, found_t *found)
-{
-    found->len = 0;
-    for (uint32_t i = 0; i < hub->shards_len; i++) {
-        trp_hub_shard_t *shard = &hub->shards[i];
-        (void)pthread_mutex_lock(&shard->mutex);
-        trp_hub_target_sets_walk(shard, TRP_HUB_VISITOR, target, found_add, found);
-        (void)pthread_mutex_unlock(&shard->mutex);
-    }
-}
-
-troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
-                             troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
-{
-    if (!trp_hub_is_usable(hub) || target == NULL || ret_len == NULL ||
-        (ret_connections == NULL && capacity > 0) || !trp_hub_target_check(target)) {
-        return TROUPE_EINVAL;
-    }
-    found_t found = {ret_connections, capacity, 0};
-    hub_search(hub, target, &found);
-    *ret_len = found.len;
-    return TROUPE_OK;
-}
-
-/* Grows `found->refs` until all matches fit. The caller frees it. */
-static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target,
-                                   found_t *found)
-{
-    for (hub_search(hub, target, found); found->len > found->capacity;
-         hub_search(hub, target, found)) {
-        trp_free(found->refs);
-        found->capacity = 2 * found->len;
-        found->refs = trp_calloc(found->capacity, sizeof(*found->refs));
-        if (found->refs == NULL) {
-            return TROUPE_ENOMEM;
-        }
-    }
-    return found->len > 0 ? TROUPE_OK : TROUPE_ENOENT;
-}
-
-troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
-                                const troupe_text_t *groups, size_t group_len)
-{
-    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
-        !trp_hub_groups_check(groups, group_len)) {
-        return TROUPE_EINVAL;
-    }
-    const trp_hub_cast_t refresh = {
-        .to = {.kind = TROUPE_HUB_GROUPS, .groups = groups, .group_len = group_len},
-        .action = session};
-    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = TRP_HUB_CAST_OVERHEAD};
-    found_t found = {NULL, 0, 0};
-    troupe_err_t err = trp_hub_cast_pack(&refresh, &packed);
-    if (err == TROUPE_OK) {
-        err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session},
-                             &found);
-    }
-    /* Continues after a failed send, so that the other connections still leave the revoked groups. */
-    for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
-        troupe_err_t send_err = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
-                                                 hub->types[TRP_HUB_MAIL_REFRESH], packed.data,
-                                                 packed.size, REFRESH_MS);
-        err = err != TROUPE_OK ? err : send_err;
-    }
-    trp_free(found.refs);
-    return err;
 }

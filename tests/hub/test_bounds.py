@@ -69,6 +69,25 @@ def pings_are_answered_while_all_places_are_taken(gate):
     gate.settled()
 
 
+def cancelled_requests_end_and_free_their_places(gate):
+    before = gate.settled()["abandoned"]
+    with gate.client() as client:
+        client.write(request("ended", "@cancel"), requests(RUNNING, "test:never"), request("waits", "test:never"),
+                     request("next", "test:echo"), request("waits", "@cancel"), request(3, "@cancel"))
+        check([client.next() for _ in range(3)],
+              [{"id": "waits", "error": BUSY}, {"id": "3", "error": FAILED}, {"id": "next"}])
+        check(gate.info()["abandoned"], before + 1)
+    gate.settled()
+
+
+def cancelling_does_not_start_unbounded_work(gate):
+    with gate.client() as client:
+        begin = time.monotonic()
+        client.write((request(1, "test:never") + request(1, "@cancel")) * 500)
+        ran = [client.next()["error"] for _ in range(500)].count(FAILED)
+        assert ran <= RUNNING * (3 + time.monotonic() - begin), ran
+
+
 def pings_share_a_pong(gate):
     with gate.client() as client:
         client.write(frame(TEXT, "ping") * 5000, request("end", "test:echo"))
@@ -234,6 +253,7 @@ def a_node_that_stops_answers_what_has_come_and_says_1001():
         gate.stop()
         answers += [busy.answer() for _ in range(3 * RUNNING - len(answers))]
         check({int(answer["id"]) for answer in answers if "error" not in answer}, set(range(3 * RUNNING)))
+        check([client.event()["data"] for client in (busy, idle)], [{"read": 3 * RUNNING + 1}, {"read": 0}])
         check([client.closed() for client in (busy, idle, plain)], [1001] * 3)
 
 
@@ -250,6 +270,8 @@ SHARED = [
     sixteen_run_at_once_and_none_is_lost,
     those_that_wait_begin_in_order,
     pings_are_answered_while_all_places_are_taken,
+    cancelled_requests_end_and_free_their_places,
+    cancelling_does_not_start_unbounded_work,
     pings_share_a_pong,
     a_fifth_command_that_waits_is_a_flood,
     a_full_intake_is_not_read,

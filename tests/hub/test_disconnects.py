@@ -70,6 +70,7 @@ def a_client_that_a_drain_cuts_off_gets_its_close_frame():
         client.write(frame(TEXT, '{"id":"1","action":"test:never"}'))
         client.call("test:echo")
         gate.stop()
+        check(client.event(), {"id": "@", "action": "@drain", "data": {"read": 2}})
         check(client.closed(), 1001)
         is_logged(gate, "reason=drained")
         gate.code = gate.process.wait()

@@ -108,7 +108,7 @@ def the_others_go_on_when_a_node_has_left(scene):
     leaver.stop()
     for name in ("dan2", "nobody2"):
         with scene.clients.pop(name) as client:
-            check(client.closed(), 1001)
+            check((client.event()["action"], client.closed()), ("@drain", 1001))
     wait(30, "it has ended", lambda: leaver.process.poll() is not None)
     scene.gates[0].post(group="red")
     scene.gates[0].post(action="end")

@@ -211,6 +211,9 @@ export class HubClient {
             this.#events.emit("error", new HubError("response", message, { code: envelope.error }));
         } else if (envelope.id !== "@") {
             this.#outbox.answer(envelope);
+        } else if (envelope.action === "@drain") {
+            this.#connection.isDraining = true;
+            this.#outbox.recall(envelope.data.read);
         } else if (envelope.group === undefined || this.#groups.take(envelope)) {
             this.#onBroadcast(envelope);
         }

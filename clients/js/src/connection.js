@@ -34,6 +34,8 @@ function createSocket({ WebSocket, codec }, url, query) {
 
 export class Connection {
     isEnded = false;
+    isDraining = false; // The hub reads nothing more.
+    sentCount = 0;
     #options;
     #owner; // onOpen(), onEnvelope(envelope), onEnd(error)
     #socket;
@@ -51,6 +53,7 @@ export class Connection {
     }
 
     send(message) {
+        this.sentCount++;
         try {
             this.#socket.send(message);
         } catch (cause) {
@@ -66,12 +69,17 @@ export class Connection {
         return new Promise((resolve, reject) => {
             const { commandMs } = this.#options;
             const timer = setTimeout(() => this.#timeOut("command", commandMs), commandMs);
-            this.#command = { resolve, reject, timer };
+            this.#command = { resolve, reject, timer, number: Infinity };
             promisedText.then(
                 (text) => this.#sendCommand(text),
                 (cause) => this.#fail(cause),
             );
         });
+    }
+
+    // Whether the command under way is not among the first `readCount` messages.
+    hasUnreadCommand(readCount) {
+        return this.#command?.number > readCount;
     }
 
     // Does not wait for the close handshake, which takes minutes if the other side has vanished.
@@ -172,6 +180,9 @@ export class Connection {
     #sendCommand(text) {
         if (text && !this.isEnded) {
             this.send(text);
+            if (this.#command) {
+                this.#command.number = this.sentCount;
+            }
         } else {
             this.#takeCommand()?.resolve();
         }

@@ -34,6 +34,9 @@ function isEnvelope(envelope) {
     if (envelope.id !== "@") {
         return typeof envelope.id === "string";
     }
+    if (envelope.action === "@drain") {
+        return Number.isSafeInteger(envelope.data?.read);
+    }
     const isNumbered = envelope.group !== undefined;
     return typeof envelope.action === "string" && (!isNumbered || isPosition(envelope));
 }

@@ -47,6 +47,7 @@ export class Outbox {
     // For the connection that there is, ahead of all that waits, and whatever the limit.
     requestNow(action, data, signal, done) {
         const call = this.#createCall(action, { ...NO_RETRIES, signal }, { data, done });
+        call.isForConnection = true;
         if (this.#encode(call)) {
             this.#send(call);
         }
@@ -79,11 +80,27 @@ export class Outbox {
 
     flush() {
         for (const call of this.#waiting) {
-            if (!this.#connection || this.#command) {
+            if (!this.#connection || this.#connection.isDraining || this.#command) {
                 return;
             }
             this.#waiting.delete(call);
             this.#start(call);
+        }
+    }
+
+    // A draining hub has read only so many messages. The others have not run, and wait again.
+    recall(readCount) {
+        const isUnread = (call) => call.number > readCount && !call.isForConnection;
+        const unread = [...this.#sent.values()].filter(isUnread);
+        if (this.#command && this.#connection.hasUnreadCommand(readCount)) {
+            unread.push(this.#command);
+            this.#command = undefined;
+        }
+        this.#waiting = new Set([...unread, ...this.#waiting]);
+        for (const call of unread) {
+            this.#sent.delete(call.id);
+            call.wasSent = call.wasSentBefore;
+            this.#enqueue(call);
         }
     }
 
@@ -115,8 +132,10 @@ export class Outbox {
 
     #createCall(action, options, parts) {
         const call = { ...requestOptions(this.#options, action, options), ...parts, action };
-        call.abort = () =>
+        call.abort = () => {
+            this.#cancel(call);
             this.#finish(call, new HubError("aborted", "aborted", { cause: call.signal.reason }));
+        };
         call.signal?.addEventListener("abort", call.abort);
         return call;
     }
@@ -158,11 +177,27 @@ export class Outbox {
     }
 
     #send(call) {
-        const onTimeout = (error) => this.#retry(call, "retriesOnTimeout", error);
+        const onTimeout = (error) => {
+            this.#cancel(call);
+            this.#retry(call, "retriesOnTimeout", error);
+        };
         this.#setDeadline(call, "answer", call.answerMs, onTimeout);
+        call.wasSentBefore = call.wasSent;
         call.wasSent = true;
         this.#sent.set(call.id, call);
         this.#connection.send(call.message);
+        call.number = this.#connection.sentCount;
+    }
+
+    // The hub's own actions cannot be cancelled.
+    #cancel({ id, action }) {
+        if (this.#sent.has(id) && !/^@/.test(action)) {
+            try {
+                this.#connection?.send(encode(this.#options, id, "@cancel"));
+            } catch {
+                // The codec has failed. The request then ends by the hub's own time-out.
+            }
+        }
     }
 
     #runCommand(call) {

@@ -34,7 +34,7 @@ scene("the time for the answer begins with sending", { answerMs: 50 }, async (st
     equal(stage.client.pending, 1);
     await stage.clock.pass(1);
     await rejects(request, { kind: "timeout", phase: "answer", sent: true });
-    await peer.answer("a");
+    await peer.say({ id: peer.hear("a", "@cancel")[0].id });
 });
 
 const actions = { safe: { retriesOnClose: 1 } };
@@ -63,7 +63,8 @@ scene("a retry has a new id", { answerMs: 5, retriesOnTimeout: 1 }, async (stage
     const request = stage.client.request("a");
     const peer = await stage.accept();
     await stage.clock.pass(5);
-    const [first, second] = peer.hear("a", "a");
+    const [first, cancel, second] = peer.hear("a", "@cancel", "a");
+    equal(cancel.id, first.id);
     notEqual(first.id, second.id);
     await peer.say({ id: first.id, data: 1 }, { id: second.id, data: 2 });
     equal(await request, 2);
@@ -96,11 +97,36 @@ scene("a signal ends the waiting", {}, async ({ client, accept }) => {
     controller.abort("why");
     await rejects(request, { kind: "aborted", sent: true, cause: "why" });
     await rejects(client.request("b", 1, { signal }), { kind: "aborted", sent: false });
-    peer.hear("a");
+    peer.hear("a", "@cancel");
 });
 
 scene("a socket that throws is lost", {}, async ({ client, accept }) => {
     (await accept()).send = fail;
     await Promise.all(["a", "b"].map((a) => rejects(client.request(a), { kind: "connection" })));
     equal(client.state, "reconnecting");
+});
+
+const drain = (read) => ({ id: "@", action: "@drain", data: { read } });
+
+scene("what a draining hub has not read is sent again", {}, async ({ client, accept }) => {
+    const peer = await accept();
+    const [read, unread] = [held(client.request("read")), client.request("unread")];
+    const login = client.authenticate("t");
+    await peer.say(drain(1));
+    held(client.request("later"));
+    peer.hear("read", "unread", "auth:t");
+    await peer.drop(1001);
+    await rejects(read, { kind: "connection", sent: true });
+    const next = await accept();
+    await next.say({ id: next.hear("unread", "auth:t")[0].id, data: 1 }, "auth:success");
+    await login;
+    equal(await unread, 1);
+    next.hear("later");
+});
+
+scene("an unread request that never leaves again has not run", {}, async (stage) => {
+    const request = held(stage.client.request("a"));
+    await (await stage.accept()).say(drain(0));
+    await stage.clock.pass(30_000);
+    await rejects(request, { phase: "wait", sent: false });
 });

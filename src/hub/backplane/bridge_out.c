@@ -5,6 +5,7 @@
 
 #include "hub/broadcast/publish.h"
 #include "hub/history/append.h"
+#include "hub/sessions.h"
 
 static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
 {
@@ -45,7 +46,7 @@ troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const t
         err = trp_hub_publish(self, hub, cast);
     }
     if (err == TROUPE_OK) {
-        out_publish(bridge, envelope, cast->action.data[0] != '@');
+        out_publish(bridge, envelope, cast->action.data[0] != '@' || trp_hub_is_order(cast));
     }
     return err;
 }

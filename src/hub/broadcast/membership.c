@@ -118,6 +118,30 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
     return err == TROUPE_OK ? memberships_announce(connection) : err;
 }
 
+/* The hook may join and leave groups, which moves the memberships. */
+void trp_hub_membership_review(trp_hub_connection_t *connection)
+{
+    const troupe_hub_options_t *options = &connection->hub->options;
+    for (uint32_t i = connection->memberships_len; i-- > 0;) {
+        if (i >= connection->memberships_len ||
+            (connection->memberships[i].claims & TRP_HUB_BY_CLIENT) == 0) {
+            continue;
+        }
+        char buffer[TROUPE_HUB_NAME_SIZE_MAX];
+        char *cursor = buffer;
+        const troupe_text_t group = trp_hub_text_keep(
+            trp_hub_target_set_name(connection->memberships[i].target_set), &cursor);
+        trp_hub_membership_t *refused =
+            options->hooks.may_join(connection->self, group, options->context)
+                ? NULL
+                : membership_of(connection, TROUPE_HUB_GROUP, group);
+        if (refused != NULL) {
+            refused->claims &= ~(uint32_t)TRP_HUB_BY_CLIENT;
+        }
+    }
+    memberships_sweep(connection);
+}
+
 static uint32_t groups_len(const trp_hub_connection_t *connection)
 {
     uint32_t len = 0;
@@ -129,7 +153,8 @@ static uint32_t groups_len(const trp_hub_connection_t *connection)
     return len;
 }
 
-troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_text_t group)
+troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_text_t group,
+                                     trp_hub_claim_t claim)
 {
     if (!connection->is_open) {
         return TROUPE_ENOTREADY;
@@ -138,7 +163,7 @@ troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_te
         !trp_hub_membership_has(connection, group)) {
         return TROUPE_EFULL;
     }
-    troupe_err_t err = membership_claim(connection, TROUPE_HUB_GROUP, group, TRP_HUB_BY_JOIN);
+    troupe_err_t err = membership_claim(connection, TROUPE_HUB_GROUP, group, claim);
     if (err == TROUPE_OK) {
         err = trp_presence_enter(connection, group);
     }

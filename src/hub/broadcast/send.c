@@ -91,25 +91,28 @@ const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
 }
 
 /* A plain thread can't publish: the root actor does it for all of them. */
+troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_cast_t *cast, uint32_t timeout_ms)
+{
+    const size_t size_max = hub->options.limits.message_size_max;
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_CAST_OVERHEAD};
+    troupe_err_t err = hub->bridge != NULL ? trp_bridge_check(hub->bridge, cast) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = trp_hub_cast_pack(cast, &packed);
+    }
+    return err == TROUPE_OK ? troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
+                                               hub->types[TRP_HUB_MAIL_CAST], packed.data,
+                                               packed.size, timeout_ms)
+                            : err;
+}
+
 troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
                              uint32_t timeout_ms)
 {
     if (!trp_hub_is_usable(hub) || broadcast == NULL) {
         return TROUPE_EINVAL;
     }
-    const size_t size_max = hub->options.limits.message_size_max;
-    TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = size_max};
-    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_CAST_OVERHEAD};
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
     trp_hub_cast_t cast;
     troupe_err_t err = trp_hub_cast_of(hub, broadcast, &data, &cast);
-    if (err == TROUPE_OK && hub->bridge != NULL) {
-        err = trp_bridge_check(hub->bridge, &cast);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_hub_cast_pack(&cast, &packed);
-    }
-    return err == TROUPE_OK ? troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
-                                               hub->types[TRP_HUB_MAIL_CAST], packed.data,
-                                               packed.size, timeout_ms)
-                            : err;
+    return err == TROUPE_OK ? trp_hub_post(hub, &cast, timeout_ms) : err;
 }

@@ -20,4 +20,7 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
 /* Sends a valid cast to all nodes of the hub. In the callbacks of `self`. */
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
+/* Has the root actor send the cast. Errors as troupe_hub_post. Any thread. */
+troupe_err_t trp_hub_post(troupe_hub_t *hub, const trp_hub_cast_t *cast, uint32_t timeout_ms);
+
 #endif

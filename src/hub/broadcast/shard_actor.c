@@ -10,6 +10,7 @@
 #include "hub/history/append.h"
 #include "hub/history/replays.h"
 #include "hub/presence/presence_state.h"
+#include "hub/sessions.h"
 #include "net/gateway/websocket/websocket.h"
 #include "pubsub/history/history.h"
 
@@ -49,6 +50,10 @@ static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard
     }
     if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_SYNC_MESSAGE_NAME))) {
         trp_presence_receive(self, shard_actor->hub, cast.data);
+        return;
+    }
+    if (TRP_UNLIKELY(trp_hub_is_order(&cast))) {
+        trp_hub_sessions_take_order(shard_actor->shard, &cast);
         return;
     }
     if (position != NULL) {

@@ -31,7 +31,9 @@ struct trp_hubc_call {
     uint32_t wait_ms;
     uint32_t answer_ms;
     uint32_t retries; /* Remaining retries. */
+    uint64_t number;  /* Its place among the messages of its socket, from 1. */
     bool was_sent;
+    bool was_sent_before;     /* By an earlier attempt. */
     bool is_overruled;        /* A later LOGOUT or LEAVE has ended first, and must not be undone. */
     troupe_hub_phase_t phase; /* WAIT: it is in the list `waiting`; ANSWER: in the table `sent`. */
     trp_alarm_t alarm;        /* The phase's timeout. */

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "hub/client/client_events.h"
 #include "hub/client/client_pending.h"
+#include "hub/client/client_wire.h"
 #include "net/gateway/connector/connector_actor.h"
 
 /* ---- the connection -------------------------------------------------------------------------- */
@@ -80,7 +81,8 @@ void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char 
 static const char *driver_obstacle(const troupe_hub_client_t *client, troupe_connector_info_t *info)
 {
     if (client->socket.session != NULL) {
-        return "authentication, or a call before it, is in progress";
+        return client->socket.is_draining ? "the hub is stopping"
+                                          : "authentication, or a call before it, is in progress";
     }
     if (troupe_connector_get(client->runtime->node, client->connector, info) == TROUPE_OK &&
         info->error[0] != '\0') {
@@ -107,6 +109,9 @@ static void driver_expire_sent(trp_hubc_call_t *call)
     char text[TROUPE_PROBLEM_SIZE];
     trp_text_format(text, sizeof(text), "no answer of %s in %u ms", client->url.address,
                     (unsigned)call->answer_ms);
+    if (call->kind == TROUPE_HUB_CALL_REQUEST && client->socket.session != NULL) {
+        trp_hubc_wire_cancel(call);
+    }
     trp_hubc_pending_retry(call, &(trp_hubc_outcome_t){.error = TROUPE_ETIMEOUT, .text = text});
     if (spoils_socket) {
         trp_hubc_drop(client, "the hub has not answered auth:, logout or @join in time");
@@ -189,7 +194,7 @@ static bool driver_send_next(troupe_hub_client_t *client)
 void trp_hubc_pump(troupe_hub_client_t *client)
 {
     const trp_hubc_socket_t *socket = &client->socket;
-    bool goes_on = socket->session != NULL && !socket->is_renewing;
+    bool goes_on = socket->session != NULL && !socket->is_renewing && !socket->is_draining;
     while (goes_on && socket->command == NULL) {
         goes_on = driver_send_next(client);
     }

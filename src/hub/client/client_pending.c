@@ -128,6 +128,8 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
     }
     pending_leave(call);
     pending_enter(call, TROUPE_HUB_PHASE_ANSWER, call->answer_ms);
+    call->number = call->client->socket.sent_len;
+    call->was_sent_before = call->was_sent;
     call->was_sent = true;
     if (trp_hubc_call_is_command(call)) {
         call->client->socket.command = call;
@@ -236,6 +238,18 @@ void trp_hubc_pending_retry_all(troupe_hub_client_t *client, const trp_hubc_outc
 {
     TRP_TABLE_FOREACH (entry, &client->sent) {
         trp_hubc_pending_retry(pending_of_entry(entry), outcome);
+    }
+}
+
+void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len)
+{
+    TRP_TABLE_FOREACH (entry, &client->sent) {
+        trp_hubc_call_t *call = pending_of_entry(entry);
+        if (call->number > read_len && !trp_hubc_call_is_own(call)) {
+            call->was_sent = call->was_sent_before;
+            pending_settle(call, &(trp_hubc_outcome_t){.error = TROUPE_EUNREACHABLE});
+            trp_hubc_pending_wait(call);
+        }
     }
 }
 

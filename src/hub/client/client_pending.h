@@ -29,6 +29,8 @@ troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call);
 void trp_hubc_pending_retry(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome);
 /* The same for all sent calls. */
 void trp_hubc_pending_retry_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome);
+/* Queues the program's calls again that were sent after the socket's first `read_len` messages. This is no retry. */
+void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len);
 void trp_hubc_pending_end(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome);
 void trp_hubc_pending_end_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome);
 

@@ -151,6 +151,10 @@ static troupe_err_t receive_any(troupe_hub_client_t *client, const trp_hubc_inpu
     case TRP_HUBC_INPUT_ANSWER:
         receive_answer(client, input);
         break;
+    case TRP_HUBC_INPUT_DRAIN:
+        client->socket.is_draining = true;
+        trp_hubc_pending_recall(client, input->read_len);
+        break;
     case TRP_HUBC_INPUT_PONG:
         break;
     }

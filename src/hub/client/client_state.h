@@ -29,6 +29,8 @@ typedef struct trp_hubc_call trp_hubc_call_t;
 typedef struct trp_hubc_socket {
     troupe_actor_t *session;
     trp_hubc_call_t *command; /* In flight. Its answer has no id, so nothing else is sent. */
+    uint64_t sent_len;        /* Messages sent so far. */
+    bool is_draining;         /* The hub reads nothing more. */
     bool is_msgpack;
     bool is_renewing; /* `renew_token` is running. */
     bool is_greeted;  /* A command was answered. */

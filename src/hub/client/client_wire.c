@@ -18,17 +18,19 @@
 /* ---- encoding ---------------------------------------------------------------------------- */
 
 /* Cannot use troupe_websocket_send, because this may run outside the session's callbacks. */
-static troupe_err_t wire_put(const troupe_hub_client_t *client, trp_ws_opcode_t opcode,
+static troupe_err_t wire_put(troupe_hub_client_t *client, trp_ws_opcode_t opcode,
                              const trp_buf_t *message)
 {
     trp_gateway_session_t *session = trp_gateway_session_of(client->socket.session);
-    if (session->is_ended) { /* No answer would be read. */
+    if (session->is_ended || client->socket.is_draining) { /* No answer would be read. */
         return TROUPE_ESTOPPED;
     }
-    return trp_writer_schedule(session, trp_writer_put_as(session, opcode, trp_buf_view(message)));
+    const troupe_err_t err = trp_writer_put_as(session, opcode, trp_buf_view(message));
+    client->socket.sent_len += err == TROUPE_OK ? 1 : 0;
+    return trp_writer_schedule(session, err);
 }
 
-static troupe_err_t wire_put_packed(const troupe_hub_client_t *client, const trp_buf_t *json)
+static troupe_err_t wire_put_packed(troupe_hub_client_t *client, const trp_buf_t *json)
 {
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed;
     trp_buf_init(&packed, json->limit);
@@ -95,7 +97,7 @@ static troupe_err_t wire_write(const trp_hubc_call_t *call, trp_buf_t *out)
 
 troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call)
 {
-    const troupe_hub_client_t *client = call->client;
+    troupe_hub_client_t *client = call->client;
     TRP_CLEANUP(trp_buf_fini) trp_buf_t text;
     trp_buf_init(&text, client->options.message_size_max);
     troupe_err_t err = wire_write(call, &text);
@@ -104,6 +106,15 @@ troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call)
     }
     bool is_packed = client->socket.is_msgpack && !trp_hubc_call_is_command(call);
     return is_packed ? wire_put_packed(client, &text) : wire_put(client, TRP_WS_TEXT, &text);
+}
+
+void trp_hubc_wire_cancel(const trp_hubc_call_t *call)
+{
+    char action[] = "@cancel";
+    trp_hubc_call_t cancel = {
+        .client = call->client, .kind = TROUPE_HUB_CALL_REQUEST, .subject = action};
+    memcpy(cancel.id, call->id, sizeof(cancel.id));
+    (void)!trp_hubc_wire_send(&cancel);
 }
 
 /* ---- decoding ---------------------------------------------------------------------------- */
@@ -164,6 +175,12 @@ static bool wire_read_event(const troupe_text_t *members, trp_hubc_input_t *inpu
 {
     if (!wire_read_name(members[MEMBER_ACTION], input->name, sizeof(input->name))) {
         return false;
+    }
+    if (strcmp(input->name, "@drain") == 0) {
+        troupe_text_t read;
+        input->kind = TRP_HUBC_INPUT_DRAIN;
+        return trp_hub_json_members(members[MEMBER_DATA], &TRP_HUB_TEXT("read"), 1, &read) &&
+               trp_hub_json_u64(read, &input->read_len);
     }
     troupe_hub_event_t *event = &input->event;
     input->kind = TRP_HUBC_INPUT_EVENT;

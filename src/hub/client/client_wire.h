@@ -16,6 +16,7 @@ typedef enum trp_hubc_input_kind {
     TRP_HUBC_INPUT_COMMAND, /* A command's answer: `command` and `outcome`. */
     TRP_HUBC_INPUT_ANSWER,  /* `id` and `outcome`. */
     TRP_HUBC_INPUT_EVENT,
+    TRP_HUBC_INPUT_DRAIN, /* `read_len` */
 } trp_hubc_input_kind_t;
 
 /* A decoded message. It points into itself, and into the input or `scratch`. */
@@ -24,6 +25,7 @@ typedef struct trp_hubc_input {
     troupe_hub_call_kind_t command;
     trp_hubc_outcome_t outcome;
     troupe_hub_event_t event;
+    uint64_t read_len;
     char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
     char name[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* The action, or the error code. */
     char group[TROUPE_HUB_NAME_SIZE_MAX + 1];
@@ -31,6 +33,9 @@ typedef struct trp_hubc_input {
 
 /* Writes the call to the client's socket. ETOOBIG, EBODY, ENOMEM, and the errors of troupe_session_send. */
 troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call);
+
+/* Tells the hub that the sent request is no longer wanted. After a failure, the hub keeps it until `action_ms`. */
+void trp_hubc_wire_cancel(const trp_hubc_call_t *call);
 
 /* Decodes a message from the hub. A text message must be UTF-8. EPROTOCOL, ENOMEM. */
 troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch,

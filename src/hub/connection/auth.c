@@ -59,6 +59,7 @@ void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *ide
     }
     connection->is_open = true;
     trp_hub_count(connection->shard, TRP_HUB_CONNECTIONS, 1);
+    trp_hub_output_tell_drain(connection); /* A drain may have begun while the authenticator ran. */
     if (connection_hook(connection, "connected", hooks->connected) && identity != NULL) {
         (void)connection_hook(connection, "authenticated", hooks->authenticated);
     }
@@ -141,17 +142,20 @@ void trp_hub_auth_logout(trp_hub_connection_t *connection)
     trp_hub_output_send_text(connection, "logout:success");
 }
 
-void trp_hub_auth_refresh(trp_hub_connection_t *connection, const troupe_hub_session_t *refresh)
+void trp_hub_auth_refresh(trp_hub_connection_t *connection)
 {
+    trp_hub_identity_t *refresh = trp_hub_connection_swap_refresh(connection, NULL);
     const troupe_hub_session_t *now = trp_hub_identity_session(connection->identity);
-    if (now == NULL || !troupe_text_equal(now->id, refresh->id)) {
-        return;
+    if (refresh != NULL && now != NULL && troupe_text_equal(now->id, refresh->session.id)) {
+        troupe_hub_session_t next = refresh->session;
+        trp_hub_identity_t *identity = NULL;
+        next.user = now->user;
+        if (trp_hub_connection_check(connection, "refresh",
+                                     trp_hub_identity_create(&next, &identity)) &&
+            connection_identify(connection, identity)) {
+            trp_hub_membership_review(connection);
+        }
+        trp_hub_identity_unref(&identity);
     }
-    const troupe_hub_session_t next = {now->id, now->user, refresh->groups, refresh->group_len};
-    trp_hub_identity_t *identity = NULL;
-    if (trp_hub_connection_check(connection, "refresh",
-                                 trp_hub_identity_create(&next, &identity))) {
-        (void)connection_identify(connection, identity);
-    }
-    trp_hub_identity_unref(&identity);
+    trp_hub_identity_unref(&refresh);
 }

@@ -20,8 +20,8 @@ void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *ide
 void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token);
 void trp_hub_auth_logout(trp_hub_connection_t *connection);
 
-/* Replaces the connection's session groups, if it still has that session. */
-void trp_hub_auth_refresh(trp_hub_connection_t *connection, const troupe_hub_session_t *refresh);
+/* Applies the pending refresh, if there is one and the connection still has that session. */
+void trp_hub_auth_refresh(trp_hub_connection_t *connection);
 
 /* If `err` is an error, logs it with `step`, closes the connection and returns false. */
 bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step, troupe_err_t err);

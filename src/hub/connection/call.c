@@ -158,6 +158,22 @@ uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now)
     return next;
 }
 
+bool trp_hub_calls_cancel(trp_hub_connection_t *connection, troupe_text_t id)
+{
+    troupe_hub_result_t result = {.error = connection->hub->errors[TROUPE_HUB_REQUEST_FAILED],
+                                  .failure = TROUPE_ECANCELED};
+    TRP_LIST_FOREACH (at, &connection->calls) {
+        trp_hub_call_t *call = &deferred_of(at)->call;
+        if (!call->is_answered && troupe_text_equal(call->id, id) &&
+            call->request.action.data[0] != '@') {
+            call->is_cancelled = true;
+            (void)!trp_hub_call_end(call, &result);
+            return true;
+        }
+    }
+    return false;
+}
+
 void trp_hub_calls_abandon(trp_hub_connection_t *connection)
 {
     TRP_LIST_FOREACH_SAFE (at, &connection->calls) {

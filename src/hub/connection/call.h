@@ -27,6 +27,7 @@ struct trp_hub_call {
     troupe_hub_ticket_t ticket;   /* 0: it is not deferred. */
     bool may_defer;
     bool is_answered;
+    bool is_cancelled;
 };
 
 /* Every member is named, because gcc would otherwise clear the struct with `rep stos`, which is slow to start. */
@@ -51,6 +52,7 @@ static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
         .ticket = 0,
         .may_defer = false,
         .is_answered = false,
+        .is_cancelled = false,
     };
 }
 
@@ -74,6 +76,9 @@ trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_t
 /* Fails expired deferred calls, and frees answered ones. Must not run inside the program's functions. Returns the
  * next deadline, or TRP_CLOCK_NEVER. */
 uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now);
+
+/* Fails the deferred call with that id. False: there is none, or it is one of the hub's own actions. */
+bool trp_hub_calls_cancel(trp_hub_connection_t *connection, troupe_text_t id);
 
 /* Frees all deferred calls when the connection ends. */
 void trp_hub_calls_abandon(trp_hub_connection_t *connection);

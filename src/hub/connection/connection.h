@@ -6,6 +6,7 @@
 #ifndef TROUPE_HUB_CONNECTION_CONNECTION_H
 #define TROUPE_HUB_CONNECTION_CONNECTION_H
 
+#include "base/tsan.h"
 #include "hub/connection/identity.h"
 #include "hub/state.h"
 
@@ -27,7 +28,9 @@ typedef enum trp_hub_form {
 typedef enum trp_hub_claim {
     TRP_HUB_BY_DEFAULT = 1,
     TRP_HUB_BY_SESSION = 2,
-    TRP_HUB_BY_JOIN = 4,
+    TRP_HUB_BY_HANDLER = 4,
+    TRP_HUB_BY_CLIENT = 8, /* With the consent of `may_join`. */
+    TRP_HUB_BY_JOIN = TRP_HUB_BY_HANDLER | TRP_HUB_BY_CLIENT,
 } trp_hub_claim_t;
 
 typedef struct trp_hub_membership {
@@ -60,7 +63,8 @@ typedef struct trp_hub_connection {
     troupe_actor_t *self;
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
-    trp_hub_identity_t *identity; /* NULL: anonymous. */
+    trp_hub_identity_t *identity;          /* NULL: anonymous. */
+    _Atomic(trp_hub_identity_t *) refresh; /* New groups, not applied yet. Any thread. */
     trp_hub_membership_t *memberships;
     uint32_t memberships_len;
     uint32_t running_len; /* Unanswered entries of `calls`. */
@@ -82,6 +86,16 @@ typedef struct trp_hub_connection {
 static inline trp_hub_connection_t *trp_hub_connection_of(troupe_actor_t *self)
 {
     return (void *)self->state;
+}
+
+/* Passes ownership both ways. The exchange pairs with itself. Other threads must hold the shard's mutex. */
+static inline trp_hub_identity_t *trp_hub_connection_swap_refresh(trp_hub_connection_t *connection,
+                                                                  trp_hub_identity_t *refresh)
+{
+    trp_tsan_give(&connection->refresh);
+    refresh = atomic_exchange_explicit(&connection->refresh, refresh, memory_order_acq_rel);
+    trp_tsan_take(&connection->refresh);
+    return refresh;
 }
 
 #endif

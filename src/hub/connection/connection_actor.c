@@ -5,7 +5,6 @@
 
 #include "hub/broadcast/fanout.h"
 #include "hub/broadcast/membership.h"
-#include "hub/codec/broadcast_message.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/auth.h"
 #include "hub/connection/output.h"
@@ -87,18 +86,6 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
     }
 }
 
-/* A refresh is encoded as a cast: its target holds the new groups, and its action the session's id. */
-static void connection_on_refresh(trp_hub_connection_t *connection, trp_view_t packed)
-{
-    trp_hub_names_t names;
-    trp_hub_cast_t cast;
-    if (trp_hub_cast_unpack(packed, &names, &cast)) {
-        const troupe_hub_session_t refresh = {
-            .id = cast.action, .groups = cast.to.groups, .group_len = cast.to.group_len};
-        trp_hub_auth_refresh(connection, &refresh);
-    }
-}
-
 static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
                                              const troupe_message_t *message)
 {
@@ -111,8 +98,6 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
         trp_hub_request_queue_poll(connection);
     } else if (trp_hub_is_resume(hub, message)) {
         trp_hub_resume_end(connection, message->body);
-    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_REFRESH)) {
-        connection_on_refresh(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_TEXT) && connection->sink != NULL) {
         trp_hub_request_queue_take(connection, trp_hub_text(body));
     } else if (hub->options.hooks.message != NULL) {
@@ -128,7 +113,12 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
 static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
                                        const troupe_message_t *message)
 {
-    trp_hub_connection_of(self)->is_outdated = false;
+    trp_hub_connection_t *connection = trp_hub_connection_of(self);
+    connection->is_outdated = false;
+    /* Relaxed: the exchange orders the content. */
+    if (TRP_UNLIKELY(atomic_load_explicit(&connection->refresh, memory_order_relaxed) != NULL)) {
+        trp_hub_auth_refresh(connection);
+    }
     if (TRP_LIKELY(message->is_frame && message->type.id == TROUPE_TYPE_TEXT.id)) {
         trp_hub_request_queue_take(state, (troupe_text_t){message->body, message->size});
     } else {
@@ -138,6 +128,16 @@ static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
 }
 
 /* ---- ending ---------------------------------------------------------------------------------- */
+
+static troupe_err_t connection_signal(troupe_actor_t *self, void *state,
+                                      const troupe_signal_t *signal)
+{
+    (void)self;
+    if (signal->kind == TROUPE_SIGNAL_DRAINED) {
+        trp_hub_output_tell_drain(state);
+    }
+    return TROUPE_OK;
+}
 
 static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
@@ -151,6 +151,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
         options->hooks.disconnected(self, options->context);
     }
     trp_hub_membership_end(connection);
+    trp_hub_auth_refresh(connection); /* Frees a pending refresh. */
     trp_hub_deadline_cancel(connection);
     trp_hub_count(connection->shard, TRP_HUB_CUT,
                   connection->socket != NULL && connection->socket->end == TROUPE_SESSION_SLOW);
@@ -168,6 +169,7 @@ troupe_behavior_t trp_hub_connection_behavior(size_t state_size)
         .state_size = sizeof(trp_hub_connection_t) + state_size,
         .init = connection_init,
         .receive = connection_receive,
+        .signal = connection_signal,
         .stop = connection_stop,
     };
 }

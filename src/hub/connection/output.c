@@ -4,6 +4,7 @@
 #include "hub/connection/output.h"
 
 #include "actor/api/send.h"
+#include "base/text.h"
 #include "hub/codec/transcode.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/websocket.h"
@@ -137,5 +138,18 @@ void trp_hub_output_pong(trp_hub_connection_t *connection)
     if (socket == NULL || socket->bytes_out >= connection->pong_end) {
         trp_hub_output_send_text(connection, "pong");
         connection->pong_end = socket != NULL ? socket->bytes_out + socket->output.size : 0;
+    }
+}
+
+void trp_hub_output_tell_drain(trp_hub_connection_t *connection)
+{
+    const trp_gateway_session_t *socket = connection->socket;
+    if (socket != NULL && socket->is_read_out && connection->is_open) {
+        char text[80];
+        const size_t size = trp_text_format(
+            text, sizeof(text), "{\"id\":\"@\",\"action\":\"@drain\",\"data\":{\"read\":%llu}}",
+            (unsigned long long)socket->frames_in);
+        trp_hub_pieces_t pieces = {.views[1] = trp_view_make(text, size), .len = 2, .size = size};
+        (void)trp_hub_output_send(connection, &pieces);
     }
 }

@@ -39,4 +39,7 @@ troupe_err_t trp_hub_frame_append(trp_buf_t *out, const trp_hub_pieces_t *pieces
 /* Takes the first such frame off `frames`, and returns its payload. */
 trp_view_t trp_hub_frame_take(trp_view_t *frames);
 
+/* If a drain has stopped reading, tells the client how many of its messages were read. */
+void trp_hub_output_tell_drain(trp_hub_connection_t *connection);
+
 #endif

@@ -107,7 +107,9 @@ static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
         filters_leave(call, result);
         (void)!answer_settle(call, result, TRP_HUB_TEXT(""), &answer);
     }
-    trp_hub_count(call->connection->shard, result_counter(call->request.hub, result), 1);
+    trp_hub_count(
+        call->connection->shard,
+        call->is_cancelled ? TRP_HUB_ABANDONED : result_counter(call->request.hub, result), 1);
     (void)trp_hub_output_send(call->connection, &answer.pieces);
     return err;
 }
@@ -207,6 +209,11 @@ static void request_route(trp_hub_call_t *call)
 {
     const trp_hub_route_t *route =
         trp_hub_routes_find(&call->request.hub->routes, call->request.action);
+    if (route == NULL && troupe_text_equal(call->request.action, TRP_HUB_TEXT(TRP_HUB_CANCEL))) {
+        trp_hub_count(call->connection->shard, TRP_HUB_SUCCEEDED,
+                      1); /* Its request has ended already. */
+        return;
+    }
     if (route == NULL) {
         request_refuse(call, TROUPE_HUB_INVALID_ACTION);
         return;

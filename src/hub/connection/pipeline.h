@@ -12,6 +12,8 @@
 
 #include "hub/connection/connection.h"
 
+#define TRP_HUB_CANCEL "@cancel" /* The action that cancels the request with the same id. */
+
 /* `text` is the client's request, and must be UTF-8. */
 void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text);
 

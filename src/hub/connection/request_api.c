@@ -131,7 +131,8 @@ troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
     if (err != TROUPE_OK) {
         return err;
     }
-    return connection->is_outdated ? TROUPE_EPERM : trp_hub_membership_join(connection, group);
+    return connection->is_outdated ? TROUPE_EPERM
+                                   : trp_hub_membership_join(connection, group, TRP_HUB_BY_HANDLER);
 }
 
 troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)

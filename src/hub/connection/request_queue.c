@@ -5,6 +5,7 @@
 
 #include <troupe/timer.h>
 
+#include "hub/broadcast/publish.h"
 #include "hub/connection/auth.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
@@ -14,6 +15,8 @@
 #define LOGIN_PREFIX "auth:"
 #define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
 
+#define CANCEL_SIZE_MAX (2 * TRP_HUB_QUOTED_SIZE)
+
 typedef enum input_kind { INPUT_REQUEST, INPUT_PING, INPUT_LOGIN, INPUT_LOGOUT } input_kind_t;
 
 typedef struct waiter {
@@ -21,6 +24,7 @@ typedef struct waiter {
     input_kind_t kind;
     uint64_t due_ns;
     troupe_text_t text;
+    troupe_text_t id; /* Raw JSON. NULL until a cancellation needs it. */
     char buffer[];
 } waiter_t;
 
@@ -178,9 +182,57 @@ void trp_hub_request_queue_poll(trp_hub_connection_t *connection)
     }
 }
 
+static troupe_text_t waiter_id(waiter_t *waiter)
+{
+    if (waiter->id.data == NULL) {
+        trp_hub_envelope_t envelope;
+        (void)trp_hub_envelope_parse(waiter->text, &envelope);
+        waiter->id = trp_hub_envelope_has_id(&envelope) ? envelope.id : TRP_HUB_TEXT("");
+    }
+    return waiter->id;
+}
+
+/* The work that a handler has started elsewhere may go on. So a client may cancel only `actions_max` running requests
+ * a second without a delay, or it could start any amount of work. */
+static void request_queue_cancel(trp_hub_connection_t *connection, troupe_text_t id)
+{
+    if (trp_hub_calls_cancel(connection, id)) {
+        trp_hub_pace_client(connection, TRP_NS_PER_S / connection->hub->options.limits.actions_max);
+        return;
+    }
+    TRP_LIST_FOREACH (at, &connection->waiting) {
+        waiter_t *waiter = waiter_of(at);
+        if (waiter->kind == INPUT_REQUEST && troupe_text_equal(waiter_id(waiter), id)) {
+            trp_hub_pipeline_refuse(connection, waiter->text, TROUPE_HUB_BUSY);
+            queue_leave(connection, waiter);
+            return;
+        }
+    }
+}
+
+/* A cancellation skips the queue. False: the text is something else. */
+static TRP_NOINLINE bool request_queue_take_cancel(trp_hub_connection_t *connection,
+                                                   troupe_text_t text)
+{
+    const troupe_text_t action = TROUPE_TEXT("\"" TRP_HUB_CANCEL "\"");
+    trp_hub_envelope_t envelope;
+    if (text.size > CANCEL_SIZE_MAX || memchr(text.data, '@', text.size) == NULL ||
+        !trp_hub_envelope_parse(text, &envelope) || !trp_hub_envelope_has_id(&envelope) ||
+        !troupe_text_equal(envelope.action, action)) {
+        return false;
+    }
+    trp_hub_count(connection->shard, TRP_HUB_SUCCEEDED, 1);
+    request_queue_cancel(connection, envelope.id);
+    trp_hub_request_queue_poll(connection);
+    return true;
+}
+
 static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, input_kind_t kind,
                                             troupe_text_t text)
 {
+    if (request_queue_take_cancel(connection, text)) {
+        return;
+    }
     if (kind != INPUT_REQUEST &&
         connection->commands_len == connection->hub->options.limits.commands_max) {
         request_queue_flood(connection, "too many commands");
@@ -199,7 +251,8 @@ void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t 
     } else if (TRP_UNLIKELY(!trp_list_is_empty(&connection->waiting) ||
                             !input_may_begin(connection, kind))) {
         request_queue_keep(connection, kind, text);
-    } else {
+    } else if (TRP_LIKELY(connection->running_len == 0) ||
+               !request_queue_take_cancel(connection, text)) {
         input_begin(connection, kind, text);
         if (TRP_UNLIKELY(!trp_list_is_empty(&connection->calls))) {
             trp_hub_request_queue_poll(connection);

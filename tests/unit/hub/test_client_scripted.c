@@ -143,8 +143,11 @@ static void a_time_out_says_in_which_phase(void)
     CHECK_STR(CALL(.action = "a:slow", .answer_ms = 10, .retries = 1), "ETIMEOUT sent");
     EXPECT("'a:slow'");
     unsigned long first_id = last_id;
+    EXPECT("'@cancel'");
+    CHECK_EQ_U64(last_id, first_id);
     EXPECT("'a:slow'");
     CHECK_NE_U64(last_id, first_id);
+    EXPECT("'@cancel'");
     answer(first_id, "'data':1");
     say("{'id':'','error':'troupe:error:invalid-request'}");
     say("pong");
@@ -181,6 +184,32 @@ static void only_calls_that_ask_for_it_are_sent_again_and_in_their_order(void)
     EXPECT("'a:again'");
     stand_in_hang_up(&hub);
     REPLY(again, "ETIMEOUT waiting sent");
+    finish();
+}
+
+static void calls_that_a_draining_hub_has_not_read_are_sent_again(void)
+{
+    prepare();
+    start();
+    promise_t *read = BEGIN(.action = "a:read");
+    promise_t *brief = BEGIN(.action = "a:brief", .wait_ms = 10);
+    promise_t *unread = BEGIN(.action = "a:unread");
+    promise_t *login = BEGIN(OF(AUTHENTICATE), .token = "t");
+    EXPECT("'a:read'");
+    EXPECT("'a:brief'");
+    EXPECT("'a:unread'");
+    EXPECT("auth:t");
+    say("{'id':'@','action':'@drain','data':{'read':1}}");
+    REPLY(brief, "ETIMEOUT waiting unsent");
+    stand_in_hang_up(&hub);
+    REPLY(read, "EUNREACHABLE sent");
+    stand_in_welcome(&hub);
+    EXPECT("'a:unread'");
+    EXPECT("auth:t");
+    answer(last_id, "'data':1");
+    say("auth:success");
+    REPLY(unread, "1");
+    REPLY(login, "");
     finish();
 }
 
@@ -560,6 +589,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(urls_are_taken_apart),
     CHECK_CASE(a_time_out_says_in_which_phase),
     CHECK_CASE(only_calls_that_ask_for_it_are_sent_again_and_in_their_order),
+    CHECK_CASE(calls_that_a_draining_hub_has_not_read_are_sent_again),
     CHECK_CASE(a_full_client_refuses_requests_and_can_still_disconnect),
     CHECK_CASE(disposing_ends_what_is_pending),
     CHECK_CASE(the_end_of_the_node_ends_what_is_pending),

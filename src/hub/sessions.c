@@ -1,0 +1,213 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/sessions.h"
+
+#include "actor/api/send.h"
+#include "hub/broadcast/send.h"
+#include "hub/broadcast/target_index.h"
+#include "hub/connection/auth.h"
+
+#define ORDER_REFRESH "@refresh"
+#define ORDER_DISCONNECT "@disconnect"
+#define ORDER_MS 5000u /* How long a plain thread waits for a root actor that is behind. */
+
+/* ---- looking up connections ------------------------------------------------------------------ */
+
+typedef struct found {
+    troupe_ref_t *refs;
+    size_t capacity;
+    size_t len;
+    const troupe_hub_session_t *refresh; /* Left with each connection that is found. May be NULL. */
+    bool has_failed;
+} found_t;
+
+static void found_leave_refresh(found_t *found, trp_hub_connection_t *connection)
+{
+    trp_hub_identity_t *refresh = NULL;
+    if (trp_hub_identity_create(found->refresh, &refresh) != TROUPE_OK) {
+        found->has_failed = true;
+        return;
+    }
+    refresh = trp_hub_connection_swap_refresh(connection, refresh);
+    trp_hub_identity_unref(&refresh);
+}
+
+static void found_add(trp_hub_connection_t *connection, void *context)
+{
+    found_t *found = context;
+    if (found->len < found->capacity) {
+        found->refs[found->len] = troupe_self(connection->self);
+        if (found->refresh != NULL) {
+            found_leave_refresh(found, connection);
+        }
+    }
+    found->len++;
+}
+
+static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, found_t *found)
+{
+    found->len = 0;
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        trp_hub_shard_t *shard = &hub->shards[i];
+        (void)pthread_mutex_lock(&shard->mutex);
+        trp_hub_target_sets_walk(shard, TRP_HUB_VISITOR, target, found_add, found);
+        (void)pthread_mutex_unlock(&shard->mutex);
+    }
+}
+
+troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
+                             troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
+{
+    if (!trp_hub_is_usable(hub) || target == NULL || ret_len == NULL ||
+        (ret_connections == NULL && capacity > 0) || !trp_hub_target_check(target)) {
+        return TROUPE_EINVAL;
+    }
+    found_t found = {.refs = ret_connections, .capacity = capacity};
+    hub_search(hub, target, &found);
+    *ret_len = found.len;
+    return TROUPE_OK;
+}
+
+/* Grows `found->refs` until all matches fit. The caller frees it. */
+static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target,
+                                   found_t *found)
+{
+    for (hub_search(hub, target, found); found->len > found->capacity;
+         hub_search(hub, target, found)) {
+        trp_free(found->refs);
+        found->capacity = 2 * found->len;
+        found->refs = trp_calloc(found->capacity, sizeof(*found->refs));
+        if (found->refs == NULL) {
+            return TROUPE_ENOMEM;
+        }
+    }
+    return found->len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+/* ---- refreshing ------------------------------------------------------------------------------ */
+
+static void refresh_apply(troupe_actor_t *self, void *context)
+{
+    (void)context;
+    trp_hub_auth_refresh(trp_hub_connection_of(self));
+}
+
+/* A task, because the connection may be unable to take mail. */
+static void refresh_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const uint32_t ending = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING;
+    troupe_actor_t *cell = trp_cell_find(d, TRP_PAYLOAD(uint64_t, payload, size));
+    if (cell != NULL && (cell->flags & ending) == 0) {
+        trp_activation_call(d, cell, false, refresh_apply, NULL);
+    }
+}
+
+troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
+                                const troupe_text_t *groups, size_t group_len)
+{
+    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
+        !trp_hub_groups_check(groups, group_len)) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_hub_session_t refresh = {session, session, groups, group_len};
+    found_t found = {.refresh = &refresh};
+    troupe_err_t err = hub_search_all(
+        hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session}, &found);
+    /* Continues after a failure, so that the other connections still leave the revoked groups. */
+    for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
+        const uint64_t id = found.refs[i].id;
+        troupe_err_t post_err =
+            trp_runtime_post(hub->runtime, trp_id_dispatcher(id), refresh_arrive, &id, sizeof(id));
+        err = err != TROUPE_OK ? err : post_err;
+    }
+    trp_free(found.refs);
+    return found.has_failed ? TROUPE_ENOMEM : err;
+}
+
+/* ---- orders to all nodes --------------------------------------------------------------------- */
+
+static troupe_err_t order_post(troupe_hub_t *hub, troupe_text_t action, troupe_text_t session,
+                               const troupe_text_t *groups, size_t group_len)
+{
+    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
+        !trp_hub_groups_check(groups, group_len)) {
+        return TROUPE_EINVAL;
+    }
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = hub->options.limits.message_size_max};
+    troupe_err_t err = trp_buf_append_string(&data, "[");
+    for (size_t i = 0; err == TROUPE_OK && i <= group_len; i++) {
+        err = trp_hub_json_quote(&data, i == 0 ? session : groups[i - 1]);
+        err = err == TROUPE_OK ? trp_buf_append_string(&data, i < group_len ? "," : "]") : err;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_hub_cast_t cast = {
+        .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_HUB_ORDER_TARGET)},
+        .action = action,
+        .data = trp_hub_text(trp_buf_view(&data))};
+    return trp_hub_cast_fits(hub, &cast) ? trp_hub_post(hub, &cast, ORDER_MS) : TROUPE_ETOOBIG;
+}
+
+troupe_err_t troupe_hub_refresh_all(troupe_hub_t *hub, troupe_text_t session,
+                                    const troupe_text_t *groups, size_t group_len)
+{
+    return order_post(hub, TRP_HUB_TEXT(ORDER_REFRESH), session, groups, group_len);
+}
+
+troupe_err_t troupe_hub_disconnect(troupe_hub_t *hub, troupe_text_t session)
+{
+    return order_post(hub, TRP_HUB_TEXT(ORDER_DISCONNECT), session, NULL, 0);
+}
+
+/* Unescapes the names into `texts`, which is as large as `data`. Returns their number, or 0 if one is invalid. */
+static size_t order_read(troupe_text_t data, char *texts,
+                         troupe_text_t ret_names[1 + TROUPE_HUB_GROUPS_MAX])
+{
+    trp_json_reader_t json = {data.data, data.data + data.size};
+    trp_json_string_t string;
+    size_t len = 0;
+    while (len <= TROUPE_HUB_GROUPS_MAX && trp_json_take(&json, len == 0 ? '[' : ',') &&
+           trp_json_take_string(&json, &string)) {
+        ret_names[len] = (troupe_text_t){texts, trp_json_unescape(&string, texts)};
+        texts += ret_names[len].size;
+        if (!trp_hub_is_name(ret_names[len++])) {
+            return 0;
+        }
+    }
+    return trp_json_take(&json, ']') ? len : 0;
+}
+
+static void order_disconnect(trp_hub_connection_t *connection, void *context)
+{
+    (void)context;
+    if (connection->socket != NULL) {
+        trp_gateway_session_abort(connection->socket, TROUPE_SESSION_REVOKED);
+    } else {
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_KILL, 0,
+                        NULL, 0);
+    }
+}
+
+/* Every shard actor gets the order. The first one refreshes the whole node. */
+void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast)
+{
+    troupe_text_t names[1 + TROUPE_HUB_GROUPS_MAX];
+    char *texts = trp_alloc(cast->data.size + 1);
+    const size_t len = texts != NULL ? order_read(cast->data, texts, names) : 0;
+    troupe_err_t err = TROUPE_OK;
+    if (len == 0) {
+        err = texts != NULL ? TROUPE_EBODY : TROUPE_ENOMEM;
+    } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_DISCONNECT))) {
+        const troupe_hub_target_t target = {.kind = TROUPE_HUB_SESSION, .id = names[0]};
+        trp_hub_target_sets_walk(shard, TRP_HUB_OWNER, &target, order_disconnect, NULL);
+    } else if (troupe_text_equal(cast->action, TRP_HUB_TEXT(ORDER_REFRESH)) &&
+               shard->d->index == shard->hub->runtime->groups[0].first) {
+        err = troupe_hub_refresh(shard->hub, names[0], names + 1, len - 1);
+    }
+    if (err != TROUPE_OK && err != TROUPE_ENOENT) {
+        trp_hub_drop(shard, err);
+    }
+    trp_free(texts);
+}

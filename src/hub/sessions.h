@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Finds, refreshes and disconnects the connections of a session. An *order* does so on all nodes. It is a cast to a
+ * connection that does not exist, so older nodes ignore it. Its data is the array [session, groups...].
+ *
+ * Thread rule: in a shard actor's callbacks. */
+
+#ifndef TROUPE_HUB_SESSIONS_H
+#define TROUPE_HUB_SESSIONS_H
+
+#include "hub/codec/broadcast_message.h"
+#include "hub/state.h"
+
+#define TRP_HUB_ORDER_TARGET "@sessions"
+
+static inline bool trp_hub_is_order(const trp_hub_cast_t *cast)
+{
+    return cast->action.data[0] == '@' && cast->to.kind == TROUPE_HUB_CONNECTION &&
+           troupe_text_equal(cast->to.id, TRP_HUB_TEXT(TRP_HUB_ORDER_TARGET));
+}
+
+void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast);
+
+#endif
