@@ -187,6 +187,10 @@ typedef struct troupe_node_options {
     uint32_t nats_lame_duck_ms;
     bool nats_tls_first;
     uint8_t nats_reserved[7];
+
+    const char *nats_crl_file;  /* Since 0.4. */
+    bool nats_unbounded_pacing; /* Since 0.4. */
+    uint8_t nats_pacing_reserved[7];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

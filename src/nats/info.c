@@ -22,8 +22,7 @@ static void info_on_changed(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_nats_t *nats = TRP_PAYLOAD(trp_nats_t *, payload, size);
     TRP_LIST_FOREACH (link, &nats->shards[d->index].clients) {
-        trp_nats_note(nats, d, TRP_CONTAINER_OF(link, trp_nats_client_t, link)->self->id,
-                      TRP_NATS_NOTE_CHANGED);
+        trp_alarm_set(d, &TRP_CONTAINER_OF(link, trp_nats_client_t, link)->control, d->now);
     }
 }
 
@@ -41,7 +40,7 @@ static troupe_err_t info_get_section(void *context, trp_buf_t *out)
     for (size_t i = 0; i < TRP_NATS_TRANSPORT_LEN && err == TROUPE_OK; i++) {
         err = trp_buf_append_block(out, nats->own.addresses[i], strlen(nats->own.addresses[i]));
     }
-    return err;
+    return err == TROUPE_OK ? trp_buf_append(out, nats->own.key, TRP_NATS_KEY_SIZE) : err;
 }
 
 static trp_nats_peer_t *info_find_peer(trp_nats_t *nats, uint64_t uid)
@@ -68,6 +67,8 @@ static troupe_err_t info_take_section(void *context, uint64_t uid, trp_view_t se
         }
         trp_copy(peer.addresses[i], address.data, address.size);
     }
+    peer.has_key = section.size >= TRP_NATS_KEY_SIZE; /* Release 0.3.0 sends none. */
+    trp_copy(peer.key, section.data, peer.has_key ? TRP_NATS_KEY_SIZE : 0);
     pthread_mutex_lock(&nats->mutex);
     bool is_known = info_find_peer(nats, uid) != NULL;
     for (size_t i = 0; i < TRP_NATS_PEERS_MAX && !is_known; i++) {
@@ -109,6 +110,35 @@ void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid)
     if (nats != NULL) {
         info_set_linked(nats, uid, false);
     }
+}
+
+bool trp_nats_has_peers(trp_nats_t *nats)
+{
+    bool has_peers = false;
+    pthread_mutex_lock(&nats->mutex);
+    for (size_t i = 0; i < TRP_NATS_PEERS_MAX && !has_peers; i++) {
+        has_peers = nats->peers[i].is_linked;
+    }
+    pthread_mutex_unlock(&nats->mutex);
+    return has_peers;
+}
+
+bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret_asker)
+{
+    trp_nats_inbox_t inbox;
+    if (!trp_nats_inbox_read(subject, &inbox)) {
+        return false;
+    }
+    *ret_asker = inbox.asker;
+    if (inbox.signer == nats->options.uid) { /* The own key never changes. */
+        return trp_nats_inbox_sign(nats->own.key, inbox.asker) == inbox.signature;
+    }
+    pthread_mutex_lock(&nats->mutex);
+    const trp_nats_peer_t *peer = info_find_peer(nats, inbox.signer);
+    const bool is_signed = peer != NULL && peer->has_key &&
+                           trp_nats_inbox_sign(peer->key, inbox.asker) == inbox.signature;
+    pthread_mutex_unlock(&nats->mutex);
+    return is_signed;
 }
 
 troupe_err_t trp_nats_info_register(trp_nats_t *nats)
@@ -186,6 +216,9 @@ troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *clie
     trp_json_bool(&json, "auth_required", settings->nats_users_file != NULL);
     trp_json_bool(&json, "tls_required",
                   settings->nats_certificate_file != NULL && transport == TRP_NATS_TCP);
+    trp_json_bool(&json, "tls_verify",
+                  settings->nats_ca_file != NULL && settings->nats_users_file == NULL &&
+                      transport == TRP_NATS_TCP);
     pthread_mutex_lock(&nats->mutex);
     (void)trp_address_split(nats->own.addresses[transport], host, sizeof(host), &port);
     trp_json_text(&json, "host", host);

@@ -14,6 +14,8 @@
 #include "nats/state.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/shard.h"
 
 #define LISTENER_FRAME_SIZE_MAX (8u << 20) /* A WebSocket message may hold many operations. */
 #define LISTENER_PING_MS 60000u
@@ -49,6 +51,13 @@ static const char *listener_user_of(const troupe_actor_t *session)
     return is_client && client->users != NULL && client->user != NULL ? client->user->name : "";
 }
 
+static const char *listener_name_of(const troupe_actor_t *session)
+{
+    const trp_nats_client_t *client = (const void *)session->state;
+    return session->behavior == &trp_nats_session_behavior && client->name != NULL ? client->name
+                                                                                   : "";
+}
+
 troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret_nats)
 {
     trp_runtime_t *runtime = trp_node_runtime(options->node);
@@ -60,12 +69,14 @@ troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret
     nats->options = *options;
     nats->runtime = runtime;
     trp_gateway_of(runtime)->user_of = listener_user_of;
+    trp_gateway_of(runtime)->name_of = listener_name_of;
     atomic_init(&nats->info_version, options->link != NULL ? 1 : 0);
     (void)pthread_mutex_init(&nats->mutex, NULL);
     for (uint32_t i = 0; i < runtime->len; i++) {
         trp_list_init(&nats->shards[i].clients);
     }
     troupe_err_t err = trp_random_system(&nats->seed, sizeof(nats->seed));
+    err = err == TROUPE_OK ? trp_random_system(nats->own.key, TRP_NATS_KEY_SIZE) : err;
     if (err == TROUPE_OK) {
         err = trp_types_register_local(&runtime->types, "troupe.nats", sizeof(trp_nats_note_t),
                                        &nats->note_type);
@@ -81,6 +92,7 @@ void trp_nats_destroy(trp_nats_t **nats_p)
     trp_nats_t *nats = *nats_p;
     if (nats != NULL) {
         trp_nats_services_fini(nats);
+        trp_map_fini(&nats->waves);
         trp_nats_users_unref(&nats->users);
         (void)pthread_mutex_destroy(&nats->mutex);
         trp_free(nats);
@@ -166,7 +178,8 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls)
 
     troupe_websocket_options_t upgrade = TROUPE_WEBSOCKET_OPTIONS_INIT;
     troupe_listener_options_t websocket = tcp;
-    upgrade.origins = nats->options.settings->nats_websocket_origins;
+    const char *origins = nats->options.settings->nats_websocket_origins;
+    upgrade.origins = origins != NULL ? origins : ""; /* NULL would admit the origin in Host. */
     websocket.address = nats->options.settings->nats_websocket_address;
     websocket.name = "nats-websocket";
     websocket.session.framing.kind = TROUPE_FRAMING_WEBSOCKET_BINARY;
@@ -204,9 +217,29 @@ uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter)
     return sum;
 }
 
-void trp_nats_begin_drain(trp_nats_t *nats)
+/* A load balancer notices only a closed port. */
+static void listener_close_ports(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    if (nats != NULL && !atomic_exchange(&nats->is_stopping, true)) {
+    (void)payload;
+    (void)size;
+    TRP_LIST_FOREACH (link, &trp_gateway_shard_of(d)->entrances) {
+        trp_entrance_t *entrance = TRP_CONTAINER_OF(link, trp_entrance_t, link);
+        if (entrance->source->rules.behavior == &trp_nats_session_behavior) {
+            entrance->close(entrance);
+        }
+    }
+}
+
+void trp_nats_begin_drain(trp_nats_t *nats, uint64_t deadline_ns)
+{
+    if (nats == NULL) {
+        return;
+    }
+    atomic_store(&nats->stop_by_ns, deadline_ns);
+    if (!atomic_exchange(&nats->is_stopping, true)) {
+        for (uint32_t i = 0; i < nats->runtime->len; i++) {
+            (void)!trp_runtime_post(nats->runtime, i, listener_close_ports, NULL, 0);
+        }
         atomic_fetch_add(&nats->info_version, 1);
         trp_nats_tell_changed(nats);
     }

@@ -24,7 +24,7 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls);
 /* Reads the users file again, and logs the result. ECONFIG, ENOMEM: the old users stay. */
 troupe_err_t trp_nats_reload(trp_nats_t *nats);
 /* Refuses new clients, and begins to move the others to other nodes. */
-void trp_nats_begin_drain(trp_nats_t *nats);
+void trp_nats_begin_drain(trp_nats_t *nats, uint64_t deadline_ns);
 /* Clients are no longer sent to that member. Any thread, as is the next. */
 void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid);
 uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);
@@ -33,7 +33,7 @@ uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);
 #define trp_nats_destroy(nats_p) ((void)0)
 #define trp_nats_listen(nats, tls) ((void)(tls), TROUPE_OK)
 #define trp_nats_reload(nats) TROUPE_OK
-#define trp_nats_begin_drain(nats) ((void)0)
+#define trp_nats_begin_drain(nats, deadline_ns) ((void)0)
 #define trp_nats_member_gone(nats, uid) ((void)0)
 #define trp_nats_counter(nats, counter) UINT64_C(0)
 #endif

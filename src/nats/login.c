@@ -36,11 +36,28 @@ static void login_set_user(trp_nats_client_t *client, trp_nats_users_t *users,
     client->user = user;
 }
 
+/* A user that loses a subject must not keep it through a request that it has sent to itself. */
+static void login_forget_requests(trp_nats_client_t *client, const trp_nats_user_t *user)
+{
+    TRP_LIST_FOREACH_SAFE (link, &client->given.by_age) {
+        trp_nats_request_t *request = TRP_CONTAINER_OF(link, trp_nats_request_t, link);
+        const trp_view_t reply = {request->reply, request->size};
+        if (trp_nats_user_may(client->user, TRP_NATS_PUBLISH, reply) &&
+            !trp_nats_user_may(user, TRP_NATS_PUBLISH, reply)) {
+            trp_nats_requests_remove(&client->given, request);
+        }
+    }
+}
+
 void trp_nats_login_renew(trp_nats_client_t *client)
 {
     trp_nats_users_t *users = login_users(client->nats);
     if (client->user != NULL && users != client->users) {
-        login_set_user(client, users, trp_nats_users_find_same(users, client->user));
+        const trp_nats_user_t *user = trp_nats_users_find_same(users, client->user);
+        if (user != NULL) {
+            login_forget_requests(client, user);
+        }
+        login_set_user(client, users, user);
         trp_nats_subscriptions_review(client);
     }
     trp_nats_users_unref(&users);
@@ -90,6 +107,23 @@ static bool login_begin_hash(trp_nats_client_t *client, const login_t *wish)
     return true;
 }
 
+/* Whether the client has gone, and has left nothing to publish. */
+static bool login_is_abandoned(const trp_nats_client_t *client)
+{
+    const trp_input_t *input = &client->input;
+    trp_nats_op_t op;
+    if (!client->session->is_ended || !client->session->is_duplex || input->size == 0) {
+        return false;
+    }
+    for (size_t at = client->parsed_size;; at += op.size) {
+        const trp_nats_op_kind_t kind =
+            trp_nats_parse(trp_view_make(input->data + at, input->size - at), &op);
+        if (kind == TRP_NATS_OP_PUB || kind == TRP_NATS_OP_PARTIAL || kind == TRP_NATS_OP_BAD) {
+            return kind != TRP_NATS_OP_PUB;
+        }
+    }
+}
+
 /* ---- CONNECT --------------------------------------------------------------------------------- */
 
 static void login_identify(trp_nats_client_t *client, const login_t *login)
@@ -116,14 +150,23 @@ bool trp_nats_connect(trp_nats_client_t *client, trp_view_t options)
     login_t login = {.nats = client->nats, .users = login_users(client->nats)};
     if (!trp_nats_parse_connect(options, &login.connect)) {
         trp_nats_fail(client, TRP_NATS_ERROR_PARSER);
+    } else if (!client->is_admitted && client->user == NULL && login_is_abandoned(client)) {
+        client->is_closed = true;
+        trp_gateway_session_end(client->session, TROUPE_SESSION_BY_CLIENT);
     } else if (!client->is_admitted && atomic_load(client->nats->options.state) != TROUPE_NODE_UP) {
         (void)!troupe_hold(client->self, TRP_NATS_RETRY_MS);
     } else {
         if (login.users != NULL && client->user == NULL) {
             login_identify(client, &login);
         }
+        if (client->name == NULL && login.connect.name[0] != '\0') {
+            client->name = trp_strdup(login.connect.name);
+        }
         client->modes = login.connect.modes;
         client->is_admitted = login.users == NULL || client->user != NULL;
+        if (client->is_admitted && client->nats->options.settings->nats_unbounded_pacing) {
+            (void)!troupe_session_trust(client->self);
+        }
     }
     trp_nats_users_unref(&login.users);
     explicit_bzero(&login, sizeof(login));

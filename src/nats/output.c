@@ -64,7 +64,7 @@ static void output_ignore(trp_gateway_session_t *session)
     (void)session;
 }
 
-/* The mailbox of a parked actor fills, so flow control slows its publishers. */
+/* The mailbox of a parked actor fills, so flow control slows its publishers for a bounded time. */
 static void output_pace(trp_nats_client_t *client)
 {
     static const trp_output_hooks_t behind = {output_ignore, output_on_sent, output_ignore};
@@ -114,7 +114,9 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (session->output_hooks != NULL && output_is_stuck(client, d->now)) {
         trp_nats_fail(client, TRP_NATS_ERROR_SLOW);
     } else if (!client->is_admitted && d->now - session->since_ns >= OUTPUT_CONNECT_NS) {
-        trp_nats_fail(client, TRP_NATS_ERROR_AUTH_TIMEOUT);
+        const bool is_up = atomic_load(client->nats->options.state) == TROUPE_NODE_UP;
+        const trp_nats_error_t delay = is_up ? TRP_NATS_ERROR_OVERLOAD : TRP_NATS_ERROR_JOINING;
+        trp_nats_fail(client, client->is_waiting ? delay : TRP_NATS_ERROR_AUTH_TIMEOUT);
     } else if (has_input && d->now - client->parsed_ns >= OUTPUT_OPERATION_NS) {
         trp_nats_fail(client, TRP_NATS_ERROR_STALE);
     } else if (session->output_hooks != NULL || !client->is_admitted || has_input) {
@@ -150,20 +152,26 @@ void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view
 {
     char line[TRP_NATS_LINE_SIZE_MAX];
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    char name[TROUPE_NAME_SIZE_MAX];
     const char *text = trp_nats_error_text(error);
     const int shown = (int)trp_min(subject.size, TROUPE_TOPIC_SIZE_MAX);
-    const size_t size = shown > 0 ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"'\r\n",
-                                                    text, shown, (const char *)subject.data)
-                                  : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
-    trp_nats_send(client, trp_view_make(line, size));
+    if (text != NULL) {
+        const size_t size =
+            shown > 0 ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"%s'\r\n", text, shown,
+                                        (const char *)subject.data, trp_nats_error_remark(error))
+                      : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
+        trp_nats_send(client, trp_view_make(line, size));
+    }
     trp_nats_count(client, error, 1);
     trp_sockaddr_format(&client->session->client.any, client->session->client_size, address,
                         sizeof(address));
-    TRP_LOG_LIMITED(client->nats->runtime->log, &client->shard->log_limit,
-                    client->self->dispatcher->now, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                    "nats.refused", "client=%s user=%s reason=%s subject=%s", address,
-                    client->user != NULL ? client->user->name : "", trp_nats_error_label(error),
-                    trp_text_escape(line, TROUPE_NAME_SIZE_MAX, subject.data, subject.size));
+    TRP_LOG_LIMITED(
+        client->nats->runtime->log, &client->shard->log_limit, client->self->dispatcher->now,
+        TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO, "nats.refused",
+        "client=%s user=%s reason=%s subject=%s name=%s", address,
+        client->user != NULL ? client->user->name : "", trp_nats_error_label(error),
+        trp_text_escape(line, TROUPE_NAME_SIZE_MAX, subject.data, subject.size),
+        trp_text_printable(name, sizeof(name), client->name != NULL ? client->name : ""));
 }
 
 static troupe_session_end_t output_end_of(trp_nats_error_t error)
@@ -173,6 +181,7 @@ static troupe_session_end_t output_end_of(trp_nats_error_t error)
     case TRP_NATS_ERROR_PAYLOAD:
         return TROUPE_SESSION_FRAME_LARGE;
     case TRP_NATS_ERROR_AUTH:
+    case TRP_NATS_ERROR_JOINING:
         return TROUPE_SESSION_BY_ACTOR;
     case TRP_NATS_ERROR_AUTH_TIMEOUT:
     case TRP_NATS_ERROR_STALE:
@@ -194,7 +203,14 @@ void trp_nats_fail(trp_nats_client_t *client, trp_nats_error_t error)
     trp_nats_refuse(client, error, TRP_NATS_TEXT(""));
     client->is_closed = true;
     output_release(client->session);
-    trp_gateway_session_end(client->session, output_end_of(error));
+    const bool is_revoked = error == TRP_NATS_ERROR_AUTH && client->is_admitted;
+    trp_gateway_session_end(client->session,
+                            is_revoked ? TROUPE_SESSION_REVOKED : output_end_of(error));
+    if (is_revoked && (trp_gateway_session_lags(client->session) ||
+                       (client->self->flags & TRP_CELL_BLOCKED) != 0)) {
+        trp_writer_push(client->session); /* A removed user does not get the rest of its backlog. */
+        trp_gateway_session_abort(client->session, TROUPE_SESSION_REVOKED);
+    }
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */

@@ -17,8 +17,8 @@
 #define PROTOCOL_STATUS TRP_NATS_TEXT(":status")
 #define PROTOCOL_CRLF TRP_NATS_TEXT("\r\n")
 
-static const char *const protocol_errors[][2] = {
-#define PROTOCOL_ERROR(name, label, text) {label, text},
+static const char *const protocol_errors[][3] = {
+#define PROTOCOL_ERROR(name, label, text, remark) {label, text, remark},
     TRP_NATS_ERROR_TABLE(PROTOCOL_ERROR)
 #undef PROTOCOL_ERROR
 };
@@ -31,6 +31,11 @@ const char *trp_nats_error_label(size_t error)
 const char *trp_nats_error_text(trp_nats_error_t error)
 {
     return protocol_errors[error][1];
+}
+
+const char *trp_nats_error_remark(trp_nats_error_t error)
+{
+    return protocol_errors[error][2];
 }
 
 /* Takes the text up to the separator. After the last piece, `rest` has no data. */
@@ -234,6 +239,7 @@ static bool protocol_option(trp_json_reader_t *json, trp_view_t key, trp_nats_co
         {"user", NULL, connect->user},
         {"pass", NULL, connect->password},
         {"auth_token", NULL, connect->token},
+        {"name", NULL, connect->name},
     };
     const char first = trp_json_peek(json);
     for (size_t i = 0; i < TRP_ARRAY_LEN(options) && first != 'n'; i++) {
@@ -337,10 +343,24 @@ bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text)
     return false;
 }
 
+static bool protocol_is_block(trp_view_t text)
+{
+    return trp_nats_has_prefix(text, PROTOCOL_VERSION) &&
+           memcmp(text.data + text.size - 4, "\r\n\r\n", 4) == 0;
+}
+
+bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text)
+{
+    trp_buf_clear(out);
+    return protocol_is_block(text) &&
+           trp_nats_headers_add(out, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER), text);
+}
+
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
                             trp_nats_message_t *message)
 {
     uint8_t *at = room;
+    trp_view_t raw = {room, 0};
     if (headers.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
         return false;
     }
@@ -349,6 +369,10 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         const trp_view_t value = trp_view_make(header.value.data, header.value.size);
         if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER))) {
             message->reply = value;
+            continue;
+        }
+        if (trp_view_equal(name, TRP_NATS_TEXT(TRP_NATS_RAW_HEADER)) && protocol_is_block(value)) {
+            raw = value;
             continue;
         }
         const bool is_status = at == room && trp_view_equal(name, PROTOCOL_STATUS);
@@ -366,7 +390,7 @@ bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SI
         at = trp_nats_put(at, value);
     }
     at = at != room ? trp_nats_put(at, TRP_NATS_TEXT("\r\n\r\n")) : at;
-    message->headers = trp_view_make(room, (size_t)(at - room));
+    message->headers = at != room ? trp_view_make(room, (size_t)(at - room)) : raw;
     return message->reply.size == 0 ||
            trp_nats_subject_kind(message->reply) != TRP_NATS_SUBJECT_INVALID;
 }
@@ -402,6 +426,17 @@ trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject)
         }
         start = at + 1;
     }
+}
+
+bool trp_nats_subject_is_malformed(trp_view_t subject)
+{
+    while (subject.data != NULL) {
+        const trp_view_t token = protocol_cut(&subject, '.');
+        if (token.size == 0 || (subject.data != NULL && protocol_token_is(token, '>'))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool trp_nats_subjects_overlap(trp_view_t a, trp_view_t b)

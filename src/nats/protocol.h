@@ -19,30 +19,39 @@
 /* Headers as text. A header has one byte more than in a message, where it has at least four. */
 #define TRP_NATS_HEADERS_SIZE_MAX (TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16)
 #define TRP_NATS_REPLY_HEADER ":reply"
+#define TRP_NATS_RAW_HEADER ":raw" /* All headers as text, if a line is not `Name: value`. */
 
 #define TRP_NATS_TEXT(literal) trp_view_make(literal, sizeof(literal) - 1)
 
-/* X(name, label of its counter, text of -ERR). Clients recognize the texts. */
+#define TRP_NATS_NO_PUBLISH "Permissions Violation for Publish to"
+#define TRP_NATS_NO_SUBSCRIPTION "Permissions Violation for Subscription to"
+
+/* X(name, label of its counter, text of -ERR or NULL for none, remark behind the subject). Client libraries close for
+ * good on a text that they do not know. So a limit that nats-server lacks is a permissions error, or a silent close. */
 #define TRP_NATS_ERROR_TABLE(X)                                                                    \
-    X(OPERATION, "unknown operation", "Unknown Protocol Operation")                                \
-    X(PARSER, "malformed", "Parser Error")                                                         \
-    X(LINE, "line too long", "Maximum Control Line Exceeded")                                      \
-    X(PAYLOAD, "payload too large", "Maximum Payload Violation")                                   \
-    X(HEADERS, "bad headers", "Headers Are Malformed Or Exceed 8 KiB")                             \
-    X(AUTH, "not authorized", "Authorization Violation")                                           \
-    X(AUTH_TIMEOUT, "no connect", "Authentication Timeout")                                        \
-    X(STALE, "stale", "Stale Connection")                                                          \
-    X(SLOW, "slow consumer", "Slow Consumer")                                                      \
-    X(OVERLOAD, "overload", "Server Overloaded")                                                   \
-    X(SUBJECT, "invalid subscription", "Invalid Subject")                                          \
-    X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject")                               \
-    X(SUBSCRIPTIONS, "too many subscriptions", "Maximum Subscriptions Exceeded")                   \
-    X(PUBLISH, "publish denied", "Permissions Violation for Publish to")                           \
-    X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of")            \
-    X(SUBSCRIBE, "subscription denied", "Permissions Violation for Subscription to")
+    X(OPERATION, "unknown operation", "Unknown Protocol Operation", "")                            \
+    X(PARSER, "malformed", NULL, "")                                                               \
+    X(LINE, "line too long", "Maximum Control Line Exceeded", "")                                  \
+    X(PAYLOAD, "payload too large", "Maximum Payload Violation", "")                               \
+    X(HEADERS, "bad headers", TRP_NATS_NO_PUBLISH, ": the headers are malformed or exceed 8 KiB")  \
+    X(AUTH, "not authorized", "Authorization Violation", "")                                       \
+    X(AUTH_TIMEOUT, "no connect", "Authentication Timeout", "")                                    \
+    X(STALE, "stale", "Stale Connection", "")                                                      \
+    X(SLOW, "slow consumer", NULL, "")                                                             \
+    X(OVERLOAD, "overload", NULL, "")                                                              \
+    X(JOINING, "node not up", NULL, "")                                                            \
+    X(SUBJECT, "invalid subscription", "Invalid Subject", "")                                      \
+    X(UNSUPPORTED, "unsupported subscription", TRP_NATS_NO_SUBSCRIPTION, ": not supported")        \
+    X(PUBLISH_SUBJECT, "invalid publish", "Invalid Publish Subject", "")                           \
+    X(LONG_SUBJECT, "subject too long", TRP_NATS_NO_PUBLISH, ": the subject is too long")          \
+    X(SUBSCRIPTIONS, "too many subscriptions", TRP_NATS_NO_SUBSCRIPTION,                           \
+      ": too many subscriptions")                                                                  \
+    X(PUBLISH, "publish denied", TRP_NATS_NO_PUBLISH, "")                                          \
+    X(REPLY, "reply subject denied", "Permissions Violation for Publish with Reply of", "")        \
+    X(SUBSCRIBE, "subscription denied", TRP_NATS_NO_SUBSCRIPTION, "")
 
 typedef enum trp_nats_error {
-#define TRP_NATS_ERROR_ENUM(name, label, text) TRP_NATS_ERROR_##name,
+#define TRP_NATS_ERROR_ENUM(name, label, text, remark) TRP_NATS_ERROR_##name,
     TRP_NATS_ERROR_TABLE(TRP_NATS_ERROR_ENUM)
 #undef TRP_NATS_ERROR_ENUM
         TRP_NATS_ERROR_LEN
@@ -50,6 +59,7 @@ typedef enum trp_nats_error {
 
 const char *trp_nats_error_label(size_t error);
 const char *trp_nats_error_text(trp_nats_error_t error);
+const char *trp_nats_error_remark(trp_nats_error_t error);
 
 /* ---- operations ------------------------------------------------------------------------------ */
 
@@ -103,6 +113,7 @@ typedef struct trp_nats_connect {
     char user[TRP_NATS_CREDENTIAL_SIZE]; /* Empty if absent or too long, as are the next. */
     char password[TRP_NATS_CREDENTIAL_SIZE];
     char token[TRP_NATS_CREDENTIAL_SIZE];
+    char name[TRP_NATS_CREDENTIAL_SIZE];
 } trp_nats_connect_t;
 
 /* False: the text is no JSON object, or an option has the wrong type. */
@@ -113,9 +124,11 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect);
 /* These append in the form of pubsub/publish/headers.h. False: malformed, or `out` is full. */
 bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value);
 bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text);
+/* Replaces the content of `out` by TRP_NATS_RAW_HEADER. False: the text lacks its first or last line, or is too long. */
+bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text);
 
-/* The way back: sets the message's `reply`, and its `headers`, which lie in `room`. False: a header would break the
- * protocol. */
+/* The way back: sets the message's `reply`, and its `headers`, which lie in `room` unless they are raw. False: a header
+ * would break the protocol. */
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
                             trp_nats_message_t *message);
 
@@ -128,6 +141,8 @@ typedef enum trp_nats_subject_kind {
 } trp_nats_subject_kind_t;
 
 trp_nats_subject_kind_t trp_nats_subject_kind(trp_view_t subject);
+/* Whether it is invalid in the protocol itself, and not only beyond the limits of topics. */
+bool trp_nats_subject_is_malformed(trp_view_t subject);
 /* Whether the pattern matches every subject that `other` matches. */
 bool trp_nats_subject_covers(trp_view_t pattern, trp_view_t other);
 /* Whether some subject matches both. */

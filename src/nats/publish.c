@@ -22,6 +22,7 @@ typedef struct publish {
     uint64_t requester;
     /* To a requester on this node. Its subject is probably never used again. */
     bool is_first_reply;
+    bool is_private; /* A request whose ask takes all answers. */
 } publish_t;
 
 static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_view_t subject)
@@ -38,6 +39,12 @@ static trp_route_cache_topic_t *publish_resolve(trp_nats_client_t *client, trp_v
     client->topic_id = topic->id;
     client->topic_generation = topic->generation;
     return topic;
+}
+
+const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t subject)
+{
+    const trp_route_cache_topic_t *topic = publish_resolve(client, subject);
+    return topic != NULL ? topic->targets : NULL;
 }
 
 static void publish_drop(trp_dispatcher_t *d, const publish_t *publish, troupe_drop_t reason)
@@ -59,7 +66,7 @@ static void publish_to_topic(trp_nats_client_t *client, const publish_t *publish
     }
     /* Without a deadline: only the client knows how long it waits. */
     if (trp_id_is_ask(what->sender)) {
-        what->sender = trp_topic_request_begin(shard, topic, what->sender, false);
+        what->sender = trp_topic_request_begin(shard, topic, what->sender, publish->is_private);
     }
     /* Unlike an actor, a client need not wait for its answers. So requests are paced too. */
     if (what->sender != 0) {
@@ -100,7 +107,42 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
     }
 }
 
+static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
+{
+    trp_body_t *body = trp_publish_headers_body_copy(
+        d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
+    if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
+        publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
+    }
+    trp_body_unref(body);
+}
+
 /* ---- answers to the client ------------------------------------------------------------------- */
+
+static TRP_NOINLINE void publish_privately(trp_nats_client_t *client, const publish_t *publish)
+{
+    uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
+    trp_nats_message_t out = {.subject = publish->subject, .body = publish->body};
+    const bool is_fit = trp_nats_headers_write(publish->headers, headers, &out);
+    out.headers.size = client->modes.has_headers ? out.headers.size : 0;
+    if (!is_fit || !trp_nats_deliver_reply(client, &out)) {
+        publish_drop(client->self->dispatcher, publish,
+                     is_fit ? TROUPE_DROP_NO_SUBSCRIBER : TROUPE_DROP_BAD_BODY);
+    }
+}
+
+/* The user's rights count as they are now. A worker may have passed on a job with its invented reply subject. */
+static void publish_answer(trp_nats_client_t *client, const publish_t *publish)
+{
+    troupe_ref_t asker;
+    if (trp_nats_reply_is_private(client, publish->subject)) {
+        publish_privately(client, publish);
+    } else if (trp_nats_find_asker(client->nats, publish->subject, &asker)) {
+        publish_tell_asker(client->self->dispatcher, asker, publish);
+    } else {
+        publish_send(client, publish);
+    }
+}
 
 static const char *publish_status(troupe_err_t error)
 {
@@ -139,10 +181,10 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
                                    trp_view_from_string(troupe_err_name(error)));
     }
-    publish_send(client, &(publish_t){.subject = reply,
-                                      .headers = trp_buf_view(&headers),
-                                      .body = body,
-                                      .is_first_reply = true});
+    publish_answer(client, &(publish_t){.subject = reply,
+                                        .headers = trp_buf_view(&headers),
+                                        .body = body,
+                                        .is_first_reply = true});
 }
 
 static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
@@ -155,7 +197,7 @@ static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
         publish.headers = trp_publish_headers_of(trp_message_body(cell));
     }
     if (trp_nats_body_of(client, message, &json, &publish.body)) {
-        publish_send(client, &publish);
+        publish_answer(client, &publish);
     } else {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);
         trp_drop_taken(client->self, message, TROUPE_DROP_UNKNOWN_TYPE);
@@ -174,10 +216,15 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
     const trp_view_t subject = {request->reply, request->size};
     if (reply->error == TROUPE_OK) {
         publish_pass_reply(client, subject, &reply->message);
-    } else if (reply->error == TROUPE_ENOSUBSCRIBER) {
+        request->is_answered = true;
+        if (request->is_private) {
+            return TROUPE_OK;
+        }
+    } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, subject);
-    } else if (trp_dispatcher_now(self->dispatcher) - request->since_ns <
-               trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
+    } else if (!request->is_answered &&
+               trp_dispatcher_now(self->dispatcher) - request->since_ns <
+                   trp_clock_from_ms(TRP_NATS_REQUEST_MS - TRP_NATS_RETRY_MS)) {
         trp_nats_answer(client, subject, reply->error, NULL, TRP_NATS_TEXT(""));
     }
     trp_nats_requests_remove(&client->asked, request);
@@ -187,7 +234,7 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
 /* ---- requests and replies of the client ------------------------------------------------------ */
 
 /* Returns the request's sender. If no ask can be opened, NATS clients can still answer. */
-static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply)
+static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bool is_private)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
     while (client->asked.size >= TRP_NATS_REQUESTS_SIZE_MAX) {
@@ -204,18 +251,9 @@ static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply)
         trp_nats_requests_remove(&client->asked, request);
         return client->self->id;
     }
+    request->is_private = is_private;
     trp_ask_set_poll(client->self); /* The client may long have given up. */
     return request->asker.id;
-}
-
-static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
-{
-    trp_body_t *body = trp_publish_headers_body_copy(
-        d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
-    if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
-        publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
-    }
-    trp_body_unref(body);
 }
 
 bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
@@ -230,7 +268,9 @@ bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply)
 
 bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
 {
-    if (client->phase < TRP_NATS_AWAITING || client->is_stopping) {
+    client->has_requested = true;
+    if (client->phase < TRP_NATS_AWAITING || client->is_stopping ||
+        trp_nats_reply_is_private(client, reply)) {
         return true;
     }
     if (client->phase == TRP_NATS_AWAITING) {
@@ -242,33 +282,37 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
            troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
 
-/* `answered` may be NULL. */
+/* `answered` may be NULL, and so may `asker`, whom an invented subject names. */
 static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
                                          const trp_nats_message_t *message,
-                                         trp_nats_request_t *answered)
+                                         trp_nats_request_t *answered, const troupe_ref_t *asker)
 {
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
-    if ((message->headers.size > 0 && !trp_nats_headers_read(&headers, message->headers)) ||
-        (message->reply.size > 0 &&
+    const bool is_private =
+        message->reply.size > 0 && trp_nats_reply_is_private(client, message->reply);
+    if ((message->headers.size > 0 && !trp_nats_headers_read(&headers, message->headers) &&
+         !trp_nats_headers_keep(&headers, message->headers)) ||
+        (message->reply.size > 0 && !is_private &&
          !trp_nats_headers_add(&headers, TRP_NATS_TEXT(TRP_NATS_REPLY_HEADER), message->reply))) {
-        trp_nats_fail(client, TRP_NATS_ERROR_HEADERS);
+        trp_nats_refuse(client, TRP_NATS_ERROR_HEADERS, message->subject);
         return;
     }
     publish_t publish = {
-        message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false};
+        message->subject, trp_buf_view(&headers), message->body, client->self->id, 0, false,
+        is_private};
     if (answered != NULL) {
         publish.is_first_reply = !answered->is_answered && message->reply.size == 0 &&
                                  answered->asker.node == client->nats->options.uid;
         answered->is_answered = true;
         publish.requester = answered->asker.node;
     }
-    if (answered != NULL && answered->is_invented) {
-        publish_tell_asker(client->self->dispatcher, answered->asker, &publish);
+    if (asker != NULL) {
+        publish_tell_asker(client->self->dispatcher, *asker, &publish);
         return;
     }
     if (message->reply.size > 0) {
-        publish.sender = publish_open_ask(client, message->reply);
+        publish.sender = publish_open_ask(client, message->reply, is_private);
     }
     publish_send(client, &publish);
 }
@@ -278,19 +322,27 @@ bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *messa
     const trp_view_t subject = message->subject;
     trp_nats_request_t *answered =
         client->given.len > 0 ? trp_nats_requests_find(&client->given, subject) : NULL;
-    if (subject.size > TROUPE_TOPIC_SIZE_MAX ||
-        (client->modes.is_pedantic && trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL)) {
+    troupe_ref_t asker;
+    const bool is_invented =
+        subject.size == TRP_NATS_INBOX_SIZE && trp_nats_find_asker(client->nats, subject, &asker);
+    const bool is_reply = answered != NULL || is_invented;
+    if (subject.size > TROUPE_TOPIC_SIZE_MAX) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_LONG_SUBJECT, subject);
+    } else if (client->modes.is_pedantic &&
+               trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH_SUBJECT, TRP_NATS_TEXT(""));
-    } else if (answered == NULL && !trp_nats_may(client, TRP_NATS_PUBLISH, subject)) {
+    } else if (client->user != NULL &&
+               (is_reply ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, subject)
+                         : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, subject))) {
         trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, subject);
-    } else if (answered == NULL && message->reply.size + message->headers.size == 0) {
+    } else if (!is_reply && message->reply.size + message->headers.size == 0) {
         publish_send(
             client,
             &(publish_t){.subject = subject, .body = message->body, .sender = client->self->id});
     } else if (message->reply.size > 0 && !trp_nats_may_request(client, message->reply)) {
         return false;
     } else if (message->reply.size == 0 || trp_nats_check_reply(client, message->reply)) {
-        publish_convert(client, message, answered);
+        publish_convert(client, message, answered, is_invented ? &asker : NULL);
     }
     return true;
 }

@@ -27,9 +27,8 @@ typedef struct trp_nats_request {
     troupe_ref_t asker;
     uint64_t since_ns;
     uint16_t size;
-    bool is_shared; /* An older request had the same reply subject. */
-    /* The session made up the reply subject, for an asker that is no NATS client. */
-    bool is_invented;
+    bool is_shared;  /* An older request had the same reply subject. */
+    bool is_private; /* Its ask takes all answers: see trp_nats_reply_is_private. */
     bool is_answered;
     uint8_t reply[];
 } trp_nats_request_t;

@@ -1,25 +1,17 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A client's actor. It runs the client's operations in order, and moves the client away from a node that stops. */
+/* A client's actor. It runs the client's operations in order. */
 
-#include <troupe/timer.h>
-
+#include "base/memory.h"
 #include "nats/state.h"
-#include "net/gateway/output/writer.h"
+#include "net/gateway/session_origin.h"
 
 /* Input that one callback handles, and that may wait before reading pauses. */
 #define SESSION_TURN_SIZE (32u << 10)
 #define SESSION_ACKS_MAX 256u
 /* From this part of a full mailbox on, input waits behind the mail. */
 #define SESSION_MAIL_SHARE 2u
-/* How long a node that stops waits for a client's replies, and for replies to the client. */
-#define SESSION_ANSWER_NS (1500 * TRP_NS_PER_MS)
-#define SESSION_AWAIT_NS (500 * TRP_NS_PER_MS)
-/* It takes an older request for abandoned. */
-#define SESSION_REQUEST_NS (3 * TRP_NS_PER_S)
-/* In this time, most clients have reconnected, and most actors have replied. */
-#define SESSION_RECONNECT_MS 200u
 
 /* ---- PING ------------------------------------------------------------------------------------ */
 
@@ -193,76 +185,6 @@ static void session_take(trp_nats_client_t *client, trp_view_t frame)
     }
 }
 
-/* ---- a node that stops ----------------------------------------------------------------------- */
-
-static bool session_phase_is_over(const trp_nats_client_t *client, uint64_t now)
-{
-    const uint64_t spent_ns = now - client->phase_since_ns;
-    const bool is_asking = trp_nats_requests_has_open(&client->asked, now, SESSION_REQUEST_NS) ||
-                           trp_nats_targets_are_busy(client);
-    const bool is_owing = trp_nats_requests_has_open(&client->given, now, SESSION_REQUEST_NS) ||
-                          client->self->head != NULL;
-    switch (client->phase) {
-    case TRP_NATS_SERVING:
-        return true;
-    case TRP_NATS_WARNED:
-        return spent_ns >= trp_clock_from_ms(client->nats->options.settings->nats_lame_duck_ms);
-    case TRP_NATS_ANSWERING:
-        return spent_ns >= SESSION_ANSWER_NS || !is_owing;
-    case TRP_NATS_AWAITING: /* A client that waits for a reply is least likely to write while it closes. */
-        return spent_ns >= SESSION_AWAIT_NS || (client->is_waiting && !is_asking && !is_owing);
-    default:
-        return spent_ns >= TRP_NATS_MOVE_NS + SESSION_AWAIT_NS ||
-               (!client->is_waiting && !is_asking &&
-                (client->is_ended || spent_ns >= SESSION_AWAIT_NS));
-    }
-}
-
-/* After a close frame, a WebSocket's client waits for the end of TCP before it reconnects. */
-static void session_shut(trp_nats_client_t *client)
-{
-    trp_gateway_session_t *session = client->session;
-    (void)!troupe_session_shut(client->self);
-    trp_writer_push(session);
-    trp_gateway_session_shut(session);
-    if (session->is_shut && client->transport == TRP_NATS_WEBSOCKET) {
-        (void)trp_transport_tcp.shut(session);
-    }
-}
-
-static void session_move(trp_nats_client_t *client)
-{
-    static const trp_nats_note_t again = TRP_NATS_NOTE_CHANGED;
-    const uint64_t now = client->self->dispatcher->now;
-    const bool is_over = session_phase_is_over(client, now);
-    if (!client->is_admitted || (is_over && client->phase == TRP_NATS_MOVING) ||
-        troupe_timer_once(client->self, 0, TRP_NATS_RETRY_MS, client->nats->note_type, &again,
-                          sizeof(again)) != TROUPE_OK) {
-        trp_gateway_session_end(client->session, TROUPE_SESSION_DRAINED);
-        return;
-    }
-    if (!is_over) {
-        return;
-    }
-    client->phase++;
-    client->phase_since_ns = now;
-    trp_nats_subscriptions_review(client);
-    if (client->phase == TRP_NATS_MOVING) {
-        session_shut(client);
-        (void)!troupe_hold(client->self, SESSION_RECONNECT_MS);
-    }
-}
-
-/* A WebSocket or a broken connection ends the actor at once. A hold lets it pass on the last replies first. */
-static void session_linger(trp_nats_client_t *client)
-{
-    const trp_message_t *next = client->self->head;
-    if (!client->has_lingered && next != NULL && (next->flags & TRP_MESSAGE_SYSTEM) != 0 &&
-        next->type == TRP_SYSTEM_POISON && trp_cell_has_asks(client->self)) {
-        client->has_lingered = troupe_hold(client->self, SESSION_RECONNECT_MS) == TROUPE_OK;
-    }
-}
-
 /* ---- the actor ------------------------------------------------------------------------------- */
 
 static void session_run(trp_nats_client_t *client, trp_view_t frame)
@@ -283,7 +205,7 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
         trp_nats_watch(client);
     }
     if (client->phase == TRP_NATS_MOVING) {
-        session_linger(client);
+        trp_nats_move_linger(client);
     } else if (client->is_ended && !client->is_waiting && !trp_nats_targets_are_busy(client)) {
         trp_gateway_session_end(session, TROUPE_SESSION_BY_CLIENT);
     }
@@ -295,12 +217,26 @@ static void session_on_note(trp_nats_client_t *client, trp_nats_note_t note)
         client->is_resuming = false;
     } else if (note == TRP_NATS_NOTE_FLUSHED && --client->markers_due == 0) {
         session_pong(client);
-    } else if (note == TRP_NATS_NOTE_CHANGED) {
-        trp_nats_login_renew(client);
-        session_update_info(client);
-        if (atomic_load(&client->nats->is_stopping)) {
-            session_move(client);
-        }
+    }
+}
+
+static void session_control(troupe_actor_t *self, void *context)
+{
+    trp_nats_client_t *client = context;
+    (void)self;
+    trp_nats_login_renew(client);
+    session_update_info(client);
+    if (atomic_load(&client->nats->is_stopping)) {
+        trp_nats_move(client);
+    }
+    session_run(client, TRP_NATS_TEXT(""));
+}
+
+static void session_on_control(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, control);
+    if ((client->self->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, client->self, true, session_control, client);
     }
 }
 
@@ -347,6 +283,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     client->nats = nats;
     client->shard = &nats->shards[self->dispatcher->index];
     client->self = self;
+    client->control.fn = session_on_control;
     client->session = trp_gateway_session_of(self);
     client->number = atomic_fetch_add(&nats->last_client, 1) + 1;
     client->transport =
@@ -369,6 +306,10 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     trp_nats_client_t *client = state;
     (void)reason;
+    if (client->session->end == TROUPE_SESSION_SLOW && !client->is_closed) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_SLOW, TRP_NATS_TEXT(""));
+    }
+    client->is_closed = client->is_closed || client->session->end == TROUPE_SESSION_REVOKED;
     client->is_stopping = true;
     client->acks_due = 0;
     client->markers_due = 0;
@@ -376,12 +317,18 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     client->session->output_hooks = NULL;
     trp_parking_release(self->dispatcher, &client->parking);
     trp_alarm_cancel(self->dispatcher, &client->alarm);
+    trp_alarm_cancel(self->dispatcher, &client->control);
     trp_input_clear(&client->input, &self->dispatcher->pool);
     trp_nats_targets_fini(client);
     trp_nats_subscriptions_fini(client);
     trp_nats_requests_fini(&client->asked);
     trp_nats_requests_fini(&client->given);
     trp_nats_users_unref(&client->users);
+    trp_free(client->name);
+    client->name = NULL;
+    if (client->wave == TRP_NATS_WAVE_EARLY) {
+        atomic_fetch_sub(&client->nats->early_workers, 1);
+    }
     trp_list_remove(&client->link);
     trp_nats_count(client, TRP_NATS_CLIENTS, -1);
 }

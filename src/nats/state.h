@@ -16,10 +16,12 @@
 #include "actor/api/send.h"
 #include "base/counter.h"
 #include "base/log.h"
+#include "nats/inbox.h"
 #include "nats/options.h"
 #include "nats/requests.h"
 #include "nats/users.h"
 #include "net/gateway/session/session.h"
+#include "pubsub/publish/group.h"
 
 #define TRP_NATS_PEERS_MAX 128u
 #define TRP_NATS_GREETING_SIZE 1024u
@@ -38,12 +40,16 @@ typedef enum trp_nats_transport {
 typedef struct trp_nats_peer {
     uint64_t uid;
     bool is_linked;
+    bool has_key;
+    uint8_t key[TRP_NATS_KEY_SIZE]; /* It signs the reply subjects that the node invents. */
     char addresses[TRP_NATS_TRANSPORT_LEN][TROUPE_NODE_ADDRESS_SIZE]; /* "": none. */
 } trp_nats_peer_t;
 
 typedef struct trp_nats_shard {
     TRP_ALIGNED(TRP_CACHE_LINE) trp_list_t clients;
     trp_log_limit_t log_limit;
+    uint64_t
+        local_acks_until_ns; /* A member is late, so subscriptions do not wait for the cluster. */
     _Atomic uint64_t counters[TRP_NATS_COUNTER_LEN];
 } trp_nats_shard_t;
 
@@ -54,16 +60,20 @@ struct trp_nats {
     uint64_t seed;
     char greeting[TRP_NATS_GREETING_SIZE]; /* The INFO before TLS; "": none. */
     _Atomic bool is_stopping;
-    _Atomic uint32_t logins; /* Passwords that are being hashed. */
+    _Atomic uint64_t stop_by_ns;
+    _Atomic uint32_t moves;         /* Clients that have been given their time to move. */
+    _Atomic uint32_t early_workers; /* Clients of TRP_NATS_WAVE_EARLY that are still here. */
+    _Atomic uint32_t logins;        /* Passwords that are being hashed. */
     _Atomic uint64_t last_client;
     _Atomic uint32_t info_version; /* Grows with each change of INFO. */
 
-    pthread_mutex_t mutex;   /* Guards the next five. */
+    pthread_mutex_t mutex;   /* Guards the next six. */
     trp_nats_users_t *users; /* NULL: everybody may do everything. */
     trp_map_t services; /* Hash of a contract -> trp_dynamic_service_t, which stays to the end. */
     trp_nats_peer_t own;
     trp_nats_peer_t peers[TRP_NATS_PEERS_MAX];
     uint32_t next_peer;
+    trp_map_t waves; /* Hash of a queue group -> its early members less its late ones. */
 
     trp_nats_shard_t shards[];
 };
@@ -72,7 +82,6 @@ struct trp_nats {
 typedef enum trp_nats_note {
     TRP_NATS_NOTE_RESUME,  /* Its input may go on. */
     TRP_NATS_NOTE_FLUSHED, /* A marker of a PING is back. */
-    TRP_NATS_NOTE_CHANGED, /* The users, the peers or `is_stopping`. */
 } trp_nats_note_t;
 
 /* How a client leaves a node that stops. */
@@ -83,6 +92,27 @@ typedef enum trp_nats_phase {
     TRP_NATS_AWAITING,  /* It gets the replies to its own requests. New requests wait. */
     TRP_NATS_MOVING, /* The output is shut, so it connects elsewhere. Then those requests go on. */
 } trp_nats_phase_t;
+
+/* Members of queue groups move in two waves, so that each group keeps half of them. */
+typedef enum trp_nats_wave {
+    TRP_NATS_WAVE_NONE,
+    TRP_NATS_WAVE_EARLY,
+    TRP_NATS_WAVE_LATE,
+} trp_nats_wave_t;
+
+/* It stays until its end is acknowledged, since mail for it may wait until then. */
+typedef struct trp_nats_subscription {
+    trp_subscription_sink_t sink;
+    trp_view_t sid;
+    trp_view_t subject;
+    trp_view_t group; /* Empty: none. */
+    uint64_t delivered;
+    uint64_t deliveries_max;
+    uint32_t id;
+    bool is_pattern;
+    bool is_ending;
+    uint8_t bytes[];
+} trp_nats_subscription_t;
 
 /* The state of a session's actor. */
 typedef struct trp_nats_client {
@@ -99,6 +129,10 @@ typedef struct trp_nats_client {
     uint32_t info_version;       /* Of the last INFO with addresses. */
     trp_nats_phase_t phase;
     uint64_t phase_since_ns;
+    uint64_t turn_ns; /* How long it waits for its turn to move. */
+    uint64_t move_by_ns;
+    trp_nats_wave_t wave;
+    char *name; /* From CONNECT; NULL: none. */
 
     trp_input_t input; /* An operation that is incomplete or has to wait, and what follows it. */
     size_t parsed_size;
@@ -114,8 +148,10 @@ typedef struct trp_nats_client {
     bool is_stopping;
     bool has_published; /* Since the last PING. */
     bool has_ponged;
+    bool has_requested;
     bool has_lingered;
 
+    trp_alarm_t control;   /* Applies new users, peers and `is_stopping`, whatever mail waits. */
     trp_alarm_t alarm;     /* Looks after the deadlines, while there is one. */
     trp_parking_t parking; /* The actor waits here while its client is behind. */
     uint64_t taken_size;   /* Bytes that the client had taken at `taken_ns`. */
@@ -124,6 +160,7 @@ typedef struct trp_nats_client {
     trp_map_t subscriptions; /* By id, and by the hash of the sid. */
     uint32_t subscription_len;
     uint32_t last_id;
+    uint32_t inbox_id; /* The subscription that trp_nats_subscription_for found last. */
     uint32_t topic_id; /* Of the last publish, as is the next. */
     uint32_t topic_generation;
     trp_nats_requests_t asked; /* The client's requests whose asks are open. */
@@ -144,6 +181,16 @@ static inline bool trp_nats_may(const trp_nats_client_t *client, trp_nats_action
            (client->user == NULL || trp_nats_user_may(client->user, action, subject));
 }
 
+/* Whoever answers a request publishes for the client. If the user may not do that itself, the reply subject stays in
+ * the session, and the answers reach only this connection. An inbox needs no permission, but can be denied. */
+static inline bool trp_nats_reply_is_private(const trp_nats_client_t *client, trp_view_t reply)
+{
+    return client->user != NULL &&
+           (trp_nats_has_prefix(reply, TRP_NATS_TEXT("_INBOX"))
+                ? trp_nats_user_is_denied(client->user, TRP_NATS_PUBLISH, reply)
+                : !trp_nats_user_may(client->user, TRP_NATS_PUBLISH, reply));
+}
+
 static inline troupe_type_t trp_nats_type_of(trp_view_t body)
 {
     return body.size > TROUPE_BODY_SIZE_MAX ? TROUPE_TYPE_BLOB : TROUPE_TYPE_BYTES;
@@ -156,7 +203,7 @@ void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
 /* The input is tried again behind the mail. */
 void trp_nats_resume(trp_nats_client_t *client);
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text);
-/* Sends -ERR, and counts and logs it. `subject` may be empty. */
+/* Sends -ERR if the error has a text, and counts and logs it. `subject` may be empty. */
 void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject);
 /* The same, and ends the connection. */
 void trp_nats_fail(trp_nats_client_t *client, trp_nats_error_t error);
@@ -174,6 +221,16 @@ troupe_err_t trp_nats_info_register(trp_nats_t *nats);
 troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *client, trp_buf_t *out);
 void trp_nats_tell_changed(trp_nats_t *nats);
 void trp_nats_info_send(trp_nats_client_t *client);
+/* Whether a member has invented the reply subject. Any thread, as is the next. */
+bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret_asker);
+bool trp_nats_has_peers(trp_nats_t *nats);
+
+/* ---- move.c ---------------------------------------------------------------------------------- */
+
+/* Takes the next step away from a node that stops, and sets the control alarm for the one after. */
+void trp_nats_move(trp_nats_client_t *client);
+/* Call it after each event in TRP_NATS_MOVING. */
+void trp_nats_move_linger(trp_nats_client_t *client);
 
 /* ---- operations: one that returns false has done nothing, and is tried again ----------------- */
 
@@ -192,12 +249,18 @@ void trp_nats_subscriptions_fini(trp_nats_client_t *client);
 /* For the message being handled, which a subscription has brought. */
 void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message);
 void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply);
+/* Sends the message to this client alone. False: it has no subscription for it, or may not get it. */
+bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t *message);
+/* One that takes messages on the subject, or NULL. */
+trp_nats_subscription_t *trp_nats_subscription_for(trp_nats_client_t *client, trp_view_t subject);
 /* A body as clients get it, which may lie in `json`. The caller frees that. False: it has no such form. */
 bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message,
                       trp_buf_t *json, trp_view_t *ret_body);
 
 /* publish.c */
 bool trp_nats_publish(trp_nats_client_t *client, const trp_nats_message_t *message);
+/* NULL: there is no room for the topic. */
+const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t subject);
 /* Refuses the message unless its reply subject is allowed. */
 bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply);
 /* Whether a request may be sent now, although the client is being moved. */

@@ -6,7 +6,6 @@
 #include <troupe/contract.h>
 
 #include "base/memory.h"
-#include "base/text.h"
 #include "contract/value.h"
 #include "nats/state.h"
 #include "pubsub/publish/group.h"
@@ -17,19 +16,12 @@
 /* Requests that are remembered even if they are answered or old. */
 #define SUBSCRIBE_GIVEN_LEN 4096u
 
-/* It stays until its end is acknowledged, since mail for it may wait until then. */
-typedef struct trp_nats_subscription {
-    trp_subscription_sink_t sink;
-    trp_view_t sid;
-    trp_view_t subject;
-    trp_view_t group; /* Empty: none. */
-    uint64_t delivered;
-    uint64_t deliveries_max;
-    uint32_t id;
-    bool is_pattern;
-    bool is_ending;
-    uint8_t bytes[];
-} subscription_t;
+#define SUBSCRIBE_CLUSTER_TAG (UINT64_C(1) << 32)
+/* How long a client waits for the other members to know a subscription. If one is late, none waits for a while. */
+#define SUBSCRIBE_CLUSTER_MS 500u
+#define SUBSCRIBE_LOCAL_NS (5 * TRP_NS_PER_S)
+
+typedef trp_nats_subscription_t subscription_t;
 
 static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, trp_view_t subject,
                            const trp_publication_t *what);
@@ -47,14 +39,17 @@ static uint64_t subscribe_sid_key(const trp_nats_client_t *client, trp_view_t si
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
-static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription)
+static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscription_t *subscription,
+                                     bool is_cluster)
 {
     const trp_view_t subject = subscription->subject;
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     options.group = subscription->group.size > 0 ? subscription->group.data : NULL;
     options.group_size = subscription->group.size;
     options.id = subscription->id;
-    options.tag = subscription->id;
+    options.tag = is_cluster ? SUBSCRIBE_CLUSTER_TAG : subscription->id;
+    options.cluster = is_cluster;
+    options.timeout_ms = SUBSCRIBE_CLUSTER_MS;
     options.with_topic = true;
     options.no_echo = !client->modes.has_echo;
     if (subscription->is_pattern) {
@@ -110,7 +105,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
         err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
                           (uintptr_t)added);
     }
-    err = err == TROUPE_OK ? subscribe_change(client, added) : err;
+    err = err == TROUPE_OK ? subscribe_change(client, added, false) : err;
     if (err != TROUPE_OK) {
         subscribe_free(client, added);
         return err;
@@ -122,16 +117,23 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
             ->sink = &added->sink;
     }
     client->acks_due++;
+    /* Subscribing again only asks for an acknowledgement, so messages arrive meanwhile. */
+    if (client->nats->options.link != NULL &&
+        client->self->dispatcher->now >= client->shard->local_acks_until_ns &&
+        subscribe_change(client, added, true) == TROUPE_OK) {
+        client->acks_due++;
+    }
     return TROUPE_OK;
 }
 
 /* A member of a group cannot skip a subject, because the group would lose that job. */
 static bool subscribe_is_allowed(const trp_nats_client_t *client, trp_view_t subject,
-                                 trp_view_t group)
+                                 trp_view_t queue)
 {
     return trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject) &&
-           (group.size == 0 || client->user == NULL ||
-            !trp_nats_user_must_skip(client->user, subject));
+           (queue.size == 0 || client->user == NULL ||
+            (trp_nats_user_may_join(client->user, queue) &&
+             !trp_nats_user_must_skip(client->user, subject)));
 }
 
 void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
@@ -148,10 +150,13 @@ void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
                   ? subscribe_add(client, op, kind == TRP_NATS_SUBJECT_PATTERN)
                   : TROUPE_EFULL;
     }
-    if (err != TROUPE_OK) {
-        trp_nats_refuse(
-            client, err == TROUPE_EINVAL ? TRP_NATS_ERROR_SUBJECT : TRP_NATS_ERROR_SUBSCRIPTIONS,
-            TRP_NATS_TEXT(""));
+    if (err != TROUPE_OK && trp_nats_subject_is_malformed(op->message.subject)) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_SUBJECT, TRP_NATS_TEXT(""));
+    } else if (err != TROUPE_OK) {
+        trp_nats_refuse(client,
+                        err == TROUPE_EINVAL ? TRP_NATS_ERROR_UNSUPPORTED
+                                             : TRP_NATS_ERROR_SUBSCRIPTIONS,
+                        op->message.subject);
     }
 }
 
@@ -161,7 +166,7 @@ static void subscribe_end(trp_nats_client_t *client, subscription_t *subscriptio
         return;
     }
     subscription->is_ending = true;
-    if (subscribe_change(client, subscription) != TROUPE_OK) {
+    if (subscribe_change(client, subscription, false) != TROUPE_OK) {
         trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
     }
 }
@@ -182,6 +187,13 @@ void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
 
 void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
 {
+    if (ack->tag == SUBSCRIBE_CLUSTER_TAG) {
+        client->acks_due--;
+        if (ack->error == TROUPE_ETIMEOUT) {
+            client->shard->local_acks_until_ns = client->self->dispatcher->now + SUBSCRIBE_LOCAL_NS;
+        }
+        return;
+    }
     subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
     if (subscription == NULL ||
         (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
@@ -193,7 +205,7 @@ void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub
     }
     client->acks_due--;
     if (ack->error != TROUPE_OK && !subscription->is_ending) {
-        trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIPTIONS, TRP_NATS_TEXT(""));
+        trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIPTIONS, subscription->subject);
         subscribe_end(client, subscription);
     }
 }
@@ -203,8 +215,11 @@ void trp_nats_subscriptions_review(trp_nats_client_t *client)
     TRP_MAP_FOREACH(entry, &client->subscriptions)
     {
         subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
+        const size_t skipped = subscription->group.size > 0 ? strlen(TROUPE_QUEUE_GROUP) : 0;
+        const trp_view_t queue = {subscription->group.data + skipped,
+                                  subscription->group.size - skipped};
         if (subscription->deliveries_max > 0 &&
-            !subscribe_is_allowed(client, subscription->subject, subscription->group)) {
+            !subscribe_is_allowed(client, subscription->subject, queue)) {
             trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIBE, subscription->subject);
             subscription->deliveries_max = 0;
             subscribe_end(client, subscription);
@@ -262,8 +277,7 @@ static troupe_drop_t subscribe_send(trp_nats_client_t *client, subscription_t *s
     return TROUPE_DROP_LEN;
 }
 
-static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, troupe_ref_t asker,
-                               bool is_invented)
+static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, troupe_ref_t asker)
 {
     trp_nats_requests_t *given = &client->given;
     const uint64_t now = client->self->dispatcher->now;
@@ -278,7 +292,6 @@ static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, trou
     trp_nats_request_t *request = trp_nats_requests_add(given, reply, now);
     if (request != NULL) {
         request->asker = asker;
-        request->is_invented = is_invented;
     }
     return request != NULL;
 }
@@ -292,23 +305,21 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_nats_message_t out = {.subject = subject};
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
-    char invented[32];
+    uint8_t invented[TRP_NATS_INBOX_SIZE];
     if (!trp_nats_headers_write(trp_publish_headers_of(shared), headers, &out)) {
         return TROUPE_DROP_BAD_BODY;
     }
     out.headers.size = client->modes.has_headers ? out.headers.size : 0;
-    const bool is_invented = out.reply.size == 0 && trp_id_is_ask(message->sender.id);
-    if (is_invented) {
-        out.reply = trp_view_make(invented,
-                                  trp_text_format(invented, sizeof(invented), "_INBOX.troupe.%llx",
-                                                  (unsigned long long)trp_random_next(&d->random)));
+    if (out.reply.size == 0 && trp_id_is_ask(message->sender.id)) {
+        const trp_nats_inbox_t inbox = {
+            d->uid, message->sender, trp_nats_inbox_sign(client->nats->own.key, message->sender)};
+        out.reply = trp_nats_inbox_write(&inbox, invented);
     }
     trp_buf_t json;
     troupe_drop_t reason = TROUPE_DROP_NO_MEMORY;
     if (!trp_nats_body_of(client, message, &json, &out.body)) {
         reason = TROUPE_DROP_UNKNOWN_TYPE;
-    } else if (out.reply.size == 0 ||
-               subscribe_remember(client, out.reply, message->sender, is_invented)) {
+    } else if (out.reply.size == 0 || subscribe_remember(client, out.reply, message->sender)) {
         reason = subscribe_send(client, subscription, &out);
     }
     trp_buf_fini(&json);
@@ -337,7 +348,7 @@ static inline void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subje
     trp_nats_request_t *request = client->asked.len > 0 && sender != 0
                                       ? trp_nats_requests_find(&client->asked, subject)
                                       : NULL;
-    if (request != NULL && !request->is_shared) {
+    if (request != NULL && !request->is_shared && !request->is_private) {
         trp_ask_cancel(client->self->dispatcher, request->asker.id);
         trp_nats_requests_remove(&client->asked, request);
     }
@@ -410,20 +421,42 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
     }
 }
 
-void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply)
+static bool subscribe_takes(const subscription_t *subscription, trp_view_t subject)
 {
-    const trp_nats_message_t status = {.subject = reply,
-                                       .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
-    if (!client->modes.has_no_responders || !client->modes.has_headers || client->is_closed) {
-        return;
+    return subscription != NULL && subscription->delivered < subscription->deliveries_max &&
+           trp_nats_subject_covers(subscription->subject, subject);
+}
+
+trp_nats_subscription_t *trp_nats_subscription_for(trp_nats_client_t *client, trp_view_t subject)
+{
+    subscription_t *last = client->inbox_id != 0 ? subscribe_find(client, client->inbox_id) : NULL;
+    if (subscribe_takes(last, subject)) {
+        return last;
     }
     TRP_MAP_FOREACH(entry, &client->subscriptions)
     {
         subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
-        if (subscription->delivered < subscription->deliveries_max &&
-            trp_nats_subject_covers(subscription->subject, reply)) {
-            (void)subscribe_send(client, subscription, &status);
-            return;
+        if (entry->key < SUBSCRIBE_SID_BIT && subscribe_takes(subscription, subject)) {
+            client->inbox_id = subscription->id;
+            return subscription;
         }
+    }
+    return NULL;
+}
+
+bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    subscription_t *subscription = trp_nats_subscription_for(client, message->subject);
+    return subscription != NULL && !client->is_closed &&
+           trp_nats_may(client, TRP_NATS_SUBSCRIBE, message->subject) &&
+           subscribe_send(client, subscription, message) == TROUPE_DROP_LEN;
+}
+
+void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply)
+{
+    const trp_nats_message_t status = {.subject = reply,
+                                       .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
+    if (client->modes.has_no_responders && client->modes.has_headers) {
+        (void)trp_nats_deliver_reply(client, &status);
     }
 }

@@ -113,18 +113,36 @@ const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
                : NULL;
 }
 
+bool trp_nats_user_is_denied(const trp_nats_user_t *user, trp_nats_action_t action,
+                             trp_view_t subject)
+{
+    for (const trp_nats_rule_t *rule = user->rules[action]; rule != NULL; rule = rule->next) {
+        if (rule->is_denial &&
+            (action == TRP_NATS_PUBLISH ? trp_pattern_matches(rule->pattern, subject)
+                                        : trp_nats_subject_covers(rule->pattern, subject))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject)
 {
-    bool is_allowed = false;
-    for (const trp_nats_rule_t *rule = user->rules[action]; rule != NULL; rule = rule->next) {
-        if (rule->is_denial && trp_pattern_matches(rule->pattern, subject) &&
-            (action == TRP_NATS_PUBLISH || trp_nats_subject_covers(rule->pattern, subject))) {
-            return false;
-        }
-        is_allowed =
-            is_allowed || (!rule->is_denial && trp_nats_subject_covers(rule->pattern, subject));
+    const trp_nats_rule_t *rule = user->rules[action];
+    while (rule != NULL && (rule->is_denial || !trp_nats_subject_covers(rule->pattern, subject))) {
+        rule = rule->next;
     }
-    return is_allowed;
+    return rule != NULL && !trp_nats_user_is_denied(user, action, subject);
+}
+
+bool trp_nats_user_may_join(const trp_nats_user_t *user, trp_view_t queue)
+{
+    const trp_nats_rule_t *rule = user->rules[TRP_NATS_JOIN];
+    while (rule != NULL && rule->is_denial) {
+        rule = rule->next;
+    }
+    return rule != NULL ? trp_nats_user_may(user, TRP_NATS_JOIN, queue)
+                        : !trp_nats_user_is_denied(user, TRP_NATS_JOIN, queue);
 }
 
 bool trp_nats_user_must_skip(const trp_nats_user_t *user, trp_view_t pattern)
@@ -236,6 +254,35 @@ static const char *users_set_credential(trp_nats_users_t *users, trp_nats_creden
     return NULL;
 }
 
+/* Whether a word was probably meant to begin another rule, an exception or a comment. Read as a subject, it would
+ * grant the words behind it. */
+static bool users_is_separator(const char *word)
+{
+    static const char *const words[] = {
+        "publish", "subscribe", "allow-queue", "deny", "denypublish", "denysubscribe",
+        "except",  "not",       "!",           "-",    "--",          "/*"};
+    const size_t size = strcspn(word, ":=");
+    for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
+        if (size == strlen(words[i]) && strlen(word) <= size + 1 &&
+            strncasecmp(word, words[i], size) == 0) {
+            return true;
+        }
+    }
+    return strncmp(word, "//", 2) == 0;
+}
+
+/* `word` lies in its line, behind a keyword or a quote. */
+static bool users_is_slip(const char *word, bool is_last)
+{
+    static const char *const denials[] = {"deny-pub", "deny-sub", "deny-queue",
+                                          "deny_pub", "deny_sub", "deny_queue"};
+    bool is_slip = !is_last && (users_is_separator(word) || word[strlen(word) - 1] == '#');
+    for (size_t i = 0; i < TRP_ARRAY_LEN(denials); i++) {
+        is_slip = is_slip || strncasecmp(word, denials[i], strlen(denials[i])) == 0;
+    }
+    return is_slip && word[-1] != '"' && word[-1] != '\'';
+}
+
 static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t action,
                                    bool is_denial, char *rest)
 {
@@ -247,6 +294,11 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
             return "expected subjects or patterns such as orders.* or orders.>, with blanks "
                    "between them";
         }
+        const char *next = users_next_word(&rest);
+        if (users_is_slip(word, next == NULL)) {
+            return "each rule needs its own line, and a comment begins with a blank and #; put a "
+                   "subject that looks like either in quotes";
+        }
         trp_nats_rule_t *rule = trp_arena_take(&users->arena, 1, sizeof(*rule));
         if (rule == NULL) {
             return users_no_memory;
@@ -254,14 +306,16 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
         *rule =
             (trp_nats_rule_t){users->first->rules[action], trp_view_from_string(word), is_denial};
         users->first->rules[action] = rule;
-    } while ((word = users_next_word(&rest)) != NULL);
+        word = next;
+    } while (word != NULL);
     return NULL;
 }
 
 static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t line)
 {
     static const char *const credentials[] = {"password", "token", "certificate"};
-    static const char *const rules[] = {"publish", "subscribe", "deny-publish", "deny-subscribe"};
+    static const char *const rules[] = {"publish",      "subscribe",      "allow-queue",
+                                        "deny-publish", "deny-subscribe", "deny-queue"};
     const char *key = strsep(&rest, USERS_BLANKS);
     if (key[0] == '#') {
         return NULL;
@@ -283,8 +337,8 @@ static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t
                                    i >= TRP_NATS_ACTION_LEN, rest);
         }
     }
-    return "expected user, password, token, certificate, publish, subscribe, deny-publish or "
-           "deny-subscribe";
+    return "expected user, password, token, certificate, publish, subscribe, allow-queue, "
+           "deny-publish, deny-subscribe or deny-queue";
 }
 
 static const char *users_take_file(trp_nats_users_t *users, trp_text_file_t *file,

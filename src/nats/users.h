@@ -20,6 +20,7 @@ typedef enum trp_nats_credential {
 typedef enum trp_nats_action {
     TRP_NATS_PUBLISH,
     TRP_NATS_SUBSCRIBE,
+    TRP_NATS_JOIN, /* The patterns match names of queue groups. */
     TRP_NATS_ACTION_LEN,
 } trp_nats_action_t;
 
@@ -63,6 +64,10 @@ const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
 
 /* Whether a rule allows all of `subject`, which may be a pattern, and no rule denies all of it. */
 bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject);
+bool trp_nats_user_is_denied(const trp_nats_user_t *user, trp_nats_action_t action,
+                             trp_view_t subject);
+/* If no rule allows a queue group, all are allowed that no rule denies. */
+bool trp_nats_user_may_join(const trp_nats_user_t *user, trp_view_t queue);
 /* Whether a subscription to `pattern` would have to skip some subjects. */
 bool trp_nats_user_must_skip(const trp_nats_user_t *user, trp_view_t pattern);
 

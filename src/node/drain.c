@@ -309,7 +309,7 @@ void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err,
 void trp_node_move_nats_clients(trp_node_t *node, uint64_t end_ns)
 {
     const uint64_t deadline_ns = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
-    trp_nats_begin_drain(node->nats);
+    trp_nats_begin_drain(node->nats, deadline_ns);
     while (trp_nats_counter(node->nats, TRP_NATS_CLIENTS) != 0 &&
            troupe_node_state(&node->base) != TROUPE_NODE_DOWN &&
            drain_rest(node, deadline_ns) == TROUPE_OK) {

@@ -118,6 +118,11 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
         const trp_nats_options_t options = {&node->base,  &node->settings.values.node,
                                             node->link,   node->settings.advertise.host,
                                             &node->state, node->uid};
+        char problem[TRP_OPTION_PROBLEM_SIZE];
+        if (!trp_nats_origins_check(options.settings->nats_websocket_origins, problem)) {
+            TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "nats.bad_origin", "problem=%s",
+                    problem);
+        }
         err = trp_nats_create(&options, &node->nats);
     }
     if (err == TROUPE_OK && node->settings.has_links) {

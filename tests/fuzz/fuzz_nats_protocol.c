@@ -20,9 +20,11 @@ static bool check_headers(trp_view_t headers)
     if (!trp_nats_headers_write(headers, texts[0], &first) || first.headers.size == 0) {
         return false;
     }
-    const bool is_same = trp_nats_headers_read(&again, first.headers) &&
-                         trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
-                         trp_view_equal(first.headers, second.headers);
+    const bool is_raw = first.headers.data != texts[0];
+    const bool is_same =
+        (is_raw ? trp_nats_headers_keep : trp_nats_headers_read)(&again, first.headers) &&
+        trp_nats_headers_write(trp_buf_view(&again), texts[1], &second) &&
+        trp_view_equal(first.headers, second.headers);
     TRP_ASSERT(is_same && second.reply.size == 0);
     return true;
 }
@@ -32,7 +34,8 @@ static void check_message(const trp_nats_message_t *message)
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     trp_buf_t headers = trp_buf_fixed(room, sizeof(room));
     TRP_ASSERT(message->headers.size + message->body.size <= TRP_NATS_PAYLOAD_SIZE_MAX);
-    if (trp_nats_headers_read(&headers, message->headers)) {
+    if (trp_nats_headers_read(&headers, message->headers) ||
+        trp_nats_headers_keep(&headers, message->headers)) {
         TRP_ASSERT(check_headers(trp_buf_view(&headers)));
     }
     (void)check_headers(message->body); /* A peer's headers are any bytes. */

@@ -3,14 +3,19 @@
 
 """Debian's C and Go clients and npm's client, against C actors on a node that has no listener."""
 
+import contextlib
 import filecmp
 import functools
 import json
 import os
+import re
 import shutil
+import socket
 import subprocess
+import threading
 
-from harness import ACTORS, HERE, PROGRAMS, WAIT_S, Client, Node, certificate, equal, run, skips, start, until
+from harness import (ACTORS, HERE, PROGRAMS, WAIT_S, Client, NatsServer, Node, block, certificate, connect, equal, pub,
+                     run, skips, start, until)
 
 CERTIFICATE, KEY = certificate()
 TLS = {"certificate_file": CERTIFICATE, "key_file": KEY}
@@ -98,6 +103,81 @@ def test_a_rolling_restart_moves_clients_and_loses_no_request(actors):
     for client in clients:
         client.stdin.close()
         equal(client.wait(2 * WAIT_S), 0)
+
+
+# By the reason of each error: what a client sends to get it.
+CAUSES = {
+    "unknown operation": "HELLO\r\n",
+    "malformed": "PUB a b c d 0\r\n\r\n",
+    "line too long": pub("x" * 5000),
+    "payload too large": "PUB a 2000000\r\n",
+    "bad headers": pub("a", headers=block("A: " + "x" * 9000)),
+    "invalid subscription": "SUB a..b 9\r\n",
+    "unsupported subscription": "SUB a*.* 9\r\n",
+    "invalid publish": connect(pedantic=True) + pub("a.*"),
+    "subject too long": pub("x" * 3000),
+    "publish denied": pub("troupe.a"),
+    "reply subject denied": pub("a", "", "troupe.a"),
+    "subscription denied": "SUB troupe.a 9\r\n",
+}
+# The other errors take long to cause, so the relay says the node's words, and closes.
+WORDS = {
+    "not authorized": "-ERR 'Authorization Violation'\r\n",
+    "no connect": "-ERR 'Authentication Timeout'\r\n",
+    "stale": "-ERR 'Stale Connection'\r\n",
+    "too many subscriptions": "-ERR 'Permissions Violation for Subscription to \"a\": too many subscriptions'\r\n",
+    **dict.fromkeys(["slow consumer", "overload", "node not up"], ""),
+}
+
+
+class Relay:
+    """Stands between a client and `server`, so that a test can speak for either."""
+
+    def __init__(self):
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.address = "127.0.0.1:%d" % self.listener.getsockname()[1]
+        self.server, self.pairs = None, []
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        while True:
+            self.pairs.append((self.listener.accept()[0], socket.create_connection(("127.0.0.1", self.server.port))))
+            for pair in self.pairs[-1], self.pairs[-1][::-1]:
+                pair[0].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                threading.Thread(target=self.copy, args=pair, daemon=True).start()
+
+    @staticmethod
+    def copy(source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                target.sendall(data)
+        with contextlib.suppress(OSError):
+            target.shutdown(socket.SHUT_WR)
+
+    def survives(self, client, server, reason):
+        self.server = server
+        print(file=client.stdin, flush=True)
+        equal(client.stdout.readline(), "ready\n")
+        to_client, to_server = self.pairs[-1]
+        if reason in CAUSES:
+            to_server.sendall(CAUSES[reason].encode())
+        else:
+            to_client.sendall(WORDS[reason].encode())
+            to_client.shutdown(socket.SHUT_WR)
+        print(file=client.stdin, flush=True)
+        return client.stdout.readline() == "open\n"
+
+
+def test_no_error_ends_a_client_for_good_where_nats_server_does_not(_):
+    node, reference, relay = Node(), NatsServer(), Relay()
+    equal(set(re.findall(r'nats_errors_total{reason="(.*)"', node.get("metrics"))), {*CAUSES, *WORDS})
+    for command in (c_client(), relay.address), (go_client(), relay.address), (*npm_script(), relay.address, "{}"):
+        client = start([*command, "watch"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        for reason in CAUSES:
+            assert relay.survives(client, node, reason) or not relay.survives(client, reference, reason), reason
+        for reason in WORDS:  # A library always sends CONNECT.
+            assert relay.survives(client, node, reason) or reason == "no connect", reason
+    equal({reason: node.errors(reason) for reason in CAUSES}, dict.fromkeys(CAUSES, 3))
 
 
 def actors_node():

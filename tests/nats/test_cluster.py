@@ -5,7 +5,9 @@
 
 import concurrent.futures
 import contextlib
+import errno
 import json
+import select
 import socket
 import struct
 import subprocess
@@ -16,6 +18,7 @@ from harness import (ACTORS, IS_FULL, NO_RESPONDERS, WAIT_S, Client, Node, block
                      scratch_file, start, sync, until)
 
 POOL = concurrent.futures.ThreadPoolExecutor()
+TRUSTED = {"unbounded_pacing": "true", "stall_ms": 2000}
 
 
 def count(full):
@@ -73,6 +76,14 @@ def test_a_first_reply_crosses_nodes(a, b):
                         pub("service", "", f"in.{i}.r"))
             server.send(pub(server.read().reply, str(i)))
             equal(client.read().body, str(i))
+
+
+def test_a_subscription_reaches_other_nodes_before_the_next_publish(a, b):
+    client, worker = Client(a), subscriber(b, "SUB fresh 1\r\n", a)
+    for i in range(count(2500)):
+        client.send(f"UNSUB {i - 1}\r\nSUB result.{i} {i}\r\n" + pub("fresh", f"result.{i}"))
+        worker.send(pub(worker.read().body))
+        equal(client.read().sid, str(i))
 
 
 def test_a_drain_gets_what_another_client_has_flushed(a, b):
@@ -175,8 +186,17 @@ def test_a_stuck_client_delays_the_others_once(a, _):
         delays.append(time.monotonic() - begin)
     reading.result()
     assert max(delays) < 3 and sorted(delays)[-2] < 1, delays
-    assert stuck.file.read().endswith(b"x\r\n-ERR 'Slow Consumer'\r\n")
+    assert stuck.file.read().endswith(b"x\r\n")
     equal(a.errors("slow consumer"), 1)
+
+
+def test_an_untrusted_client_falls_behind_alone_and_is_named(*_):
+    node = Node("--flow.stall_ms=60000", stall_ms=30000)
+    viewer, writer = Client(node, name="viewer"), Client(node)
+    viewer.flush("SUB v 1\r\n")
+    equal(writer.flush(pub("v", "x" * 100000) * 900), [])
+    node.find("nats.refused.*slow consumer.*name=(viewer)")
+    equal(node.errors("slow consumer"), 1)
 
 
 def test_a_client_asks_actors(a, b):
@@ -275,6 +295,36 @@ def test_a_stopping_node_passes_on_a_request_that_crosses_its_close(a, b):
     until(lambda: set(Client(a).info["connect_urls"]) == others)
 
 
+def test_a_thread_gets_a_reply_from_another_connection_but_no_forged_one(a, b):
+    node = Node(seed=a)
+    worker = subscriber(node, "SUB render 1\r\n", b)
+    sync(node, a)
+    asking = POOL.submit(b.tool, "request", "render", "x", "--timeout", "20000")
+    reply = worker.read().reply
+    worker.close()
+    node.stop()
+    Client(a).send(pub(reply[:-16] + "0" * 16, "forged") + pub(reply, "done"))
+    equal(asking.result().strip(), "done")
+
+
+def test_a_stopping_node_keeps_a_worker_until_another_has_moved(a, _):
+    node = Node("--node.stop_timeout_ms=30000", seed=a)
+    workers = [subscriber(node, "SUB shift.* q 1\r\n", a) for _ in range(2)]
+    node.process.terminate()
+    ended = select.select([worker.socket for worker in workers], [], [], WAIT_S)[0]
+    early, late = workers if workers[0].socket in ended else reversed(workers)
+    early.close()
+    until(lambda: node.metric("nats_clients") == 1)
+    with socket.socket() as probe:
+        equal(probe.connect_ex(("127.0.0.1", node.port)), errno.ECONNREFUSED)
+    Client(a).send(pub("shift.a", "job"))
+    equal(late.read().body, "job")
+    subscriber(a, "SUB shift.* q 1\r\n")
+    equal(late.read(), "EOF")
+    late.close()
+    node.process.wait(WAIT_S)
+
+
 def test_clients_are_shown_and_the_messages_balance(a, b):
     client = subscriber(a, "SUB shown 1\r\n")
     assert "127.0.0.1:%d" % client.socket.getsockname()[1] in a.tool("sessions")
@@ -284,8 +334,8 @@ def test_clients_are_shown_and_the_messages_balance(a, b):
 
 
 def two_nodes():
-    a = Node("--dispatchers.threads=2", seed=True)
-    b = Node("--dispatchers.threads=2", program=ACTORS, seed=a)
+    a = Node("--dispatchers.threads=2", seed=True, **TRUSTED)
+    b = Node("--dispatchers.threads=2", program=ACTORS, seed=a, **TRUSTED)
     with contextlib.closing(Client(a)) as client:
         until(lambda: client.request("c.echo", "x").body and client.request("troupe.call.desk.front.who").body)
     return a, b

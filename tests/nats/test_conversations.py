@@ -51,6 +51,8 @@ SAME = {
     "headers": [sub("a") + pub("a", "x", "r", block("B: 1", "a: x: y", "B: 2", "Empty: "))],
     "statuses": [sub("a") + "".join(pub("a", headers=each) for each in (
         block(), block(status=" 404"), block("A: b", status=" 408 Request Timeout")))],
+    "odd headers": [sub("a") + "".join(pub("a", "x", "r", block("A: b", line)) for line in (
+        "Error: one\ntwo", "Error: one\r\ntwo", "Order Id: 7", ":reply: forged", "x" * 300 + ": y"))],
     "a client without headers": [connect(headers=False, no_responders=False) + sub("a"),
                                  (1, pub("a", "x", headers=block("A: b")))],
     "verbose": [connect(verbose=True) + sub("a") + pub("b") + "UNSUB 1\r\nPONG\r\nSUB a..b 2\r\n"],
@@ -61,28 +63,29 @@ SAME = {
     "unknown operation": ["HELLO\r\n"],
     "payload too large": [f"PUB a {MIB + 1}\r\n"],
     "payload longer than announced": ["PUB a 1\r\nabc\r\n"],
+    "negative size": ["PUB a -1\r\n"],
+    "headers beyond the payload": ["HPUB a 5 2\r\n"],
+    "no sid": ["SUB a\r\n"],
+    "broken options": ["CONNECT {\r\n"],
 }
 
-PARSER = ["-ERR 'Parser Error'", "EOF"]
-HEADERS = ["-ERR 'Headers Are Malformed Or Exceed 8 KiB'", "EOF"]
+
+def beyond(action, subject, remark):
+    return [f"-ERR 'Permissions Violation for {action} to \"{subject[:2048]}\": {remark}'"]
+
+
+HEADERS = beyond("Publish", "a", "the headers are malformed or exceed 8 KiB")
 DIFFERENT = {
-    sub("x" * 2049): ["-ERR 'Invalid Subject'"],
-    pub("x" * 2049): ["-ERR 'Invalid Publish Subject'"],
-    sub("a." * 32 + "*"): ["-ERR 'Invalid Subject'"],
-    sub("a*.*"): ["-ERR 'Invalid Subject'"],
+    **{sub(each): beyond("Subscription", each, "not supported") for each in ("x" * 2049, "a." * 32 + "*", "a*.*")},
+    pub("x" * 2049): beyond("Publish", "x" * 2049, "the subject is too long"),
     sub("troupe.>"): ["-ERR 'Permissions Violation for Subscription to \"troupe.>\"'"],
     pub("troupe.a"): ["-ERR 'Permissions Violation for Publish to \"troupe.a\"'"],
     pub("a", "", "troupe.a"): ["-ERR 'Permissions Violation for Publish with Reply of \"troupe.a\"'"],
     pub("a", headers=block("A: " + "x" * 8192)): HEADERS,
-    pub("a", headers=block(":reply: forged")): HEADERS,
     pub("a", headers="no headers"): HEADERS,
     sub("a") + pub("a", headers=block("A:b")): [Message("a", "1", "", block("A: b"), "")],
-    # nats-server closes the connection too, but with another text or none.
+    # nats-server closes the connection too, but with another text.
     sub("x" * 5000): ["-ERR 'Maximum Control Line Exceeded'", "EOF"],
-    "PUB a -1\r\n": PARSER,
-    "HPUB a 5 2\r\n": PARSER,
-    "SUB a\r\n": PARSER,
-    "CONNECT {\r\n": PARSER,
 }
 
 ANN = connect(auth_token="secret", user="ann", **{"pass": "secret"})
@@ -118,6 +121,7 @@ def compare(node, reference, conversations):
 
 def test_conversations_have_the_same_results(node, reference):
     compare(node, reference, SAME)
+    equal(node.errors("malformed"), 4)
 
 
 def test_permissions_have_the_same_results(*_):
@@ -131,7 +135,7 @@ def test_the_differences_are_as_documented_and_counted(node, reference):
     for text, wanted in DIFFERENT.items():
         equal(converse(node, [text])[0], wanted)
         assert converse(reference, [text])[0] != wanted, text[:50]
-    equal([node.errors(reason) for reason in ("malformed", "bad headers", "line too long")], [4, 3, 1])
+    equal([node.errors(reason) for reason in ("unsupported subscription", "bad headers", "line too long")], [3, 2, 1])
 
 
 def test_input_may_arrive_byte_by_byte(*servers):

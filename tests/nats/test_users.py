@@ -5,10 +5,12 @@
 
 import os
 import signal
+import socket
 import ssl
 import subprocess
 
-from harness import (ACTORS, IS_FULL, TOOL, Client, Node, certificate, connect, equal, pub, run, scratch_file, until)
+from harness import (ACTORS, IS_FULL, TOOL, WAIT_S, Client, Node, certificate, connect, equal, pub, run, scratch_file,
+                     until)
 
 REFUSED = ["-ERR 'Authorization Violation'", "EOF"]
 HASH = subprocess.check_output(["openssl", "passwd", "-6", 'op"en'], text=True).strip()
@@ -48,12 +50,12 @@ def test_only_the_right_credentials_are_admitted():
 
 def test_a_client_may_close_while_its_password_is_checked():
     node = Node(users_file=scratch_file(USERS))
-    worker, ann = Client(node, auth_token="w0rk"), Client(node, connects=False)
+    worker, ann = Client(node, auth_token="w0rk", name="till 7"), Client(node, connects=False)
     worker.flush("SUB work.* 1\r\n")
     ann.send(connect(**ANN) + pub("work.a", "done"))
     ann.close()
     equal(worker.read().body, "done")
-    assert '"user":"worker"' in str(node.tool("sessions", "--json"))
+    assert '"user":"worker","name":"till 7"' in str(node.tool("sessions", "--json"))
 
 
 def test_requests_need_no_more_than_their_subjects():
@@ -107,6 +109,92 @@ def test_a_queue_group_loses_no_job_to_a_member_that_may_not_read_it():
     equal(len(root.flush("SUB work.* q 1\r\n" + pub("work.x") * 50)), 50)
 
 
+def reload(node, path, text):
+    before = node.log().count("users_reloaded")
+    os.replace(scratch_file(text), path)
+    node.process.send_signal(signal.SIGHUP)
+    until(lambda: node.log().count("users_reloaded") > before)
+
+
+def test_nobody_publishes_for_a_user_what_it_may_not_publish():
+    users = USERS + "user eve\ntoken eve\npublish c.* own work.* troupe.>\ndeny-publish no.> _INBOX.no\nsubscribe >\n"
+    node = Node(users_file=scratch_file(users), program=ACTORS)
+    eve, root, worker = (Client(node, auth_token=token) for token in ("eve", "r00t", "r00t"))
+    until(lambda: root.request("c.echo", "x").body)
+    eve.flush("SUB own own\r\n")
+    worker.flush("SUB work.a 1\r\n")
+    for reply in "no.a", "unlisted", "_INBOX.no":
+        for client in eve, root:
+            client.flush(f"SUB {reply} {reply}\r\n")
+        for subject in "c.echo", "c.fail", "troupe.call.desk.front.who", "troupe.append." + "x" * 300:
+            eve.send(pub(subject, "", reply))
+            equal(eve.read().subject, reply)
+        for subject, server in ("own", eve), ("work.a", worker):
+            eve.send(pub(subject, "", reply))
+            server.send(pub(server.read().reply, "x") * 2)
+            equal([eve.read().subject, eve.read().subject], [reply] * 2)
+        equal((eve.flush(pub(reply)), root.flush()), ([denied("Publish to", reply)], []))
+    root.send(pub("own", "", "no.a"))
+    equal(eve.flush(pub(eve.read().reply)), [denied("Publish to", "no.a")])
+
+
+def test_a_reload_takes_a_subject_that_a_user_has_named_as_its_reply():
+    node = Node(users_file=(path := scratch_file(USERS)))
+    root = Client(node, auth_token="r00t")
+    root.flush("SUB a q 1\r\n" + pub("a", "", "kept"))
+    reload(node, path, USERS.replace("publish >", "deny-queue >"))
+    equal((root.read(), root.flush(pub("kept"))), (denied("Subscription to", "a"), [denied("Publish to", "kept")]))
+
+
+def test_a_reload_overtakes_the_mail_of_a_client_that_is_behind():
+    node = Node(users_file=(path := scratch_file(USERS)), stall_ms=30000)
+    worker = Client(node, auth_token="w0rk")
+    worker.flush("SUB work.a 1\r\n")
+    Client(node, auth_token="r00t").flush(pub("work.a", "x" * 100000) * 120)
+    reload(node, path, USERS.replace("w0rk", "new"))
+    until(lambda: (node.errors("not authorized"), node.metric("nats_clients")) == (1, 1))
+
+
+def test_the_file_limits_queue_groups():
+    rules = {"deny-queue >": [], "deny-queue a.*": ["b"], "allow-queue a.*\ndeny-queue a.y": ["a.x"],
+             "publish order user 'subscribe' token publish": ["a.x", "a.y", "b"]}
+    node = Node(users_file=scratch_file("".join(f"user u{i}\ntoken t{i}\nsubscribe >\n{rule}\n"
+                                                for i, rule in enumerate(rules))))
+    for i, wanted in enumerate(rules.values()):
+        client = Client(node, auth_token=f"t{i}")
+        equal([name for name in ("", "a.x", "a.y", "b") if not client.flush(f"SUB s {name} 1{name}\r\n")],
+              ["", *wanted])
+
+
+def test_no_password_is_hashed_for_a_client_that_has_gone():
+    """Each hash of a wrong password ends in an error."""
+    node = Node(users_file=scratch_file(USERS.replace("$6$", "$6$rounds=300000$")))
+    for client in [Client(node, **ANN) for _ in range(60)]:
+        client.close()
+    until(lambda: node.metric("nats_clients") == 0)
+    assert node.errors("not authorized") < 30
+
+
+def test_only_listed_origins_connect():
+    def status(node, host):
+        with socket.create_connection(("127.0.0.1", node.websocket_port), WAIT_S) as raw:
+            raw.sendall(f"GET / HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\nUpgrade: websocket\r\n"
+                        "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+                        "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n".encode())
+            return int(raw.recv(100).split()[1])
+    listed = Node("--config", scratch_file("nats:\n  websocket_origins: [http://a.example, http://b.example]\n"))
+    equal([status(Node(), "a.example"), *(status(listed, name + ".example") for name in "abc")], [403, 101, 101, 403])
+    for origins in "a.example", "https://*.example", "https://a.example/app", "https://a.example,*", "wss://a.example":
+        assert "matches no page" in complaint("--nats.websocket_origins=" + origins)
+    equal(complaint("--nats.websocket_origins=https://a.example:8443/, null"), "")
+
+
+def test_info_says_whether_a_client_needs_a_certificate():
+    files = certificate()
+    node = Node(certificate_file=files[0], key_file=files[1], ca_file=files[0])
+    equal(Client(node, connects=False).info["tls_verify"], True)
+
+
 def complaint(*flags):
     """--check opens no socket."""
     done = subprocess.run([TOOL, "node", "--check", *flags], capture_output=True, text=True)
@@ -131,6 +219,8 @@ def test_a_mistake_in_the_file_is_named_by_its_line_and_not_quoted():
                          ("user a\ntoken s3cret\nuser b\ntoken s3cret", ":4: an earlier user"),
                          ("user a\ndeny-publish [a, b]", ":2: expected subjects"),
                          ("user a\ndeny-publish a*", ":2: expected subjects"),
+                         *((f"user a\npublish x{slip} s3cret", ":2: each rule needs") for slip in (
+                             " deny-publish", " Deny_Publish:", " deny", " subscribe", " except", " //", "#")),
                          ("user a\ncertificate CN=a", "needs nats.ca_file")]:
         said = complaint("--nats.address=127.0.0.1:0", f"--nats.users_file={scratch_file(text)}")
         assert wanted in said and "s3cret" not in said, (text, said)
@@ -145,7 +235,7 @@ if IS_FULL:
         equal([silent.read(), silent.read()], ["-ERR 'Authentication Timeout'", "EOF"])
         equal([partial.read(), partial.read()], ["-ERR 'Stale Connection'", "EOF"])
         equal(idle.flush("".join(f"SUB many.{i} {i}\r\n" for i in range(65537))),
-              ["-ERR 'Maximum Subscriptions Exceeded'"])
+              [denied("Subscription to", "many.65536")[:-1] + ": too many subscriptions'"])
 
 
 run(globals())

@@ -136,6 +136,7 @@ tool_exit_t tool_run_sessions(const tool_args_t *args)
         {"OUT bytes", "bytes_out", true},
         {"WAITING", "waiting", true},
         {"USER", "user", false},
+        {"NAME", "name", false},
         {"DROPPED frames", "dropped", false},
         {"IN frames/s", "frames_in_per_s", true},
         {"OUT frames/s", "frames_out_per_s", true},

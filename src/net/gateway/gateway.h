@@ -34,6 +34,7 @@ typedef struct trp_gateway {
     trp_trusted_proxies_t trusted_proxies;
     /* The name under which a session's client has logged in, or "". Set before the start; may be NULL. */
     const char *(*user_of)(const troupe_actor_t *session);
+    const char *(*name_of)(const troupe_actor_t *session); /* Likewise, what it calls itself. */
 } trp_gateway_t;
 
 /* Create before the runtime starts, and destroy after it stops. */

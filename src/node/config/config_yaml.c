@@ -63,6 +63,12 @@ static troupe_err_t config_read_element(config_reader_t *reader, const char *key
     return *ret_text != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
+/* Such an option is a list in a file, and one text with commas in the node's options. */
+static bool config_is_joined(const trp_option_t *option)
+{
+    return strcmp(option->about.key, "nats.websocket_origins") == 0;
+}
+
 static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t *option,
                                      const trp_yaml_node_t *list)
 {
@@ -82,7 +88,15 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
             return err;
         }
     }
-    return trp_config_assign(reader->config, &place, option, items, len);
+    if (!config_is_joined(option)) {
+        return trp_config_assign(reader->config, &place, option, items, len);
+    }
+    char text[TROUPE_CONFIG_TEXT_SIZE_MAX + 2] = ""; /* A text that is cut off is too long. */
+    for (size_t i = 0, size = 0; i < len; i++) {
+        size +=
+            trp_text_format(text + size, sizeof(text) - size, "%s%s", i > 0 ? "," : "", items[i]);
+    }
+    return trp_config_assign_text(reader->config, &place, option, text);
 }
 
 static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_t *option,
@@ -107,7 +121,8 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
                    ? trp_config_assign_text(reader->config, &place, option, value->text)
                    : err;
     }
-    if (trp_option_is_list(option) && (value->kind == TRP_YAML_MAPPING) == is_map) {
+    if ((trp_option_is_list(option) || config_is_joined(option)) &&
+        (value->kind == TRP_YAML_MAPPING) == is_map) {
         return config_read_list(reader, option, value);
     }
     const char *shape = trp_option_is_list(option) ? "a list, such as [a, b]" : "one plain value";

@@ -59,6 +59,9 @@ troupe_err_t trp_nats_settings_check(const troupe_node_options_t *options,
             ret_problem, TROUPE_ECONFIG, "certificate_file",
             "goes with nats.key_file, and nats.ca_file and nats.tls_first need both");
     }
+    if (options->nats_crl_file != NULL && options->nats_ca_file == NULL) {
+        return nats_problem(ret_problem, TROUPE_ECONFIG, "crl_file", "needs nats.ca_file");
+    }
     troupe_err_t err = nats_check_address(options, "address", options->nats_address, ret_problem);
     if (err == TROUPE_OK) {
         err = nats_check_address(options, "websocket_address", options->nats_websocket_address,
@@ -78,6 +81,37 @@ troupe_err_t trp_nats_settings_check(const troupe_node_options_t *options,
     return err;
 }
 
+/* A browser sends scheme://host[:port], or "null". An embedded one may send "file://". */
+static bool nats_is_origin(const char *text)
+{
+    const char *host = strstr(text, "://");
+    if (host == NULL) {
+        return text[0] == '\0' || strcmp(text, "null") == 0;
+    }
+    const char *path = strchr(host + strlen("://"), '/');
+    return host > text && (path == NULL || path[1] == '\0') &&
+           strpbrk(text, "*?#@; \t\"'") == NULL && strncmp(text, "ws:", strlen("ws:")) != 0 &&
+           strncmp(text, "wss:", strlen("wss:")) != 0;
+}
+
+bool trp_nats_origins_check(const char *origins, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    char list[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    (void)trp_text_copy(list, sizeof(list),
+                        origins != NULL && strcmp(origins, "*") != 0 ? origins : "");
+    for (char *rest = list; rest != NULL;) {
+        const char *origin = trp_text_trim(strsep(&rest, ","));
+        if (!nats_is_origin(origin)) {
+            (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                                  "nats.websocket_origins: `%.80s` matches no page; write "
+                                  "https://HOST[:PORT], without a path or a wildcard",
+                                  origin);
+            return false;
+        }
+    }
+    return true;
+}
+
 bool trp_nats_tls(const troupe_node_options_t *options, troupe_tls_identity_t *ret_identity,
                   troupe_tls_options_t *ret_tls)
 {
@@ -87,6 +121,7 @@ bool trp_nats_tls(const troupe_node_options_t *options, troupe_tls_identity_t *r
     ret_tls->identities = ret_identity;
     ret_tls->identities_len = 1;
     ret_tls->ca_file = options->nats_ca_file;
+    ret_tls->crl_file = options->nats_crl_file;
     if (options->nats_ca_file != NULL) {
         ret_tls->verify = options->nats_users_file != NULL ? TROUPE_TLS_VERIFY_OPTIONAL
                                                            : TROUPE_TLS_VERIFY_REQUIRED;

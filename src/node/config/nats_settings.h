@@ -24,4 +24,7 @@ troupe_err_t trp_nats_settings_check(const troupe_node_options_t *options,
 bool trp_nats_tls(const troupe_node_options_t *options, troupe_tls_identity_t *ret_identity,
                   troupe_tls_options_t *ret_tls);
 
+/* False: an entry of the list, which may be NULL, can never match. A node starts with such a list, and warns. */
+bool trp_nats_origins_check(const char *origins, char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+
 #endif

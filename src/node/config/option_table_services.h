@@ -53,7 +53,7 @@
     X("nats.websocket_advertise", ADDRESS, node.nats_websocket_advertise, "", 0, 0, "",            \
       "As nats.advertise, for WebSocket.")                                                         \
     X("nats.websocket_origins", TEXT, node.nats_websocket_origins, "", 0, 0, "",                   \
-      "Origins of the web pages that may connect, with commas between them, or `*` for all.")      \
+      "Origins of the web pages that may connect, as a list or with commas, or `*` for all.")      \
     X("nats.users_file", PATH, node.nats_users_file, "", 0, 0, "",                                 \
       "File with the users and their permissions, which other users of the system must not be "    \
       "able to read. Without it, every client may do everything.")                                 \
@@ -63,10 +63,14 @@
     X("nats.ca_file", PATH, node.nats_ca_file, "", 0, 0, "",                                       \
       "Authorities in PEM for the certificates of clients. Without nats.users_file, each client "  \
       "needs a certificate.")                                                                      \
+    X("nats.crl_file", PATH, node.nats_crl_file, "", 0, 0, "",                                     \
+      "Revocation lists in PEM, one for each authority in a client's chain.")                      \
     X("nats.tls_first", BOOL, node.nats_tls_first, "false", 0, 1, "",                              \
       "Clients begin with the TLS handshake, instead of waiting for INFO.")                        \
-    X("nats.stall_ms", U32, node.nats_stall_ms, "2000", 100, 30000, "",                            \
+    X("nats.stall_ms", U32, node.nats_stall_ms, "10000", 100, 30000, "",                           \
       "A client that is 1 MiB behind and reads nothing for so long is disconnected.")              \
+    X("nats.unbounded_pacing", BOOL, node.nats_unbounded_pacing, "false", 0, 1, "",                \
+      "For trusted clients: a slow one slows its publishers for as long as it reads at all.")      \
     X("nats.lame_duck_ms", U32, node.nats_lame_duck_ms, "500", 1, TRP_OPTION_MS_MAX, "",           \
       "How long a stopping node waits for its clients to leave, before it moves them.")
 

@@ -99,6 +99,11 @@ static bool check_listeners(const char *name, const troupe_node_options_t *optio
     bool is_good =
         !trp_node_endpoint_tls(options, &identity, &tls) || check_tls(name, "endpoint", &tls);
     is_good = (!trp_nats_tls(options, &identity, &tls) || check_tls(name, "nats", &tls)) && is_good;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    if (!trp_nats_origins_check(options->nats_websocket_origins, problem)) {
+        trp_program_complain(name, "%s", problem);
+        is_good = false;
+    }
     return (!trp_monitor_tls(options, &identity, &tls) || check_tls(name, "monitor", &tls)) &&
            is_good;
 }

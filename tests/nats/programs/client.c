@@ -1,10 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The C client's part in test_clients.py:  client URL [CA_FILE] */
+/* The C client's part in test_clients.py:  client URL [CA_FILE | watch] */
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <nats/nats.h>
 
@@ -25,6 +26,28 @@ static void print(natsMsg *message)
     natsMsg_Destroy(message);
 }
 
+/* For each two lines of input: connects, and says whether the connection has survived. */
+static int watch(natsOptions *options)
+{
+    must(natsOptions_SetReconnectWait(options, 1));
+    must(natsOptions_SetReconnectJitter(options, 1, 1));
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    while (getchar() != EOF) {
+        natsConnection *connection = NULL;
+        must(natsConnection_Connect(&connection, options));
+        puts("ready");
+        (void)getchar();
+        while (natsConnection_FlushTimeout(connection, 200) != NATS_OK &&
+               !natsConnection_IsClosed(connection)) {
+            nats_Sleep(1);
+        }
+        puts(natsConnection_IsClosed(connection) ? "closed" : "open");
+        natsConnection_Destroy(connection);
+    }
+    natsOptions_Destroy(options);
+    return EXIT_SUCCESS;
+}
+
 int main(int argc, char **argv)
 {
     natsOptions *options = NULL;
@@ -35,6 +58,9 @@ int main(int argc, char **argv)
     must(natsOptions_Create(&options));
     must(natsOptions_SetURL(options, argv[1]));
     must(natsOptions_SetTimeout(options, WAIT_MS));
+    if (argc > 2 && strcmp(argv[2], "watch") == 0) {
+        return watch(options);
+    }
     if (argc > 2) {
         must(natsOptions_SetSecure(options, true));
         must(natsOptions_LoadCATrustedCertificates(options, argv[2]));

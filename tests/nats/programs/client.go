@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The Go client's part in test_clients.py:  client URL [roll]
+// The Go client's part in test_clients.py:  client URL [roll | watch]
 package main
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"os"
@@ -39,7 +40,25 @@ func roll(connection *nats.Conn) {
 	}
 }
 
+// For each two lines of input: connects, and says whether the connection has survived.
+func watch() {
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		connection := must(nats.Connect(os.Args[1], nats.Timeout(wait), nats.ReconnectWait(1), nats.ReconnectJitter(1, 1)))
+		fmt.Println("ready")
+		lines.Scan()
+		for connection.FlushTimeout(200*time.Millisecond) != nil && !connection.IsClosed() {
+			time.Sleep(time.Millisecond)
+		}
+		fmt.Println(map[bool]string{true: "closed", false: "open"}[connection.IsClosed()])
+		connection.Close()
+	}
+}
+
 func main() {
+	if os.Args[len(os.Args)-1] == "watch" {
+		watch()
+		return
+	}
 	connection := must(nats.Connect(os.Args[1], nats.Timeout(wait)))
 	if len(os.Args) > 2 {
 		roll(connection)

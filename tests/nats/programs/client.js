@@ -1,19 +1,34 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll]
+// The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll | watch]
 
 import { createRequire } from "node:module";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, wsconnect } from "@nats-io/transport-node";
 
-const [servers, options, roll] = process.argv.slice(2);
+const [servers, options, mode] = process.argv.slice(2);
 const timeout = 20000;
 if (servers.startsWith("ws")) {
     globalThis.WebSocket ??= createRequire(import.meta.url)("/usr/share/nodejs/ws");
 }
+if (mode === "watch") { // For each two lines of input: connects, and says whether the connection has survived.
+    const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+    while (!(await lines.next()).done) {
+        const watched = await connect({ servers, reconnectTimeWait: 1, reconnectJitter: 1 });
+        console.log("ready");
+        await lines.next();
+        while (!watched.isClosed() && !await Promise.race([watched.flush().then(() => true, () => false), sleep(200)])) {
+            await sleep(1);
+        }
+        console.log(watched.isClosed() ? "closed" : "open");
+        await watched.close();
+    }
+    process.exit();
+}
 const connection = await (servers.startsWith("ws") ? wsconnect : connect)({ servers, ...JSON.parse(options) });
-if (roll) {
+if (mode === "roll") {
     process.stdin.resume();
     for (let server = ""; !process.stdin.readableEnded; await sleep(1)) {
         await connection.request("c.echo", "", { timeout });

@@ -81,6 +81,9 @@ static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row
     (void)trp_text_printable(row->user, sizeof(row->user),
                              cell != NULL && gateway->user_of != NULL ? gateway->user_of(cell)
                                                                       : "");
+    (void)trp_text_printable(row->name, sizeof(row->name),
+                             cell != NULL && gateway->name_of != NULL ? gateway->name_of(cell)
+                                                                      : "");
     row->id = session->actor;
     row->age_ns = d->now > session->since_ns ? d->now - session->since_ns : 0;
     row->traffic = trp_gateway_session_traffic(session);

@@ -23,6 +23,7 @@ typedef struct trp_top_sessions_row {
     troupe_ref_t who;                        /* None if the session has no actor. */
     uint64_t id; /* The actor's id, even after its end; 0: no actor yet. */
     char user[64];
+    char name[64];
     uint64_t age_ns;
     troupe_traffic_t traffic;
     troupe_datagram_drops_t dropped;

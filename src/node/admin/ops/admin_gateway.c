@@ -275,6 +275,7 @@ static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_top_
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "client", row->client);
     trp_json_text(json, "user", row->user);
+    trp_json_text(json, "name", row->name);
     trp_json_text(json, "listener", row->source);
     trp_json_text(json, "actor",
                   troupe_ref_is_none(row->who) ? "" : troupe_ref_format(row->who, who));

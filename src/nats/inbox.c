@@ -1,0 +1,69 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Invented reply subjects. OpenSSL's SipHash would allocate for each request. */
+
+#include "nats/inbox.h"
+
+#include "base/bytes.h"
+#include "base/text.h"
+
+static uint64_t inbox_rotate(uint64_t word, unsigned bits)
+{
+    return word << bits | word >> (64 - bits);
+}
+
+static void inbox_mix(uint64_t v[4], unsigned rounds)
+{
+    for (; rounds > 0; rounds--) {
+        v[0] += v[1];
+        v[2] += v[3];
+        v[1] = inbox_rotate(v[1], 13) ^ v[0];
+        v[3] = inbox_rotate(v[3], 16) ^ v[2];
+        v[0] = inbox_rotate(v[0], 32) + v[3];
+        v[2] += v[1];
+        v[1] = inbox_rotate(v[1], 17) ^ v[2];
+        v[3] = inbox_rotate(v[3], 21) ^ v[0];
+        v[2] = inbox_rotate(v[2], 32);
+    }
+}
+
+uint64_t trp_nats_inbox_sign(const uint8_t key[TRP_NATS_KEY_SIZE], troupe_ref_t asker)
+{
+    const uint64_t low = trp_load_le64(key);
+    const uint64_t high = trp_load_le64(key + 8);
+    const uint64_t words[] = {asker.node, asker.id, (uint64_t)sizeof(asker) << 56};
+    uint64_t v[] = {low ^ UINT64_C(0x736f6d6570736575), high ^ UINT64_C(0x646f72616e646f6d),
+                    low ^ UINT64_C(0x6c7967656e657261), high ^ UINT64_C(0x7465646279746573)};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
+        v[3] ^= words[i];
+        inbox_mix(v, 2);
+        v[0] ^= words[i];
+    }
+    v[2] ^= 0xff;
+    inbox_mix(v, 4);
+    return v[0] ^ v[1] ^ v[2] ^ v[3];
+}
+
+trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_NATS_INBOX_SIZE])
+{
+    const uint64_t words[] = {inbox->signer, inbox->asker.node, inbox->asker.id, inbox->signature};
+    uint8_t *digits = trp_nats_put(room, TRP_NATS_TEXT(TRP_NATS_INBOX));
+    for (size_t i = 0; i < 64; i++) {
+        digits[i] = (uint8_t) "0123456789abcdef"[words[i / 16] >> (60 - i % 16 * 4) & 15];
+    }
+    return trp_view_make(room, TRP_NATS_INBOX_SIZE);
+}
+
+bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox)
+{
+    if (subject.size != TRP_NATS_INBOX_SIZE ||
+        !trp_nats_has_prefix(subject, TRP_NATS_TEXT(TRP_NATS_INBOX))) {
+        return false;
+    }
+    const char *digits = (const char *)subject.data + strlen(TRP_NATS_INBOX);
+    return trp_text_parse_hex(digits, 16, &ret_inbox->signer) &&
+           trp_text_parse_hex(digits + 16, 16, &ret_inbox->asker.node) &&
+           trp_text_parse_hex(digits + 32, 16, &ret_inbox->asker.id) &&
+           trp_text_parse_hex(digits + 48, 16, &ret_inbox->signature);
+}
