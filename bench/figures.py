@@ -63,14 +63,14 @@ def read_figures(path):
 
 
 def command_words(program: str, command: str) -> list[str]:
-    """What to run for a command of the table. `peers` and `nats` are scripts, whose programs lie beside the benchmark."""
+    """What to run for a command of the table. Some are scripts, whose programs lie beside the benchmark."""
     first, *rest = command.split()
     if first == "cpp":
         return [f"{program}-cpp", *rest]
-    folder = {"peers": "topics", "nats": "nats"}.get(first)
-    if folder is None:
+    scripts = {"peers": "peers/topics/compare.py", "nats": "peers/nats/compare.py", "edges": "edges/bystander.py"}
+    if first not in scripts:
         return [program, first, *rest]
-    script = os.path.join(HERE, "peers", folder, "compare.py")
+    script = os.path.join(HERE, scripts[first])
     return [sys.executable, script, "--programs", os.path.dirname(program) or ".", *rest]
 
 

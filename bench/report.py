@@ -4,7 +4,8 @@
 """Runs the figures, and writes their tables and a chart into the manual.
 
 Results are kept beside the program until it is built again, so the groups can run one at a time. The manual is written
-once every figure has been measured with the same build.
+once every figure has been measured with the same build. With --partial, only the named groups are written, each with
+its own commit and machine.
 """
 
 # figures.py has no annotations.
@@ -117,8 +118,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("groups", nargs="*", metavar="GROUP", help="groups to run now (all)")
     parser.add_argument("--program", required=True, type=pathlib.Path, help="the benchmark program")
+    parser.add_argument("--partial", action="store_true", help="write these groups, and keep the other tables")
     arguments = parser.parse_args()
     listed = figures.read_figures(ROOT / "bench/figures.tsv")
+    if arguments.partial:
+        listed = [figure for figure in listed if figure["group"] in arguments.groups]
+        if not listed:
+            parser.error("--partial needs the name of a group")
     program = arguments.program.resolve()
     saved = program.with_name(f"figures-{hashlib.sha256(program.read_bytes()).hexdigest()[:12]}.json")
     machine, results = json.loads(saved.read_text()) if saved.exists() else (describe_machine(), {})
@@ -129,7 +135,12 @@ def main() -> None:
             saved.write_text(json.dumps([machine, results]))
     if missing := {group for command, group in groups.items() if command not in results}:
         sys.exit(f"The manual is unchanged. Still to measure: {' '.join(sorted(missing))}")
-    write(listed, machine, results)
+    if not arguments.partial:
+        write(listed, machine, results)
+        return
+    for group in set(groups.values()):
+        own = table([figure for figure in listed if figure["group"] == group], results)
+        replace(PAGE, group, f"{own}\n\n{machine.replace('The tables are', 'This table is')}")
 
 
 if __name__ == "__main__":

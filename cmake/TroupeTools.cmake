@@ -43,3 +43,10 @@ target_include_directories(troupe-bench PRIVATE "${PROJECT_SOURCE_DIR}/tests" "$
 troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/load.troupe")
 troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/news.troupe")
 include(TroupePeers)
+
+# The nodes of `scripts/bench edges` and of tests/edges.
+foreach(name front service)
+    add_executable(troupe-edges-${name} EXCLUDE_FROM_ALL bench/edges/${name}.c)
+    target_link_libraries(troupe-edges-${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies})
+    troupe_contract(troupe-edges-${name} "${PROJECT_SOURCE_DIR}/bench/edges/shop.troupe")
+endforeach()
