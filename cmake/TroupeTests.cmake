@@ -57,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|edges|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -278,6 +278,13 @@ troupe_add_driven_program(troupe-greeter "${PROJECT_SOURCE_DIR}/examples/nats/gr
 if(NATS_FOUND)
     troupe_add_driven_program(troupe-nats-client "${nats_programs}/client.c")
     target_link_libraries(troupe-nats-client PRIVATE PkgConfig::NATS)
+endif()
+
+# Troupe's own clients, for the nodes of bench/edges.
+troupe_add_driven_program(troupe-edges-callers "${PROJECT_SOURCE_DIR}/tests/edges/callers.c")
+troupe_contract(troupe-edges-callers "${PROJECT_SOURCE_DIR}/bench/edges/shop.troupe")
+if(TROUPE_TOOLS)
+    add_dependencies(troupe-edges-callers troupe-edges-front troupe-edges-service)
 endif()
 
 # Two programs that have different versions of a contract.
