@@ -66,7 +66,8 @@ typedef struct troupe_proxy_options {
     /* Endpoints: */
     const struct troupe_tls_client_options *tls; /* <troupe/client.h>; NULL: defaults. */
     uint32_t connect_timeout_ms;                 /* For other members, too; 0: 10,000. */
-    /* An idle connection closes after this time, and the next call reopens it; 0: never. */
+    /* An idle connection closes after this time, and the next call reopens it; 0: never.
+     * A connection to a service with per-caller sessions stays open. */
     uint32_t idle_ms;
 } troupe_proxy_options_t;
 

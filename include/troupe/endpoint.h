@@ -14,8 +14,8 @@
  * services and read their contracts.
  *
  * The listener's limits and `calls_max` apply to each client. A request or reply above
- * `listener.session.framing.frame_size_max` fails with ETOOBIG. A client that does not read its
- * replies is disconnected. When a client disconnects, the servants of its calls are notified.
+ * `listener.session.framing.frame_size_max` fails with ETOOBIG. A client that floods a servant, or
+ * does not read its replies, is slowed. When a client disconnects, its calls and its sessions end.
  *
  * A drain (troupe_listener_drain, or the node's stop) loses no call. Started calls are answered,
  * and clients resend the others on a new connection. Since 0.1. */
@@ -61,11 +61,13 @@ typedef struct troupe_endpoint_options {
     uint32_t idle_ms;
     troupe_greet_fn greet; /* NULL: the subject of the client's certificate, if one was verified. */
     void *greet_context;   /* Must live as long as the endpoint. */
+    /* Not 0: calls are forwarded at once, however long they make other callers wait. Since 0.4. */
+    uint64_t unbounded_pacing;
 } troupe_endpoint_options_t;
 
 #define TROUPE_ENDPOINT_OPTIONS_INIT                                                               \
     {                                                                                              \
-        sizeof(troupe_endpoint_options_t), TROUPE_LISTENER_OPTIONS_INIT, 0, 0, 0, 0                \
+        sizeof(troupe_endpoint_options_t), TROUPE_LISTENER_OPTIONS_INIT, 0, 0, 0, 0, 0             \
     }
 
 /* Listens below /user. The errors of troupe_node_listen. From any thread but a dispatcher's. */

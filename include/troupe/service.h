@@ -106,7 +106,7 @@ typedef struct troupe_servant {
 typedef enum troupe_instances {
     TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
     TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
-    TROUPE_INSTANCE_CALLER,     /* One for each proxy, for as long as it calls. */
+    TROUPE_INSTANCE_CALLER,     /* One for each principal and proxy, or key. */
     /* One for each key in the cluster. The instances are entities (<troupe/entity.h>). */
     TROUPE_INSTANCE_KEY,
 } troupe_instances_t;

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "actor/api/actor.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 
@@ -29,4 +31,18 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
         memcpy(out + TRP_REQUEST_SIZE, cancel->headers.data, cancel->headers.size);
     }
     return TRP_REQUEST_SIZE + cancel->headers.size;
+}
+
+void trp_cancel_sessions(const troupe_actor_t *self, troupe_ref_t host, uint64_t own_key)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    const trp_request_t head = {
+        .kind = TRP_REQUEST_CANCEL, .flags = TRP_REQUEST_OWN_KEY, .contract = own_key};
+    if (!troupe_ref_is_none(host)) {
+        const trp_letter_spec_t letter = {host, self->id,
+                                          trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
+                                          frame, sizeof(frame)};
+        trp_request_put(frame, &head);
+        (void)!trp_send(self->dispatcher, &letter);
+    }
 }

@@ -121,20 +121,3 @@ troupe_text_t trp_headers_find(trp_view_t headers, const char *name)
     }
     return none;
 }
-
-/* ---- retries ----------------------------------------------------------------------------- */
-
-_Static_assert(TROUPE_ATTEMPTS_MAX == 9, "it is what one digit can say");
-
-bool trp_request_has_attempts(trp_view_t frame, uint32_t tries, uint32_t repeats)
-{
-    trp_request_t head;
-    trp_view_t headers;
-    trp_view_t body;
-    if (trp_request_get(frame, &head, &headers, &body) != TROUPE_OK) {
-        return false;
-    }
-    const troupe_text_t most = trp_headers_find(headers, TRP_HEADER_ATTEMPTS_MAX);
-    bool is_said = most.size == 1 && most.data[0] >= '1' && most.data[0] <= '9';
-    return is_said ? tries + repeats < (uint32_t)(most.data[0] - '0') : tries < TRP_TRIES_MAX;
-}

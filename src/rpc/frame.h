@@ -39,7 +39,9 @@
 #define TRP_HEADER_TOKEN "token"               /* Identifies the caller to an endpoint. */
 #define TRP_HEADER_ATTEMPTS_MAX "attempts_max" /* One digit. */
 #define TRP_HEADER_SIZE_MAX "size_max"         /* With a description: the request limit, decimal. */
-#define TRP_METHOD_DESCRIBE 0u                 /* Every service has it. */
+#define TRP_HEADER_PER_CALLER "per_caller"     /* With a description: the service keeps sessions. */
+#define TRP_CONTRACT_PROBE UINT64_MAX /* Makes a describe request a probe: see call_window.h. */
+#define TRP_METHOD_DESCRIBE 0u        /* Every service has it. */
 
 #define TRP_OFFER_SIZE 10u /* Service list entry: contract 8, instances 1, name size 1. */
 
@@ -64,6 +66,8 @@ enum {
     TRP_REQUEST_IDEMPOTENT = 1 << 2, /* May be retried if the outcome is unknown. */
     TRP_REQUEST_NEXT = 1 << 3,       /* Describe the version after `contract`. */
     TRP_REQUEST_PASSED = 1 << 1,     /* Forwarded to the key's owner; 0.1.0 forwards only once. */
+    TRP_REQUEST_OWN_KEY = 1 << 4, /* The key is the caller's own. A cancel: the caller has gone. */
+    TRP_REQUEST_OUTSIDE = 1 << 5, /* The caller is an endpoint's client. */
     /* The next two are valid only in messages of the local types, and are ignored between nodes. */
     TRP_REQUEST_LOCAL = 1 << 6,  /* The caller has the same tables, and accepts objects. */
     TRP_REQUEST_OBJECT = 1 << 7, /* The body is an object. */
@@ -99,6 +103,11 @@ static inline void trp_request_put(uint8_t out[TRP_REQUEST_SIZE], const trp_requ
     trp_store_le64(out + TRP_REQUEST_LEFT_OFFSET, request->left_ns);
     trp_store_le64(out + 16, request->contract);
     trp_store_le64(out + TRP_REQUEST_ID_OFFSET, request->id);
+}
+
+static inline bool trp_request_is_probe(const trp_request_t *request)
+{
+    return request->method == TRP_METHOD_DESCRIBE && request->contract == TRP_CONTRACT_PROBE;
 }
 
 static inline void trp_answer_put(uint8_t out[TRP_ANSWER_SIZE], const trp_answer_t *answer)
@@ -140,13 +149,5 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
 
 /* The value of the first header with that name; empty if there is none. */
 troupe_text_t trp_headers_find(trp_view_t headers, const char *name);
-
-/* ---- retries ----------------------------------------------------------------------------- */
-
-#define TRP_TRIES_MAX 3u /* The default number of servants or connections to try. */
-
-/* Whether a request has attempts left after `tries` failed servants or connections, and `repeats` retries on the
- * same host. The attempts_max header is parsed only here, so a successful call pays nothing for it. */
-bool trp_request_has_attempts(trp_view_t frame, uint32_t tries, uint32_t repeats);
 
 #endif

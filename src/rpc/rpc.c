@@ -19,6 +19,7 @@
 #include "rpc/discovery/drain_ack.h"
 #include "rpc/frame.h"
 #include "rpc/server/chunked_reply.h"
+#include "rpc/server/instance_router.h"
 #include "rpc/server/servant.h"
 
 #define REQUEST_TYPE "troupe.call"
@@ -98,6 +99,7 @@ static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
     trp_rpc_t *rpc = context;
     trp_cancelled_add_node(&rpc->cancelled, uid);
     trp_dues_node_down(rpc, uid);
+    trp_instance_routers_node_down(rpc, uid);
     trp_announce_node_down(rpc, uid); /* First, so that retries avoid the node. */
     trp_pending_table_end_all(rpc->pending, slot_is_at_node, &uid, reason);
 }

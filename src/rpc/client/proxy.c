@@ -18,6 +18,7 @@
 #include "base/random.h"
 #include "base/sized.h"
 #include "base/tsan.h"
+#include "rpc/cancel.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/internal.h"
 
@@ -223,6 +224,11 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
         trp_rpc_connection_close(proxy->connection);
     } else {
         trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);
+    }
+    /* An actor's notice follows its calls. A thread's could overtake calls that other threads have batched. */
+    if (*trp_here != NULL && proxy->rpc != NULL &&
+        (*trp_here)->dispatcher->runtime == proxy->rpc->runtime) {
+        trp_cancel_sessions(*trp_here, trp_proxy_session_host(proxy), proxy->number);
     }
     trp_proxy_unref(proxy);
 }

@@ -71,6 +71,8 @@ void trp_proxy_release(troupe_proxy_t *proxy);
 /* Returns why the service cannot be called. Only for proxies without a connection. */
 troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
                                char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE]);
+/* The host of the proxy's per-caller instances; none if the service has no such instances. */
+troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy);
 
 /* ---- requests ---------------------------------------------------------------------------- */
 

@@ -144,6 +144,14 @@ static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t 
     return trp_balancer_take(&proxy->entry->choices, &options, ret_choice);
 }
 
+troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy)
+{
+    trp_balancer_choice_t choice;
+    const bool is_found = proxy_choose(proxy, proxy_own_key(proxy), troupe_ref_none(), &choice);
+    return is_found && choice.instances == TROUPE_INSTANCE_CALLER ? choice.servant
+                                                                  : troupe_ref_none();
+}
+
 /* The instance's key; empty if the call needs none. */
 static troupe_text_t rpc_request_key(const trp_rpc_request_t *outgoing,
                                      const troupe_request_t *request)
@@ -187,23 +195,6 @@ bool trp_rpc_request_is_late(const trp_rpc_request_t *outgoing)
            !trp_service_directory_look_up(&proxy->rpc->directory, proxy->entry->name, &choice);
 }
 
-/* Whether to retry on the same host. A host replaces an instance that has ended, so going elsewhere would create a
- * second instance for the key. */
-static bool attempt_stays(const trp_attempt_t *attempt, troupe_err_t error)
-{
-    return attempt->key_hash != 0 && trp_error_is_end(error) && attempt->repeats < TRP_REPEATS_MAX;
-}
-
-/* The servant that a retry should avoid. A per-caller instance holds state, so its calls move only if the host is
- * lost. A keyed call moves only when the directory changes. */
-static troupe_ref_t attempt_avoids(const troupe_proxy_t *proxy, const trp_attempt_t *attempt,
-                                   troupe_err_t error)
-{
-    bool is_own = attempt->key_hash == proxy_own_key(proxy);
-    bool is_left = attempt->key_hash == 0 || (is_own && trp_error_is_loss(error));
-    return is_left ? attempt->servant : troupe_ref_none();
-}
-
 /* A call that may have started is retried only if both versions declare the method idempotent. */
 static bool choice_may_repeat(const trp_balancer_choice_t *choice, const troupe_method_t *method)
 {
@@ -236,21 +227,13 @@ bool trp_attempt_retry(trp_attempt_t *attempt, trp_inflight_t *inflight, troupe_
                        trp_balancer_choice_t *ret_choice)
 {
     troupe_proxy_t *proxy = inflight->proxy;
-    bool may_have_begun = error == TROUPE_EUNREACHABLE || error == TROUPE_ETIMEOUT;
-    if (proxy->entry == NULL || attempt->request.size == 0 || atomic_load(&proxy->is_closed) ||
-        error == TROUPE_ETIMEOUT || (may_have_begun && !attempt->may_repeat)) {
+    if (proxy->entry == NULL || atomic_load(&proxy->is_closed)) {
         return false;
     }
-    bool stays = attempt_stays(attempt, error);
-    attempt->repeats += stays;
-    attempt->tries += !stays;
-    if (!trp_request_has_attempts(trp_view_make(attempt->request.data, attempt->request.size),
-                                  attempt->tries, attempt->repeats)) {
-        return false;
-    }
-    troupe_ref_t failed = stays ? troupe_ref_none() : attempt_avoids(proxy, attempt, error);
-    if (!proxy_choose(proxy, attempt->key_hash, failed, ret_choice) ||
-        (!stays && troupe_ref_equal(ret_choice->servant, attempt->servant)) ||
+    const trp_retry_t retry = trp_retry_decide(attempt, error);
+    const troupe_ref_t failed = retry == TRP_RETRY_ELSEWHERE ? attempt->servant : troupe_ref_none();
+    if (retry == TRP_RETRY_NONE || !proxy_choose(proxy, attempt->key_hash, failed, ret_choice) ||
+        (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(ret_choice->servant, attempt->servant)) ||
         !attempt_adapt(attempt, inflight, ret_choice)) {
         return false;
     }
@@ -424,6 +407,8 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
         .kind = TRP_REQUEST_CALL,
         .flags = (uint8_t)((is_oneway ? TRP_REQUEST_ONEWAY : 0) |
                            (is_idempotent ? TRP_REQUEST_IDEMPOTENT : 0) |
+                           (key.data == (const char *)&outgoing->proxy->number ? TRP_REQUEST_OWN_KEY
+                                                                               : 0) |
                            (outgoing->is_local ? TRP_REQUEST_LOCAL : 0)),
         .method = outgoing->method->number,
         .headers_size = (uint32_t)headers.size,

@@ -13,6 +13,20 @@
 #define BACKGROUND_SLICE_NS (50 * TRP_NS_PER_MS)
 #define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* The pause in which a batch grows. */
 
+/* An endpoint stops reading while its answers are not taken, so they are read meanwhile. */
+static void background_await_space(trp_rpc_connection_t *connection, int fd, uint64_t epoch)
+{
+    const bool leads = trp_leader_try(&connection->leader);
+    (void)trp_client_socket_poll(fd, leads ? POLLOUT | POLLIN : POLLOUT,
+                                 trp_clock_now() + BACKGROUND_SLICE_NS);
+    if (leads && atomic_load(&connection->epoch) == epoch) {
+        trp_rpc_connection_read(connection, epoch, 0);
+    }
+    if (leads) {
+        trp_leader_pass(&connection->leader);
+    }
+}
+
 /* Sends buffered output. False: there was none. */
 static bool background_send(trp_rpc_connection_t *connection)
 {
@@ -26,7 +40,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, epoch, err);
     } else if (has_work && is_full) {
-        (void)trp_client_socket_poll(fd, POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
+        background_await_space(connection, fd, epoch);
     } else if (has_work) {
         trp_latch_t pause;
         trp_latch_init(&pause);
@@ -50,17 +64,22 @@ static bool background_must_lead(trp_rpc_connection_t *connection)
     return atomic_load(&connection->must_read) || atomic_load(&connection->must_connect);
 }
 
+/* No other thread watches the deadlines of calls with callbacks. */
+static void background_sweep(trp_rpc_connection_t *connection, uint64_t now)
+{
+    if (now >= connection->sweep_ns) {
+        const uint64_t next = trp_pending_table_sweep(connection->pending, now);
+        connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
+    }
+}
+
 /* Leads for one step only, so that a thread that waits for its own answer can take over. */
 static void background_lead(trp_rpc_connection_t *connection)
 {
     trp_latch_t latch;
     trp_latch_init(&latch);
     uint64_t now = trp_clock_now();
-    /* No other thread watches the deadlines of calls with callbacks. */
-    if (now >= connection->sweep_ns) {
-        uint64_t next = trp_pending_table_sweep(connection->pending, now);
-        connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
-    }
+    background_sweep(connection, now);
     if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
         bool is_connected = atomic_load(&connection->epoch) != 0;
         trp_rpc_connection_step(connection, &latch,
@@ -77,7 +96,8 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     }
     bool is_unused = trp_pending_table_is_unused(connection->pending);
     (void)pthread_mutex_lock(&connection->mutex);
-    is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0;
+    is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0 &&
+                !connection->terms.is_per_caller;
     if (is_unused) {
         atomic_store(&connection->epoch, 0);
     }
@@ -113,6 +133,7 @@ bool trp_rpc_connection_work(void *context)
 {
     trp_rpc_connection_t *connection = context;
     if (background_send(connection)) {
+        background_sweep(connection, trp_clock_now());
         return true;
     }
     bool must_lead = background_must_lead(connection);

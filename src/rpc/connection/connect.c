@@ -45,25 +45,19 @@ static bool connect_is_idempotent(trp_rpc_connection_t *connection, const troupe
     return !is_once && (slot->inflight.method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
 }
 
-/* A call that the endpoint refused, or left out of its goaway, never started. After a lost socket that is unknown. */
-static bool connect_may_repeat(trp_rpc_connection_t *connection, const troupe_slot_t *slot,
-                               troupe_err_t error)
-{
-    return error == TROUPE_EVERSION || error == TROUPE_ESTOPPED ||
-           (error == TROUPE_EUNREACHABLE && connect_is_idempotent(connection, slot));
-}
-
+/* A call that the endpoint refused, or left out of its goaway, never started. Other errors are the client's own. */
 bool trp_rpc_connection_retry(void *context, troupe_slot_t *slot, troupe_err_t error)
 {
     trp_rpc_connection_t *connection = context;
     trp_attempt_t *attempt = &slot->attempt;
-    if (attempt->request.size == 0 || !connect_may_repeat(connection, slot, error) ||
-        atomic_load(&connection->is_closed)) {
+    const bool is_remote =
+        error == TROUPE_EVERSION || error == TROUPE_ESTOPPED || error == TROUPE_EUNREACHABLE;
+    if (attempt->request.size == 0 || !is_remote || atomic_load(&connection->is_closed)) {
         return false;
     }
-    attempt->tries++;
-    if (!trp_request_has_attempts(trp_view_make(attempt->request.data, attempt->request.size),
-                                  attempt->tries, 0)) {
+    attempt->key_hash = 0; /* The endpoint chooses the host. */
+    attempt->may_repeat = connect_is_idempotent(connection, slot);
+    if (trp_retry_decide(attempt, error) == TRP_RETRY_NONE) {
         return false;
     }
     trp_slot_renew_id(slot);
@@ -280,7 +274,7 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
                                         uint64_t deadline_ns)
 {
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
-    trp_rpc_connection_terms_t terms = {0, 0, false};
+    trp_rpc_connection_terms_t terms = {0};
     troupe_err_t err = connect_await_turn(connection, latch, deadline_ns);
     if (err != TROUPE_OK) {
         return err;

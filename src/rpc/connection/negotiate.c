@@ -99,6 +99,7 @@ troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, tr
     }
     ret_terms->contract = answer.detail;
     ret_terms->request_size = negotiate_request_size(headers);
+    ret_terms->is_per_caller = trp_headers_find(headers, TRP_HEADER_PER_CALLER).size > 0;
     if (connection->description != NULL) {
         trp_buf_clear(connection->description);
         return trp_buf_append(connection->description, body.data, body.size);
@@ -212,7 +213,7 @@ bool trp_rpc_connection_suspend(trp_rpc_connection_t *connection, uint64_t epoch
 static void negotiate_changed(trp_rpc_connection_t *connection, trp_view_t frame)
 {
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
-    trp_rpc_connection_terms_t terms = {0, 0, false};
+    trp_rpc_connection_terms_t terms = {0};
     connection->is_asking = false;
     troupe_err_t err = trp_rpc_connection_check(connection, frame, &terms, text);
     if (err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, terms.contract)) {

@@ -51,6 +51,7 @@ typedef struct trp_goaway {
 typedef struct trp_rpc_connection_terms {
     uint64_t contract;   /* The servant's version; 0: there is no servant. */
     size_t request_size; /* The endpoint's limit. */
+    bool is_per_caller;  /* The service's sessions end with the socket. */
     bool is_once;        /* As in trp_balancer_choice_t. */
 } trp_rpc_connection_terms_t;
 

@@ -75,22 +75,6 @@ typedef struct trp_balancer_options {
 bool trp_balancer_take(trp_balancer_t *choices, const trp_balancer_options_t *options,
                        trp_balancer_choice_t *ret_choice);
 
-/* Retries on the same host after an instance has ended. The host replaces the instance, but may learn of its end
- * only after the call arrives. */
-#define TRP_REPEATS_MAX 3u
-
-/* Whether an error says that an actor has ended: a servant, or only an instance whose host is still there. */
-static inline bool trp_error_is_end(troupe_err_t error)
-{
-    return error == TROUPE_ENOACTOR || error == TROUPE_ESTOPPED;
-}
-
-/* Whether an error may mean that a servant is gone with all its instances. */
-static inline bool trp_error_is_loss(troupe_err_t error)
-{
-    return trp_error_is_end(error) || error == TROUPE_EUNREACHABLE || error == TROUPE_ENODE;
-}
-
 /* Never 0, which means no key. */
 static inline uint64_t trp_key_hash(const void *key, size_t size)
 {

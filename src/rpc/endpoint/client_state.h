@@ -14,6 +14,7 @@
 
 #include "base/list.h"
 #include "base/view.h"
+#include "rpc/call_window.h"
 #include "rpc/frame.h"
 
 /* An answer for the client: a rewritten head, and borrowed views of the rest. */
@@ -28,25 +29,35 @@ typedef struct trp_forward_answer {
 typedef troupe_err_t (*trp_forward_fn)(troupe_actor_t *self, void *state,
                                        const trp_forward_answer_t *answer);
 
-#define TRP_GUEST_HOMES 4u /* Per-caller instances remembered for each client. */
-
-/* The host of the client's per-caller instance of a service. */
-typedef struct trp_guest_home {
-    uint64_t contract;
+/* The client's traffic to one servant. */
+typedef struct trp_guest_route {
+    trp_node_link_t link;
     troupe_ref_t servant;
-} trp_guest_home_t;
+    uint64_t contract;
+    bool has_session;  /* The servant is a host that was called with the client's own key. */
+    bool is_home;      /* Such calls still go there. */
+    uint32_t forwards; /* The records that point here. */
+    uint64_t used_ns;
+    trp_call_window_t window;
+    trp_list_t waiting; /* Calls that wait for the window, the oldest first. */
+} trp_guest_route_t;
 
 /* Embedded in the session's state. */
 typedef struct trp_guest {
     trp_forward_fn on_answer;
+    /* Called after waiting calls were sent, so that reading can resume. May be NULL. */
+    void (*on_progress)(troupe_actor_t *self, void *state);
     uint32_t calls_max; /* Limit of concurrent calls and streams; more get EFULL. */
     uint32_t calls;
+    uint32_t oneways;        /* One-way calls that wait. */
     uint32_t size_max;       /* The request limit, sent with descriptions; 0: not sent. */
+    size_t kept_size;        /* The requests that wait, or are kept for a retry. */
+    bool is_behind;          /* The client has not read its answers, so all calls wait. */
+    bool is_unpaced;         /* No call waits for a window. */
     troupe_text_t principal; /* Authenticated, never taken from a frame; may be empty. */
     uint64_t unserved;       /* The last version reported to the client as not served. */
     uint64_t own_key; /* Names the sessions that have no key from the client; 0: not drawn yet. */
-    trp_guest_home_t homes[TRP_GUEST_HOMES];
-    uint32_t home_next; /* The entry to replace next. */
+    trp_list_t routes;
     trp_list_t asked;   /* Calls and pulls that wait for their answer. */
     trp_list_t streams; /* Streams between two pulls, the longest idle first. */
 } trp_guest_t;

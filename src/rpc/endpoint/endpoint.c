@@ -11,11 +11,14 @@
 #include <troupe/send.h>
 #include <troupe/timer.h>
 
+#include "actor/api/actor.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "base/view.h"
+#include "net/gateway/limits.h"
 #include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/session/bytes_readable.h"
 #include "net/gateway/session/session.h"
 #include "rpc/endpoint/forward.h"
 #include "rpc/frame.h"
@@ -24,11 +27,17 @@
 /* This many clients are placed beside their servants. Further ones are better spread over all dispatchers. */
 #define AFFINITY_CLIENTS_MAX 4u
 
+/* While more than this waits for a client, its calls wait too. If it then reads nothing for so long, it is closed. */
+#define BEHIND_SIZE TRP_GATEWAY_SEND_SIZE
+#define BEHIND_STALL_NS (10 * TRP_NS_PER_S)
+#define BEHIND_CHECK_MS 5u
+
 /* The spawn arguments of an endpoint's sessions. */
 typedef struct endpoint_rules {
     uint32_t calls_max;
     uint32_t idle_ms;
     uint32_t frame_size_max;
+    bool is_trusted;
     troupe_greet_fn greet;
     void *greet_context;
 } endpoint_rules_t;
@@ -41,9 +50,53 @@ typedef struct endpoint_session {
     char *principal; /* Owned; NULL: anonymous. */
     bool is_known;
     uint32_t refusals;
+    uint64_t taken_size; /* While the client is behind: the bytes that it has taken, */
+    uint64_t taken_ns;   /* and when it took the last. */
 } endpoint_session_t;
 
 static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own);
+
+/* ---- pacing ---------------------------------------------------------------------------------- */
+
+/* Reads only while the client is within its bounds. A drain cannot wait for a window. */
+static void session_pace(troupe_actor_t *self, void *state)
+{
+    endpoint_session_t *session = state;
+    trp_guest_t *guest = &session->guest;
+    trp_gateway_session_t *connection = trp_gateway_session_of(self);
+    if (TRP_UNLIKELY(connection->output.size > BEHIND_SIZE) && !guest->is_behind) {
+        guest->is_behind =
+            troupe_timer_every(self, 1, BEHIND_CHECK_MS, TROUPE_TYPE_BYTES, NULL, 0) == TROUPE_OK;
+        session->taken_ns = self->dispatcher->now;
+    }
+    guest->is_unpaced = session->rules.is_trusted || connection->is_leaving;
+    connection->is_owing = guest->is_behind;
+    if (TRP_UNLIKELY(trp_guest_is_full(guest) != connection->is_held)) {
+        trp_gateway_session_hold(connection, !connection->is_held);
+    }
+}
+
+static troupe_err_t session_check_behind(troupe_actor_t *self, endpoint_session_t *session)
+{
+    trp_gateway_session_t *connection = trp_gateway_session_of(self);
+    const uint64_t taken_size = connection->bytes_out - trp_bytes_unsent(connection->poll.fd);
+    if (connection->is_ended) {
+        return TROUPE_OK;
+    }
+    if (connection->output.size <= BEHIND_SIZE) {
+        (void)troupe_timer_cancel(self, 1);
+        session->guest.is_behind = false;
+        session_pace(self, session);
+        return trp_guest_resume(&session->guest, self, session);
+    }
+    if (taken_size != session->taken_size) {
+        session->taken_size = taken_size;
+        session->taken_ns = self->dispatcher->now;
+    } else if (self->dispatcher->now > session->taken_ns + BEHIND_STALL_NS) {
+        trp_gateway_session_evict(connection);
+    }
+    return TROUPE_OK;
+}
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
@@ -86,6 +139,7 @@ static troupe_err_t session_on_answer(troupe_actor_t *self, void *state,
     if (err != TROUPE_OK) {
         (void)!troupe_session_close(self);
     }
+    session_pace(self, state);
     return TROUPE_OK;
 }
 
@@ -166,6 +220,7 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     endpoint_session_t *session = state;
     memcpy(&session->rules, args, sizeof(session->rules));
     trp_guest_init(&session->guest, session_on_answer, session->rules.calls_max);
+    session->guest.on_progress = session_pace;
     session->guest.size_max = session->rules.frame_size_max;
     return session->rules.idle_ms != TROUPE_ENDPOINT_NEVER_IDLE
                ? troupe_receive_timeout(self, session->rules.idle_ms)
@@ -177,7 +232,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
 {
     endpoint_session_t *session = state;
     if (!message->is_frame) {
-        return TROUPE_OK; /* The session expects no other messages. */
+        return session->guest.is_behind ? session_check_behind(self, session) : TROUPE_OK;
     }
     trp_view_t frame = trp_view_make(message->body, message->size);
     if (TRP_UNLIKELY(!session->is_known) && !session_admits(self, session, frame)) {
@@ -188,6 +243,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_BAD_FRAME);
         err = TROUPE_OK;
     }
+    session_pace(self, state);
     return err;
 }
 
@@ -197,7 +253,8 @@ static troupe_err_t session_signal(troupe_actor_t *self, void *state, const trou
     if (signal->kind == TROUPE_SIGNAL_DRAINED) {
         return trp_guest_send_goaway(&session->guest, self, state);
     }
-    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0) {
+    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0 &&
+        session->guest.oneways == 0) {
         trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_IDLE);
     }
     return TROUPE_OK;
@@ -248,6 +305,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
         .calls_max = options->calls_max != 0 ? options->calls_max : TROUPE_ENDPOINT_CALLS_MAX,
         .idle_ms = options->idle_ms != 0 ? options->idle_ms : TROUPE_ENDPOINT_IDLE_MS,
         .frame_size_max = size_max != 0 ? (uint32_t)size_max : TROUPE_ENDPOINT_FRAME_SIZE,
+        .is_trusted = options->unbounded_pacing != 0,
         .greet = options->greet,
         .greet_context = options->greet_context,
     };
@@ -261,6 +319,10 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
     listener.session.framing.frame_size_max = rules.frame_size_max;
     if (listener.session.idle_ms == 0) { /* The endpoint has its own idle timeout. */
         listener.session.idle_ms = TROUPE_IDLE_FOREVER;
+    }
+    /* The answers to calls in flight must fit, whatever their size. The node's limit for all output still applies. */
+    if (listener.session.send_size_max == 0) {
+        listener.session.send_size_max = SIZE_MAX / 2;
     }
     const trp_peek_t peek = {affinity_place, trp_rpc_of(node), AFFINITY_CLIENTS_MAX};
     bool is_free = peek.context != NULL && listener.tls == NULL && listener.usher == NULL &&

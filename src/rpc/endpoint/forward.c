@@ -10,30 +10,41 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "rpc/cancel.h"
 #include "rpc/client/result.h"
 #include "rpc/endpoint/forward_select.h"
+#include "rpc/endpoint/service_list.h"
 #include "rpc/internal.h"
 
 #define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* If the client gives no timeout. */
 #define FORWARD_IDLE_NS (UINT64_C(60) * TRP_NS_PER_S)    /* Lifetime of a stream without pulls. */
-#define FORWARD_LIMIT_SIZE 32u                           /* Space for the size_max header. */
-#define FORWARD_SCRATCH_KEEP_MAX (1024u * 1024u)         /* A larger scratch buffer is freed. */
-#define FORWARD_REPEAT_MAX 16384u                        /* Larger requests are not retried. */
-#define FORWARD_REPEAT_KEEP 1024u /* A free record keeps a buffer up to this size. */
-
-static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                                 uint64_t id);
+#define FORWARD_TERMS_SIZE 48u /* Space for the headers of a description. */
+#define FORWARD_NAMES_SIZE 32u /* Space for the names and sizes of the principal and key headers. */
+#define FORWARD_BUFFER_KEEP 1024u /* A free record keeps a buffer up to this size. */
 
 /* ---- records --------------------------------------------------------------------------------- */
+
+static void forward_forget_request(trp_forward_t *forward)
+{
+    forward->guest->kept_size -= forward->attempt.request.size;
+    trp_rpc_buffer_clear(&forward->attempt.request, FORWARD_BUFFER_KEEP);
+}
 
 static void forward_put(trp_forward_t *forward)
 {
     trp_rpc_shard_t *shard = forward->shard;
-    trp_list_remove(&forward->link);
-    forward->guest->calls--;
-    trp_rpc_buffer_clear(&forward->request, FORWARD_REPEAT_KEEP);
+    if (trp_list_is_linked(&forward->link)) {
+        trp_list_remove(&forward->link);
+        forward->guest->calls--;
+    }
+    if (trp_list_is_linked(&forward->wait_link)) {
+        trp_list_remove(&forward->wait_link);
+    }
+    forward->guest->oneways -= forward->kind == TRP_FORWARD_ONEWAY ? 1 : 0;
+    forward->route->forwards--;
+    forward_forget_request(forward);
     forward->next_free = shard->forward_free;
     shard->forward_free = forward;
 }
@@ -43,7 +54,7 @@ static void guest_sweep(trp_guest_t *guest, uint64_t now_ns)
 {
     trp_node_link_t *first = trp_list_first(&guest->streams);
     while (first != NULL &&
-           TRP_CONTAINER_OF(first, trp_forward_t, link)->idle_ns + FORWARD_IDLE_NS < now_ns) {
+           TRP_CONTAINER_OF(first, trp_forward_t, link)->since_ns + FORWARD_IDLE_NS < now_ns) {
         forward_put(TRP_CONTAINER_OF(first, trp_forward_t, link));
         first = trp_list_first(&guest->streams);
     }
@@ -60,31 +71,31 @@ static trp_forward_t *forward_new(trp_rpc_shard_t *shard)
     return forward;
 }
 
-/* EFULL, ENOMEM. */
-static troupe_err_t forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
-                                 trp_forward_t **ret_forward)
+/* NULL without memory. */
+static trp_forward_t *forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
+                                   trp_guest_route_t *route, trp_forward_kind_t kind)
 {
-    guest_sweep(guest, shard->d->now);
-    if (guest->calls >= guest->calls_max) {
-        return TROUPE_EFULL;
-    }
     trp_forward_t *forward = shard->forward_free;
     if (forward != NULL) {
         shard->forward_free = forward->next_free;
     } else if ((forward = forward_new(shard)) == NULL) {
-        return TROUPE_ENOMEM;
+        return NULL;
     }
     forward->guest = guest;
+    forward->route = route;
+    forward->kind = kind;
+    forward->attempt =
+        (trp_attempt_t){.servant = route->servant, .request = forward->attempt.request};
     forward->stream = 0;
-    forward->tries = 0;
-    forward->repeats = 0;
-    forward->key_size = 0;
-    forward->is_describe = false;
     forward->number = ++shard->forward_number;
-    guest->calls++;
-    trp_list_push_back(&guest->asked, &forward->link);
-    *ret_forward = forward;
-    return TROUPE_OK;
+    route->forwards++;
+    if (kind == TRP_FORWARD_ONEWAY) {
+        guest->oneways++;
+    } else if (kind != TRP_FORWARD_PROBE) {
+        guest->calls++;
+        trp_list_push_back(&guest->asked, &forward->link);
+    }
+    return forward;
 }
 
 void trp_forwards_fini(trp_rpc_shard_t *shard)
@@ -92,7 +103,7 @@ void trp_forwards_fini(trp_rpc_shard_t *shard)
     while (shard->forwards != NULL) {
         trp_forward_t *forward = shard->forwards;
         shard->forwards = forward->next;
-        trp_free(forward->request.data);
+        trp_free(forward->attempt.request.data);
         trp_free(forward);
     }
 }
@@ -123,39 +134,33 @@ static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forwa
 static void forward_keep_stream(trp_forward_t *forward, uint64_t stream, uint64_t now_ns)
 {
     forward->stream = stream;
-    forward->request.size = 0; /* A started stream is not retried. */
-    forward->idle_ns = now_ns;
+    forward_forget_request(forward); /* A started stream is not retried. */
+    forward->charge.weight = 0;
+    forward->since_ns = now_ns;
     trp_list_remove(&forward->link);
     trp_list_push_back(&forward->guest->streams, &forward->link);
 }
 
-/* Adds the request size limit to a description, because a larger frame would close the session. */
-static void forward_add_limit(const trp_guest_t *guest, trp_forward_answer_t *answer,
-                              uint8_t buffer[FORWARD_LIMIT_SIZE])
+/* Adds to a description what the client must know: a larger frame would close the connection, and a close would end its
+ * session. */
+static void forward_add_terms(const trp_forward_t *forward, trp_forward_answer_t *answer,
+                              uint8_t buffer[FORWARD_TERMS_SIZE])
 {
     char text[16];
-    trp_headers_t headers = {buffer, 0, FORWARD_LIMIT_SIZE};
-    trp_text_format(text, sizeof(text), "%" PRIu32, guest->size_max);
-    if (trp_headers_add(&headers, troupe_text_from(TRP_HEADER_SIZE_MAX), troupe_text_from(text)) ==
-        TROUPE_OK) {
-        uint32_t size = trp_load_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET);
-        trp_store_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET, size + (uint32_t)headers.size);
-        answer->headers = trp_view_make(buffer, headers.size);
+    trp_headers_t headers = {buffer, 0, FORWARD_TERMS_SIZE};
+    trp_text_format(text, sizeof(text), "%" PRIu32, forward->guest->size_max);
+    (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_SIZE_MAX), troupe_text_from(text));
+    if (forward->is_per_caller) {
+        (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_PER_CALLER),
+                               troupe_text_from("1"));
     }
+    uint32_t size = trp_load_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET);
+    trp_store_le32(answer->head + TRP_ANSWER_HEADERS_OFFSET, size + (uint32_t)headers.size);
+    answer->headers = trp_view_make(buffer, headers.size);
 }
 
 /* False: the call was not resent. */
 static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_err_t error);
-
-/* The error that may justify a retry; OK if the answer is final. */
-static troupe_err_t forward_loss(const trp_forward_t *forward, const troupe_reply_t *reply)
-{
-    const trp_rpc_buffer_t *request = &forward->request;
-    bool is_lost = reply->error == TROUPE_OK &&
-                   trp_answer_is_lost(reply->message.body, reply->message.size) &&
-                   request->size > 0 && (request->data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
-    return is_lost ? TROUPE_ESTOPPED : reply->error;
-}
 
 static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                      void *context)
@@ -164,7 +169,7 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
     const trp_guest_t *guest = forward->guest;
     const troupe_message_t *message = &reply->message;
     const uint8_t *frame = message->body;
-    troupe_err_t loss = forward_loss(forward, reply);
+    troupe_err_t loss = trp_attempt_error(&forward->attempt, reply->error, frame, message->size);
     if (loss != TROUPE_OK && forward_retry(self, forward, loss)) {
         return TROUPE_OK;
     }
@@ -175,17 +180,18 @@ static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const tr
         message->size < TRP_ANSWER_SIZE) {
         return forward_give_up(self, state, forward, TROUPE_EPROTOCOL);
     }
-    uint8_t buffer[FORWARD_LIMIT_SIZE];
+    trp_call_window_on_answer(&forward->route->window, forward->charge, message->size);
+    uint8_t buffer[FORWARD_TERMS_SIZE];
     trp_forward_answer_t answer = {.headers = {NULL, 0}};
     memcpy(answer.head, frame, TRP_ANSWER_SIZE);
     answer.head[1] &= (uint8_t)~TRP_ANSWER_LOST; /* The endpoint has already retried. */
     trp_store_le64(answer.head + TRP_ANSWER_ID_OFFSET, forward->id);
     answer.rest = trp_view_make(frame + TRP_ANSWER_SIZE, message->size - TRP_ANSWER_SIZE);
-    if (TRP_UNLIKELY(forward->is_describe) && guest->size_max > 0) {
-        forward_add_limit(guest, &answer, buffer);
+    if (TRP_UNLIKELY(forward->kind == TRP_FORWARD_DESCRIBE) && guest->size_max > 0) {
+        forward_add_terms(forward, &answer, buffer);
     }
     if ((frame[1] & TRP_ANSWER_MORE) != 0) {
-        forward->servant = message->sender; /* An instance, not its host. */
+        forward->attempt.servant = message->sender; /* An instance, not its host. */
         trp_store_le64(answer.head + TRP_ANSWER_DETAIL_OFFSET, forward->number);
         forward_keep_stream(forward, trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET),
                             self->dispatcher->now);
@@ -219,43 +225,44 @@ static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t h
     return err;
 }
 
-/* Rewrites the frame with the session's principal in place of any that the client sent. Empty on failure. */
-static trp_view_t forward_write(trp_rpc_shard_t *shard, const trp_guest_t *guest,
-                                trp_forward_parts_t *parts)
+/* Copies the request into the record, with the session's principal in place of any that the client sent. */
+static troupe_err_t forward_write(trp_forward_t *forward, trp_forward_parts_t *parts)
 {
-    size_t capacity = TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX + parts->body.size;
-    uint8_t *data = trp_rpc_buffer_reserve(&shard->out, capacity);
+    trp_guest_t *guest = forward->guest;
+    trp_rpc_buffer_t *request = &forward->attempt.request;
+    const size_t headers_size =
+        trp_min(FORWARD_NAMES_SIZE + guest->principal.size + parts->key.size + parts->headers.size,
+                TROUPE_HEADERS_SIZE_MAX);
+    uint8_t *data =
+        trp_rpc_buffer_reserve(request, TRP_REQUEST_SIZE + headers_size + parts->body.size);
     if (data == NULL) {
-        return trp_view_make(NULL, 0);
+        return TROUPE_ENOMEM;
     }
-    trp_headers_t out = {data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
+    trp_headers_t out = {data + TRP_REQUEST_SIZE, 0, headers_size};
     if (forward_write_headers(guest, parts->headers, parts->key, &out) != TROUPE_OK) {
-        return trp_view_make(NULL, 0);
+        return TROUPE_ETOOBIG;
     }
     parts->head.headers_size = (uint32_t)out.size;
     trp_request_put(data, &parts->head);
     if (parts->body.size > 0) {
         memcpy(out.data + out.size, parts->body.data, parts->body.size);
     }
-    return trp_view_make(data, TRP_REQUEST_SIZE + out.size + parts->body.size);
+    request->size = (uint32_t)(TRP_REQUEST_SIZE + out.size + parts->body.size);
+    guest->kept_size += request->size;
+    return TROUPE_OK;
 }
 
-/* ---- forwarding -------------------------------------------------------------------------- */
+/* ---- sending --------------------------------------------------------------------------------- */
 
-/* The cancel carries the key, by which a host finds the instance. If it is lost, the deadline ends the call. */
+/* The cancel carries the headers by which a host finds the instance. If it is lost, the deadline ends the call. */
 static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *forward, uint64_t sender)
 {
     uint8_t frame[TRP_CANCEL_SIZE_MAX];
-    uint8_t key[16 + TRP_FORWARD_KEY_SIZE_MAX];
-    trp_headers_t headers = {key, 0, sizeof(key)};
-    if (forward->key_size > 0) {
-        (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_KEY),
-                               (troupe_text_t){forward->key, forward->key_size});
-    }
-    const trp_cancel_t cancel = {forward->servant, sender, forward->stream, forward->end_ns,
-                                 trp_view_make(key, headers.size)};
+    const trp_attempt_t *attempt = &forward->attempt;
+    const trp_cancel_t cancel = {attempt->servant, sender, forward->stream, attempt->deadline_ns,
+                                 trp_attempt_headers(attempt)};
     size_t size = trp_cancel_put(forward->shard->rpc, &cancel, frame);
-    const trp_letter_spec_t letter = {forward->servant, sender, forward->shard->rpc->request_type,
+    const trp_letter_spec_t letter = {attempt->servant, sender, forward->shard->rpc->request_type,
                                       frame, size};
     (void)!trp_send(d, &letter);
 }
@@ -264,7 +271,9 @@ static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *forwar
 static void forward_abandon(trp_dispatcher_t *d, void *context)
 {
     trp_forward_t *forward = context;
-    forward_send_cancel(d, forward, forward->ask);
+    if (forward->kind != TRP_FORWARD_PROBE) {
+        forward_send_cancel(d, forward, forward->ask);
+    }
     forward_put(forward);
 }
 
@@ -273,97 +282,232 @@ bool trp_forwards_wait_for(trp_dispatcher_t *d, uint64_t node)
     return trp_asks_wait_for(d, node, forward_abandon);
 }
 
-static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, trp_view_t frame,
-                                uint64_t left_ns)
+static uint64_t forward_deadline(const trp_request_t *request)
 {
-    forward->end_ns = trp_clock_add(trp_clock_now(), left_ns);
-    uint64_t left_ms = left_ns / TRP_NS_PER_MS + 1;
-    uint32_t timeout_ms =
-        left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? (uint32_t)left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
-    trp_letter_spec_t question = {forward->servant, 0, forward->shard->rpc->request_type,
-                                  frame.data, frame.size};
-    troupe_err_t err = trp_ask(self, &question, timeout_ms, forward_on_reply, forward);
+    return trp_clock_add(trp_clock_now(),
+                         request->left_ns != 0 ? request->left_ns : FORWARD_TIMEOUT_NS);
+}
+
+/* Sets the frame's time: the deadline for a local servant, or the time left for a remote one. */
+static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, uint8_t *frame,
+                                size_t size, troupe_reply_fn on_reply)
+{
+    const trp_attempt_t *attempt = &forward->attempt;
+    const uint64_t now = trp_clock_now();
+    if (now >= attempt->deadline_ns) {
+        return TROUPE_ETIMEOUT;
+    }
+    const uint64_t left_ns = attempt->deadline_ns - now;
+    const uint32_t timeout_ms =
+        (uint32_t)trp_min(left_ns / TRP_NS_PER_MS + 1, TROUPE_ASK_TIMEOUT_MAX_MS);
+    trp_letter_spec_t question = {attempt->servant, 0, forward->shard->rpc->request_type, frame,
+                                  size};
+    trp_store_le64(frame + TRP_REQUEST_LEFT_OFFSET,
+                   attempt->servant.node == self->dispatcher->uid ? attempt->deadline_ns : left_ns);
+    troupe_err_t err = trp_ask(self, &question, timeout_ms, on_reply, forward);
     if (err == TROUPE_OK) {
         forward->ask = trp_ask_on_abandon(self, forward_abandon);
     }
     return err;
 }
 
+/* Sends the kept request. A one-way call that fails is counted as a dead letter. */
+static troupe_err_t forward_send(troupe_actor_t *self, trp_forward_t *forward)
+{
+    const trp_rpc_buffer_t *request = &forward->attempt.request;
+    if (forward->kind != TRP_FORWARD_ONEWAY) {
+        return forward_ask(self, forward, request->data, request->size, forward_on_reply);
+    }
+    const trp_letter_spec_t letter = {forward->attempt.servant, self->id,
+                                      forward->shard->rpc->request_type, request->data,
+                                      request->size};
+    trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET, 0);
+    (void)!trp_send(self->dispatcher, &letter);
+    return TROUPE_OK;
+}
+
 static bool forward_retry(troupe_actor_t *self, trp_forward_t *forward, troupe_err_t error)
 {
-    const trp_rpc_buffer_t *request = &forward->request;
-    while (trp_forward_choose_retry(self, forward, error)) {
-        uint64_t now = trp_clock_now();
-        uint64_t left = now < forward->end_ns ? forward->end_ns - now : 1;
-        trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET,
-                       trp_forward_time(forward->shard, forward->servant, left));
-        error = forward_ask(self, forward, trp_view_make(request->data, request->size), left);
-        if (error == TROUPE_OK) {
-            return true;
-        }
+    while (error != TROUPE_OK &&
+           trp_forward_choose_again(self, forward, trp_retry_decide(&forward->attempt, error))) {
+        error = forward_send(self, forward);
     }
-    return false;
+    return error == TROUPE_OK;
 }
 
-/* Keeps the request for retries. Without memory, the client gets the first servant's error. */
-static void forward_keep(trp_forward_t *forward, trp_view_t frame)
+/* ---- the window ------------------------------------------------------------------------------ */
+
+static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                 trp_guest_route_t *route);
+
+static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                     void *context)
 {
-    if (!forward->is_describe && frame.size <= FORWARD_REPEAT_MAX) {
-        (void)trp_rpc_buffer_set(&forward->request, frame.data, frame.size);
+    trp_forward_t *probe = context;
+    trp_guest_t *guest = probe->guest;
+    trp_guest_route_t *route = probe->route;
+    trp_call_window_on_probe_ended(&route->window, reply->error == TROUPE_OK, probe->since_ns,
+                                   trp_clock_now());
+    forward_put(probe);
+    return route_resume(self, state, guest, route);
+}
+
+/* The probe follows `last` to its instance. But after a two-way call with a key, the host answers it: one busy key must
+ * not stop a client's other keys, and `calls_max` bounds such calls. If no probe can be sent, the next call tries again. */
+static void forward_send_probe(troupe_actor_t *self, const trp_forward_t *last)
+{
+    trp_forward_t *probe = forward_take(last->shard, last->guest, last->route, TRP_FORWARD_PROBE);
+    if (probe == NULL) {
+        return;
+    }
+    uint8_t frame[TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX];
+    const trp_view_t headers = trp_attempt_headers(&last->attempt);
+    const bool is_for_instance = last->kind == TRP_FORWARD_ONEWAY || trp_forward_has_own_key(last);
+    const trp_request_t head = {.kind = TRP_REQUEST_CALL,
+                                .method = TRP_METHOD_DESCRIBE,
+                                .headers_size = is_for_instance ? (uint32_t)headers.size : 0,
+                                .contract = TRP_CONTRACT_PROBE};
+    trp_request_put(frame, &head);
+    memcpy(frame + TRP_REQUEST_SIZE, last->attempt.request.data + TRP_REQUEST_SIZE,
+           head.headers_size);
+    probe->since_ns = trp_clock_now();
+    probe->attempt.servant = last->attempt.servant;
+    probe->attempt.deadline_ns = probe->since_ns + TRP_CALL_WINDOW_PROBE_NS;
+    if (forward_ask(self, probe, frame, TRP_REQUEST_SIZE + head.headers_size, forward_on_probe) ==
+        TROUPE_OK) {
+        trp_call_window_on_probe_sent(&probe->route->window);
+    } else {
+        forward_put(probe);
     }
 }
 
-static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_forward_t *forward,
-                                 trp_forward_parts_t *parts)
+/* Makes a call's first attempt. */
+static troupe_err_t forward_start(troupe_actor_t *self, void *state, trp_forward_t *forward)
 {
-    trp_rpc_shard_t *shard = forward->shard;
-    troupe_err_t err = trp_forward_choose(self, forward->guest, parts);
-    if (err != TROUPE_OK) {
+    trp_call_window_t *window = &forward->route->window;
+    troupe_err_t err = forward_send(self, forward);
+    if (!forward_retry(self, forward, err)) {
         return forward_give_up(self, state, forward, err);
     }
-    uint64_t left = parts->head.left_ns != 0 ? parts->head.left_ns : FORWARD_TIMEOUT_NS;
-    parts->head.left_ns = trp_forward_time(shard, parts->servant, left);
-    forward->servant = parts->servant;
-    forward->is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
-    forward->has_own_key = parts->has_own_key;
-    forward->key_size = (uint8_t)parts->key.size;
-    if (parts->key.size > 0) {
-        memcpy(forward->key, parts->key.data, parts->key.size);
+    forward->charge =
+        trp_call_window_on_call(window, forward->attempt.request.size, self->dispatcher->now);
+    if (trp_call_window_needs_probe(window) && !forward->guest->is_unpaced) {
+        forward_send_probe(self, forward);
     }
-    trp_view_t frame = forward_write(shard, forward->guest, parts);
-    forward_keep(forward, frame);
-    err = frame.size > 0 ? forward_ask(self, forward, frame, left) : TROUPE_ETOOBIG;
-    trp_rpc_buffer_clear(&shard->out, FORWARD_SCRATCH_KEEP_MAX);
-    /* After a failed send, another servant is tried. */
-    return err == TROUPE_OK || forward_retry(self, forward, err)
-               ? TROUPE_OK
-               : forward_give_up(self, state, forward, err);
+    if (forward->kind == TRP_FORWARD_ONEWAY) {
+        forward_put(forward);
+    }
+    return TROUPE_OK;
+}
+
+static bool route_is_open(const trp_guest_t *guest, const trp_guest_route_t *route)
+{
+    return !guest->is_behind && (guest->is_unpaced || trp_call_window_is_open(&route->window));
+}
+
+/* Takes the oldest waiting call. Its servant may have been withdrawn meanwhile. */
+static trp_forward_t *route_pop(const troupe_actor_t *self, trp_guest_route_t *route)
+{
+    trp_forward_t *forward =
+        TRP_CONTAINER_OF(trp_list_first(&route->waiting), trp_forward_t, wait_link);
+    trp_list_remove(&forward->wait_link);
+    (void)trp_forward_choose_again(self, forward, TRP_RETRY_IF_MOVED);
+    return forward;
+}
+
+static troupe_err_t route_resume(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                 trp_guest_route_t *route)
+{
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && !trp_list_is_empty(&route->waiting) && route_is_open(guest, route)) {
+        err = forward_start(self, state, route_pop(self, route));
+    }
+    if (guest->on_progress != NULL) {
+        guest->on_progress(self, state);
+    }
+    return err;
+}
+
+troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *state)
+{
+    troupe_err_t err = TROUPE_OK;
+    TRP_LIST_FOREACH (link, &guest->routes) {
+        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+        err = err == TROUPE_OK ? route_resume(self, state, guest, route) : err;
+    }
+    return err;
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+/* Chooses the servant, and makes the record. */
+static troupe_err_t forward_admit(troupe_actor_t *self, trp_guest_t *guest,
+                                  trp_forward_parts_t *parts, trp_forward_t **ret_forward)
+{
+    trp_forward_kind_t kind = TRP_FORWARD_ONEWAY;
+    if ((parts->head.flags & TRP_REQUEST_ONEWAY) == 0) {
+        kind = parts->head.method == TRP_METHOD_DESCRIBE ? TRP_FORWARD_DESCRIBE : TRP_FORWARD_CALL;
+        guest_sweep(guest, self->dispatcher->now);
+        if (guest->calls >= guest->calls_max) {
+            return TROUPE_EFULL;
+        }
+    }
+    troupe_err_t err = trp_forward_choose(self, guest, parts);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_forward_t *forward =
+        forward_take(trp_rpc_shard_of(self->dispatcher), guest, parts->route, kind);
+    if (forward == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    forward->id = parts->head.id;
+    forward->is_per_caller = parts->is_per_caller;
+    forward->attempt.key_hash = parts->key_hash;
+    forward->attempt.deadline_ns = kind != TRP_FORWARD_ONEWAY ? forward_deadline(&parts->head) : 0;
+    forward->attempt.may_repeat =
+        kind == TRP_FORWARD_DESCRIBE || (parts->head.flags & TRP_REQUEST_IDEMPOTENT) != 0;
+    err = forward_write(forward, parts);
+    if (err != TROUPE_OK) {
+        forward_put(forward);
+        return err;
+    }
+    *ret_forward = forward;
+    return TROUPE_OK;
 }
 
 /* One-way calls get no answer. But a caller of a removed version would go on for ever, so it gets one notice for
  * each version. */
-static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_t *guest,
-                                   trp_forward_parts_t *parts)
+static troupe_err_t forward_drop_oneway(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                        uint64_t contract, troupe_err_t error)
 {
-    trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
-    parts->head.left_ns = 0;
-    troupe_err_t err = trp_forward_choose(self, guest, parts);
+    const troupe_drop_t reason = error == TROUPE_ETOOBIG  ? TROUPE_DROP_OVERSIZE
+                                 : error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY
+                                                          : TROUPE_DROP_NO_ACTOR;
+    trp_drop_new(self->dispatcher, TRP_MADE, reason, troupe_ref_none(), troupe_self(self),
+                 trp_rpc_shard_of(self->dispatcher)->rpc->request_type.id);
+    if (error != TROUPE_EVERSION || guest->unserved == contract) {
+        return TROUPE_OK;
+    }
+    guest->unserved = contract;
+    return forward_refuse(self, state, guest, 0, error);
+}
+
+static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                 trp_forward_parts_t *parts)
+{
+    trp_forward_t *forward = NULL;
+    troupe_err_t err = forward_admit(self, guest, parts, &forward);
     if (err != TROUPE_OK) {
-        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_NO_ACTOR, troupe_ref_none(),
-                     troupe_self(self), shard->rpc->request_type.id);
-        bool is_new = err == TROUPE_EVERSION && guest->unserved != parts->head.contract;
-        guest->unserved = parts->head.contract;
-        return is_new ? forward_refuse(self, state, guest, 0, err) : TROUPE_OK;
+        return (parts->head.flags & TRP_REQUEST_ONEWAY) != 0
+                   ? forward_drop_oneway(self, state, guest, parts->head.contract, err)
+                   : forward_refuse(self, state, guest, parts->head.id, err);
     }
-    trp_view_t frame = forward_write(shard, guest, parts);
-    const trp_letter_spec_t letter = {parts->servant, self->id, shard->rpc->request_type,
-                                      frame.data, frame.size};
-    if (frame.size > 0) {
-        (void)!trp_send(self->dispatcher, &letter); /* A failure is counted as a dead letter. */
-    } else {
-        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_OVERSIZE, parts->servant,
-                     troupe_self(self), shard->rpc->request_type.id);
+    if (TRP_LIKELY(trp_list_is_empty(&forward->route->waiting) &&
+                   route_is_open(guest, forward->route))) {
+        return forward_start(self, state, forward);
     }
+    trp_list_push_back(&forward->route->waiting, &forward->wait_link);
     return TROUPE_OK;
 }
 
@@ -390,15 +534,13 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t 
     if (forward == NULL) {
         return forward_refuse(self, state, guest, request->id, TROUPE_ECANCELED);
     }
-    uint64_t left = request->left_ns != 0 ? request->left_ns : FORWARD_TIMEOUT_NS;
-    const trp_request_t pull = {.kind = TRP_REQUEST_PULL,
-                                .left_ns = trp_forward_time(forward->shard, forward->servant, left),
-                                .contract = forward->stream};
+    const trp_request_t pull = {.kind = TRP_REQUEST_PULL, .contract = forward->stream};
     trp_request_put(frame, &pull);
     forward->id = request->id;
+    forward->attempt.deadline_ns = forward_deadline(request);
     trp_list_remove(&forward->link);
     trp_list_push_back(&guest->asked, &forward->link);
-    troupe_err_t err = forward_ask(self, forward, trp_view_make(frame, sizeof(frame)), left);
+    troupe_err_t err = forward_ask(self, forward, frame, sizeof(frame), forward_on_reply);
     return err == TROUPE_OK ? TROUPE_OK : forward_give_up(self, state, forward, err);
 }
 
@@ -408,8 +550,10 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_
 {
     trp_forward_t *forward = forward_find(&guest->asked, request->contract, request->id);
     if (forward != NULL) {
-        forward_send_cancel(self->dispatcher, forward, forward->ask);
-        trp_ask_cancel(self->dispatcher, forward->ask);
+        if (!trp_list_is_linked(&forward->wait_link)) {
+            forward_send_cancel(self->dispatcher, forward, forward->ask);
+            trp_ask_cancel(self->dispatcher, forward->ask);
+        }
         return forward_give_up(self, state, forward, TROUPE_ECANCELED);
     }
     forward = request->contract != 0 ? forward_find(&guest->streams, request->contract, 0) : NULL;
@@ -426,8 +570,21 @@ void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls
 {
     const trp_guest_t fresh = {.on_answer = on_answer, .calls_max = calls_max};
     *guest = fresh;
+    trp_list_init(&guest->routes);
     trp_list_init(&guest->asked);
     trp_list_init(&guest->streams);
+}
+
+/* A client may leave right after its one-way calls. Nobody waits for its other calls any more. */
+static void route_flush(troupe_actor_t *self, trp_guest_route_t *route)
+{
+    while (!trp_list_is_empty(&route->waiting)) {
+        trp_forward_t *forward = route_pop(self, route);
+        if (forward->kind == TRP_FORWARD_ONEWAY) {
+            (void)!forward_send(self, forward);
+        }
+        forward_put(forward);
+    }
 }
 
 void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
@@ -438,7 +595,19 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
     }
-    TRP_ASSERT(trp_list_is_empty(&guest->asked)); /* Their asks have ended before. */
+    TRP_LIST_FOREACH (link, &guest->routes) {
+        route_flush(self, TRP_CONTAINER_OF(link, trp_guest_route_t, link));
+    }
+    while (!trp_list_is_empty(&guest->routes)) {
+        trp_guest_route_t *route =
+            TRP_CONTAINER_OF(trp_list_first(&guest->routes), trp_guest_route_t, link);
+        TRP_ASSERT(route->forwards == 0); /* The asks have ended before. */
+        if (route->has_session) {
+            trp_cancel_sessions(self, route->servant, guest->own_key);
+        }
+        trp_list_remove(&route->link);
+        trp_free(route);
+    }
 }
 
 /* Without memory no goaway is sent, and the client only sees the socket close. */
@@ -471,76 +640,9 @@ troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, 
     if (parts.head.kind == TRP_REQUEST_PULL) {
         return forward_pull(self, state, guest, &parts.head);
     }
-    if ((parts.head.flags & TRP_REQUEST_ONEWAY) != 0) {
-        return forward_oneway(self, state, guest, &parts);
+    if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0 &&
+        (parts.head.flags & TRP_REQUEST_ONEWAY) == 0) {
+        return trp_service_list_send(self, state, guest, parts.head.id);
     }
-    if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0) {
-        return forward_list(self, state, guest, parts.head.id);
-    }
-    trp_forward_t *forward = NULL;
-    troupe_err_t err = forward_take(trp_rpc_shard_of(self->dispatcher), guest, &forward);
-    if (err != TROUPE_OK) {
-        return forward_refuse(self, state, guest, parts.head.id, err);
-    }
-    forward->id = parts.head.id;
-    return forward_call(self, state, forward, &parts);
-}
-
-/* ---- listing services ------------------------------------------------------------------------ */
-
-#define LIST_SIZE_MAX 60000u
-
-typedef struct list_writer {
-    trp_buf_t rows;
-    troupe_err_t error;
-} list_writer_t;
-
-static troupe_err_t list_add(trp_buf_t *rows, const troupe_service_info_t *info, size_t name_size)
-{
-    uint8_t head[TRP_OFFER_SIZE];
-    trp_store_le64(head, info->hash);
-    head[8] = (uint8_t)info->instances;
-    head[9] = (uint8_t)name_size;
-    troupe_err_t err = trp_buf_append(rows, head, sizeof(head));
-    return err == TROUPE_OK ? trp_buf_append(rows, info->name, name_size) : err;
-}
-
-/* Several servants of one version are one row. */
-static bool list_has(const trp_buf_t *rows, const troupe_service_info_t *info, size_t name_size)
-{
-    for (size_t at = 0; at < rows->size; at += TRP_OFFER_SIZE + rows->data[at + 9]) {
-        if (trp_load_le64(rows->data + at) == info->hash && rows->data[at + 9] == name_size &&
-            memcmp(rows->data + at + TRP_OFFER_SIZE, info->name, name_size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void list_visit(void *context, const troupe_service_info_t *info)
-{
-    list_writer_t *writer = context;
-    size_t size = strlen(info->name);
-    if (writer->error == TROUPE_OK && info->is_reachable && !list_has(&writer->rows, info, size)) {
-        writer->error = list_add(&writer->rows, info, size);
-    }
-}
-
-/* Answers a describe request that names no service with the list of all services. */
-static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                                 uint64_t id)
-{
-    list_writer_t writer = {.error = TROUPE_OK};
-    trp_forward_answer_t answer = {.headers = {NULL, 0}};
-    trp_buf_init(&writer.rows, LIST_SIZE_MAX);
-    trp_service_directory_visit(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, list_visit,
-                                &writer);
-    const trp_answer_t head = {.status = (uint16_t)writer.error, .id = id};
-    trp_answer_put(answer.head, &head);
-    if (writer.error == TROUPE_OK) {
-        answer.rest = trp_buf_view(&writer.rows);
-    }
-    troupe_err_t err = guest->on_answer(self, state, &answer);
-    trp_buf_fini(&writer.rows);
-    return err;
+    return forward_call(self, state, guest, &parts);
 }

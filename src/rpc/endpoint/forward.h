@@ -17,12 +17,25 @@
 #include "base/view.h"
 #include "rpc/endpoint/client_state.h"
 
+#define TRP_GUEST_ONEWAYS_MAX 256u
+#define TRP_GUEST_KEPT_SIZE_MAX ((size_t)32 * 1024 * 1024)
+
 void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max);
 /* Sends a goaway, which lists the calls that will still be answered. The client may resend all others elsewhere.
  * Returns the callback's error. */
 troupe_err_t trp_guest_send_goaway(trp_guest_t *guest, troupe_actor_t *self, void *state);
-/* Call from the actor's `stop`. Cancels the client's streams. */
+/* Call from the actor's `stop`. Sends the one-way calls that wait, and ends the client's streams and sessions. */
 void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self);
+
+/* Sends the waiting calls that may go, after `is_behind` or `is_unpaced` has changed. */
+troupe_err_t trp_guest_resume(trp_guest_t *guest, troupe_actor_t *self, void *state);
+
+/* Whether the session must stop reading. */
+static inline bool trp_guest_is_full(const trp_guest_t *guest)
+{
+    return guest->is_behind || guest->oneways >= TRP_GUEST_ONEWAYS_MAX ||
+           guest->kept_size >= TRP_GUEST_KEPT_SIZE_MAX;
+}
 
 /* Forwards a request. EPROTOCOL: it is malformed, and the session should end. Also returns the callback's errors. */
 troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame);

@@ -5,137 +5,155 @@
 
 #include "actor/api/actor.h"
 #include "base/clock.h"
+#include "base/memory.h"
 #include "base/random.h"
 
-uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns)
+#define ROUTE_IDLE_NS (60 * TRP_NS_PER_S) /* An unused route is freed after this time. */
+
+/* ---- routes ---------------------------------------------------------------------------------- */
+
+/* Finds or creates the route to a servant. NULL without memory. */
+static trp_guest_route_t *route_open(trp_guest_t *guest, const trp_balancer_choice_t *choice,
+                                     uint64_t now_ns)
 {
-    return servant.node == shard->d->uid ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
+    TRP_LIST_FOREACH (link, &guest->routes) {
+        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+        if (troupe_ref_equal(route->servant, choice->servant)) {
+            route->used_ns = now_ns;
+            return route;
+        }
+    }
+    trp_guest_route_t *route = trp_alloc(sizeof(*route));
+    if (route != NULL) {
+        *route = (trp_guest_route_t){
+            .servant = choice->servant, .contract = choice->contract, .used_ns = now_ns};
+        trp_list_init(&route->waiting);
+        trp_list_push_back(&guest->routes, &route->link);
+    }
+    return route;
 }
 
-/* ---- per-caller instances ---------------------------------------------------------------- */
-
-/* The host of the client's instance of that version, if it has one. */
-static troupe_ref_t guest_home(const trp_guest_t *guest, uint64_t contract)
+/* Checks one route for each request, in turn. */
+static void routes_sweep(trp_guest_t *guest, uint64_t now_ns)
 {
-    for (uint32_t i = 0; i < TRP_GUEST_HOMES; i++) {
-        if (guest->homes[i].contract == contract) {
-            return guest->homes[i].servant;
+    trp_node_link_t *link = trp_list_first(&guest->routes);
+    if (link == trp_list_last(&guest->routes)) {
+        return;
+    }
+    trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+    trp_list_remove(link);
+    if (route->forwards == 0 && !route->is_home && route->used_ns + ROUTE_IDLE_NS < now_ns) {
+        trp_free(route);
+    } else {
+        trp_list_push_back(&guest->routes, link);
+    }
+}
+
+/* The host of the client's own session with that version, if it has one. */
+static troupe_ref_t routes_home(trp_guest_t *guest, uint64_t contract)
+{
+    TRP_LIST_FOREACH (link, &guest->routes) {
+        const trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+        if (route->is_home && route->contract == contract) {
+            return route->servant;
         }
     }
     return troupe_ref_none();
 }
 
-static void guest_set_home(trp_guest_t *guest, const trp_balancer_choice_t *choice)
+static void routes_set_home(trp_guest_t *guest, trp_guest_route_t *home)
 {
-    uint32_t i = 0;
-    while (i < TRP_GUEST_HOMES && guest->homes[i].contract != choice->contract) {
-        i++;
+    TRP_LIST_FOREACH (link, &guest->routes) {
+        trp_guest_route_t *route = TRP_CONTAINER_OF(link, trp_guest_route_t, link);
+        route->is_home = route == home || (route->is_home && route->contract != home->contract);
     }
-    if (i == TRP_GUEST_HOMES) { /* Replace the oldest entry. */
-        i = guest->home_next++ % TRP_GUEST_HOMES;
-    }
-    guest->homes[i] = (trp_guest_home_t){choice->contract, choice->servant};
+    home->has_session = true;
 }
 
-/* ---- finding --------------------------------------------------------------------------------- */
+/* ---- choosing -------------------------------------------------------------------------------- */
 
-static troupe_err_t forward_choose_description(trp_service_directory_t *directory, trp_seek_t *seek,
-                                               trp_forward_parts_t *parts)
+/* The key is random, so that no other node repeats it and no client can guess it. */
+static troupe_err_t forward_use_own_key(trp_guest_t *guest, trp_forward_parts_t *parts)
 {
-    trp_balancer_choice_t choice;
-    seek->purpose = TRP_SEEK_DESCRIPTION;
-    seek->name = parts->body;
-    seek->is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
-    if (!trp_service_directory_find(directory, seek, &choice)) {
-        return TROUPE_ENOENT;
+    if (guest->own_key == 0 &&
+        trp_random_system(&guest->own_key, sizeof(guest->own_key)) != TROUPE_OK) {
+        return TROUPE_ESYSTEM;
     }
-    parts->servant = choice.servant;
-    parts->body = trp_view_make(NULL, 0);
-    parts->head.contract = 0; /* Any version. */
+    parts->head.flags |= TRP_REQUEST_OWN_KEY;
+    parts->key = (troupe_text_t){(const char *)&guest->own_key, sizeof(guest->own_key)};
+    parts->key_hash = trp_key_hash(parts->key.data, parts->key.size);
+    routes_set_home(guest, parts->route);
     return TROUPE_OK;
 }
 
-/* Only the exact version matches, because that is the one that the client has checked. */
+/* For a call, only the exact version matches, because that is the one that the client has checked. */
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts)
 {
-    trp_service_directory_t *directory = &trp_rpc_shard_of(self->dispatcher)->rpc->directory;
-    uint64_t contract = parts->head.contract;
-    trp_seek_t seek = {.near = troupe_self(self), .contract = contract};
-    if (parts->head.method == TRP_METHOD_DESCRIBE) {
+    const bool is_describe = parts->head.method == TRP_METHOD_DESCRIBE;
+    trp_seek_t seek = {.near = troupe_self(self), .contract = parts->head.contract};
+    trp_balancer_choice_t choice;
+    parts->key = is_describe ? parts->key : trp_headers_find(parts->headers, TRP_HEADER_KEY);
+    if (is_describe) {
         guest->unserved = 0; /* The client is renegotiating. */
-        return forward_choose_description(directory, &seek, parts);
-    }
-    parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
-    if (parts->key.size > TRP_FORWARD_KEY_SIZE_MAX) {
+        seek.purpose = TRP_SEEK_DESCRIPTION;
+        seek.name = parts->body;
+        seek.is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
+        parts->body = trp_view_make(NULL, 0);
+        parts->head.contract = 0; /* Any version. */
+    } else if (parts->key.size > TRP_FORWARD_KEY_SIZE_MAX) {
         return TROUPE_EINVAL;
-    }
-    if (parts->key.size > 0) {
+    } else if (parts->key.size > 0) {
         seek.key_hash = trp_key_hash(parts->key.data, parts->key.size);
     } else {
-        seek.home = guest_home(guest, contract);
+        seek.home = routes_home(guest, seek.contract);
     }
-    trp_balancer_choice_t choice;
-    if (!trp_service_directory_find(directory, &seek, &choice)) {
-        return TROUPE_EVERSION;
+    if (!trp_service_directory_find(&trp_rpc_shard_of(self->dispatcher)->rpc->directory, &seek,
+                                    &choice)) {
+        return is_describe ? TROUPE_ENOENT : TROUPE_EVERSION;
     }
-    parts->has_own_key = choice.instances == TROUPE_INSTANCE_CALLER && parts->key.size == 0;
-    if (parts->has_own_key) {
-        /* The key is random, so that no other node repeats it and no client can guess it. */
-        if (guest->own_key == 0 &&
-            trp_random_system(&guest->own_key, sizeof(guest->own_key)) != TROUPE_OK) {
-            return TROUPE_ESYSTEM;
-        }
-        parts->key = (troupe_text_t){(const char *)&guest->own_key, sizeof(guest->own_key)};
-        guest_set_home(guest, &choice);
+    routes_sweep(guest, self->dispatcher->now);
+    parts->route = route_open(guest, &choice, self->dispatcher->now);
+    if (parts->route == NULL) {
+        return TROUPE_ENOMEM;
     }
-    parts->servant = choice.servant;
-    return TROUPE_OK;
+    parts->head.flags &=
+        TRP_REQUEST_ONEWAY | TRP_REQUEST_IDEMPOTENT; /* A client may set no others. */
+    parts->head.flags |= TRP_REQUEST_OUTSIDE;
+    parts->key_hash = seek.key_hash;
+    parts->is_per_caller = choice.instances == TROUPE_INSTANCE_CALLER;
+    return parts->is_per_caller && !is_describe && parts->key.size == 0
+               ? forward_use_own_key(guest, parts)
+               : TROUPE_OK;
 }
 
-/* ---- retries ----------------------------------------------------------------------------- */
-
-/* The rules of trp_attempt_retry: the call certainly never started, or it is idempotent. */
-static bool forward_may_repeat(const trp_forward_t *forward, troupe_err_t error)
+bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward, trp_retry_t retry)
 {
-    bool is_idempotent =
-        forward->request.size > 0 && (forward->request.data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
-    return forward->request.size > 0 && error != TROUPE_ETIMEOUT &&
-           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < forward->end_ns &&
-           trp_request_has_attempts(trp_view_make(forward->request.data, forward->request.size),
-                                    forward->tries, forward->repeats);
-}
-
-bool trp_forward_choose_retry(const troupe_actor_t *self, trp_forward_t *forward,
-                              troupe_err_t error)
-{
-    const trp_rpc_buffer_t *request = &forward->request;
-    bool stays =
-        forward->key_size > 0 && trp_error_is_end(error) && forward->repeats < TRP_REPEATS_MAX;
-    forward->repeats += stays;
-    forward->tries += !stays;
-    if (!forward_may_repeat(forward, error)) {
+    if (retry == TRP_RETRY_NONE) {
         return false;
     }
-    trp_seek_t seek = {.near = troupe_self(self),
-                       .contract = trp_load_le64(request->data + TRP_REQUEST_CONTRACT_OFFSET)};
-    if (forward->has_own_key) {
-        seek.home = guest_home(forward->guest, seek.contract);
-        seek.home = troupe_ref_is_none(seek.home) ? forward->servant : seek.home; /* Evicted. */
-    } else if (forward->key_size > 0) {
-        seek.key_hash = trp_key_hash(forward->key, forward->key_size);
-    }
-    if (forward->key_size == 0 || (forward->has_own_key && !stays && trp_error_is_loss(error))) {
-        seek.failed = forward->servant;
-    }
+    trp_attempt_t *attempt = &forward->attempt;
+    trp_seek_t seek = {.near = troupe_self(self), .contract = forward->route->contract};
     trp_balancer_choice_t choice;
+    if (trp_forward_has_own_key(forward)) {
+        seek.home = routes_home(forward->guest, seek.contract);
+    } else if (attempt->key_hash != 0) {
+        seek.key_hash = attempt->key_hash;
+    } else {
+        seek.home = attempt->servant;
+    }
+    seek.failed = retry == TRP_RETRY_ELSEWHERE ? attempt->servant : troupe_ref_none();
     if (!trp_service_directory_find(&forward->shard->rpc->directory, &seek, &choice) ||
-        (!stays && troupe_ref_equal(choice.servant, forward->servant))) {
+        (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(choice.servant, attempt->servant))) {
         return false;
     }
-    if (forward->has_own_key) {
-        guest_set_home(forward->guest, &choice);
+    if (trp_forward_has_own_key(forward)) {
+        trp_guest_route_t *home = route_open(forward->guest, &choice, self->dispatcher->now);
+        if (home == NULL) {
+            return false;
+        }
+        routes_set_home(forward->guest, home);
     }
-    forward->servant = choice.servant;
+    attempt->servant = choice.servant;
     return true;
 }

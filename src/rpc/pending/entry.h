@@ -21,6 +21,7 @@
 #include "base/latch.h"
 #include "rpc/buffer.h"
 #include "rpc/interceptors.h"
+#include "rpc/retry.h"
 #include "rpc/stats/client_stats.h"
 
 #define TRP_PENDING_TABLE_SHARD_BITS 3u
@@ -60,19 +61,6 @@ typedef struct trp_inflight {
     trp_service_stats_t tally;
     trp_memos_t memos;
 } trp_inflight_t;
-
-/* A call's current servant, and its retry state. */
-typedef struct trp_attempt {
-    troupe_ref_t servant;
-    uint64_t key_hash; /* Selects the servant; 0: any. */
-    uint64_t deadline_ns;
-    trp_rpc_buffer_t request; /* Kept for retries; empty: no retry. */
-    uint32_t tries;           /* Servants that have failed the call. */
-    uint32_t repeats;         /* Retries on the same host. */
-    bool may_repeat;          /* A retry is allowed even if the call has started. */
-    bool is_parked;           /* Waits for the next socket to an endpoint. */
-    uint64_t asker;           /* The ask that receives the answer; 0: not an actor's call. */
-} trp_attempt_t;
 
 struct troupe_slot {
     trp_pending_table_t *pending; /* This and `shard` never change. */

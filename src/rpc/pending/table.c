@@ -240,15 +240,14 @@ static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
 static bool slot_retry(const trp_pending_table_t *pending, troupe_slot_t *slot,
                        const trp_caller_answer_t *answer)
 {
-    bool is_lost = answer->error == TROUPE_OK && slot->attempt.may_repeat &&
-                   trp_answer_is_lost(answer->data, answer->size);
-    if (answer->error == TROUPE_OK && !is_lost) {
+    const troupe_err_t error =
+        trp_attempt_error(&slot->attempt, answer->error, answer->data, answer->size);
+    if (error == TROUPE_OK) {
         return false;
     }
     slot->buffer.size = 0; /* Discards an incomplete chunked answer. */
     return pending->hooks.retry != NULL &&
-           pending->hooks.retry(pending->hooks.context, slot,
-                                is_lost ? TROUPE_ESTOPPED : answer->error);
+           pending->hooks.retry(pending->hooks.context, slot, error);
 }
 
 bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_answer_t *answer)

@@ -25,5 +25,7 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
                                       const troupe_message_t *message);
 /* Handles an idle instance's request to be stopped. */
 void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t child);
+/* Ends the per-caller instances whose callers were on a lost node. Any thread. */
+void trp_instance_routers_node_down(const trp_rpc_t *rpc, uint64_t node);
 
 #endif

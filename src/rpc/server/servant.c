@@ -203,8 +203,26 @@ static troupe_err_t call_run(troupe_call_t *call, void *state, const void *reque
     return call_returned(call, err);
 }
 
-/* False: an interceptor has refused the call. */
-static bool call_intercept(troupe_call_t *call, const void *request)
+/* A host cannot see a principal that the servant's interceptors set, so the session itself keeps the first one. Only
+ * the caller that has the session for itself may still call anonymously. */
+static troupe_err_t call_claim_session(const troupe_call_t *call, uint8_t flags)
+{
+    trp_rpc_buffer_t *owner = &call->instance->principal;
+    const troupe_text_t principal = troupe_call_principal(call);
+    if (principal.size == 0) {
+        return owner->size == 0 || (flags & TRP_REQUEST_OWN_KEY) != 0 ? TROUPE_OK : TROUPE_EPERM;
+    }
+    if (owner->size == 0) {
+        return trp_rpc_buffer_set(owner, principal.data, principal.size) ? TROUPE_OK
+                                                                         : TROUPE_ENOMEM;
+    }
+    return troupe_text_equal(principal, (troupe_text_t){(const char *)owner->data, owner->size})
+               ? TROUPE_OK
+               : TROUPE_EPERM;
+}
+
+/* False: the call was refused. */
+static bool call_intercept(troupe_call_t *call, const void *request, uint8_t flags)
 {
     const trp_served_t *served = call->instance->served;
     if (TRP_LIKELY(served->interceptor_len == 0)) {
@@ -226,6 +244,10 @@ static bool call_intercept(troupe_call_t *call, const void *request)
                                               &exchange, &call->memos);
     if (err != TROUPE_OK) {
         call_refuse(call, err, 0, "an interceptor of the service has refused it");
+    } else if (served->instances == TROUPE_INSTANCE_CALLER &&
+               (err = call_claim_session(call, flags)) != TROUPE_OK) {
+        call_refuse(call, err, 0,
+                    err == TROUPE_EPERM ? "the session belongs to another principal" : NULL);
     }
     return err == TROUPE_OK;
 }
@@ -236,7 +258,8 @@ static bool call_has_object(const troupe_call_t *call, const trp_request_t *requ
     return call->is_local && (request->flags & TRP_REQUEST_OBJECT) != 0;
 }
 
-static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body, bool is_object)
+static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body,
+                               const trp_request_t *head)
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
     troupe_memory_t memory =
@@ -244,7 +267,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
     uint8_t added[TROUPE_HEADERS_SIZE_MAX];
     const void *request = NULL;
     troupe_err_t err = TROUPE_OK;
-    if (is_object) {
+    if (call_has_object(call, head)) {
         request = trp_object_open(call->method->request, trp_object_find(body).data);
     } else if (call->method->request != NULL) {
         err = call_unpack(shard, call->method->request, body, &memory, NULL);
@@ -263,7 +286,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
         }
         call->added = (trp_headers_t){added, 0, sizeof(added)};
         /* Permission is checked after the interceptors, which may set the principal. */
-        if (!call_intercept(call, request)) {
+        if (!call_intercept(call, request, head->flags)) {
             err = TROUPE_OK;
         } else if (!call_is_permitted(call)) {
             call_refuse_permission(call);
@@ -277,13 +300,13 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* Answers with the contract's description. */
-static TRP_NOINLINE void call_describe(troupe_call_t *call)
+/* Answers with the contract's description, which a probe does not need. */
+static TRP_NOINLINE void call_describe(troupe_call_t *call, bool is_probe)
 {
     const troupe_service_t *service = call->instance->served->service;
     const trp_reply_t reply = {
         .detail = service->hash,
-        .text = {service->description, service->description_size},
+        .text = {service->description, is_probe ? 0 : service->description_size},
     };
     if (trp_call_answer(call, &reply) != TROUPE_OK) {
         call_refuse(call, TROUPE_ENOMEM, 0, NULL);
@@ -303,7 +326,7 @@ static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_req
 {
     const troupe_service_t *service = call->instance->served->service;
     if (TRP_UNLIKELY(request->method == TRP_METHOD_DESCRIBE)) {
-        call_describe(call);
+        call_describe(call, trp_request_is_probe(request));
         return TROUPE_OK;
     }
     if (TRP_UNLIKELY(request->contract != service->hash)) {
@@ -319,7 +342,7 @@ static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_req
         return TROUPE_OK;
     }
     call_count(call, body.size);
-    return call_serve(call, state, body, call_has_object(call, request));
+    return call_serve(call, state, body, request);
 }
 
 static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_message_t *message)

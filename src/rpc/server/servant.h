@@ -62,8 +62,9 @@ typedef struct trp_instance {
     const trp_served_t *served;
     trp_list_t dues; /* Deferred calls. */
     uint32_t due_len;
-    bool is_leaving;  /* The instance stops once `dues` is empty. */
-    trp_alarm_t last; /* Forces a leaving instance to stop. */
+    bool is_leaving;            /* The instance stops once `dues` is empty. */
+    trp_rpc_buffer_t principal; /* Per caller: the principal that an interceptor has named. */
+    trp_alarm_t last;           /* Forces a leaving instance to stop. */
 } trp_instance_t;
 
 struct troupe_call {

@@ -148,6 +148,7 @@ static void servant_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
         trp_announce_remove(instance->served->rpc, troupe_self(self));
     }
     trp_dues_orphan(instance);
+    trp_rpc_buffer_clear(&instance->principal, 0);
 }
 
 /* ---- served services --------------------------------------------------------------------- */

@@ -43,6 +43,18 @@ troupe_proxy_t *node_proxy(troupe_node_t *node)
     return proxy;
 }
 
+troupe_ref_t node_endpoint(troupe_node_t *node, troupe_endpoint_options_t options,
+                           char ret_url[NODES_URL_SIZE])
+{
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    troupe_ref_t listener;
+    options.listener.address = "127.0.0.1:0";
+    REQUIRE_OK(troupe_endpoint_open(node, &options, &listener));
+    REQUIRE_OK(troupe_listener_get(node, listener, &info));
+    (void)snprintf(ret_url, NODES_URL_SIZE, "troupe+tcp://%s", info.address);
+    return listener;
+}
+
 /* A session that breaks is made anew, and nothing is lost: nothing but its counter shows that it has. */
 static void node_check_links(troupe_node_t *node)
 {

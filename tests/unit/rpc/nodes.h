@@ -15,6 +15,7 @@
 #include "calc.h"
 
 #define NODES_ADDRESS_SIZE 64u
+#define NODES_URL_SIZE (TROUPE_CLIENT_ADDRESS_SIZE + 16)
 
 /* A node that is up, in the cluster of `seed` (NULL: its own). */
 troupe_node_t *node_up(const troupe_node_t *seed);
@@ -24,6 +25,9 @@ void node_end(troupe_node_t **node);
 void node_kill_servant(troupe_node_t *node, troupe_ref_t servant);
 /* Of `calc.desk`, whoever serves it. */
 troupe_proxy_t *node_proxy(troupe_node_t *node);
+/* Opens an endpoint on loopback, and returns its listener. */
+troupe_ref_t node_endpoint(troupe_node_t *node, troupe_endpoint_options_t options,
+                           char ret_url[NODES_URL_SIZE]);
 /* Servants that the node knows and can reach. */
 size_t services_count(troupe_node_t *node);
 

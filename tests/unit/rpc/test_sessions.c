@@ -8,6 +8,7 @@
 #include <stdatomic.h>
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "calc.h"
 #include "nodes.h"
 #include "support/check.h"
@@ -43,7 +44,7 @@ static void till_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 }
 
 /* A node that keeps a balance for each caller. */
-static troupe_node_t *till_up(const char *seed, troupe_serve_options_t options)
+static troupe_node_t *till_up(troupe_serve_options_t options)
 {
     static const calc_desk_methods_t methods = {.add = till_add};
     static const troupe_behavior_t behavior = {.size = sizeof(behavior),
@@ -52,7 +53,7 @@ static troupe_node_t *till_up(const char *seed, troupe_serve_options_t options)
                                                .init = till_init,
                                                .stop = till_stop};
     const troupe_servant_t servant = calc_desk_servant(&methods, &behavior);
-    troupe_node_t *node = node_up_at(seed);
+    troupe_node_t *node = node_up(NULL);
     troupe_ref_t ref;
     options.size = sizeof(options);
     options.instances = TROUPE_INSTANCE_CALLER;
@@ -72,17 +73,11 @@ static troupe_err_t greet_by_token(void *context, const troupe_guest_t *guest,
 static troupe_proxy_t *client_open(troupe_node_t *node, uint32_t idle_ms)
 {
     troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;
-    troupe_listener_info_t info = {.size = sizeof(info)};
-    troupe_ref_t listener;
-    endpoint.listener.address = "127.0.0.1:0";
-    endpoint.greet = greet_by_token;
-    REQUIRE_OK(troupe_endpoint_open(node, &endpoint, &listener));
-    REQUIRE_OK(troupe_listener_get(node, listener, &info));
-
-    char url[TROUPE_CLIENT_ADDRESS_SIZE + 16];
     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
     troupe_proxy_t *proxy = NULL;
-    (void)snprintf(url, sizeof(url), "troupe+tcp://%s", info.address);
+    char url[NODES_URL_SIZE];
+    endpoint.greet = greet_by_token;
+    (void)node_endpoint(node, endpoint, url);
     options.service = &calc_desk_service;
     options.address = url;
     options.idle_ms = idle_ms;
@@ -112,7 +107,7 @@ static int64_t pay(troupe_proxy_t *proxy, const char *user, const char *key, int
 /* Both nodes spawn the same actors in the same order, so their sessions have equal ids. */
 static void clients_of_two_nodes_share_no_session(void)
 {
-    troupe_node_t *till = till_up(NULL, (troupe_serve_options_t){0});
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
     troupe_node_t *edges[] = {node_up(till), node_up(till)};
     troupe_proxy_t *clients[] = {client_open(edges[0], 0), client_open(edges[1], 0)};
     CHECK_EQ_I64(pay(clients[0], "", "", 500), 500);
@@ -125,8 +120,144 @@ static void clients_of_two_nodes_share_no_session(void)
     node_end(&till);
 }
 
+static void two_users_with_one_key_share_no_session(void)
+{
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
+    troupe_proxy_t *ann = client_open(till, 0);
+    troupe_proxy_t *an = client_open(till, 0);
+    CHECK_EQ_I64(pay(ann, "ann", "main", 500), 500);
+    CHECK_EQ_I64(pay(an, "an", "main", 1), 1);
+    CHECK_EQ_I64(pay(an, "an", "nmain", 2), 2);
+    troupe_proxy_close(&ann);
+    ann = client_open(till, 0);
+    CHECK_EQ_I64(pay(ann, "ann", "main", 0), 500); /* A named session outlives its connection. */
+    troupe_proxy_close(&ann);
+    troupe_proxy_close(&an);
+    node_end(&till);
+}
+
+static troupe_err_t authenticate(void *context, troupe_exchange_t *exchange, uint64_t *memo)
+{
+    (void)context;
+    *memo = 0;
+    return troupe_exchange_set_header(exchange, TROUPE_HEADER_PRINCIPAL,
+                                      troupe_exchange_header(exchange, "token"));
+}
+
+static void a_principal_from_an_interceptor_owns_its_session(void)
+{
+    const troupe_interceptor_t interceptor = {.begin = authenticate};
+    troupe_node_t *till =
+        till_up((troupe_serve_options_t){.interceptors = &interceptor, .interceptor_len = 1});
+    troupe_proxy_t *proxy = node_proxy(till);
+    CHECK_EQ_I64(pay(proxy, "ann", "main", 500), 500);
+    CHECK_EQ_I64(pay(proxy, "bob", "main", 1), -TROUPE_EPERM);
+    CHECK_EQ_I64(pay(proxy, "", "main", 1), -TROUPE_EPERM);
+    CHECK_EQ_I64(pay(proxy, "ann", "main", 0), 500);
+    CHECK_EQ_I64(pay(proxy, "", "", 1), 1);
+    CHECK_EQ_I64(pay(proxy, "ann", "", 1), 2);
+    CHECK_EQ_I64(pay(proxy, "", "", 1), 3);
+    CHECK_EQ_I64(pay(proxy, "bob", "", 1), -TROUPE_EPERM);
+    troupe_proxy_close(&proxy);
+    node_end(&till);
+}
+
+static void a_session_ends_with_its_connection_or_its_node(void)
+{
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
+    troupe_node_t *edge = node_up(till);
+    troupe_proxy_t *staying = client_open(till, 0);
+    troupe_proxy_t *leaving = client_open(edge, 0);
+    troupe_proxy_t *member = node_proxy(edge);
+    CHECK_EQ_I64(pay(staying, "ann", "", 1), 1);
+    CHECK_EQ_I64(pay(leaving, "ann", "", 1), 1);
+    CHECK_EQ_I64(pay(member, "", "", 1), 1);
+    troupe_proxy_close(&leaving);
+    CHECK_EVENTUALLY(atomic_load(&sessions_alive) == 2, WAIT_MS);
+    troupe_proxy_close(&member);
+    node_end(&edge);
+    CHECK_EVENTUALLY(atomic_load(&sessions_alive) == 1, WAIT_MS);
+    CHECK_EQ_I64(pay(staying, "ann", "", 1), 2);
+    troupe_proxy_close(&staying);
+    node_end(&till);
+}
+
+static troupe_err_t closer_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_proxy_t *proxy = *(troupe_proxy_t *const *)args;
+    (void)self;
+    (void)state;
+    troupe_proxy_close(&proxy);
+    return TROUPE_OK;
+}
+
+static troupe_err_t closer_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static void a_session_ends_when_an_actor_closes_its_proxy(void)
+{
+    static const troupe_behavior_t closer = {
+        .size = sizeof(closer), .name = "closer", .init = closer_init, .receive = closer_receive};
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
+    troupe_proxy_t *proxy = node_proxy(till);
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .args = &proxy, .args_size = sizeof(troupe_proxy_t *)};
+    troupe_ref_t ref;
+    CHECK_EQ_I64(pay(proxy, "", "", 1), 1);
+    REQUIRE_OK(troupe_node_spawn(till, &closer, &spawn, &ref));
+    CHECK_EVENTUALLY(atomic_load(&sessions_alive) == 0, WAIT_MS);
+    node_end(&till);
+}
+
+/* Returns how many of 90 keys got a session. */
+static int64_t name_many_keys(troupe_proxy_t *proxy, const char *user)
+{
+    int64_t served = 0;
+    for (int i = 0; i < 90; i++) {
+        char key[16];
+        (void)snprintf(key, sizeof(key), "%d", i);
+        served += pay(proxy, user, key, 1) > 0;
+    }
+    troupe_proxy_close(&proxy);
+    return served;
+}
+
+static void a_user_cannot_take_all_sessions(void)
+{
+    troupe_node_t *till = till_up((troupe_serve_options_t){.instances_max = 90});
+    CHECK_EQ_I64(name_many_keys(client_open(till, 0), "bob"), 60);
+    CHECK_EQ_I64(name_many_keys(client_open(till, 0), "bob"), 60);
+    CHECK_EQ_I64(name_many_keys(client_open(till, 0), ""), 20);
+    CHECK_EQ_I64(name_many_keys(node_proxy(till), ""), 30); /* A member may take the rest. */
+    node_end(&till);
+}
+
+static void an_idle_proxy_keeps_its_session(void)
+{
+    troupe_node_t *till = till_up((troupe_serve_options_t){0});
+    troupe_proxy_t *proxy = client_open(till, 1);
+    const uint64_t end_ns = trp_clock_now() + 200 * TRP_NS_PER_MS;
+    CHECK_EQ_I64(pay(proxy, "ann", "", 500), 500);
+    CHECK_EVENTUALLY(trp_clock_now() > end_ns, WAIT_MS);
+    CHECK_EQ_I64(pay(proxy, "ann", "", 0), 500);
+    troupe_proxy_close(&proxy);
+    node_end(&till);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(clients_of_two_nodes_share_no_session),
+    CHECK_CASE(two_users_with_one_key_share_no_session),
+    CHECK_CASE(a_principal_from_an_interceptor_owns_its_session),
+    CHECK_CASE(a_session_ends_with_its_connection_or_its_node),
+    CHECK_CASE(a_session_ends_when_an_actor_closes_its_proxy),
+    CHECK_CASE(a_user_cannot_take_all_sessions),
+    CHECK_CASE(an_idle_proxy_keeps_its_session),
 };
 
 CHECK_MAIN("rpc.sessions", cases)

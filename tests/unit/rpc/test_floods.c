@@ -1,0 +1,296 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tests of an endpoint's clients that send more than a servant or they themselves can take. */
+
+#include <troupe/troupe.h>
+
+#include <stdatomic.h>
+#include <string.h>
+
+#include "calc.h"
+#include "nodes.h"
+#include "rpc/call_window.h"
+#include "support/check.h"
+
+#define WAIT_MS 30000
+#define FLOOD_LEN 200u
+#define WINDOW_LEN ((uint64_t)TRP_CALL_WINDOW_PROBES * TRP_CALL_WINDOW_BATCH_MIN)
+#define PAGE_SIZE 300000u
+
+static char page[PAGE_SIZE];
+static _Atomic uint64_t served;
+
+static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call,
+                              const calc_pair_t *request)
+{
+    (void)self;
+    (void)state;
+    (void)call;
+    CHECK_EQ_U64((uint64_t)request->a, atomic_fetch_add(&served, 1));
+    return TROUPE_OK;
+}
+
+/* Answers with the number of calls that came before. */
+static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *call,
+                             const calc_pair_t *request)
+{
+    (void)self;
+    (void)state;
+    return troupe_call_reply(
+        call, &(calc_sum_t){(int64_t)atomic_fetch_add(&served, (uint64_t)request->b)});
+}
+
+static troupe_err_t desk_later(troupe_actor_t *self, void *state, troupe_call_t *call,
+                               const calc_pair_t *request)
+{
+    troupe_due_t due;
+    (void)self;
+    (void)state;
+    (void)request;
+    atomic_fetch_add(&served, 1);
+    return troupe_call_defer(call, &due);
+}
+
+static troupe_err_t desk_echo(troupe_actor_t *self, void *state, troupe_call_t *call,
+                              const calc_line_t *request)
+{
+    (void)self;
+    (void)state;
+    (void)request;
+    atomic_fetch_add(&served, 1);
+    return troupe_call_reply(call, &(calc_line_t){{page, sizeof(page)}});
+}
+
+static troupe_err_t desk_on_release(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                    void *context)
+{
+    (void)state;
+    (void)reply;
+    (void)context;
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+/* Takes no calls until the sender has answered. */
+static troupe_err_t desk_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)state;
+    CHECK_OK(
+        troupe_ask(self, message->sender, TROUPE_TYPE_TEXT, "", 0, WAIT_MS, desk_on_release, NULL));
+    return troupe_hold(self, WAIT_MS);
+}
+
+typedef struct scene {
+    troupe_node_t *node;
+    troupe_ref_t servant;
+    troupe_ref_t listener;
+    troupe_proxy_t *client;
+    troupe_inbox_t *inbox;
+    troupe_letter_t *hold;
+    troupe_slot_t *slots[FLOOD_LEN];
+} scene_t;
+
+static troupe_listener_info_t scene_info(const scene_t *scene)
+{
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    REQUIRE_OK(troupe_listener_get(scene->node, scene->listener, &info));
+    return info;
+}
+
+static void scene_begin(scene_t *scene, bool is_trusted)
+{
+    static const calc_desk_methods_t methods = {
+        .add = desk_add, .note = desk_note, .later = desk_later, .echo = desk_echo};
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "desk", .receive = desk_receive};
+    const troupe_servant_t servant = calc_desk_servant(&methods, &behavior);
+    troupe_endpoint_options_t endpoint = TROUPE_ENDPOINT_OPTIONS_INIT;
+    *scene = (scene_t){.node = node_up(NULL)};
+    atomic_store(&served, 0);
+    memset(page, 'x', sizeof(page));
+    endpoint.unbounded_pacing = is_trusted;
+    REQUIRE_OK(troupe_serve(scene->node, &servant, NULL, &scene->servant));
+    REQUIRE_OK(troupe_inbox_open(scene->node, NULL, &scene->inbox));
+
+    char url[NODES_URL_SIZE];
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    scene->listener = node_endpoint(scene->node, endpoint, url);
+    options.service = &calc_desk_service;
+    options.address = url;
+    options.timeout_ms = WAIT_MS;
+    options.dispatch_timeout_ms = WAIT_MS;
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &scene->client));
+    REQUIRE_OK(troupe_proxy_wait(scene->client, WAIT_MS));
+}
+
+static void scene_cancel(scene_t *scene)
+{
+    for (uint32_t i = 0; i < FLOOD_LEN; i++) {
+        troupe_slot_cancel(&scene->slots[i]);
+    }
+}
+
+static void scene_end(scene_t *scene)
+{
+    scene_cancel(scene);
+    troupe_proxy_close(&scene->client);
+    troupe_inbox_close(&scene->inbox);
+    node_end(&scene->node);
+}
+
+static void scene_await_frames(const scene_t *scene, uint64_t len)
+{
+    troupe_traffic_t traffic = {.size = sizeof(traffic)};
+    CHECK_EVENTUALLY(troupe_listener_count(scene->node, scene->listener, WAIT_MS, &traffic) ==
+                             TROUPE_OK &&
+                         traffic.frames_in > len,
+                     WAIT_MS);
+}
+
+/* Holds the servant, and lets the endpoint read a flood for it. */
+static void scene_flood(scene_t *scene, int method)
+{
+    troupe_port_t *port = NULL;
+    REQUIRE_OK(troupe_port_open(scene->node, &port));
+    REQUIRE_OK(troupe_port_tell(port, scene->servant, troupe_inbox_ref(scene->inbox),
+                                TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
+    troupe_port_close(&port);
+    REQUIRE_OK(troupe_inbox_receive(scene->inbox, WAIT_MS, &scene->hold));
+    for (uint32_t i = 0; i < FLOOD_LEN; i++) {
+        const calc_pair_t pair = {i, 1};
+        const troupe_request_t request = calc_request(scene->client, method, &pair);
+        REQUIRE_OK(method == CALC_NOTE ? troupe_proxy_send(&request)
+                                       : troupe_proxy_begin(&request, &scene->slots[i]));
+    }
+    scene_await_frames(scene, FLOOD_LEN);
+}
+
+/* Makes a bystander's call, and releases the servant. Returns how many calls were served before that one. */
+static uint64_t scene_release(scene_t *scene)
+{
+    const calc_pair_t pair = {0, 0};
+    troupe_proxy_t *proxy = node_proxy(scene->node);
+    const troupe_request_t request = calc_request(proxy, CALC_ADD, &pair);
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_t *slot = NULL;
+    REQUIRE_OK(troupe_proxy_begin(&request, &slot));
+    REQUIRE_OK(troupe_inbox_reply(scene->inbox, troupe_letter_message(scene->hold)->sender,
+                                  TROUPE_TYPE_TEXT, "", 0, WAIT_MS));
+    troupe_letter_free(&scene->hold);
+    REQUIRE_OK(troupe_slot_take(&slot, &result));
+    const int64_t before = ((const calc_sum_t *)result.reply)->value;
+    troupe_result_free(&result);
+    troupe_proxy_close(&proxy);
+    return (uint64_t)before;
+}
+
+static void a_bystander_waits_for_one_window_unless_the_flood_is_trusted(void)
+{
+    static const int methods[] = {CALC_NOTE, CALC_ADD, CALC_LATER};
+    for (size_t i = 0; i < 6; i++) {
+        scene_t scene;
+        const bool is_trusted = i >= 3;
+        scene_begin(&scene, is_trusted);
+        scene_flood(&scene, methods[i % 3]);
+        CHECK_EQ_U64(scene_release(&scene), is_trusted ? FLOOD_LEN : WINDOW_LEN);
+        CHECK_EVENTUALLY(atomic_load(&served) == FLOOD_LEN, WAIT_MS);
+        scene_end(&scene);
+    }
+}
+
+static void only_one_way_calls_outlive_their_client(void)
+{
+    for (int method = CALC_ADD; method <= CALC_NOTE; method++) {
+        scene_t scene;
+        scene_begin(&scene, false);
+        scene_flood(&scene, method);
+        troupe_proxy_close(&scene.client);
+        CHECK_EVENTUALLY(scene_info(&scene).connections == 0, WAIT_MS);
+        CHECK_EQ_U64(scene_release(&scene), method == CALC_NOTE ? FLOOD_LEN : 0);
+        scene_end(&scene);
+    }
+}
+
+static void cancelled_calls_that_wait_never_start(void)
+{
+    scene_t scene;
+    scene_begin(&scene, false);
+    scene_flood(&scene, CALC_ADD);
+    scene_cancel(&scene);
+    scene_await_frames(&scene, (uint64_t)2 * FLOOD_LEN);
+    (void)scene_release(&scene);
+    const calc_pair_t pair = {0, 0};
+    const troupe_request_t last = calc_request(scene.client, CALC_ADD, &pair);
+    CHECK_OK(troupe_proxy_call(&last, NULL));
+    CHECK_EQ_U64(atomic_load(&served), 0);
+    scene_end(&scene);
+}
+
+static void scene_fetch(scene_t *scene, size_t request_size)
+{
+    const calc_line_t line = {{page, request_size}};
+    const troupe_request_t request = calc_request(scene->client, CALC_ECHO, &line);
+    for (uint32_t i = 0; i < FLOOD_LEN; i++) {
+        REQUIRE_OK(troupe_proxy_begin(&request, &scene->slots[i]));
+    }
+}
+
+/* The client reads nothing until it has begun all calls. */
+static void a_burst_of_large_calls_closes_no_client(void)
+{
+    scene_t scene;
+    scene_begin(&scene, false);
+    for (size_t size = 0; size <= PAGE_SIZE; size += PAGE_SIZE) {
+        scene_fetch(&scene, size);
+        for (uint32_t i = 0; i < FLOOD_LEN; i++) {
+            REQUIRE_OK(troupe_slot_take(&scene.slots[i], NULL));
+        }
+    }
+    scene_end(&scene);
+}
+
+static void a_client_that_never_reads_is_slowed_and_then_closed(void)
+{
+    scene_t scene;
+    scene_begin(&scene, false);
+    scene_fetch(&scene, 0);
+    CHECK_EVENTUALLY(scene_info(&scene).ended[TROUPE_SESSION_SLOW] == 1, WAIT_MS);
+    CHECK_LT_U64(atomic_load(&served), FLOOD_LEN);
+    scene_end(&scene);
+}
+
+/* Sends one batch at `now_ms`, whose probe takes `took_ms`. Returns its length. */
+static uint32_t window_batch(trp_call_window_t *window, uint64_t now_ms, uint64_t took_ms)
+{
+    uint32_t len = 0;
+    for (; !trp_call_window_needs_probe(window); len++) {
+        (void)trp_call_window_on_call(window, 100, trp_clock_from_ms(now_ms));
+    }
+    trp_call_window_on_probe_sent(window);
+    trp_call_window_on_probe_ended(window, true, trp_clock_from_ms(now_ms),
+                                   trp_clock_from_ms(now_ms + took_ms));
+    return len;
+}
+
+static void a_window_grows_despite_distance_and_shrinks_with_queueing(void)
+{
+    trp_call_window_t window = {0};
+    for (uint64_t i = 0; i < 10; i++) {
+        CHECK_EQ_U64(window_batch(&window, i * 80, 80), i < 8 ? 4u << i : 1024);
+    }
+    CHECK_EQ_U64(window_batch(&window, 800, 200), 1024);
+    CHECK_EQ_U64(window_batch(&window, 1000, 80), 512);
+    CHECK_EQ_U64(window_batch(&window, 9000, 80), 4);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_bystander_waits_for_one_window_unless_the_flood_is_trusted),
+    CHECK_CASE(only_one_way_calls_outlive_their_client),
+    CHECK_CASE(cancelled_calls_that_wait_never_start),
+    CHECK_CASE(a_burst_of_large_calls_closes_no_client),
+    CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
+    CHECK_CASE(a_window_grows_despite_distance_and_shrinks_with_queueing),
+};
+
+CHECK_MAIN("rpc.floods", cases)
