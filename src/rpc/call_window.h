@@ -20,8 +20,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
+
+#include <troupe/intercept.h>
 
 #include "base/clock.h"
+#include "rpc/frame.h"
 
 #define TRP_CALL_WINDOW_PROBES 2u
 #define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
@@ -107,6 +111,21 @@ static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, boo
     window->probes--;
     window->answers_size = 0;
     window->sized_ns = now_ns;
+}
+
+#define TRP_PROBE_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
+
+/* Writes a probe for the instance that the request `last` goes to, or for its host if that is NULL. Returns the size. */
+static inline size_t trp_probe_put(uint8_t out[TRP_PROBE_SIZE_MAX], const uint8_t *last)
+{
+    trp_request_t head = {
+        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .contract = TRP_CONTRACT_PROBE};
+    if (last != NULL) {
+        head.headers_size = trp_load_le32(last + TRP_REQUEST_HEADERS_OFFSET);
+        memcpy(out + TRP_REQUEST_SIZE, last + TRP_REQUEST_SIZE, head.headers_size);
+    }
+    trp_request_put(out, &head);
+    return TRP_REQUEST_SIZE + head.headers_size;
 }
 
 #endif

@@ -15,6 +15,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "rpc/client/actor_call.h"
+#include "rpc/client/session_window.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/discovery/drain_ack.h"
 #include "rpc/frame.h"
@@ -61,6 +62,7 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
     trp_chunked_reply_fini(shard);
     trp_actor_call_free_all(shard);
     trp_forwards_fini(shard);
+    trp_session_windows_fini(shard);
     trp_free(shard->out.data);
     trp_free(shard->request);
     trp_free(shard);

@@ -360,21 +360,13 @@ static void forward_send_probe(troupe_actor_t *self, const trp_forward_t *last)
     if (probe == NULL) {
         return;
     }
-    uint8_t frame[TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX];
-    const trp_view_t headers = trp_attempt_headers(&last->attempt);
+    uint8_t frame[TRP_PROBE_SIZE_MAX];
     const bool is_for_instance = last->kind == TRP_FORWARD_ONEWAY || trp_forward_has_own_key(last);
-    const trp_request_t head = {.kind = TRP_REQUEST_CALL,
-                                .method = TRP_METHOD_DESCRIBE,
-                                .headers_size = is_for_instance ? (uint32_t)headers.size : 0,
-                                .contract = TRP_CONTRACT_PROBE};
-    trp_request_put(frame, &head);
-    memcpy(frame + TRP_REQUEST_SIZE, last->attempt.request.data + TRP_REQUEST_SIZE,
-           head.headers_size);
+    const size_t size = trp_probe_put(frame, is_for_instance ? last->attempt.request.data : NULL);
     probe->since_ns = trp_clock_now();
     probe->attempt.servant = last->attempt.servant;
     probe->attempt.deadline_ns = probe->since_ns + TRP_CALL_WINDOW_PROBE_NS;
-    if (forward_ask(self, probe, frame, TRP_REQUEST_SIZE + head.headers_size, forward_on_probe) ==
-        TROUPE_OK) {
+    if (forward_ask(self, probe, frame, size, forward_on_probe) == TROUPE_OK) {
         trp_call_window_on_probe_sent(&probe->route->window);
     } else {
         forward_put(probe);
