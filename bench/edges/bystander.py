@@ -16,7 +16,7 @@ import time
 from multiprocessing.synchronize import Event
 from pathlib import Path
 
-from edge_clients import EDGES, Client, Nats
+from edge_clients import EDGES, LONG_MS, Client, Nats
 from edge_cluster import Cluster, certificates, running
 
 CALL_PERIOD_S = 0.01
@@ -42,7 +42,7 @@ async def flood(bob: Client, method: str, work_us: int) -> None:
 
 async def abandon(bob: Client) -> None:
     for _ in range(10):
-        calls = bob.send("wait", 60_000, count=100)
+        calls = bob.send("wait", LONG_MS, count=100)
         await asyncio.sleep(0.01)
         bob.cancel(calls[:50])
 

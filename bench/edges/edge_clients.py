@@ -9,6 +9,7 @@ import contextlib
 import itertools
 import json
 import math
+import os
 import re
 import socket
 import ssl
@@ -17,6 +18,7 @@ import struct
 SERVICES = {"till": ["add"], "desk": ["work", "note", "wait", "fetch", "audit", "count", "publish"], "news": ["watch"]}
 METHODS = {name: (service, number) for service, names in SERVICES.items() for number, name in enumerate(names, 1)}
 CLOSED, DENIED = "closed", "TROUPE_EPERM"
+LONG_MS = 250_000  # A wait that ends only if it is cancelled.
 Headers = dict[str, str]
 
 
@@ -31,7 +33,6 @@ class Client(abc.ABC):
 
     async def connect(self, address: tuple[str, int], tls: ssl.SSLContext) -> None:
         self.reader, self.writer = await asyncio.open_connection(*address, ssl=tls, server_hostname="localhost")
-        self.writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 17)
         self.address = "{}:{}".format(*self.writer.get_extra_info("sockname"))
 
     async def start(self) -> None:
@@ -86,6 +87,8 @@ class Client(abc.ABC):
 
     def fall_behind(self, read_rate: float) -> None:
         self.read_rate = read_rate
+        if not self.writer.is_closing():
+            self.writer.get_extra_info("socket").setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 17)
 
     async def log_in(self) -> None:
         """The certificate is enough, unless the protocol has a greeting."""
@@ -199,7 +202,7 @@ class Hub(Client):
 
 
 class Nats(Client):
-    """Each call has a subscription whose id is the call's. Other subscriptions have names."""
+    """Replies share one subscription, as in NATS libraries. A call that may be cancelled has one with the call's id."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -215,6 +218,8 @@ class Nats(Client):
         self.send_login(password)
         answer = await self.reader.readuntil(b"\n")
         assert answer == b"PONG\r\n", answer
+        self.inbox = f"_INBOX.{os.urandom(6).hex()}"
+        self.say(f"SUB {self.inbox}.* 0")
 
     def say(self, *lines: str) -> None:
         self.write("\r\n".join([*lines, ""]).encode())
@@ -224,11 +229,13 @@ class Nats(Client):
 
     def request(self, call: int, method: str, n: int, headers: Headers) -> bytes:
         subject = f"troupe.call.shop.{METHODS[method][0]}.{method}" if method in METHODS else method
-        inbox, body = f"_INBOX.{self.address}.{id(self)}.{call}", f'{{"n":{n}}}'
+        inbox, body, subscription = f"{self.inbox}.{call}", f'{{"n":{n}}}', ""
+        if method == "watch" or (method == "wait" and n >= LONG_MS):
+            inbox = f"{self.inbox}.long.{call}"
+            subscription = f"SUB {inbox} {call}\r\n"
         lines = "".join(f"{'Troupe-Key' if name == 'key' else name}: {value}\r\n" for name, value in headers.items())
         head = f"NATS/1.0\r\n{lines}\r\n"
-        return (f"SUB {inbox} {call}\r\nUNSUB {call} 1\r\n"
-                f"HPUB {subject} {inbox} {len(head)} {len(head + body)}\r\n{head}{body}\r\n").encode()
+        return f"{subscription}HPUB {subject} {inbox} {len(head)} {len(head + body)}\r\n{head}{body}\r\n".encode()
 
     def cancellation(self, call: int) -> bytes:
         return f"UNSUB {call}\r\n".encode()
@@ -250,9 +257,9 @@ class Nats(Client):
             self.feed_len += 1
         elif not words[1].isdigit():
             self.messages.put_nowait(words)
-        elif int(words[1]) in self.pending:
+        elif (call := int(words[0].rsplit(".", 1)[1])) in self.pending:
             error = re.search(r"(?:Troupe-Error:|NATS/1.0) (\w+)", text[:cut])
-            self.finish(int(words[1]), error[1] if error else json.loads(text[cut:])["text"])
+            self.finish(call, error[1] if error else json.loads(text[cut:])["text"])
         return len(text)
 
 

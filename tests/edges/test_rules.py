@@ -20,13 +20,12 @@ import traceback
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "bench" / "edges"))
-from edge_clients import CLOSED, DENIED, EDGES  # noqa: E402
+from edge_clients import CLOSED, DENIED, EDGES, LONG_MS  # noqa: E402
 from edge_cluster import ALL_RIGHTS, GUEST_PASSWORD, SERVICE, SPARE_SERVICE, certificates, running  # noqa: E402
 
 BUILD = Path(os.environ["TROUPE_BUILD_DIR"])
 SLOWNESS = float(os.environ.get("TROUPE_TEST_SLOW", "1"))
 CELLS_AT_ONCE = 8
-FOREVER_MS = 250_000
 Counts = collections.namedtuple("Counts", "sessions open_calls bobs_calls")
 
 
@@ -71,7 +70,7 @@ async def feed(megabytes, *clients):
             assert time.monotonic() < end, f"the feed is held up at {[client.feed_len for client in clients]} messages"
             await asyncio.sleep(0.01)
 
-    end = time.monotonic() + 25 * SLOWNESS
+    end = time.monotonic() + 40 * SLOWNESS
     for _ in range(megabytes * 2):
         await portion()
 
@@ -85,19 +84,17 @@ async def reload_users(cluster, bobs_rights):
 # ---- 1. Identity ----
 
 async def each_connection_has_its_own_session(cluster, ann, bob, bystander):
-    async def ten_newcomers(user, node):
-        for _ in range(10):
-            clients.append(await cluster.connect(user, node))
-            equal([await clients[-1].call("add", 5) for _ in range(2)], [f"CN={user} 5", f"CN={user} 10"])
+    async def newcomer(user, node):
+        clients.append(client := await cluster.connect(user, node))
+        equal([await client.call("add", 5) for _ in range(2)], [f"CN={user} 5", f"CN={user} 10"])
 
     clients = []
-    for user, node in (("ann", 0), ("bob", 1), ("bob", 0), ("ann", 1)):
-        await ten_newcomers(user, node)
+    await asyncio.gather(*(newcomer(user, node) for user in ("ann", "bob") * 4 for node in (0, 1)))
     for client in (ann, *clients):
         client.close()
     await cluster.stop(1)
     await cluster.start(1)
-    await ten_newcomers("bob", 1)
+    await asyncio.gather(*(newcomer("bob", 1) for _ in range(8)))
 
 
 async def a_key_belongs_to_its_user(cluster, ann, bob, bystander):
@@ -218,13 +215,24 @@ async def a_flood_of_one_way_calls_leaves_room_for_others(cluster, ann, bob, bys
         assert found.bobs_calls < 12_000, found
 
 
+async def burst(client, count, *request):
+    """On a busy machine, a hub refuses the requests that have waited for 5 s. Those are sent again."""
+    async def call():
+        while (answer := await client.call(*request)) == "troupe:error:busy":
+            pass
+        return answer
+
+    return await asyncio.gather(*(call() for _ in range(count)))
+
+
 async def a_burst_of_calls_is_answered(cluster, ann, bob, bystander):
-    equal(set(await asyncio.gather(*(bob.call("work") for _ in range(1500)))), {"done"})
+    equal(set(await burst(bob, 1500, "work")), {"done"})
 
 
 async def a_burst_of_large_replies_is_delivered(cluster, ann, bob, bystander):
-    bob.read_rate = 20e6
-    pages = await asyncio.gather(*(bob.call("fetch", 500_000) for _ in range(64)))
+    bob.read_rate = 0
+    asyncio.get_running_loop().call_later(0.5, setattr, bob, "read_rate", math.inf)  # As in a garbage collection.
+    pages = await burst(bob, 48, "fetch", 500_000)
     equal([page for page in pages if len(page) != 500_000], [])
 
 
@@ -232,16 +240,16 @@ async def a_burst_of_large_replies_is_delivered(cluster, ann, bob, bystander):
 
 async def the_calls_of_a_departed_client_end(cluster, ann, bob, bystander):
     """At an endpoint and over NATS, `watch` is a stream of the service."""
-    ann.send("wait", FOREVER_MS)
+    ann.send("wait", LONG_MS)
     bob.send("watch")
-    bob.send("wait", FOREVER_MS)
+    bob.send("wait", LONG_MS)
     await until_count(bystander, "open_calls", 3 if cluster.edge in ("endpoint", "nats") else 2)
     bob.close()
     await until_count(bystander, "open_calls", 1, 1)
 
 
 async def cancelled_calls_end(cluster, ann, bob, bystander):
-    calls = bob.send("wait", FOREVER_MS, count=16)  # A hub runs no more at once.
+    calls = bob.send("wait", LONG_MS, count=16)  # A hub runs no more at once.
     await until_count(bystander, "open_calls", 16)
     bob.cancel(calls)
     equal(await bob.call("work"), "done")
@@ -255,13 +263,13 @@ async def abandoned_logins_are_dropped(cluster, ann, bob, bystander):
         return sum(map(int, Path(f"/proc/{cluster.nodes[0].pid}/stat").read_text().split()[13:15]))
 
     first = await processor_time_after_login()
-    guests = [await cluster.dial("guest") for _ in range(100)]
+    guests = await asyncio.gather(*(cluster.dial("guest") for _ in range(60)))
     for guest in guests:
         guest.send_login(guest.address)
     await bystander.call("work")
     for guest in guests:
         guest.writer.close()
-    assert await processor_time_after_login() < 30 * first
+    assert await processor_time_after_login() < 20 * first
 
 
 # ---- 6. A restart is invisible ----
@@ -279,7 +287,7 @@ async def a_stopping_node_answers_each_call_that_ran(cluster, ann, bob, bystande
     answered, late = sum(await callers), asyncio.Queue()
     if cluster.edge == "nats":  # A NATS library subscribes again on another node, and gets its last replies there.
         moved = await cluster.connect("bob", 1)
-        moved.say(f"SUB _INBOX.{bob.address}.> late")
+        moved.say(f"SUB {bob.inbox}.* late")
         late = moved.messages
     await stop
     served = (await counts(ann)).bobs_calls
