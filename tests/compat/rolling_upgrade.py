@@ -17,6 +17,7 @@ read after it has left and before its process ends, because a stopped node has n
 3. The counters of each process balance. Today's nodes end with nothing in flight. A node that has left can no longer
    send, so its links keep what it still publishes. Its counters show these messages as in flight, and they end with
    the process. They are called stranded here, and cannot be more than that node published after it was asked to leave.
+   From release 0.3.0 on, such a node refuses to publish, which ends its streams.
 4. The links received all that they handed over. They may have received more, but no more than is stranded or counted
    as `link lost`: those messages arrived, and their acknowledgements did not.
 5. published = delivered + dropped + stranded - (received - handed over), exactly. Publishers and subscribers count the
@@ -76,6 +77,7 @@ class Stream:
         self.sender, self.receiver = sender, receiver
         self.name = f"{sender.index}v{sender.starts}-{receiver.index}v{receiver.starts}"
         self.record = Record(self.name)
+        self.is_sender_leaving = False
         self.is_over = threading.Event()
         receiver.ask(f"spawn {self.name}")
         receiver.ask(f"subscribe {self.name} {hexed(self.name)} cluster")
@@ -87,7 +89,11 @@ class Stream:
     def publish(self):
         while not self.is_over.wait(0.002):
             self.sender.ask(f"publish {self.name} {hexed(self.name)} {BATCH}")
-            assert self.sender.wait_event(event="sent", puppet=self.name)["error"] == "TROUPE_OK"
+            sent = self.sender.wait_event(event="sent", puppet=self.name)
+            if self.is_sender_leaving and sent["error"] == "TROUPE_ESTOPPED":
+                self.record.published += BATCH - sent["left"]
+                return
+            assert sent["error"] == "TROUPE_OK", sent
             self.record.published += BATCH
 
     def has_delivered(self, count):
@@ -167,6 +173,7 @@ class Upgrade:
         ending = [stream for stream in self.streams if node in (stream.sender, stream.receiver)]
         for stream in ending:
             stream.record.due = stream.record.published
+            stream.is_sender_leaving = stream.sender is node
         node.ask("leave")
         wait(30, "the node has left", lambda: node.info().get("state") == "left" and are_whole(others))
         for stream in ending:
