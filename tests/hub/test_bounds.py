@@ -257,6 +257,14 @@ def a_node_that_stops_answers_what_has_come_and_says_1001():
         check([client.closed() for client in (busy, idle, plain)], [1001] * 3)
 
 
+def a_drain_does_not_wait_to_read_a_backlog():
+    with Hubgate({"gateway.drain_ms": int(1000 * SLOWNESS)}, wait_ms=FOREVER_MS) as gate, gate.client() as client:
+        client.write(SATURATION, requests(5 * INTAKE, "test:echo"))
+        wait(30, "the intake is full", lambda: gate.info()["requests"] >= RUNNING + WAITING + INTAKE)
+        gate.stop()
+        assert RUNNING + WAITING + INTAKE <= client.event()["data"]["read"] < 5 * INTAKE
+
+
 def a_request_without_an_end_does_not_keep_a_node():
     with Hubgate({"gateway.drain_ms": 100}) as gate, gate.client() as client, RawSocket(gate.address) as unadmitted:
         unadmitted.write(upgrade("/?token=never"))
@@ -285,6 +293,7 @@ CASES = [
     who_does_not_read_its_answers_is_cut,
     answers_and_broadcasts_keep_their_frames_and_order,
     a_node_that_stops_answers_what_has_come_and_says_1001,
+    a_drain_does_not_wait_to_read_a_backlog,
     a_request_without_an_end_does_not_keep_a_node,
 ]
 

@@ -21,6 +21,7 @@ static void connection_open_socket(trp_hub_connection_t *connection)
     const bool is_packed = troupe_text_equal(terms->subprotocol, TRP_HUB_TEXT(TRP_HUB_MSGPACK));
     connection->form =
         (is_packed ? TRP_HUB_FORM_MSGPACK : 0) | (terms->deflates ? TRP_HUB_FORM_DEFLATED : 0);
+    connection->socket->tells_drain = true;
     trp_hub_auth_upgrade(connection);
     trp_hub_request_queue_poll(connection);
 }

@@ -43,6 +43,9 @@ static uint64_t session_handled(const trp_gateway_session_t *session)
  * never be reached, so an empty socket also counts as done. */
 static bool session_has_more(const trp_gateway_session_t *session)
 {
+    if (session->tells_drain && session->is_paused && session->ahead == 0) {
+        return false; /* The backlog might outlast the drain, and the client can resend it. */
+    }
     return session_is_stream(session) && session_handled(session) < session->drain_limit &&
            (session->is_paused || trp_list_is_linked(&session->resume_link) ||
             trp_bytes_readable(session->poll.fd) > 0);

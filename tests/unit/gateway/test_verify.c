@@ -377,6 +377,49 @@ static void a_new_list_closes_only_the_open_connections_that_it_names(void)
     finish();
 }
 
+static _Atomic bool is_pool_free;
+
+static troupe_err_t pool_block(void *context)
+{
+    (void)context;
+    CHECK_EVENTUALLY(atomic_load(&is_pool_free), 2 * STAGE_PATIENCE_MS);
+    return TROUPE_OK;
+}
+
+static troupe_err_t pool_done(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
+{
+    (void)self;
+    (void)state;
+    (void)context;
+    return result;
+}
+
+static troupe_err_t busy_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    for (int i = 0; i < 64; i++) {
+        CHECK_OK(troupe_offload(self, pool_block, pool_done, NULL));
+    }
+    CHECK_OK(troupe_hold(self, 2 * STAGE_PATIENCE_MS));
+    return lobby_echo(self, state, message);
+}
+
+static void a_client_that_blocks_its_session_and_the_offload_pool_is_revoked(void)
+{
+    static const troupe_behavior_t busy = {
+        .size = sizeof(busy), .name = "busy", .receive = busy_receive};
+    tls_client_t client;
+    prepare();
+    lobby.options.session.behavior = &busy;
+    tls.crl_file = list_make("list", &authority, &gone, -60, DAY_S);
+    lobby_start(&lobby);
+    REQUIRE(tls_client_enter(&client, lobby_info(&lobby).address, &(tls_wish_t){.paper = &guest}));
+    REQUIRE(rename(list_make("next", &authority, &guest, -60, DAY_S), tls.crl_file) == 0);
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_REVOKED] == 1, STAGE_PATIENCE_MS);
+    atomic_store(&is_pool_free, true);
+    tls_client_leave(&client);
+    finish();
+}
+
 static void a_removed_authority_ends_open_connections_and_handshakes(void)
 {
     const tls_wish_t wish = {.paper = &guest};
@@ -754,6 +797,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_ticket_lets_nobody_in_whose_certificate_was_revoked),
     CHECK_CASE(who_comes_by_tickets_alone_is_looked_at_again),
     CHECK_CASE(a_new_list_closes_only_the_open_connections_that_it_names),
+    CHECK_CASE(a_client_that_blocks_its_session_and_the_offload_pool_is_revoked),
     CHECK_CASE(a_removed_authority_ends_open_connections_and_handshakes),
     CHECK_CASE(a_server_whose_certificate_was_revoked_is_not_believed),
     CHECK_CASE(an_authority_that_was_revoked_vouches_for_nobody),

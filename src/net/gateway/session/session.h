@@ -73,14 +73,15 @@ struct trp_gateway_session {
     bool is_duplex : 1;           /* Its frames overtake the mailbox: see trp_reader_overtake. */
     bool is_aborted : 1;          /* The actor is being killed. */
     bool must_verify : 1;         /* See trp_gateway_session_verify_at. */
-    bool is_broken;               /* Nothing can be sent any more. */
-    bool is_shut;                 /* The end of the output was signalled to the client. */
-    bool is_leaving;              /* Draining: see drain.c. */
-    bool is_read_out;             /* The input from before the drain has been read. */
-    uint8_t ahead;                /* The most actor turns left of a pause below the mark. */
-    uint16_t starved;             /* Consecutive allocation failures for input. */
-    uint8_t slow_client_rank;     /* 0: none. */
-    uint8_t discarded_for;        /* The troupe_unsent_t of `frames_discarded`. */
+    bool tells_drain : 1;     /* The actor tells its client which frames a drain has left unread. */
+    bool is_broken;           /* Nothing can be sent any more. */
+    bool is_shut;             /* The end of the output was signalled to the client. */
+    bool is_leaving;          /* Draining: see drain.c. */
+    bool is_read_out;         /* The input from before the drain has been read. */
+    uint8_t ahead;            /* The most actor turns left of a pause below the mark. */
+    uint16_t starved;         /* Consecutive allocation failures for input. */
+    uint8_t slow_client_rank; /* 0: none. */
+    uint8_t discarded_for;    /* The troupe_unsent_t of `frames_discarded`. */
     troupe_session_end_t end;
     trp_framer_state_t framing;
     trp_output_queue_t output;

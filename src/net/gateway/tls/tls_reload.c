@@ -55,6 +55,7 @@ typedef struct reload_job {
     trp_tls_watch_t *watch;           /* Valid while the actor lives. */
     trp_gateway_listener_t *listener; /* Reference. */
     trp_tls_context_t *before;        /* Reference. */
+    _Atomic bool is_taken;            /* Relaxed: it only chooses the thread that loads. */
 } reload_job_t;
 
 static void job_free(reload_job_t *job)
@@ -67,26 +68,28 @@ static void job_free(reload_job_t *job)
 static troupe_err_t job_work(void *context)
 {
     reload_job_t *job = context;
-    return trp_gateway_listener_reload_tls(job->listener, job->before);
+    if (!atomic_exchange_explicit(&job->is_taken, true, memory_order_relaxed) &&
+        trp_gateway_listener_reload_tls(job->listener, job->before) == TROUPE_OK) {
+        TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
+                "tls.renewed", "listener=%s", job->listener->source.address);
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t job_done(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
 {
     (void)state;
+    (void)result;
     reload_job_t *job = context;
-    if (self != NULL) {
-        job->watch->is_reading = false;
+    if (self != NULL && job->watch->job == job) {
+        job->watch->job = NULL;
         reload_verify_clients(job->listener);
-    }
-    if (result == TROUPE_OK) {
-        TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                "tls.renewed", "listener=%s", job->listener->source.address);
     }
     job_free(job);
     return TROUPE_OK;
 }
 
-/* If the job cannot be started, the next check retries. */
+/* Without memory, the next check retries. */
 static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
 {
     reload_job_t *job = trp_alloc(sizeof(*job));
@@ -94,20 +97,30 @@ static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
         return;
     }
     *job = (reload_job_t){watch, trp_gateway_listener_ref(watch->listener),
-                          trp_tls_context_ref(before)};
-    if (trp_offload(watch->self, job_work, job_done, job) != TROUPE_OK) {
-        job_free(job);
-        return;
-    }
-    watch->is_reading = true;
+                          trp_tls_context_ref(before), false};
+    watch->job = job;
     watch->tried = watch->seen;
     watch->tried_ns = trp_dispatcher_now(watch->self->dispatcher);
+    if (trp_offload(watch->self, job_work, job_done, job) != TROUPE_OK) {
+        (void)!job_done(watch->self, NULL, job_work(job), job);
+    }
+}
+
+/* Clients can keep the offload pool busy, which must not delay their revocation. A stopping actor's job may have been
+ * freed. */
+static void reload_take_over(trp_tls_watch_t *watch)
+{
+    if (watch->job != NULL && (watch->self->flags & TRP_CELL_BLOCKED) == 0 &&
+        !atomic_load_explicit(&watch->job->is_taken, memory_order_relaxed)) {
+        (void)!job_work(watch->job);
+        watch->job = NULL;
+    }
 }
 
 /* Files that failed to load are retried when they change, or after a delay. */
 static bool reload_may_try(const trp_tls_watch_t *watch)
 {
-    return !watch->is_reading && (watch->seen != watch->tried ||
+    return watch->job == NULL && (watch->seen != watch->tried ||
                                   trp_dispatcher_now(watch->self->dispatcher) - watch->tried_ns >=
                                       trp_clock_from_ms(TRP_GATEWAY_FILES_AGAIN_MS));
 }
@@ -130,6 +143,7 @@ static void reload_check_crls(trp_tls_watch_t *watch, const trp_tls_context_t *c
 
 static void reload_check(trp_tls_watch_t *watch)
 {
+    reload_take_over(watch);
     trp_tls_context_t *context = trp_gateway_listener_tls(watch->listener);
     const uint64_t stamp = trp_tls_context_stamp(&context->config);
     const bool is_settled = stamp == watch->seen;

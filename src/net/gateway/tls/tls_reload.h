@@ -26,8 +26,8 @@ typedef struct trp_tls_watch {
     uint64_t seen;                    /* The files' stamp at the last check. */
     uint64_t tried;                   /* The stamp last loaded, */
     uint64_t tried_ns;                /* and when. */
-    bool is_reading;
-    bool is_stale; /* The last check found a CRL that is not valid. */
+    struct reload_job *job;           /* NULL unless a load is pending. */
+    bool is_stale;                    /* The last check found a CRL that is not valid. */
 } trp_tls_watch_t;
 
 /* Requires a running listener with TLS. */
