@@ -12,14 +12,6 @@
 #include "hub/codec/broadcast_message.h"
 #include "hub/state.h"
 
-#define TRP_HUB_ORDER_TARGET "@sessions"
-
-static inline bool trp_hub_is_order(const trp_hub_cast_t *cast)
-{
-    return cast->action.data[0] == '@' && cast->to.kind == TROUPE_HUB_CONNECTION &&
-           troupe_text_equal(cast->to.id, TRP_HUB_TEXT(TRP_HUB_ORDER_TARGET));
-}
-
 void trp_hub_sessions_take_order(trp_hub_shard_t *shard, const trp_hub_cast_t *cast);
 
 #endif

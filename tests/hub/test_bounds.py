@@ -205,6 +205,14 @@ def too_much_for_a_stalled_socket_cuts_it_sooner():
         assert gate.peak() - before < 128 << 20
 
 
+def a_burst_of_large_answers_waits_for_its_client():
+    with Hubgate(send_size_max=400000, socket_buffer_size=BUFFER_SIZE, wait_ms=FOREVER_MS) as gate, \
+            gate.client(buffer_size=BUFFER_SIZE) as client:
+        client.write(requests(16, "test:echo", "a" * 65000))
+        wait(30, "all are read", lambda: gate.info()["requests"] == 16)
+        check([client.answer()["id"] for _ in range(16)], [*map(str, range(16))])
+
+
 def who_does_not_read_its_answers_is_cut():
     with Hubgate(send_size_max=2 << 20) as gate, gate.client(buffer_size=BUFFER_SIZE) as client:
         with contextlib.suppress(ConnectionError):
@@ -290,6 +298,7 @@ CASES = [
     an_intake_that_stays_full_is_a_flood,
     stalled_sockets_are_cut_together_and_delay_nobody,
     too_much_for_a_stalled_socket_cuts_it_sooner,
+    a_burst_of_large_answers_waits_for_its_client,
     who_does_not_read_its_answers_is_cut,
     answers_and_broadcasts_keep_their_frames_and_order,
     a_node_that_stops_answers_what_has_come_and_says_1001,

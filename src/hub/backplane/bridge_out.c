@@ -5,7 +5,6 @@
 
 #include "hub/broadcast/publish.h"
 #include "hub/history/append.h"
-#include "hub/sessions.h"
 
 static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
 {

@@ -31,6 +31,15 @@ typedef struct trp_hub_cast {
     trp_hub_receipt_to_t receipt_to;
 } trp_hub_cast_t;
 
+/* An order is a cast for the hubs themselves: see hub/sessions.h. */
+#define TRP_HUB_ORDER_TARGET "@sessions"
+
+static inline bool trp_hub_is_order(const trp_hub_cast_t *cast)
+{
+    return cast->action.data[0] == '@' && cast->to.kind == TROUPE_HUB_CONNECTION &&
+           troupe_text_equal(cast->to.id, TRP_HUB_TEXT(TRP_HUB_ORDER_TARGET));
+}
+
 /* Storage for the groups of an unpacked target. */
 typedef struct trp_hub_names {
     troupe_text_t items[TROUPE_HUB_GROUPS_MAX];

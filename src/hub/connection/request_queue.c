@@ -11,10 +11,12 @@
 #include "hub/connection/output.h"
 #include "hub/connection/pipeline.h"
 #include "hub/memory_account.h"
+#include "net/gateway/limits.h"
 
 #define LOGIN_PREFIX "auth:"
 #define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
 
+#define OUTPUT_CHECK_NS (10 * TRP_NS_PER_MS)
 #define CANCEL_SIZE_MAX (2 * TRP_HUB_QUOTED_SIZE)
 
 typedef enum input_kind { INPUT_REQUEST, INPUT_PING, INPUT_LOGIN, INPUT_LOGOUT } input_kind_t;
@@ -39,13 +41,36 @@ static input_kind_t input_kind_of(troupe_text_t text)
     return troupe_text_equal(text, TRP_HUB_TEXT("logout")) ? INPUT_LOGOUT : INPUT_REQUEST;
 }
 
+/* Whether at least 1/`part` of the queue's capacity is used. */
+static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
+{
+    const troupe_hub_limits_t *limits = &connection->hub->options.limits;
+    const bool is_behind = connection->requests_len > limits->actions_max;
+    return (is_behind &&
+            connection->requests_len - limits->actions_max >= limits->intake_max / part) ||
+           connection->waiting_size > limits->message_size_max / part;
+}
+
+/* Whether the output might have no space for one more answer. A full queue does not wait, because its client may be
+ * writing all requests before it reads. */
+static bool output_is_behind(const trp_hub_connection_t *connection)
+{
+    const trp_gateway_session_t *socket = connection->socket;
+    return socket != NULL && TRP_UNLIKELY(socket->output.size > TRP_GATEWAY_BEHIND_SIZE) &&
+           socket->output.size + ((size_t)connection->running_len + 1) *
+                                     connection->hub->options.limits.message_size_max >
+               socket->source->rules.send_size_max &&
+           !socket->is_held && !queue_fills(connection, 1);
+}
+
 static bool input_may_begin(const trp_hub_connection_t *connection, input_kind_t kind)
 {
     return !connection->is_authenticating && !connection->is_closing &&
            !connection->shard->d->must_stop &&
            connection->throttled_ns <= connection->shard->d->now &&
            (kind != INPUT_REQUEST ||
-            connection->running_len < connection->hub->options.limits.actions_max);
+            (connection->running_len < connection->hub->options.limits.actions_max &&
+             !output_is_behind(connection)));
 }
 
 static void input_begin(trp_hub_connection_t *connection, input_kind_t kind, troupe_text_t text)
@@ -108,16 +133,6 @@ static void queue_leave(trp_hub_connection_t *connection, waiter_t *waiter)
     trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
 }
 
-/* Whether at least 1/`part` of the queue's capacity is used. */
-static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
-{
-    const troupe_hub_limits_t *limits = &connection->hub->options.limits;
-    const bool is_behind = connection->requests_len > limits->actions_max;
-    return (is_behind &&
-            connection->requests_len - limits->actions_max >= limits->intake_max / part) ||
-           connection->waiting_size > limits->message_size_max / part;
-}
-
 /* Starts the entries that can start, and refuses expired requests. Returns the next deadline. */
 static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
 {
@@ -174,6 +189,9 @@ void trp_hub_request_queue_poll(trp_hub_connection_t *connection)
     uint64_t waiter_due = queue_advance(connection, now);
     if (connection->throttled_ns > now && connection->throttled_ns < waiter_due) {
         waiter_due = connection->throttled_ns;
+    }
+    if (connection->requests_len > 0 && output_is_behind(connection)) {
+        waiter_due = trp_min(waiter_due, now + OUTPUT_CHECK_NS);
     }
     const uint64_t call_due = trp_hub_calls_sweep(connection, now);
     request_queue_arm(connection, waiter_due < call_due ? waiter_due : call_due, now);

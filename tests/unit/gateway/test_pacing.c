@@ -110,6 +110,13 @@ static void a_poison_ends_a_session_whose_mail_waits(void)
     finish(client);
 }
 
+static void a_hold_does_not_outlast_a_broken_connection(void)
+{
+    client_reset(begin("b", 0));
+    CHECK_EVENTUALLY(lobby_info(&lobby).ended[TROUPE_SESSION_LOST] == 1, STAGE_PATIENCE_MS);
+    lobby_close(&lobby);
+}
+
 /* Returns how long a client may pace its senders if it takes that many messages of 1 kB in a millisecond. */
 static uint32_t pacing_ms(trp_client_pacing_t *pacing, uint64_t taken)
 {
@@ -134,6 +141,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_busy_client_is_closed_before_the_node_runs_out_of_memory),
     CHECK_CASE(a_trusted_client_keeps_its_senders_waiting),
     CHECK_CASE(a_poison_ends_a_session_whose_mail_waits),
+    CHECK_CASE(a_hold_does_not_outlast_a_broken_connection),
     CHECK_CASE(a_fast_client_may_pace_a_long_burst_and_regains_its_time),
 };
 

@@ -6,7 +6,6 @@
 #include <troupe/troupe.h>
 
 #include "hub/broadcast/send.h"
-#include "hub/sessions.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 20000u

@@ -222,6 +222,17 @@ static void session_on_poison_due(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_KILL, cell->parent, NULL, 0);
 }
 
+/* The poison of a lost connection waits behind a hold, which may await work that no client wants any more. */
+static void session_on_lost(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    if ((session->cell->flags & TRP_CELL_HELD) != 0) {
+        session_on_poison_due(d, alarm);
+    } else {
+        session_set_deadline(session, session_on_lost, TRP_GATEWAY_POISON_MS);
+    }
+}
+
 static void session_on_half_closed(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
@@ -263,6 +274,10 @@ void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_
     }
     if (session->cell == NULL) {
         return;
+    }
+    if (end == TROUPE_SESSION_LOST && (session->cell->flags & TRP_CELL_CLIENT) != 0 &&
+        !session->is_duplex && session->deadline.fn != session_on_poison_due) {
+        session_set_deadline(session, session_on_lost, TRP_GATEWAY_POISON_MS);
     }
     if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0 &&
         session->deadline.fn != session_on_poison_due) {
@@ -463,7 +478,8 @@ static void session_arm(trp_gateway_session_t *session)
     const trp_timeouts_limits_t limits = session_limits(session);
     uint64_t due = trp_timeouts_due(&session->timeouts, &limits);
     due = session->resume_ns < due ? session->resume_ns : due;
-    if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due) {
+    if (due < session->alarm_ns && session->deadline.fn != session_on_poison_due &&
+        session->deadline.fn != session_on_lost) {
         session->alarm_ns = due;
         trp_alarm_set(session->shard->d, &session->deadline, due);
     }
