@@ -188,9 +188,10 @@ typedef struct troupe_node_options {
     bool nats_tls_first;
     uint8_t nats_reserved[7];
 
-    const char *nats_crl_file;  /* Since 0.4. */
-    bool nats_unbounded_pacing; /* Since 0.4. */
-    uint8_t nats_pacing_reserved[7];
+    const char *nats_crl_file;      /* Since 0.4. */
+    bool nats_unbounded_pacing;     /* Since 0.4. */
+    bool endpoint_unbounded_pacing; /* Since 0.4. */
+    uint8_t pacing_reserved[6];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

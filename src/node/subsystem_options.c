@@ -182,6 +182,7 @@ troupe_err_t trp_node_open_endpoint(trp_node_t *node)
     options.listener.address = address;
     options.listener.name = "endpoint";
     options.calls_max = own->endpoint_calls_max;
+    options.unbounded_pacing = own->endpoint_unbounded_pacing;
     options.idle_ms = own->endpoint_idle_ms;
     options.listener.tls = trp_node_endpoint_tls(own, &identity, &tls) ? &tls : NULL;
     return troupe_endpoint_open(&node->base, &options, &listener);

@@ -23,6 +23,8 @@
       "Connections from gateway.trusted_proxies begin with a PROXY protocol header.")              \
     X("endpoint.calls_max", U32, node.endpoint_calls_max, "4096", 1, 1000000, "",                  \
       "Pending calls of one client. Further calls are refused at once.")                           \
+    X("endpoint.unbounded_pacing", BOOL, node.endpoint_unbounded_pacing, "false", 0, 1, "",        \
+      "For trusted clients: their calls are forwarded at once, however long others then wait.")    \
     X("endpoint.idle_ms", U32, node.endpoint_idle_ms, "600000", 1, TRP_OPTION_MS_MAX, "",          \
       "A client without calls is sent away when it was silent for so long.")                       \
     X("services.addresses", MAP, node.service_addresses, "", 0, 0, "",                             \

@@ -232,14 +232,6 @@ static bool call_retry(troupe_actor_t *self, trp_actor_call_t *call, troupe_err_
     return false;
 }
 
-/* The error that may justify a retry; OK if the answer is final. */
-static troupe_err_t call_loss(const trp_actor_call_t *call, const troupe_reply_t *reply)
-{
-    bool is_lost = reply->error == TROUPE_OK && call->attempt.may_repeat &&
-                   trp_answer_is_lost(reply->message.body, reply->message.size);
-    return is_lost ? TROUPE_ESTOPPED : reply->error;
-}
-
 static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                   void *context)
 {
@@ -247,7 +239,8 @@ static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troup
     if (call->slot != NULL) {
         ask_forget(call);
     }
-    troupe_err_t loss = call_loss(call, reply);
+    troupe_err_t loss =
+        trp_attempt_error(&call->attempt, reply->error, reply->message.body, reply->message.size);
     if (loss != TROUPE_OK && call_retry(self, call, loss)) {
         return TROUPE_OK;
     }
