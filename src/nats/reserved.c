@@ -12,11 +12,14 @@
 #include "contract/value.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
+#include "rpc/call_window.h"
+#include "rpc/client/actor_call.h"
 #include "rpc/dynamic.h"
 
 #define RESERVED_CALL TRP_NATS_TEXT("troupe.call.")
 #define RESERVED_APPEND TRP_NATS_TEXT("troupe.append.")
 #define RESERVED_TARGETS_MAX 32u
+#define RESERVED_STREAMS_MAX 4096u
 #define RESERVED_PENDING_MAX 1024u
 #define RESERVED_PENDING_SIZE_MAX (16u << 20)
 #define RESERVED_HEADERS_MAX 64u
@@ -32,6 +35,7 @@ typedef struct reserved_target {
     char *topic;
     troupe_ref_t producer;
     uint32_t pending_len;
+    trp_call_window_t window;
 } reserved_target_t;
 
 typedef struct trp_nats_targets {
@@ -40,15 +44,21 @@ typedef struct trp_nats_targets {
     trp_list_t pending;
     uint32_t pending_len;
     size_t pending_size;
+    uint32_t stream_len; /* Among the pending ones. */
     bool is_describing;
     troupe_err_t describe_error; /* For the request that waits. */
 } reserved_targets_t;
 
+/* A call, a probe or an append. */
 typedef struct reserved_pending {
     trp_node_link_t link;
     reserved_target_t *target;
     const troupe_method_t *method;
     size_t body_size;
+    trp_actor_call_t *call; /* NULL unless it is a call. */
+    trp_call_charge_t charge;
+    uint64_t sent_ns; /* Only for a probe. */
+    bool is_stream;
     trp_view_t reply;
     uint8_t bytes[];
 } reserved_pending_t;
@@ -85,9 +95,13 @@ static reserved_target_t *reserved_target(trp_nats_client_t *client,
             return target;
         }
     }
-    for (size_t i = 0; i < RESERVED_TARGETS_MAX; i++) {
+    /* A proxy may have a session at its service. It is replaced only if all targets are proxies. */
+    bool has_only_proxies = true;
+    for (size_t i = 0; i < (size_t)2 * RESERVED_TARGETS_MAX; i++) {
         reserved_target_t *target = &targets->items[targets->next++ % RESERVED_TARGETS_MAX];
-        if (target->pending_len > 0) {
+        has_only_proxies = has_only_proxies && target->proxy != NULL;
+        if (target->pending_len > 0 ||
+            (target->proxy != NULL && (i < RESERVED_TARGETS_MAX || !has_only_proxies))) {
             continue;
         }
         if (!troupe_ref_is_none(target->producer)) {
@@ -97,6 +111,12 @@ static reserved_target_t *reserved_target(trp_nats_client_t *client,
         return target;
     }
     return NULL;
+}
+
+/* A request waits for room, but not for streams, which may end only by the input behind it. */
+static troupe_err_t reserved_no_room(const reserved_targets_t *targets)
+{
+    return targets->pending_len > targets->stream_len ? TROUPE_EAGAIN : TROUPE_EFULL;
 }
 
 static reserved_pending_t *reserved_begin(reserved_targets_t *targets, reserved_target_t *target,
@@ -119,6 +139,7 @@ static reserved_pending_t *reserved_begin(reserved_targets_t *targets, reserved_
 static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
 {
     client->targets->pending_len--;
+    client->targets->stream_len -= pending->is_stream;
     client->targets->pending_size -= pending->body_size;
     pending->target->pending_len--;
     trp_list_remove(&pending->link);
@@ -131,6 +152,23 @@ static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
 bool trp_nats_targets_are_busy(const trp_nats_client_t *client)
 {
     return client->targets != NULL && client->targets->pending_len > 0;
+}
+
+void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscription_t *ended)
+{
+    if (client->targets == NULL) {
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
+        reserved_pending_t *pending = TRP_CONTAINER_OF(link, reserved_pending_t, link);
+        if (ended == NULL ? pending->is_stream
+                          : pending->call != NULL &&
+                                trp_nats_subject_covers(ended->subject, pending->reply) &&
+                                trp_nats_subscription_for(client, pending->reply) == NULL) {
+            trp_actor_call_cancel(client->self->dispatcher, pending->call);
+            reserved_end(client, pending);
+        }
+    }
 }
 
 void trp_nats_targets_fini(trp_nats_client_t *client)
@@ -212,7 +250,7 @@ static troupe_err_t reserved_find_service(trp_nats_client_t *client, reserved_se
                                           const trp_dynamic_service_t **ret_service)
 {
     trp_nats_t *nats = client->nats;
-    troupe_err_t err = client->targets->describe_error;
+    troupe_err_t err = client->is_stopping ? TROUPE_ESTOPPED : client->targets->describe_error;
     client->targets->describe_error = TROUPE_OK;
     troupe_services(nats->options.node, reserved_visit, search);
     if (search->key == 0) {
@@ -249,6 +287,15 @@ void trp_nats_services_fini(trp_nats_t *nats)
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
+static bool reserved_is_heard(trp_nats_client_t *client, trp_view_t reply)
+{
+    if (trp_nats_reply_is_private(client, reply)) {
+        return trp_nats_subscription_for(client, reply) != NULL;
+    }
+    const trp_snapshot_t *targets = trp_nats_subscribers(client, reply);
+    return targets == NULL || targets->node_len + targets->cache_len + targets->group_len > 0;
+}
+
 static troupe_err_t reserved_on_result(troupe_actor_t *self, void *state,
                                        const troupe_result_t *result, void *context)
 {
@@ -273,28 +320,75 @@ static troupe_err_t reserved_on_result(troupe_actor_t *self, void *state,
         text = "the reply does not fit 1 MiB of JSON";
     }
     trp_nats_answer(state, pending->reply, error, text, trp_buf_view(&json));
+    if (error != TROUPE_ETIMEOUT) {
+        trp_call_window_on_answer(&pending->target->window, pending->charge, json.size);
+        pending->charge.weight = 0;
+    }
     trp_buf_fini(&json);
-    if (has_more && error == TROUPE_OK) {
+    if (has_more && error == TROUPE_OK && reserved_is_heard(state, pending->reply)) {
         return TROUPE_OK;
     }
     reserved_end(state, pending);
     return has_more ? TROUPE_ECANCELED : TROUPE_OK;
 }
 
+static troupe_err_t reserved_on_probe(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context)
+{
+    reserved_pending_t *probe = context;
+    trp_call_window_on_probe_ended(&probe->target->window, reply->error == TROUPE_OK,
+                                   probe->sent_ns, trp_clock_now());
+    reserved_end(state, probe);
+    (void)self;
+    return TROUPE_OK;
+}
+
+/* If no probe can be sent, the next call tries again. */
+static void reserved_probe(trp_nats_client_t *client, reserved_target_t *target,
+                           const troupe_request_t *call)
+{
+    if (!trp_call_window_needs_probe(&target->window) || client->is_stopping ||
+        client->nats->options.settings->nats_unbounded_pacing) {
+        return;
+    }
+    reserved_pending_t *probe =
+        reserved_begin(client->targets, target, &(trp_nats_message_t){.reply = TRP_NATS_TEXT("")});
+    if (probe != NULL &&
+        trp_actor_call_probe(client->self, call, reserved_on_probe, probe) == TROUPE_OK) {
+        probe->sent_ns = trp_clock_now();
+        trp_call_window_on_probe_sent(&target->window);
+    } else if (probe != NULL) {
+        reserved_end(client, probe);
+    }
+}
+
 static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_target_t *target,
                                        const trp_nats_message_t *message,
                                        const troupe_request_t *call)
 {
+    const bool is_stream = (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    if (is_stream && client->targets->stream_len == RESERVED_STREAMS_MAX) {
+        return TROUPE_EFULL;
+    }
+    const trp_call_charge_t charge =
+        trp_call_window_on_call(&target->window, message->body.size, client->self->dispatcher->now);
     if ((call->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
         trp_nats_answer(client, message->reply, troupe_proxy_send(call), NULL, TRP_NATS_TEXT(""));
         return TROUPE_OK;
+    }
+    if (client->is_stopping) {
+        return TROUPE_ESTOPPED;
     }
     reserved_pending_t *pending = reserved_begin(client->targets, target, message);
     if (pending == NULL) {
         return TROUPE_ENOMEM;
     }
     pending->method = call->method;
-    const troupe_err_t err = troupe_proxy_ask(client->self, call, reserved_on_result, pending);
+    pending->charge = charge;
+    pending->is_stream = is_stream;
+    client->targets->stream_len += is_stream;
+    const troupe_err_t err =
+        trp_actor_call_begin(client->self, call, reserved_on_result, pending, &pending->call);
     if (err != TROUPE_OK) {
         reserved_end(client, pending);
     }
@@ -313,6 +407,11 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     }
     reserved_target_t *target = reserved_target(client, dynamic.service, "");
     if (target == NULL) {
+        return reserved_no_room(client->targets);
+    }
+    /* A client may send one-way calls and close at once. */
+    if (client->is_stopping ? target->window.weight >= RESERVED_PENDING_MAX
+                            : !trp_call_window_is_open(&target->window)) {
         return TROUPE_EAGAIN;
     }
     if (target->proxy == NULL) {
@@ -330,6 +429,9 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, RESERVED_MEMORY_MAX);
     err = err == TROUPE_OK ? trp_dynamic_prepare(&dynamic, &memory, &call, &request->end) : err;
     err = err == TROUPE_OK ? reserved_send_call(client, target, request->message, &call) : err;
+    if (err == TROUPE_OK) {
+        reserved_probe(client, target, &call);
+    }
     troupe_memory_free(&memory);
     return err;
 }
@@ -364,7 +466,7 @@ static troupe_err_t reserved_append(trp_nats_client_t *client, const reserved_re
     const trp_view_t body = request->message->body;
     reserved_target_t *target = reserved_target(client, NULL, request->name);
     if (target == NULL) {
-        return TROUPE_EAGAIN;
+        return reserved_no_room(client->targets);
     }
     target->topic = target->topic != NULL ? target->topic : trp_strdup(request->name);
     reserved_pending_t *pending =
@@ -424,10 +526,13 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
         }
         trp_list_init(&client->targets->pending);
     }
-    if (client->targets->is_describing || client->targets->pending_len >= RESERVED_PENDING_MAX ||
-        client->targets->pending_size >= RESERVED_PENDING_SIZE_MAX ||
-        !trp_nats_may_request(client, request->message->reply)) {
+    const reserved_targets_t *targets = client->targets;
+    if (targets->is_describing || !trp_nats_may_request(client, request->message->reply)) {
         return TROUPE_EAGAIN;
+    }
+    if (targets->pending_len - targets->stream_len >= RESERVED_PENDING_MAX ||
+        targets->pending_size >= RESERVED_PENDING_SIZE_MAX) {
+        return reserved_no_room(targets);
     }
     if (!reserved_read_headers(request, is_call ? "Troupe-Key" : "Nats-Msg-Id")) {
         (void)trp_text_copy(request->end.text, sizeof(request->end.text),
@@ -452,8 +557,9 @@ bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message
         return true;
     }
     reserved_request_t request = {.message = message};
-    const troupe_err_t err =
-        client->is_stopping ? TROUPE_ESTOPPED : reserved_run(client, &request, is_call);
+    troupe_err_t err =
+        client->is_stopping && !is_call ? TROUPE_ESTOPPED : reserved_run(client, &request, is_call);
+    err = err == TROUPE_EAGAIN && client->is_stopping ? TROUPE_ESTOPPED : err;
     if (err == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, message->reply);
     } else if (err != TROUPE_OK && err != TROUPE_EAGAIN) {

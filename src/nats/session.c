@@ -206,8 +206,11 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
     }
     if (client->phase == TRP_NATS_MOVING) {
         trp_nats_move_linger(client);
-    } else if (client->is_ended && !client->is_waiting && !trp_nats_targets_are_busy(client)) {
-        trp_gateway_session_end(session, TROUPE_SESSION_BY_CLIENT);
+    } else if (client->is_ended && !client->is_waiting) {
+        trp_nats_targets_cancel(client, NULL);
+        if (!trp_nats_targets_are_busy(client)) {
+            trp_gateway_session_end(session, TROUPE_SESSION_BY_CLIENT);
+        }
     }
 }
 

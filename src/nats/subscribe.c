@@ -200,6 +200,8 @@ void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub
         return;
     }
     if (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED) {
+        subscription->deliveries_max = 0;
+        trp_nats_targets_cancel(client, subscription);
         subscribe_free(client, subscription);
         return;
     }

@@ -259,6 +259,32 @@ def test_a_client_calls_a_service(a, b):
         equal({client.read().body for _ in range(2000)}, {'{"words":";;;"}'})
 
 
+def test_streams_are_bounded_and_end_when_nobody_hears_them(a, _):
+    client, watch = subscriber(a, "SUB many 1\r\n"), "troupe.call.desk.front.watch"
+    client.send(pub(watch, "", "unheard") + pub("troupe.call.desk.front.who", "", "many"))
+    client.read()
+    client.send(pub(watch, "", "many") * 4096)
+    equal({client.read().body for _ in range(4096)}, {'{"words":"open"}'})
+    assert "TROUPE_EFULL" in client.request(watch).headers
+    client.flush("UNSUB 1\r\n")
+    equal(client.request(watch).body, '{"words":"open"}')
+    client.socket.shutdown(socket.SHUT_WR)
+    equal(client.read(), "EOF")
+
+
+def test_a_burst_of_one_way_calls_waits_behind_other_clients(*_):
+    node = Node(program=ACTORS)
+    busy, other, shouts = (subscriber(node, f"SUB {subject} 1\r\n") for subject in ("sent", "wake", "shouts"))
+    until(lambda: other.request("troupe.call.desk.front.who").body)
+    other.send(pub("troupe.call.desk.front.nap", "", "unheard"))
+    wake = other.read().reply
+    busy.send(pub("troupe.call.desk.front.shout", '{"words":"busy"}', "sent") * 500)
+    busy.read()
+    other.request("troupe.call.desk.front.shout", '{"words":"other"}')
+    other.send(pub(wake))
+    assert [shouts.read().body for _ in range(501)].index("other") < 50
+
+
 def test_an_answered_append_survives_a_crash(*_):
     store = f"--store.url={scratch_file()}.db"
     node = Node(store)

@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "rpc/call_window.h"
 #include "rpc/cancel.h"
 #include "rpc/pending/table.h"
 
@@ -297,8 +298,9 @@ static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *requ
     return err;
 }
 
-troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request,
-                              troupe_result_fn on_result, void *context)
+troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request,
+                                  troupe_result_fn on_result, void *context,
+                                  trp_actor_call_t **ret_call)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -326,7 +328,47 @@ troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *requ
         trp_inflight_end(&call->inflight, err);
         call_put(call);
         trp_proxy_unref(request->proxy);
+        return err;
     }
+    *ret_call = call;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request,
+                              troupe_result_fn on_result, void *context)
+{
+    trp_actor_call_t *call = NULL;
+    return trp_actor_call_begin(self, request, on_result, context, &call);
+}
+
+void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call)
+{
+    trp_ask_cancel(d, call->ask);
+    call_abandon(d, call);
+}
+
+/* After a two-way call with a key, the host answers the probe: one busy key must not stop the caller's other keys. */
+troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
+                                  troupe_reply_fn on_reply, void *context)
+{
+    trp_rpc_request_t outgoing;
+    trp_inflight_t inflight = {.proxy = request->proxy, .method = request->method};
+    troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
+    if (err == TROUPE_OK) {
+        const bool is_for_instance = (outgoing.data[TRP_REQUEST_FLAGS_OFFSET] &
+                                      (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0;
+        const trp_request_t head = {
+            .kind = TRP_REQUEST_CALL,
+            .method = TRP_METHOD_DESCRIBE,
+            .headers_size =
+                is_for_instance ? trp_load_le32(outgoing.data + TRP_REQUEST_HEADERS_OFFSET) : 0,
+            .contract = TRP_CONTRACT_PROBE};
+        trp_request_put(outgoing.data, &head);
+        trp_letter_spec_t probe = {outgoing.choice.servant, 0, request->proxy->rpc->request_type,
+                                   outgoing.data, TRP_REQUEST_SIZE + head.headers_size};
+        err = trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, on_reply, context);
+    }
+    trp_rpc_request_end(&outgoing);
     return err;
 }
 

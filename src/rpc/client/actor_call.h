@@ -28,6 +28,15 @@ struct trp_actor_call {
 bool trp_ask_is_actor(const troupe_proxy_t *proxy);
 /* Sends a one-way request with the calling actor as its sender. */
 troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing);
+/* As troupe_proxy_ask. The record is valid until the last result. */
+troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *request,
+                                  troupe_result_fn on_result, void *context,
+                                  trp_actor_call_t **ret_call);
+/* Ends the call without a result, also at its servant. Not in the call's own callback. */
+void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call);
+/* Sends a probe (rpc/call_window.h) to where the request goes. The proxy has no endpoint and no interceptors. */
+troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
+                                  troupe_reply_fn on_reply, void *context);
 /* Whether an actor on this dispatcher has a call in flight to `node`. */
 bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node);
 /* Frees the records on the free list. */

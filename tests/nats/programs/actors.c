@@ -129,6 +129,34 @@ static troupe_err_t shout(troupe_actor_t *self, void *state, troupe_call_t *call
                                note->words.size);
 }
 
+static troupe_err_t watch(troupe_actor_t *self, void *state, troupe_call_t *call)
+{
+    troupe_due_t due;
+    (void)self;
+    (void)state;
+    const troupe_err_t err = desk_front_watch_reply(call, &(desk_note_t){TROUPE_TEXT("open")});
+    return err == TROUPE_OK ? troupe_call_defer(call, &due) : err;
+}
+
+static troupe_err_t wake(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                         void *context)
+{
+    (void)state;
+    (void)reply;
+    (void)context;
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t nap(troupe_actor_t *self, void *state, troupe_call_t *call)
+{
+    (void)state;
+    (void)call;
+    const troupe_err_t err =
+        troupe_request(self, "wake", NULL, TROUPE_TYPE_TEXT, "?", 1, 20000, wake, NULL);
+    return err == TROUPE_OK ? troupe_hold(self, 0) : err;
+}
+
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
     static const troupe_behavior_t actor = {.size = sizeof(actor),
@@ -136,8 +164,13 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
                                             .state_size = sizeof(actor_t),
                                             .init = actor_init,
                                             .receive = actor_receive};
-    static const desk_front_methods_t methods = {
-        .who = who, .repeat = repeat, .knock = knock, .shout = shout, .audit = knock};
+    static const desk_front_methods_t methods = {.who = who,
+                                                 .repeat = repeat,
+                                                 .knock = knock,
+                                                 .shout = shout,
+                                                 .audit = knock,
+                                                 .watch = watch,
+                                                 .nap = nap};
     const troupe_servant_t servant = desk_front_servant(&methods, NULL);
     troupe_ref_t ref;
     (void)config;
