@@ -28,11 +28,11 @@ static void inbox_mix(uint64_t v[4], unsigned rounds)
     }
 }
 
-uint64_t trp_nats_inbox_sign(const uint8_t key[TRP_NATS_KEY_SIZE], troupe_ref_t asker)
+uint64_t trp_nats_siphash(const uint8_t key[TRP_NATS_KEY_SIZE], uint64_t first, uint64_t second)
 {
     const uint64_t low = trp_load_le64(key);
     const uint64_t high = trp_load_le64(key + 8);
-    const uint64_t words[] = {asker.node, asker.id, (uint64_t)sizeof(asker) << 56};
+    const uint64_t words[] = {first, second, UINT64_C(16) << 56};
     uint64_t v[] = {low ^ UINT64_C(0x736f6d6570736575), high ^ UINT64_C(0x646f72616e646f6d),
                     low ^ UINT64_C(0x6c7967656e657261), high ^ UINT64_C(0x7465646279746573)};
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {

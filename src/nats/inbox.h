@@ -25,7 +25,14 @@ typedef struct trp_nats_inbox {
     uint64_t signature;
 } trp_nats_inbox_t;
 
-uint64_t trp_nats_inbox_sign(const uint8_t key[TRP_NATS_KEY_SIZE], troupe_ref_t asker);
+/* SipHash-2-4 of two words in little-endian order. */
+uint64_t trp_nats_siphash(const uint8_t key[TRP_NATS_KEY_SIZE], uint64_t first, uint64_t second);
+
+static inline uint64_t trp_nats_inbox_sign(const uint8_t key[TRP_NATS_KEY_SIZE], troupe_ref_t asker)
+{
+    return trp_nats_siphash(key, asker.node, asker.id);
+}
+
 trp_view_t trp_nats_inbox_write(const trp_nats_inbox_t *inbox, uint8_t room[TRP_NATS_INBOX_SIZE]);
 /* False: the subject has another form. The caller checks the signature. */
 bool trp_nats_inbox_read(trp_view_t subject, trp_nats_inbox_t *ret_inbox);

@@ -133,11 +133,14 @@ static void login_identify(trp_nats_client_t *client, const login_t *login)
     if (login->connect.token[0] != '\0') {
         user = trp_nats_users_find(login->users, TRP_NATS_TOKEN, login->connect.token);
     } else if (login->connect.password[0] != '\0') {
-        if (!client->is_stopping) {
+        user = trp_nats_users_recall(login->users, login->connect.user, login->connect.password);
+        if (user == NULL && !client->is_stopping) {
             (void)!troupe_hold(client->self,
                                login_begin_hash(client, login) ? 0 : TRP_NATS_RETRY_MS);
         }
-        return;
+        if (user == NULL) {
+            return;
+        }
     } else if (troupe_session_get_tls(client->self, &tls) == TROUPE_OK) {
         user = trp_nats_users_find(login->users, TRP_NATS_CERTIFICATE, tls.subject);
     }

@@ -14,14 +14,18 @@
 
 #include "base/arena.h"
 #include "base/memory.h"
+#include "base/number.h"
+#include "base/random.h"
 #include "base/text.h"
 #include "base/tsan.h"
+#include "nats/inbox.h"
 #include "pubsub/subscribe/pattern.h"
 
 #define USERS_FILE_SIZE_MAX (4u << 20)
 #define USERS_LEN_MAX 10000u
 #define USERS_WORD_SIZE_MAX 255u
 #define USERS_HASH_SIZE_MIN 43u /* Behind the last $, of any accepted method. */
+#define USERS_DIGESTS_LEN 1024u
 #define USERS_BLANKS " \t"
 
 struct trp_nats_users {
@@ -29,6 +33,8 @@ struct trp_nats_users {
     uint32_t len;
     trp_arena_t arena;
     trp_nats_user_t *first; /* The last of the file. */
+    uint8_t key[TRP_NATS_KEY_SIZE];
+    _Atomic uint64_t digests[USERS_DIGESTS_LEN]; /* Accepted passwords, by their user's name. */
 };
 
 static const char users_no_memory[] = "no memory";
@@ -87,7 +93,33 @@ const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
     return user;
 }
 
-const trp_nats_user_t *trp_nats_users_log_in(const trp_nats_users_t *users, const char *name,
+/* Continues a keyed digest with the text and its zero. */
+static uint64_t users_digest(const trp_nats_users_t *users, uint64_t digest, const char *text)
+{
+    const size_t size = strlen(text);
+    for (size_t at = 0; at <= size; at += sizeof(uint64_t)) {
+        uint64_t word = 0;
+        memcpy(&word, text + at, trp_min(size - at, sizeof(word)));
+        digest = trp_nats_siphash(users->key, digest, word);
+    }
+    return digest;
+}
+
+const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name,
+                                             const char *password)
+{
+    const uint64_t who = users_digest(users, 0, name);
+    _Atomic uint64_t *digest = &users->digests[who % USERS_DIGESTS_LEN];
+    const uint64_t given = users_digest(users, who, password) | 1;
+    uint64_t known = atomic_load(digest);
+    if (known != given) {
+        (void)atomic_compare_exchange_strong(digest, &known, 0);
+        return NULL;
+    }
+    return users_find_name(users, name);
+}
+
+const trp_nats_user_t *trp_nats_users_log_in(trp_nats_users_t *users, const char *name,
                                              const char *password)
 {
     const trp_nats_user_t *named = users_find_name(users, name);
@@ -101,7 +133,12 @@ const trp_nats_user_t *trp_nats_users_log_in(const trp_nats_users_t *users, cons
         user != NULL ? users_crypt(password, user->credential, &data, sizeof(data)) : NULL;
     const bool is_right = hash != NULL && users_is_secret(user->credential, hash);
     explicit_bzero(&data, sizeof(data));
-    return is_right && user == named ? user : NULL;
+    if (!is_right || user != named) {
+        return NULL;
+    }
+    const uint64_t who = users_digest(users, 0, name);
+    atomic_store(&users->digests[who % USERS_DIGESTS_LEN], users_digest(users, who, password) | 1);
+    return user;
 }
 
 const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
@@ -373,7 +410,9 @@ troupe_err_t trp_nats_users_parse(trp_text_file_t *file, bool has_authority,
     if (users != NULL) {
         atomic_init(&users->refs, 1);
         trp_arena_init(&users->arena);
-        *ret_problem = users_take_file(users, file, has_authority);
+        *ret_problem = trp_random_system(users->key, sizeof(users->key)) == TROUPE_OK
+                           ? users_take_file(users, file, has_authority)
+                           : "the system gives no random bytes";
     }
     if (*ret_problem != NULL) {
         trp_nats_users_unref(&users);

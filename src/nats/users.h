@@ -3,7 +3,7 @@
 
 /* The users file: who may connect, and to which subjects each may publish and subscribe.
  *
- * Thread rule: immutable once read. Any thread may take and drop references. */
+ * Thread rule: immutable once read, but for the atomic digests. Any thread may take and drop references. */
 
 #ifndef TROUPE_NATS_USERS_H
 #define TROUPE_NATS_USERS_H
@@ -50,13 +50,17 @@ troupe_err_t trp_nats_users_read(const char *path, bool has_authority, char *ret
 trp_nats_users_t *trp_nats_users_ref(trp_nats_users_t *users);
 void trp_nats_users_unref(trp_nats_users_t **users_p);
 
-/* Each of these three returns NULL if there is no such user. */
+/* Each of these four returns NULL if there is no such user. */
 
 /* By a token or a certificate's subject. */
 const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
                                            trp_nats_credential_t kind, const char *credential);
 /* Computes a hash, which is slow by design, also for an unknown name. */
-const trp_nats_user_t *trp_nats_users_log_in(const trp_nats_users_t *users, const char *name,
+const trp_nats_user_t *trp_nats_users_log_in(trp_nats_users_t *users, const char *name,
+                                             const char *password);
+/* By a password that trp_nats_users_log_in has accepted before, without a hash. Another password erases that memory, so
+ * a stranger gains at most one guess for each real login. */
+const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name,
                                              const char *password);
 /* By the name and the credential of a user of an older file. */
 const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,

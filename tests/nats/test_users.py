@@ -175,6 +175,31 @@ def test_no_password_is_hashed_for_a_client_that_has_gone():
     assert node.errors("not authorized") < 30
 
 
+def test_a_remembered_password_admits_no_other_and_ends_with_a_reload():
+    node = Node(users_file=(path := scratch_file(USERS)))
+    for wrong in {"pass": 'op"e'}, {"pass": 'op"en' + "x" * 8}, {"user": "root"}, {"user": "anno", "pass": 'p"en'}:
+        equal([Client(node, **options).flush() for options in (ANN, ANN, ANN | wrong)], [[], [], REFUSED])
+    reload(node, path, USERS.replace("$6$", "$6$x"))
+    equal(Client(node, **ANN).flush(), REFUSED)
+
+
+def test_a_new_revocation_list_ends_an_open_connection():
+    own, till, crl = certificate(), certificate("/CN=till"), scratch_file()
+    config = scratch_file(f"[ca]\ndefault_ca=ca\ndatabase={scratch_file()}\ndefault_md=sha256\ndefault_crl_days=1\n")
+
+    def authority(*arguments):
+        subprocess.run(["openssl", "ca", "-config", config, "-cert", till[0], "-keyfile", till[1], *arguments],
+                       check=True, capture_output=True)
+    authority("-gencrl", "-out", crl)
+    tls = ssl.create_default_context(cafile=own[0])
+    tls.load_cert_chain(*till)
+    client = Client(Node(certificate_file=own[0], key_file=own[1], ca_file=till[0], crl_file=crl), tls)
+    equal(client.flush(), [])
+    authority("-revoke", till[0])
+    authority("-gencrl", "-out", crl)
+    equal(client.read(), "EOF")
+
+
 def test_only_listed_origins_connect():
     def status(node, host):
         with socket.create_connection(("127.0.0.1", node.websocket_port), WAIT_S) as raw:
