@@ -373,7 +373,7 @@ static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_targe
     const trp_call_charge_t charge =
         trp_call_window_on_call(&target->window, message->body.size, client->self->dispatcher->now);
     if ((call->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
-        trp_nats_answer(client, message->reply, troupe_proxy_send(call), NULL, TRP_NATS_TEXT(""));
+        trp_nats_answer(client, message->reply, trp_actor_call_send(call), NULL, TRP_NATS_TEXT(""));
         return TROUPE_OK;
     }
     if (client->is_stopping) {

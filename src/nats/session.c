@@ -90,6 +90,9 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
         return false;
     }
     if (kind == TRP_NATS_OP_PUB) {
+        if (client->acks_due > 0 && trp_nats_subject_is_reserved(op->message.subject)) {
+            trp_nats_subscriptions_skip_wait(client, op->message.reply);
+        }
         return client->acks_due == 0 && session_publish(client, &op->message);
     }
     if (kind == TRP_NATS_OP_CONNECT) {

@@ -111,6 +111,7 @@ typedef struct trp_nats_subscription {
     uint32_t id;
     bool is_pattern;
     bool is_ending;
+    bool is_awaited; /* The cluster's acknowledgement counts in `acks_due`. */
     uint8_t bytes[];
 } trp_nats_subscription_t;
 
@@ -243,6 +244,8 @@ void trp_nats_login_renew(trp_nats_client_t *client);
 void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
 void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
 void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack);
+/* This node will answer on `reply`. If the newest subscription is for that, nothing waits for the cluster to know it. */
+void trp_nats_subscriptions_skip_wait(trp_nats_client_t *client, trp_view_t reply);
 /* Ends those that the user may not have, and from TRP_NATS_ANSWERING on those in queue groups. */
 void trp_nats_subscriptions_review(trp_nats_client_t *client);
 void trp_nats_subscriptions_fini(trp_nats_client_t *client);

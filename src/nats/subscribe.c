@@ -47,7 +47,7 @@ static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscripti
     options.group = subscription->group.size > 0 ? subscription->group.data : NULL;
     options.group_size = subscription->group.size;
     options.id = subscription->id;
-    options.tag = is_cluster ? SUBSCRIBE_CLUSTER_TAG : subscription->id;
+    options.tag = (is_cluster ? SUBSCRIBE_CLUSTER_TAG : 0) | subscription->id;
     options.cluster = is_cluster;
     options.timeout_ms = SUBSCRIBE_CLUSTER_MS;
     options.with_topic = true;
@@ -67,6 +67,23 @@ static troupe_err_t subscribe_change(trp_nats_client_t *client, const subscripti
     return err;
 }
 
+/* `subscription` may be NULL. */
+static void subscribe_end_wait(trp_nats_client_t *client, subscription_t *subscription)
+{
+    if (subscription != NULL && subscription->is_awaited) {
+        subscription->is_awaited = false;
+        client->acks_due--;
+    }
+}
+
+void trp_nats_subscriptions_skip_wait(trp_nats_client_t *client, trp_view_t reply)
+{
+    subscription_t *newest = subscribe_find(client, client->last_id);
+    if (newest != NULL && trp_view_equal(newest->subject, reply)) {
+        subscribe_end_wait(client, newest);
+    }
+}
+
 static void subscribe_free(trp_nats_client_t *client, subscription_t *subscription)
 {
     const uint64_t key = subscribe_sid_key(client, subscription->sid);
@@ -74,6 +91,7 @@ static void subscribe_free(trp_nats_client_t *client, subscription_t *subscripti
         (void)trp_map_remove(&client->subscriptions, key, NULL);
     }
     (void)trp_map_remove(&client->subscriptions, subscription->id, NULL);
+    subscribe_end_wait(client, subscription);
     client->subscription_len--;
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
     trp_free(subscription);
@@ -121,6 +139,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     if (client->nats->options.link != NULL &&
         client->self->dispatcher->now >= client->shard->local_acks_until_ns &&
         subscribe_change(client, added, true) == TROUPE_OK) {
+        added->is_awaited = true;
         client->acks_due++;
     }
     return TROUPE_OK;
@@ -187,14 +206,14 @@ void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
 
 void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
 {
-    if (ack->tag == SUBSCRIBE_CLUSTER_TAG) {
-        client->acks_due--;
+    subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
+    if ((ack->tag & SUBSCRIBE_CLUSTER_TAG) != 0) {
+        subscribe_end_wait(client, subscription);
         if (ack->error == TROUPE_ETIMEOUT) {
             client->shard->local_acks_until_ns = client->self->dispatcher->now + SUBSCRIBE_LOCAL_NS;
         }
         return;
     }
-    subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
     if (subscription == NULL ||
         (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
         return;

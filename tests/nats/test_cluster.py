@@ -8,6 +8,7 @@ import contextlib
 import errno
 import json
 import select
+import signal
 import socket
 import struct
 import subprocess
@@ -84,6 +85,17 @@ def test_a_subscription_reaches_other_nodes_before_the_next_publish(a, b):
         client.send(f"UNSUB {i - 1}\r\nSUB result.{i} {i}\r\n" + pub("fresh", f"result.{i}"))
         worker.send(pub(worker.read().body))
         equal(client.read().sid, str(i))
+
+
+def test_a_frozen_member_does_not_stop_new_subscriptions(*_):
+    node = Node(seed=True)
+    frozen, client = Node(seed=node), Client(node)
+    sync(node, frozen)
+    frozen.process.send_signal(signal.SIGSTOP)
+    try:
+        equal(len(client.flush("".join(f"SUB cold {i}\r\n" + pub("cold") for i in range(20)))), sum(range(21)))
+    finally:
+        frozen.process.send_signal(signal.SIGCONT)
 
 
 def test_a_drain_gets_what_another_client_has_flushed(a, b):

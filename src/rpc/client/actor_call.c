@@ -347,7 +347,22 @@ void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call)
     call_abandon(d, call);
 }
 
-/* After a two-way call with a key, the host answers the probe: one busy key must not stop the caller's other keys. */
+troupe_err_t trp_actor_call_send(const troupe_request_t *request)
+{
+    trp_rpc_request_t outgoing;
+    trp_inflight_t inflight;
+    trp_inflight_begin(&inflight, request);
+    troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
+    if (err == TROUPE_OK) {
+        trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
+                               (trp_time_left_t){0, 0});
+        err = trp_ask_send(&outgoing);
+    }
+    trp_rpc_request_end(&outgoing);
+    trp_inflight_end(&inflight, err);
+    return err;
+}
+
 troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
                                   troupe_reply_fn on_reply, void *context)
 {
@@ -355,17 +370,9 @@ troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *
     trp_inflight_t inflight = {.proxy = request->proxy, .method = request->method};
     troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
     if (err == TROUPE_OK) {
-        const bool is_for_instance = (outgoing.data[TRP_REQUEST_FLAGS_OFFSET] &
-                                      (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0;
-        const trp_request_t head = {
-            .kind = TRP_REQUEST_CALL,
-            .method = TRP_METHOD_DESCRIBE,
-            .headers_size =
-                is_for_instance ? trp_load_le32(outgoing.data + TRP_REQUEST_HEADERS_OFFSET) : 0,
-            .contract = TRP_CONTRACT_PROBE};
-        trp_request_put(outgoing.data, &head);
+        uint8_t frame[TRP_PROBE_SIZE_MAX];
         trp_letter_spec_t probe = {outgoing.choice.servant, 0, request->proxy->rpc->request_type,
-                                   outgoing.data, TRP_REQUEST_SIZE + head.headers_size};
+                                   frame, trp_probe_put(frame, outgoing.data)};
         err = trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, on_reply, context);
     }
     trp_rpc_request_end(&outgoing);

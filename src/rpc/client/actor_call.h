@@ -34,6 +34,8 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
                                   trp_actor_call_t **ret_call);
 /* Ends the call without a result, also at its servant. Not in the call's own callback. */
 void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call);
+/* As troupe_proxy_send, for a session that keeps a window itself, and must not be parked for it. */
+troupe_err_t trp_actor_call_send(const troupe_request_t *request);
 /* Sends a probe (rpc/call_window.h) to where the request goes. The proxy has no endpoint and no interceptors. */
 troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
                                   troupe_reply_fn on_reply, void *context);
