@@ -161,10 +161,9 @@ void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscript
     }
     TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
         reserved_pending_t *pending = TRP_CONTAINER_OF(link, reserved_pending_t, link);
-        if (ended == NULL ? pending->is_stream
-                          : pending->call != NULL &&
-                                trp_nats_subject_covers(ended->subject, pending->reply) &&
-                                trp_nats_subscription_for(client, pending->reply) == NULL) {
+        if (pending->call != NULL &&
+            (ended == NULL || (trp_nats_subject_covers(ended->subject, pending->reply) &&
+                               trp_nats_subscription_for(client, pending->reply) == NULL))) {
             trp_actor_call_cancel(client->self->dispatcher, pending->call);
             reserved_end(client, pending);
         }

@@ -12,6 +12,8 @@
 #define SESSION_ACKS_MAX 256u
 /* From this part of a full mailbox on, input waits behind the mail. */
 #define SESSION_MAIL_SHARE 2u
+/* A client that has ended its input has probably gone, but may wait for its answers. */
+#define SESSION_ENDED_NS TRP_NS_PER_S
 
 /* ---- PING ------------------------------------------------------------------------------------ */
 
@@ -190,6 +192,21 @@ static void session_take(trp_nats_client_t *client, trp_view_t frame)
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
+/* All input is handled. Appends are not cancelled. */
+static void session_finish(trp_nats_client_t *client)
+{
+    trp_dispatcher_t *d = client->self->dispatcher;
+    client->cancel_ns = client->cancel_ns != 0 ? client->cancel_ns : d->now + SESSION_ENDED_NS;
+    if (d->now >= client->cancel_ns) {
+        trp_nats_targets_cancel(client, NULL);
+    } else if (!trp_wheel_is_armed(&client->control.timer)) {
+        trp_alarm_set(d, &client->control, client->cancel_ns);
+    }
+    if (!trp_nats_targets_are_busy(client)) {
+        trp_gateway_session_end(client->session, TROUPE_SESSION_BY_CLIENT);
+    }
+}
+
 static void session_run(trp_nats_client_t *client, trp_view_t frame)
 {
     trp_gateway_session_t *session = client->session;
@@ -210,10 +227,7 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
     if (client->phase == TRP_NATS_MOVING) {
         trp_nats_move_linger(client);
     } else if (client->is_ended && !client->is_waiting) {
-        trp_nats_targets_cancel(client, NULL);
-        if (!trp_nats_targets_are_busy(client)) {
-            trp_gateway_session_end(session, TROUPE_SESSION_BY_CLIENT);
-        }
+        session_finish(client);
     }
 }
 

@@ -138,6 +138,8 @@ typedef struct trp_nats_client {
     trp_input_t input; /* An operation that is incomplete or has to wait, and what follows it. */
     size_t parsed_size;
     uint64_t parsed_ns; /* When the input last advanced, or began. */
+    uint64_t
+        cancel_ns; /* When the calls of a client that has ended are cancelled; 0: not yet known. */
     uint32_t frames_taken;
     uint32_t acks_due;
     uint32_t markers_due;
@@ -275,7 +277,7 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
 /* reserved.c */
 bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message_t *message);
 bool trp_nats_targets_are_busy(const trp_nats_client_t *client);
-/* Cancels the calls that only the ended subscription would have heard. With NULL, cancels all streams. */
+/* Cancels the calls that only the ended subscription would have heard. With NULL, cancels all calls. */
 void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscription_t *ended);
 void trp_nats_targets_fini(trp_nats_client_t *client);
 void trp_nats_services_fini(trp_nats_t *nats);

@@ -363,6 +363,7 @@ troupe_err_t trp_actor_call_send(const troupe_request_t *request)
     return err;
 }
 
+/* After a two-way call with a key, the host answers: one busy key must not stop the caller's other keys. */
 troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
                                   troupe_reply_fn on_reply, void *context)
 {
@@ -371,8 +372,11 @@ troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *
     troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
     if (err == TROUPE_OK) {
         uint8_t frame[TRP_PROBE_SIZE_MAX];
+        const bool is_for_instance = (outgoing.data[TRP_REQUEST_FLAGS_OFFSET] &
+                                      (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0;
         trp_letter_spec_t probe = {outgoing.choice.servant, 0, request->proxy->rpc->request_type,
-                                   frame, trp_probe_put(frame, outgoing.data)};
+                                   frame,
+                                   trp_probe_put(frame, is_for_instance ? outgoing.data : NULL)};
         err = trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, on_reply, context);
     }
     trp_rpc_request_end(&outgoing);
