@@ -279,7 +279,11 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         session_on_note(client, *(const trp_nats_note_t *)message->body);
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id &&
                message->size == sizeof(troupe_pubsub_ack_t)) {
-        trp_nats_subscriptions_acked(client, message->body);
+        trp_nats_subscription_t *ended = trp_nats_subscriptions_acked(client, message->body);
+        if (ended != NULL) {
+            trp_nats_targets_cancel(client, ended);
+            trp_free(ended);
+        }
     } else { /* Such as a reply to a publish that was no request. */
         trp_drop_taken(self, message, TROUPE_DROP_NO_SUBSCRIBER);
     }

@@ -245,7 +245,9 @@ void trp_nats_login_renew(trp_nats_client_t *client);
 /* subscribe.c */
 void trp_nats_subscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
 void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op);
-void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack);
+/* Returns the subscription that has ended, which the caller frees, or NULL. */
+trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
+                                                      const troupe_pubsub_ack_t *ack);
 /* This node will answer on `reply`. If the newest subscription is for that, nothing waits for the cluster to know it. */
 void trp_nats_subscriptions_skip_wait(trp_nats_client_t *client, trp_view_t reply);
 /* Ends those that the user may not have, and from TRP_NATS_ANSWERING on those in queue groups. */

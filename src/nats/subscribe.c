@@ -84,7 +84,7 @@ void trp_nats_subscriptions_skip_wait(trp_nats_client_t *client, trp_view_t repl
     }
 }
 
-static void subscribe_free(trp_nats_client_t *client, subscription_t *subscription)
+static void subscribe_remove(trp_nats_client_t *client, subscription_t *subscription)
 {
     const uint64_t key = subscribe_sid_key(client, subscription->sid);
     if (subscribe_find(client, key) == subscription) { /* The sid may have a new owner. */
@@ -94,7 +94,6 @@ static void subscribe_free(trp_nats_client_t *client, subscription_t *subscripti
     subscribe_end_wait(client, subscription);
     client->subscription_len--;
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
-    trp_free(subscription);
 }
 
 static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t *op,
@@ -125,7 +124,8 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
     }
     err = err == TROUPE_OK ? subscribe_change(client, added, false) : err;
     if (err != TROUPE_OK) {
-        subscribe_free(client, added);
+        subscribe_remove(client, added);
+        trp_free(added);
         return err;
     }
     if (client->transport == TRP_NATS_TCP) { /* An actor's first subscription is its newest. */
@@ -204,7 +204,8 @@ void trp_nats_unsubscribe(trp_nats_client_t *client, const trp_nats_op_t *op)
     }
 }
 
-void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub_ack_t *ack)
+trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
+                                                      const troupe_pubsub_ack_t *ack)
 {
     subscription_t *subscription = subscribe_find(client, (uint32_t)ack->tag);
     if ((ack->tag & SUBSCRIBE_CLUSTER_TAG) != 0) {
@@ -212,23 +213,22 @@ void trp_nats_subscriptions_acked(trp_nats_client_t *client, const troupe_pubsub
         if (ack->error == TROUPE_ETIMEOUT) {
             client->shard->local_acks_until_ns = client->self->dispatcher->now + SUBSCRIBE_LOCAL_NS;
         }
-        return;
+        return NULL;
     }
     if (subscription == NULL ||
         (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED && !subscription->is_ending)) {
-        return;
+        return NULL;
     }
     if (ack->answer == TROUPE_PUBSUB_UNSUBSCRIBED) {
-        subscription->deliveries_max = 0;
-        trp_nats_targets_cancel(client, subscription);
-        subscribe_free(client, subscription);
-        return;
+        subscribe_remove(client, subscription);
+        return subscription;
     }
     client->acks_due--;
     if (ack->error != TROUPE_OK && !subscription->is_ending) {
         trp_nats_refuse(client, TRP_NATS_ERROR_SUBSCRIPTIONS, subscription->subject);
         subscribe_end(client, subscription);
     }
+    return NULL;
 }
 
 void trp_nats_subscriptions_review(trp_nats_client_t *client)

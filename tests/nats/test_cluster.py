@@ -19,7 +19,6 @@ from harness import (ACTORS, IS_FULL, NO_RESPONDERS, WAIT_S, Client, Node, block
                      scratch_file, start, sync, until)
 
 POOL = concurrent.futures.ThreadPoolExecutor()
-TRUSTED = {"unbounded_pacing": "true", "stall_ms": 2000}
 
 
 def count(full):
@@ -188,7 +187,8 @@ def test_a_slow_queue_member_slows_a_thread(a, b):
     reading.result()
 
 
-def test_a_stuck_client_delays_the_others_once(a, _):
+def test_a_stuck_client_delays_the_others_once(*_):
+    a = Node("--dispatchers.threads=2", unbounded_pacing="true", stall_ms=2000)
     stuck, reader, writer = subscriber(a, "SUB s 1\r\n"), subscriber(a, "SUB s 1\r\n"), Client(a)
     reading = POOL.submit(read_bytes, reader, 6000 * (len("MSG s 1 10000\r\n\r\n") + 10000))
     delays = []
@@ -372,8 +372,8 @@ def test_clients_are_shown_and_the_messages_balance(a, b):
 
 
 def two_nodes():
-    a = Node("--dispatchers.threads=2", seed=True, **TRUSTED)
-    b = Node("--dispatchers.threads=2", program=ACTORS, seed=a, **TRUSTED)
+    a = Node("--dispatchers.threads=2", seed=True)
+    b = Node("--dispatchers.threads=2", program=ACTORS, seed=a)
     with contextlib.closing(Client(a)) as client:
         until(lambda: client.request("c.echo", "x").body and client.request("troupe.call.desk.front.who").body)
     return a, b

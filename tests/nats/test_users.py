@@ -9,8 +9,8 @@ import socket
 import ssl
 import subprocess
 
-from harness import (ACTORS, IS_FULL, TOOL, WAIT_S, Client, Node, certificate, connect, equal, pub, run, scratch_file,
-                     until)
+from harness import (ACTORS, IS_FULL, TOOL, WAIT_S, Client, Node, Server, certificate, connect, equal, pub, run,
+                     scratch_file, until)
 
 REFUSED = ["-ERR 'Authorization Violation'", "EOF"]
 HASH = subprocess.check_output(["openssl", "passwd", "-6", 'op"en'], text=True).strip()
@@ -252,6 +252,14 @@ def test_a_mistake_in_the_file_is_named_by_its_line_and_not_quoted():
 
 
 if IS_FULL:
+    def test_a_node_that_cannot_join_closes_without_an_error():
+        with socket.create_server(("127.0.0.1", 0)) as mute:
+            node = Server([TOOL, "node", "--admin.socket=none", "--node.bind=127.0.0.1:0", "--nats.address=127.0.0.1:0",
+                           "--cluster.seeds=127.0.0.1:%d" % mute.getsockname()[1]])
+            node.port = int(node.find(r"url=nats://\S+:(\d+)"))
+            equal(Client(node).flush(), ["EOF"])
+            node.find("(node not up)")
+
     def test_silence_and_half_an_operation_have_deadlines():
         node = Node()
         silent, partial, idle = Client(node, connects=False), Client(node), Client(node)
