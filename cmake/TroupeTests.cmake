@@ -283,6 +283,9 @@ endif()
 # Troupe's own clients, for the nodes of bench/edges.
 troupe_add_driven_program(troupe-edges-callers "${PROJECT_SOURCE_DIR}/tests/edges/callers.c")
 troupe_contract(troupe-edges-callers "${PROJECT_SOURCE_DIR}/bench/edges/shop.troupe")
+if(TEST edges.rules)
+    set_tests_properties(edges.rules PROPERTIES PROCESSORS 3) # It runs several clusters at once.
+endif()
 if(TROUPE_TOOLS)
     add_dependencies(troupe-edges-callers troupe-edges-front troupe-edges-service)
 endif()
