@@ -65,7 +65,8 @@ static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_num
 }
 
 /* A head from 0xc0 to 0xdf. */
-static bool unpack_take_wide(trp_view_t *rest, uint8_t byte, unpack_head_t *ret_head)
+static TRP_ALWAYS_INLINE bool unpack_take_wide(trp_view_t *rest, uint8_t byte,
+                                               unpack_head_t *ret_head)
 {
     uint64_t number = 0;
     unsigned at = byte & 0x1fu;
@@ -81,7 +82,7 @@ static bool unpack_take_wide(trp_view_t *rest, uint8_t byte, unpack_head_t *ret_
     return true;
 }
 
-static bool unpack_take_head(trp_view_t *rest, unpack_head_t *ret_head)
+static TRP_ALWAYS_INLINE bool unpack_take_head(trp_view_t *rest, unpack_head_t *ret_head)
 {
     uint8_t byte = 0;
     if (trp_view_take_u8(rest, &byte) != TROUPE_OK) {
@@ -103,7 +104,7 @@ static bool unpack_take_head(trp_view_t *rest, unpack_head_t *ret_head)
 }
 
 /* Takes one value off, without its children; NULL, or what is wrong. */
-static const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
+static TRP_ALWAYS_INLINE const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
 {
     const uint8_t *data = NULL;
     if (!unpack_take_head(rest, ret_head)) {
@@ -114,6 +115,18 @@ static const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
     }
     (void)trp_view_take(rest, (size_t)ret_head->payload, &data);
     return NULL;
+}
+
+bool trp_unpack_skip(trp_view_t *bytes)
+{
+    unpack_head_t head;
+    /* Values still to come, on all levels together. Each takes a byte at least, which also bounds the sum. */
+    for (uint64_t wanted = 1; wanted > 0; wanted += head.children - 1) {
+        if (wanted > bytes->size || unpack_take_value(bytes, &head) != NULL) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t values_max)

@@ -27,6 +27,8 @@ void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p);
 
 /* Takes one complete value off the front. Returns NULL, or a static text that says what is wrong. */
 const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t values_max);
+/* The same without limits. False: the value is malformed or incomplete. */
+bool trp_unpack_skip(trp_view_t *bytes);
 
 /* Builds the tree of a value that has passed the scan, in place of the zone's last one. Its strings
  * point into `value`. A new zone keeps `kept_size` bytes between trees. The caller destroys the zone,

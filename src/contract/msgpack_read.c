@@ -3,6 +3,8 @@
 
 #include "contract/msgpack_read.h"
 
+#include "base/unpack.h"
+
 /* A double holds every integer up to this exactly. */
 #define MSGPACK_REAL_MAX (UINT64_C(1) << 53)
 
@@ -136,87 +138,26 @@ const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end,
 
 /* ---- any value ------------------------------------------------------------------------------- */
 
-/* The format of each type from 0xc0 to 0xdf. */
-typedef struct msgpack_form {
-    uint8_t width;    /* Bytes of a count; 0: it has none. */
-    uint8_t size;     /* Fixed bytes after the count. */
-    const char *what; /* NULL: an invalid type. */
-} msgpack_form_t;
-
-static const msgpack_form_t msgpack_forms[32] = {
-    {0, 0, "nil"},        {0, 0, NULL},         {0, 0, "bool"},       {0, 0, "bool"},
-    {1, 0, "bytes"},      {2, 0, "bytes"},      {4, 0, "bytes"},      {1, 1, "ext"},
-    {2, 1, "ext"},        {4, 1, "ext"},        {0, 4, "float"},      {0, 8, "float"},
-    {0, 1, "an integer"}, {0, 2, "an integer"}, {0, 4, "an integer"}, {0, 8, "an integer"},
-    {0, 1, "an integer"}, {0, 2, "an integer"}, {0, 4, "an integer"}, {0, 8, "an integer"},
-    {0, 2, "ext"},        {0, 3, "ext"},        {0, 5, "ext"},        {0, 9, "ext"},
-    {0, 17, "ext"},       {1, 0, "text"},       {2, 0, "text"},       {4, 0, "text"},
-    {2, 0, "a list"},     {4, 0, "a list"},     {2, 0, "a map"},      {4, 0, "a map"},
-};
-
-/* Heads from here on count values instead of bytes; those of maps count pairs. */
-#define MSGPACK_LIST16 0xdc
-#define MSGPACK_MAP16 0xde
-
-/* Skips a value of type 0xc0 to 0xdf, except for its children. */
-static const uint8_t *msgpack_skip_wide(const uint8_t *at, const uint8_t *end,
-                                        uint64_t *ret_children)
-{
-    const msgpack_form_t *form = &msgpack_forms[*at & 0x1f];
-    uint64_t count = 0;
-    const uint8_t *next = msgpack_read_behind(at, end, form->width, &count);
-    if (form->what == NULL || next == NULL) {
-        return NULL;
-    }
-    if (*at >= MSGPACK_LIST16) {
-        *ret_children = *at >= MSGPACK_MAP16 ? 2 * count : count;
-        return next;
-    }
-    return count + form->size <= (size_t)(end - next) ? next + count + form->size : NULL;
-}
-
-static const uint8_t *msgpack_skip_one(const uint8_t *at, const uint8_t *end,
-                                       uint64_t *ret_children)
-{
-    size_t size = 0;
-    if (*at >= 0xc0 && *at < 0xe0) {
-        return msgpack_skip_wide(at, end, ret_children);
-    }
-    if (*at >= 0xa0 && *at < 0xc0) {
-        return trp_msgpack_read_text(at, end, &size);
-    }
-    if (*at >= 0x80 && *at < 0xa0) {
-        *ret_children = (uint64_t)(*at & 0x0f) << (*at < 0x90 ? 1 : 0);
-    }
-    return at + 1;
-}
-
 const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end)
 {
-    /* Values still to come, on all levels together. Each takes a byte at least, which also bounds the sum. */
-    uint64_t wanted = 1;
-    while (wanted > 0) {
-        uint64_t children = 0;
-        at = wanted <= (size_t)(end - at) ? msgpack_skip_one(at, end, &children) : NULL;
-        if (at == NULL) {
-            return NULL;
-        }
-        wanted += children - 1;
-    }
-    return at;
+    trp_view_t rest = trp_view_make(at, (size_t)(end - at));
+    return trp_unpack_skip(&rest) ? end - rest.size : NULL;
 }
 
 const char *trp_msgpack_type_name(const uint8_t *at, const uint8_t *end)
 {
-    if (at == end) {
-        return "nothing";
+    static const struct {
+        uint8_t last; /* The highest head of a range. */
+        const char *name;
+    } ranges[] = {
+        {0x7f, "an integer"}, {0x8f, "a map"},    {0x9f, "a list"},     {0xbf, "text"},
+        {0xc0, "nil"},        {0xc1, "no value"}, {0xc3, "bool"},       {0xc6, "bytes"},
+        {0xc9, "ext"},        {0xcb, "float"},    {0xd3, "an integer"}, {0xd8, "ext"},
+        {0xdb, "text"},       {0xdd, "a list"},   {0xdf, "a map"},      {0xff, "an integer"},
+    };
+    size_t i = 0;
+    while (at != end && *at > ranges[i].last) {
+        i++;
     }
-    if (*at >= 0xc0 && *at < 0xe0) {
-        const char *what = msgpack_forms[*at & 0x1f].what;
-        return what != NULL ? what : "no value";
-    }
-    if (*at < 0x80 || *at >= 0xe0) {
-        return "an integer";
-    }
-    return *at < 0x90 ? "a map" : *at < 0xa0 ? "a list" : "text";
+    return at != end ? ranges[i].name : "nothing";
 }
