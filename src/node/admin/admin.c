@@ -25,7 +25,6 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "node/admin/admin_frame.h"
-#include "node/admin/admin_wire.h"
 #include "node/admin/ops/admin_ops.h"
 #include "node/node_private.h"
 
@@ -43,7 +42,6 @@ typedef struct admin_slot {
 
 struct trp_admin {
     trp_node_t *node;
-    troupe_type_t type;
     int listen_fd;
     int lock_fd;
     int stop_fd;
@@ -68,7 +66,7 @@ static void admin_tell(int fd)
 static void *admin_slot_main(void *user)
 {
     admin_slot_t *slot = user;
-    trp_admin_session_run(slot->admin->node, slot->admin->type, slot->fd, slot->admin->stop_fd);
+    trp_admin_session_run(slot->admin->node, slot->fd, slot->admin->stop_fd);
     /* Release: pairs with the acquire of whoever joins. */
     atomic_store_explicit(&slot->is_ended, true, memory_order_release);
     shutdown(slot->fd, SHUT_RDWR);
@@ -244,14 +242,6 @@ static troupe_err_t admin_open_socket(trp_admin_t *admin)
 
 /* ---- life -------------------------------------------------------------------------------------------- */
 
-static troupe_err_t admin_register_type(trp_admin_t *admin)
-{
-    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
-    options.name = TRP_ADMIN_TYPE_NAME;
-    options.size_max = TRP_ADMIN_ORDER_SIZE_MAX;
-    return troupe_type_register(&admin->node->base, &options, &admin->type);
-}
-
 static troupe_err_t admin_start(trp_admin_t *admin)
 {
     admin->slots_len = admin->node->settings.values.node.admin_clients_max;
@@ -262,10 +252,7 @@ static troupe_err_t admin_start(trp_admin_t *admin)
         return TROUPE_ENOMEM;
     }
     bool has_events = admin->stop_fd >= 0 && admin->gone_fd >= 0;
-    troupe_err_t err = has_events ? admin_register_type(admin) : TROUPE_ESYSTEM;
-    if (err == TROUPE_OK) {
-        err = admin_open_socket(admin);
-    }
+    troupe_err_t err = has_events ? admin_open_socket(admin) : TROUPE_ESYSTEM;
     if (err != TROUPE_OK) {
         return err;
     }

@@ -9,10 +9,12 @@
 #include <poll.h>
 #include <string.h>
 
+#include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
-#include "node/admin/admin_agent.h"
 #include "node/admin/admin_frame.h"
+#include "node/lookup.h"
 
 static uint64_t session_deadline(uint32_t timeout_ms)
 {
@@ -87,59 +89,90 @@ troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut)
     return trp_admin_reply_send(session, false);
 }
 
-/* ---- the agent ---------------------------------------------------------------------------------- */
+/* ---- messages -------------------------------------------------------------------------------- */
 
-static troupe_err_t session_open_agent(trp_admin_session_t *session)
+/* Answers to tells are ignored, since nobody waits for them. */
+static troupe_err_t session_ignore(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
 {
-    troupe_inbox_options_t options = TROUPE_INBOX_OPTIONS_INIT;
-    options.queue_len_max = 4096;
-    if (session->inbox != NULL) {
-        return TROUPE_OK;
-    }
-    troupe_err_t err = troupe_inbox_open(&session->node->base, &options, &session->inbox);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = trp_admin_agent_spawn(session->node, troupe_inbox_ref(session->inbox), session->type,
-                                &session->agent);
-    if (err != TROUPE_OK) {
-        troupe_inbox_close(&session->inbox);
-    }
-    return err;
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
 }
 
-static troupe_err_t session_send_order(trp_admin_session_t *session, const trp_admin_order_t *order)
+static troupe_err_t session_send(troupe_actor_t *self, uint64_t ask_id, void *context)
 {
-    trp_buf_t body;
-    trp_buf_init(&body, TRP_ADMIN_ORDER_SIZE_MAX);
-    troupe_err_t err = trp_admin_order_write(order, &body);
-    if (err == TROUPE_OK) {
-        err = troupe_inbox_tell(session->inbox, session->agent, session->type, body.data, body.size,
-                                TRP_ADMIN_WRITE_MS);
+    const trp_admin_mail_t *mail = context;
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_view_t body = mail->body;
+    if (ask_id == 0) {
+        return mail->pattern != NULL
+                   ? troupe_tell_selection(self, mail->pattern, mail->type, body.data, body.size)
+                   : troupe_tell(self, mail->to, mail->type, body.data, body.size);
     }
-    trp_buf_fini(&body);
-    return err;
+    if (troupe_ref_is_none(mail->to)) {
+        return TROUPE_EINVAL;
+    }
+    trp_letter_spec_t question = {mail->to, ask_id, mail->type, body.data, body.size};
+    return trp_types_fits(d->types, mail->type, body.size)
+               ? trp_send_question(d, &question, trp_ask_deadline(d, ask_id))
+               : trp_types_check(d->types, mail->type, body.size);
 }
 
-void trp_admin_close_agent(trp_admin_session_t *session)
+/* All senders are on the system dispatcher, which keeps the order of consecutive clients. */
+troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail,
+                            uint32_t timeout_ms, troupe_letter_t **ret_reply)
 {
-    trp_admin_order_t order;
-    if (session->inbox == NULL) {
-        return;
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "troupe.admin", .receive = session_ignore};
+    static const troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    trp_runtime_t *runtime = session->node->base.runtime;
+    troupe_err_t err = mail->body.size <= TRP_ADMIN_BODY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
+    if (err == TROUPE_OK && troupe_ref_is_none(session->sender)) {
+        err = trp_runtime_spawn_system(runtime, &behavior, &options, &session->sender);
     }
-    memset(&order, 0, sizeof(order));
-    order.kind = TRP_ADMIN_ORDER_END;
-    (void)!session_send_order(session, &order); /* Fails when the node stops: then it ends so. */
-    troupe_inbox_close(&session->inbox);
+    trp_handle_t handle;
+    trp_handle_init(&handle, NULL);
+    trp_thread_ask_t ask = {.actor = session->sender.id,
+                            .start = session_send,
+                            .context = mail,
+                            .node = mail->to.node,
+                            .deadline_ns = session_deadline(timeout_ms),
+                            .cancel = {trp_admin_is_deserted, session},
+                            .handle = &handle,
+                            .replies = ret_reply,
+                            .replies_max = ret_reply != NULL ? 1 : 0};
+    return err == TROUPE_OK ? trp_thread_ask(runtime, &ask) : err;
 }
 
-troupe_err_t trp_admin_order(trp_admin_session_t *session, const trp_admin_order_t *order)
+/* If this fails, the sender ends with the node. */
+void trp_admin_stop_sender(trp_admin_session_t *session)
 {
-    if (order->body.size > TRP_ADMIN_BODY_SIZE_MAX) {
-        return TROUPE_ETOOBIG;
+    if (!troupe_ref_is_none(session->sender)) {
+        (void)!trp_external_system(session->node->base.runtime, session->sender, TRP_SYSTEM_KILL);
     }
-    troupe_err_t err = session_open_agent(session);
-    return err == TROUPE_OK ? session_send_order(session, order) : err;
+}
+
+bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message,
+                      trp_view_t *ret_body)
+{
+    const trp_type_t *type = trp_types_at(&session->node->base.runtime->types, message->type.id);
+    trp_buf_t *buffer = &session->parts;
+    size_t size = TRP_ADMIN_BODY_SIZE_MAX;
+    *ret_body = trp_view_make(message->body, message->size);
+    trp_buf_clear(buffer);
+    for (uint32_t tries = 0; type->encode != NULL && tries < 2; tries++) {
+        if (trp_buf_reserve(buffer, size) != TROUPE_OK ||
+            type->encode(message->body, buffer->data, buffer->capacity, &size) != TROUPE_OK) {
+            return false;
+        }
+        if (size <= buffer->capacity) {
+            *ret_body = trp_view_make(buffer->data, size);
+            return true;
+        }
+    }
+    return type->encode == NULL;
 }
 
 troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
@@ -166,38 +199,10 @@ troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inb
     }
 }
 
-troupe_err_t trp_admin_await(trp_admin_session_t *session, uint64_t deadline_ns,
-                             trp_admin_note_t *ret_note, troupe_letter_t **ret_letter)
+bool trp_admin_is_deserted(const void *session)
 {
-    TRP_ASSERT(session->inbox != NULL);
-    for (;;) {
-        troupe_letter_t *letter = NULL;
-        troupe_err_t err = troupe_inbox_receive(session->inbox, 0, &letter);
-        if (err == TROUPE_EAGAIN) {
-            err = trp_admin_poll(session, session->inbox, deadline_ns);
-            if (err != TROUPE_OK) {
-                return err;
-            }
-            continue;
-        }
-        if (err != TROUPE_OK) {
-            return err;
-        }
-        const troupe_message_t *message = troupe_letter_message(letter);
-        bool is_note = message->type.id == session->type.id &&
-                       troupe_ref_equal(message->sender, session->agent);
-        if (is_note && trp_admin_note_read(trp_view_make(message->body, message->size), ret_note) ==
-                           TROUPE_OK) {
-            *ret_letter = letter;
-            return TROUPE_OK;
-        }
-        troupe_letter_free(&letter); /* Somebody else has written to the inbox. */
-    }
-}
-
-bool trp_admin_is_deserted(const trp_admin_session_t *session)
-{
-    struct pollfd fds[2] = {{session->fd, POLLRDHUP, 0}, {session->stop_fd, POLLIN, 0}};
+    const trp_admin_session_t *own = session;
+    struct pollfd fds[2] = {{own->fd, POLLRDHUP, 0}, {own->stop_fd, POLLIN, 0}};
     return poll(fds, 2, 0) > 0;
 }
 
@@ -206,48 +211,27 @@ bool trp_admin_is_over(troupe_err_t err)
     return err == TROUPE_ECANCELED;
 }
 
-troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_order_t *order,
-                                uint64_t deadline_ns, trp_admin_note_t *ret_note,
-                                troupe_letter_t **ret_letter)
-{
-    troupe_letter_t *letter = NULL;
-    troupe_err_t err = trp_admin_order(session, order);
-    if (err == TROUPE_OK) {
-        err = trp_admin_await(session, deadline_ns, ret_note, &letter);
-    }
-    if (err == TROUPE_ETIMEOUT) {
-        trp_admin_close_agent(session); /* What it still says must not answer the next request. */
-    }
-    if (err == TROUPE_OK && ret_note->error != TROUPE_OK) {
-        err = (troupe_err_t)ret_note->error;
-    }
-    if (err == TROUPE_OK && ret_letter != NULL) {
-        *ret_letter = letter;
-        return TROUPE_OK;
-    }
-    troupe_letter_free(&letter);
-    return err;
-}
-
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
                                uint32_t timeout_ms, troupe_ref_t *ret_ref)
 {
-    trp_admin_order_t order;
-    trp_admin_note_t note;
     if (target[0] == '#') {
         return troupe_ref_parse(target, ret_ref);
     }
     if (target[0] == '/') {
         return troupe_node_lookup(&session->node->base, target, ret_ref);
     }
-    memset(&order, 0, sizeof(order));
-    order.kind = TRP_ADMIN_ORDER_LOOKUP;
-    order.timeout_ms = timeout_ms;
-    order.topic = trp_view_from_string(target);
-    troupe_err_t err = trp_admin_exchange(
-        session, &order, session_deadline(timeout_ms + TRP_ADMIN_GRACE_MS), &note, NULL);
-    if (err == TROUPE_OK) {
-        *ret_ref = note.sender;
+    trp_admin_mail_t mail = {session->node->lookup, NULL, session->node->lookup_type,
+                             trp_view_from_string(target)};
+    trp_node_address_t address;
+    const char *path = NULL;
+    troupe_letter_t *reply = NULL;
+    troupe_err_t err = trp_lookup_parse(target, &address, &path);
+    err = err == TROUPE_OK ? trp_admin_send(session, &mail, timeout_ms, &reply) : err;
+    if (err == TROUPE_OK && troupe_letter_message(reply)->size != sizeof(*ret_ref)) {
+        err = TROUPE_EPROTOCOL; /* Any node may answer any question. */
+    } else if (err == TROUPE_OK) {
+        memcpy(ret_ref, troupe_letter_message(reply)->body, sizeof(*ret_ref));
     }
+    troupe_letter_free(&reply);
     return err;
 }

@@ -17,12 +17,11 @@
 #include "base/buf.h"
 #include "base/json_writer.h"
 #include "node/admin/admin_request.h"
-#include "node/admin/admin_wire.h"
 #include "node/node_private.h"
 
 #define TRP_ADMIN_IDLE_MS 60000u /* A client that asks for nothing for so long is cut off. */
 #define TRP_ADMIN_WRITE_MS 5000u /* One that doesn't read for so long, too. */
-#define TRP_ADMIN_GRACE_MS 500u  /* Beyond the agent's own deadline: its answer says more. */
+#define TRP_ADMIN_BODY_SIZE_MAX (64u * 1024u) /* Bytes of a body that a client sends or is shown. */
 #define TRP_ADMIN_PAGE_SIZE                                                                        \
     65536u /* Bytes of rows at which a reply is sent and another one begun. */
 
@@ -31,14 +30,12 @@
 
 typedef struct trp_admin_session {
     trp_node_t *node;
-    troupe_type_t type; /* Of orders and notes. */
     int fd;
     int stop_fd; /* Readable when the node stops. */
     trp_buf_t in;
     trp_buf_t out;
     trp_json_t json;
-    troupe_inbox_t *inbox; /* With the agent: made when first needed. */
-    troupe_ref_t agent;
+    troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
     bool is_patient;     /* The client may take any time to read. */
@@ -59,33 +56,34 @@ void trp_admin_rows_begin(trp_admin_session_t *session, const char *key);
 troupe_err_t trp_admin_rows_next(trp_admin_session_t *session, const char *key);
 troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut);
 
-/* ---- the agent ---------------------------------------------------------------------------------- */
+/* ---- messages -------------------------------------------------------------------------------- */
 
-/* Gives the agent an order, making inbox and agent first if need be. */
-troupe_err_t trp_admin_order(trp_admin_session_t *session, const trp_admin_order_t *order);
-/* Ends the agent, if the session has one. */
-void trp_admin_close_agent(trp_admin_session_t *session);
-/* Takes the next note; for troupe_letter_free. ETIMEOUT; ECANCELED: the node stops, or the
- * client has gone. */
-troupe_err_t trp_admin_await(trp_admin_session_t *session, uint64_t deadline_ns,
-                             trp_admin_note_t *ret_note, troupe_letter_t **ret_letter);
+typedef struct trp_admin_mail {
+    troupe_ref_t to;
+    const char *pattern; /* Not NULL: a tell goes to all actors whose path matches. */
+    troupe_type_t type;
+    trp_view_t body;
+} trp_admin_mail_t;
 
-/* Gives the order and takes the first note; its error is returned. `ret_letter` is for
- * troupe_letter_free and may be NULL when the note's views aren't wanted. */
-troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_order_t *order,
-                                uint64_t deadline_ns, trp_admin_note_t *ret_note,
-                                troupe_letter_t **ret_letter);
+/* Asks, or tells if `ret_reply` is NULL. Errors as troupe_ask; ECANCELED: the node stops, or the client has gone. */
+troupe_err_t trp_admin_send(trp_admin_session_t *session, trp_admin_mail_t *mail,
+                            uint32_t timeout_ms, troupe_letter_t **ret_reply);
+void trp_admin_stop_sender(trp_admin_session_t *session);
+/* The body as bytes. An object is encoded into the session's `parts`. False: that has failed. */
+bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message,
+                      trp_view_t *ret_body);
 
 /* From what people write to a reference: a path of this node, an address of any member, or a reference
- * as text ("#uid.id"). ENOENT; ENODE; ETIMEOUT; EINVAL: none of the three; or as _await. */
+ * as text ("#uid.id"). ENOENT; ENODE; ETIMEOUT; EINVAL: none of the three; or as _send. */
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
                                uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
 /* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
 troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
                             uint64_t deadline_ns);
-/* Whether the client has gone or the node stops: then nobody waits for what the thread does. */
-bool trp_admin_is_deserted(const trp_admin_session_t *session);
+/* Whether the client has gone or the node stops: then nobody waits for what the thread does. It fits
+ * trp_wait_cancel_t. */
+bool trp_admin_is_deserted(const void *session);
 /* True when the error ends the session, rather than the operation. */
 bool trp_admin_is_over(troupe_err_t err);
 

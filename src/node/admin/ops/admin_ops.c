@@ -29,7 +29,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
         [TRP_ADMIN_PUB] = trp_admin_pub,
         [TRP_ADMIN_SUB] = trp_admin_sub,
         [TRP_ADMIN_TELL] = trp_admin_tell,
-        [TRP_ADMIN_ASK] = trp_admin_ask,
+        [TRP_ADMIN_ASK] = trp_admin_tell,
         [TRP_ADMIN_LEAVE] = trp_admin_leave,
         [TRP_ADMIN_DOWN] = trp_admin_down,
         [TRP_ADMIN_LOG] = trp_admin_log,
@@ -78,12 +78,11 @@ static troupe_err_t ops_serve_one(trp_admin_session_t *session)
     return err;
 }
 
-void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd)
+void trp_admin_session_run(trp_node_t *node, int fd, int stop_fd)
 {
     trp_admin_session_t session;
     memset(&session, 0, sizeof(session));
     session.node = node;
-    session.type = type;
     session.fd = fd;
     session.stop_fd = stop_fd;
     trp_buf_init(&session.in, TRP_ADMIN_REQUEST_SIZE_MAX);
@@ -96,7 +95,7 @@ void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int sto
     if (err == TROUPE_EPROTOCOL) {
         (void)!trp_admin_refuse(&session, err, "the request is larger than 262144 bytes, or empty");
     }
-    trp_admin_close_agent(&session);
+    trp_admin_stop_sender(&session);
     troupe_port_close(&session.port);
     trp_buf_fini(&session.parts);
     trp_buf_fini(&session.in);

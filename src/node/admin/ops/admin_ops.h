@@ -25,7 +25,7 @@ typedef struct trp_admin_gateways {
 } trp_admin_gateways_t;
 
 /* Serves the client until it goes, errs or the node stops. Closes nothing. */
-void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd);
+void trp_admin_session_run(trp_node_t *node, int fd, int stop_fd);
 
 /* admin_cluster.c */
 troupe_err_t trp_admin_members(trp_admin_session_t *session, const trp_admin_request_t *request);
@@ -88,6 +88,5 @@ troupe_err_t trp_admin_read_service(trp_admin_session_t *session,
 troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_tell(trp_admin_session_t *session, const trp_admin_request_t *request);
-troupe_err_t trp_admin_ask(trp_admin_session_t *session, const trp_admin_request_t *request);
 
 #endif

@@ -96,28 +96,6 @@ static bool topics_name(const trp_admin_request_t *request,
 
 /* ---- showing messages ------------------------------------------------------------------------ */
 
-/* The body as bytes. An object is encoded into the session's buffer. False: that has failed. */
-static bool topics_bytes(trp_admin_session_t *session, const troupe_message_t *message,
-                         trp_view_t *ret_body)
-{
-    const trp_type_t *type = trp_types_at(&session->node->base.runtime->types, message->type.id);
-    trp_buf_t *buffer = &session->parts;
-    size_t size = TRP_ADMIN_BODY_SIZE_MAX;
-    *ret_body = trp_view_make(message->body, message->size);
-    trp_buf_clear(buffer);
-    for (uint32_t tries = 0; type->encode != NULL && tries < 2; tries++) {
-        if (trp_buf_reserve(buffer, size) != TROUPE_OK ||
-            type->encode(message->body, buffer->data, buffer->capacity, &size) != TROUPE_OK) {
-            return false;
-        }
-        if (size <= buffer->capacity) {
-            *ret_body = trp_view_make(buffer->data, size);
-            return true;
-        }
-    }
-    return type->encode == NULL;
-}
-
 static void topics_write_headers(trp_json_t *json, const troupe_letter_t *letter)
 {
     troupe_header_t header;
@@ -143,7 +121,7 @@ static troupe_err_t topics_send(trp_admin_session_t *session, const troupe_lette
     size_t topic_size = 0;
     const char *topic = troupe_letter_topic(letter, &topic_size);
     trp_view_t rest;
-    bool is_encoded = topics_bytes(session, message, &rest);
+    bool is_encoded = trp_admin_encode(session, message, &rest);
     bool is_first = true;
     troupe_err_t err = TROUPE_OK;
     do {
@@ -220,11 +198,6 @@ static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin
     return err;
 }
 
-static bool topics_is_deserted(const void *session)
-{
-    return trp_admin_is_deserted(session);
-}
-
 #define TOPICS_MISSED_SIZE 512u
 
 static const char *topics_name_missed(troupe_node_t *node, const troupe_publish_report_t *report,
@@ -256,7 +229,7 @@ static troupe_err_t topics_pub(trp_admin_session_t *session, const trp_admin_req
         options.wait_ms = request->wait_ms;
         options.to_groups = request->to_groups;
         options.wants_report = 1;
-        session->port->cancel = (trp_wait_cancel_t){topics_is_deserted, session};
+        session->port->cancel = (trp_wait_cancel_t){trp_admin_is_deserted, session};
         err = troupe_port_publish_confirmed(session->port, topic, &options, what->message.type,
                                             what->message.body, what->message.size,
                                             &report->published);
