@@ -16,7 +16,7 @@ import re
 import subprocess
 import sys
 
-from layers import BELOW, find_cycles, layer_of
+from layers import BELOW, MODULE_TABLE, find_cycles, layer_of
 
 CYCLE_FILES_MAX = 8
 # Delivery, supervision and flow control call one another by nature (docs/internals/actor.md).
@@ -81,7 +81,7 @@ def read_code(path: pathlib.Path) -> str:
 def layer_errors(calls: Calls) -> list[str]:
     errors = []
     for source, targets in calls.items():
-        layer = layer_of(source) or ""
+        layer = "node/modules" if source.endswith(MODULE_TABLE) else layer_of(source) or ""
         for target, symbol in targets.items():
             if layer_of(target) not in (layer, *BELOW.get(layer, [])):
                 errors.append(f"{source}: {layer} must not call {layer_of(target)} ({symbol})")

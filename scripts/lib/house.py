@@ -119,6 +119,8 @@ def check_arrows(errors):
                 errors.append(f'{path}: "{name}" is to be named by its room')
             if kind == '"' and target not in (room, None) and target not in BELOW[room]:
                 errors.append(f"{path}: {room} must not include {target} ({name})")
+        if room == "node" and re.search(r"[>.](of_)?modules\.\w", strip(path.read_text())):
+            errors.append(f"{path}: only src/node/modules may use the fields of modules")
 
 
 def check_foreign(errors):

@@ -20,13 +20,19 @@ BELOW: dict[str, list[str]] = {
     "nats": ["base", "contract", "actor", "net/link", "net/gateway", "pubsub", "durable", "rpc"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
-BELOW["node"] = list(BELOW)
+# Only the node's modules use the optional layers. Keep this entry before that of "node": the first match counts.
+BELOW["node/modules"] = [*BELOW, "node"]
+BELOW["node"] = ["base", "contract", "actor", "net/link", "cluster", "pubsub"]
 BELOW["testkit"] = ["base", "store", "actor", "rpc"]
+# The list of descriptors is the node's only way to its modules.
+MODULE_TABLE = ("node/modules/table.c", "node/modules/table.h")
 
 
 def layer_of(path: object) -> str | None:
     """The module that a path under src/, or an include relative to src/, belongs to."""
     text = str(path).removeprefix("src/")
+    if text in MODULE_TABLE:
+        return "node"
     return next((module for module in BELOW if text.startswith(module + "/")), None)
 
 

@@ -4,7 +4,6 @@
 #include "entity/entities.h"
 
 #include "actor/api/balance.h"
-#include "base/latch.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -24,7 +23,6 @@
 #define ENTITIES_DELETE_TYPE "troupe.entity.delete"
 #define ENTITIES_LOCAL_TYPE "troupe.entity.local"
 #define ENTITIES_PEERS_MAX 8192u /* Members, and the link's other peers. */
-#define ENTITIES_LOOK_NS (2 * TRP_NS_PER_MS)
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
@@ -248,20 +246,6 @@ bool trp_entities_may_go(trp_entities_t *entities)
     }
     pthread_mutex_unlock(&entities->mutex);
     return len == 0 && atomic_load(&entities->routes_waiting) == 0;
-}
-
-troupe_err_t trp_entities_withdraw_and_wait(trp_entities_t *entities, uint64_t deadline_ns)
-{
-    trp_latch_t never;
-    trp_latch_init(&never);
-    trp_entities_withdraw(entities);
-    while (!trp_entities_may_go(entities)) {
-        if (trp_clock_now() >= deadline_ns) {
-            return TROUPE_ETIMEOUT;
-        }
-        (void)trp_latch_wait(&never, trp_clock_now() + ENTITIES_LOOK_NS);
-    }
-    return TROUPE_OK;
 }
 
 /* ---- public ---------------------------------------------------------------------------------- */

@@ -42,7 +42,5 @@ void trp_entities_leave(trp_entities_t *entities);
 void trp_entities_withdraw(trp_entities_t *entities);
 /* Whether the node holds no shard, and no mail that waits for an owner. */
 bool trp_entities_may_go(trp_entities_t *entities);
-/* Withdraws, and waits until the node may go. ETIMEOUT. Not on a dispatcher. */
-troupe_err_t trp_entities_withdraw_and_wait(trp_entities_t *entities, uint64_t deadline_ns);
 
 #endif

@@ -12,7 +12,6 @@
 
 #include "nats/options.h"
 
-#ifndef TRP_WITHOUT_NATS
 /* Before the runtime starts. Also after an error, `ret_nats` needs trp_nats_destroy, once the runtime has ended. */
 troupe_err_t trp_nats_create(const trp_nats_options_t *options, trp_nats_t **ret_nats);
 
@@ -28,14 +27,5 @@ void trp_nats_begin_drain(trp_nats_t *nats, uint64_t deadline_ns);
 /* Clients are no longer sent to that member. Any thread, as is the next. */
 void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid);
 uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);
-#else
-#define trp_nats_create(options, ret_nats) ((void)(options), TROUPE_OK)
-#define trp_nats_destroy(nats_p) ((void)0)
-#define trp_nats_listen(nats, tls) ((void)(tls), TROUPE_OK)
-#define trp_nats_reload(nats) TROUPE_OK
-#define trp_nats_begin_drain(nats, deadline_ns) ((void)0)
-#define trp_nats_member_gone(nats, uid) ((void)0)
-#define trp_nats_counter(nats, counter) UINT64_C(0)
-#endif
 
 #endif

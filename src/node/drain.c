@@ -1,28 +1,25 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Draining: counts the node's unfinished work again and again, and waits while a count reaches new lows. */
+/* The phases of a stop or leave. To drain, the node counts its unfinished work again and again, and waits while a count
+ * reaches new lows. */
 
 #include "node/drain.h"
 
 #include "actor/api/balance.h"
 #include "actor/api/stats.h"
 #include "base/clock.h"
-#include "base/latch.h"
 #include "base/thread.h"
-#include "nats/listener.h"
 #include "net/link/topic_hooks.h"
+#include "node/admin/admin.h"
+#include "node/module.h"
+#include "node/monitor/monitor.h"
 #include "node/node_cluster.h"
 #include "pubsub/pubsub.h"
 
-/* What a step may take of the time that is left then, in percent. */
-#define DRAIN_WITHDRAW_SHARE 20u
-#define DRAIN_WORK_SHARE 80u
-
 #define DRAIN_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
-#define DRAIN_HAND_OVER_MS 10000u     /* For the histories and entities of a node that leaves. */
+#define DRAIN_HAND_OVER_MS 20000u     /* For the phases of a leave from the hand-over on. */
 
-#define DRAIN_LOOK_NS (2 * TRP_NS_PER_MS)
 /* How long the mail may fail to shrink: while nothing crosses a link, and otherwise. */
 #define DRAIN_PATIENCE_NS (50 * TRP_NS_PER_MS)
 #define DRAIN_LINK_PATIENCE_NS (500 * TRP_NS_PER_MS)
@@ -117,29 +114,20 @@ static troupe_err_t drain_gather(trp_node_t *node, trp_visit_fn visit, bool want
     return err;
 }
 
-/* Sleeps between two checks of something that the node waits for. */
-static troupe_err_t drain_rest(trp_node_t *node, uint64_t deadline_ns)
-{
-    trp_latch_t never;
-    trp_latch_init(&never);
-    (void)trp_latch_wait(&never, trp_clock_now() + DRAIN_LOOK_NS);
-    if (atomic_load(&node->is_leave_canceled)) {
-        return TROUPE_ECANCELED;
-    }
-    return trp_clock_now() < deadline_ns ? TROUPE_OK : TROUPE_ETIMEOUT;
-}
-
 /* Takes the node's subscribers out of topics and groups, and waits until the other members know. */
 static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
+    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
+        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
+    }
     while (err == TROUPE_OK && troupe_node_state(&node->base) == TROUPE_NODE_LEAVING) {
         drain_look_t look;
         err = drain_gather(node, drain_visit_registry, false, deadline_ns, &look);
         if (err != TROUPE_OK || look.is_withdrawn) {
             break;
         }
-        err = drain_rest(node, deadline_ns);
+        err = trp_node_rest(node, deadline_ns);
     }
     return err;
 }
@@ -235,14 +223,9 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         }
         bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
         last = look;
-        err = looks_again ? TROUPE_OK : drain_rest(node, deadline_ns);
+        err = looks_again ? TROUPE_OK : trp_node_rest(node, deadline_ns);
     }
     return err;
-}
-
-troupe_err_t trp_node_drain_mail(trp_node_t *node, uint64_t deadline_ns)
-{
-    return drain_run(node, false, deadline_ns);
 }
 
 /* ---- declared work --------------------------------------------------------------------------- */
@@ -258,7 +241,7 @@ static troupe_err_t drain_work(trp_node_t *node, uint64_t deadline_ns)
     }
     err = TROUPE_OK;
     while (err == TROUPE_OK && atomic_load(&node->declared) != DRAIN_DECLARED_CLOSING) {
-        err = drain_rest(node, deadline_ns);
+        err = trp_node_rest(node, deadline_ns);
     }
     return err == TROUPE_OK ? drain_run(node, true, deadline_ns) : err;
 }
@@ -291,82 +274,170 @@ void troupe_node_work_end(troupe_node_t *public_node)
     }
 }
 
-uint64_t trp_node_time_share(uint64_t end_ns, uint32_t percent)
+/* ---- phases ---------------------------------------------------------------------------------- */
+
+/* Waits only for the mail that can be handled now, and until other nodes have what was sent to them. */
+static troupe_err_t drain_mail(trp_node_t *node, uint64_t deadline_ns)
 {
-    uint64_t now = trp_clock_now();
-    return now < end_ns ? now + (end_ns - now) / 100 * percent : now;
+    return drain_run(node, false, deadline_ns);
 }
 
-void trp_node_note_step(trp_node_t *node, troupe_err_t *first, troupe_err_t err, const char *step)
+/* The socket's subscribers have had their backlog. */
+static troupe_err_t drain_close_admin(trp_node_t *node, uint64_t deadline_ns)
 {
-    if (err != TROUPE_OK && err != TROUPE_ECANCELED) {
-        TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.stop_cut_short",
-                "step=%s error=%s", step, troupe_err_name(err));
-        *first = *first == TROUPE_OK ? err : *first;
+    (void)deadline_ns;
+    trp_admin_close(&node->admin);
+    trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS | TRP_CLOSED_THREADS);
+    return TROUPE_OK;
+}
+
+/* The node is still a member, so that what the actors send in their `stop` callbacks arrives. */
+static troupe_err_t drain_stop_users(trp_node_t *node, uint64_t deadline_ns)
+{
+    if (node->cluster == NULL) {
+        trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
     }
+    return trp_runtime_stop_users(node->base.runtime, deadline_ns);
 }
 
-void trp_node_move_nats_clients(trp_node_t *node, uint64_t end_ns)
+static troupe_err_t drain_hand_over_histories(trp_node_t *node, uint64_t deadline_ns)
 {
-    const uint64_t deadline_ns = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
-    trp_nats_begin_drain(node->nats, deadline_ns);
-    while (trp_nats_counter(node->nats, TRP_NATS_CLIENTS) != 0 &&
-           troupe_node_state(&node->base) != TROUPE_NODE_DOWN &&
-           drain_rest(node, deadline_ns) == TROUPE_OK) {
+    troupe_err_t err = TROUPE_OK;
+    if (deadline_ns > trp_clock_now()) { /* Else the others would pause for nothing. */
+        trp_history_owner_leave(node->history_owner);
     }
+    while (err == TROUPE_OK && !trp_history_owner_may_go(node->history_owner)) {
+        err = trp_node_rest(node, deadline_ns);
+    }
+    return err;
 }
 
-void trp_node_finish_work(trp_node_t *node, uint64_t end_ns, troupe_err_t *err)
+static troupe_err_t drain_leave_cluster(trp_node_t *node, uint64_t deadline_ns)
 {
-    if (node->cluster != NULL && troupe_node_is_up(&node->base)) {
-        trp_node_set_state(node, TROUPE_NODE_LEAVING, TROUPE_OK);
-    }
-    trp_node_note_step(node, err,
-                       drain_withdraw(node, trp_node_time_share(end_ns, DRAIN_WITHDRAW_SHARE)),
-                       "subscriptions");
-    trp_node_note_step(node, err, drain_work(node, trp_node_time_share(end_ns, DRAIN_WORK_SHARE)),
-                       "work");
+    troupe_err_t err = node->has_link_started
+                           ? trp_node_cluster_leave_and_wait(node->cluster, deadline_ns)
+                           : TROUPE_OK;
+    trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
+    trp_monitor_stop(node->monitor);
+    return err;
 }
 
-/* ---- leave -------------------------------------------------------------------------------------- */
+static troupe_err_t drain_stop_system(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_node_cluster_stop(node->cluster);
+    troupe_err_t err = trp_runtime_stop_system(node->base.runtime, deadline_ns);
+    if (node->has_link_started) {
+        trp_link_stop(node->link);
+    }
+    trp_runtime_stop(node->base.runtime);
+    trp_node_cluster_save(node->cluster);
+    return err;
+}
 
-/* The steps of a stop that other members depend on. The program's actors and their clients stay. */
+/* The conditions of a phase. */
+enum {
+    IF_STOP = 1 << 0,
+    IF_LEAVE = 1 << 1,
+    IF_STARTED = 1 << 2,
+    IF_WAITS = 1 << 3,  /* The node has started, is not down, and was given time. */
+    IF_MEMBER = 1 << 4, /* The node is joining, up or leaving, in a cluster. */
+};
+
+static const struct drain_phase {
+    const char *name; /* For the log. */
+    uint32_t percent; /* Its share of the time that is left then. */
+    unsigned conditions;
+    trp_stop_phase_t of_modules;
+    trp_phase_fn run;
+    uint8_t closes; /* TRP_CLOSED_*, before it runs. */
+} drain_phases[] = {
+    /* Clients first: what they are told may come from anywhere in the cluster. */
+    {"clients", 50, IF_STARTED, .of_modules = TRP_PHASE_MOVE_CLIENTS},
+    {"offers", 0, IF_STARTED, .of_modules = TRP_PHASE_REFUSE_WORK},
+    {"drain", 50, IF_STARTED | IF_STOP, .of_modules = TRP_PHASE_END_SESSIONS},
+    {"services", 50, IF_STARTED, .of_modules = TRP_PHASE_FINISH_CALLS},
+    {"subscriptions", 20, IF_WAITS, .run = drain_withdraw},
+    {"work", 80, IF_WAITS, .run = drain_work},
+    {"admin", 0, IF_STARTED | IF_STOP, .run = drain_close_admin},
+    {"mailboxes", 50, IF_WAITS, .run = drain_mail, .closes = TRP_CLOSED_PORTS},
+    {"entities", 50, IF_WAITS, .of_modules = TRP_PHASE_HAND_OVER},
+    {"threads", 0, IF_STOP, .of_modules = TRP_PHASE_WAKE_THREADS},
+    {"users", 60, IF_STARTED | IF_STOP, .run = drain_stop_users},
+    {"links", 50, IF_WAITS | IF_MEMBER | IF_STOP, .run = drain_mail},
+    {"histories", 50, IF_MEMBER, .run = drain_hand_over_histories},
+    {"links", 50, IF_WAITS | IF_LEAVE, .run = drain_mail, .closes = TRP_CLOSED_NODES},
+    {"leave", 50, IF_STOP, .run = drain_leave_cluster},
+    {"store", 50, IF_STARTED | IF_STOP, .of_modules = TRP_PHASE_CLOSE},
+    {"system", 75, IF_STARTED | IF_STOP, .run = drain_stop_system},
+};
+
+static unsigned drain_conditions(const trp_node_t *node, uint32_t timeout_ms)
+{
+    const troupe_node_state_t state = troupe_node_state(&node->base);
+    const bool is_member =
+        node->has_link_started && state >= TROUPE_NODE_JOINING && state <= TROUPE_NODE_LEAVING;
+    const bool waits = timeout_ms > 0 && state != TROUPE_NODE_DOWN;
+    return node->has_runtime_started
+               ? IF_STARTED | (waits ? IF_WAITS : 0u) | (is_member ? IF_MEMBER : 0u)
+               : 0u;
+}
+
+static troupe_err_t drain_run_phase(trp_node_t *node, const struct drain_phase *phase,
+                                    uint64_t end_ns)
+{
+    const uint64_t now = trp_clock_now();
+    const uint64_t deadline_ns = now < end_ns ? now + (end_ns - now) / 100 * phase->percent : now;
+    if (phase->closes != 0) {
+        trp_runtime_close(node->base.runtime, phase->closes);
+    }
+    troupe_err_t first = phase->run != NULL ? phase->run(node, deadline_ns) : TROUPE_OK;
+    TRP_MODULES_FOREACH_REVERSE (module, node->settings.modules, phases[phase->of_modules]) {
+        const troupe_err_t err = module->phases[phase->of_modules](node, deadline_ns);
+        first = first == TROUPE_OK ? err : first;
+    }
+    return first;
+}
+
+/* `reason` is IF_STOP or IF_LEAVE. ECANCELED: a stop takes over from the leave. */
+static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t timeout_ms)
+{
+    uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    troupe_err_t first = TROUPE_OK;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(drain_phases); i++) {
+        const struct drain_phase *phase = &drain_phases[i];
+        if ((phase->conditions & ~(reason | drain_conditions(node, timeout_ms))) != 0) {
+            continue;
+        }
+        if (reason == IF_LEAVE && phase->of_modules == TRP_PHASE_HAND_OVER) {
+            end_ns = trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS);
+        }
+        const troupe_err_t err = drain_run_phase(node, phase, end_ns);
+        if (atomic_load(&node->is_leave_canceled)) {
+            return TROUPE_ECANCELED;
+        }
+        TRP_LOG(err != TROUPE_OK ? &node->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
+                "node.stop_cut_short", "step=%s error=%s", phase->name, troupe_err_name(err));
+        first = first == TROUPE_OK ? err : first;
+    }
+    return first;
+}
+
+troupe_err_t trp_node_shut_down(trp_node_t *node, uint32_t timeout_ms)
+{
+    return drain_run_phases(node, IF_STOP, timeout_ms);
+}
+
 static void *drain_leave_main(void *context)
 {
     trp_node_t *node = context;
-    uint32_t timeout_ms = node->settings.values.node.leave_timeout_ms;
-    uint64_t end =
-        trp_clock_now() + trp_clock_from_ms(timeout_ms != 0 ? timeout_ms : DRAIN_LEAVE_TIMEOUT_MS);
-    troupe_err_t err = TROUPE_OK;
-    trp_node_move_nats_clients(node, end);
-    trp_rpc_begin_drain(node->rpc);
-    trp_entities_leave(node->entities);
-    trp_node_finish_work(node, end, &err);
-    if (atomic_load(&node->is_leave_canceled)) {
-        return NULL;
+    const uint32_t timeout_ms = node->settings.values.node.leave_timeout_ms;
+    const troupe_err_t err =
+        drain_run_phases(node, IF_LEAVE, timeout_ms != 0 ? timeout_ms : DRAIN_LEAVE_TIMEOUT_MS);
+    if (err != TROUPE_ECANCELED) {
+        atomic_store(&node->leave_error, (uint32_t)err);
+        /* Fails only if the node is out already. */
+        (void)!trp_cluster_leave(trp_node_cluster_driver(node->cluster));
     }
-    trp_runtime_close(node->base.runtime, TRP_CLOSED_PORTS);
-    trp_node_note_step(node, &err,
-                       trp_node_drain_mail(node, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE)),
-                       "mailboxes");
-    trp_history_owner_leave(node->history_owner);
-    trp_entities_withdraw(node->entities);
-    end = trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS);
-    troupe_err_t waited = TROUPE_OK;
-    while (waited == TROUPE_OK && !(trp_history_owner_may_go(node->history_owner) &&
-                                    trp_entities_may_go(node->entities))) {
-        waited = drain_rest(node, end);
-    }
-    trp_node_note_step(node, &err, waited, "hand-over");
-    if (atomic_load(&node->is_leave_canceled)) {
-        return NULL;
-    }
-    trp_runtime_close(node->base.runtime, TRP_CLOSED_NODES);
-    trp_node_note_step(node, &err,
-                       trp_node_drain_mail(node, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE)),
-                       "links");
-    atomic_store(&node->leave_error, (uint32_t)err);
-    (void)!trp_node_cluster_leave(node->cluster); /* Fails only if the node is out already. */
     return NULL;
 }
 

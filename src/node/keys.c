@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "nats/listener.h"
+#include "node/module.h"
 #include "node/node_private.h"
 
 static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *ret_problem)
@@ -29,9 +29,13 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
         state == TROUPE_NODE_STOPPED) {
         return TROUPE_ESTOPPED;
     }
-    const troupe_err_t users_err = trp_nats_reload(own->nats);
+    troupe_err_t modules_err = TROUPE_OK;
+    TRP_MODULES_FOREACH (module, own->settings.modules, reload) {
+        const troupe_err_t err = module->reload(own);
+        modules_err = modules_err == TROUPE_OK ? err : modules_err;
+    }
     if (own->link == NULL || !own->settings.has_keys) {
-        return users_err;
+        return modules_err;
     }
     char problem[TRP_OPTION_PROBLEM_SIZE];
     trp_settings_t fresh;
@@ -46,5 +50,5 @@ troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
     }
     explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));
     trp_settings_fini(&fresh);
-    return err == TROUPE_OK ? users_err : err;
+    return err == TROUPE_OK ? modules_err : err;
 }

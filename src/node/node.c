@@ -15,24 +15,15 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
-#include "durable/durable.h"
-#include "durable/owner/topic.h"
-#include "nats/listener.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
-#include "node/config/nats_settings.h"
 #include "node/drain.h"
 #include "node/lookup.h"
-#include "node/monitor/http.h"
+#include "node/module.h"
 #include "node/monitor/monitor.h"
 #include "node/node_cluster.h"
 #include "node/node_private.h"
 #include "node/subsystem_options.h"
-
-/* What each step of a stop may take of the time that is left then, in percent. */
-#define NODE_LEAVE_SHARE 50u
-#define NODE_USERS_SHARE 60u
-#define NODE_SYSTEM_SHARE 75u
 
 /* ---- signals ------------------------------------------------------------------------------------ */
 
@@ -93,37 +84,10 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
         err = trp_node_make_link(node);
     }
     if (err == TROUPE_OK) {
-        err = trp_node_make_gateway(node);
-    }
-    if (err == TROUPE_OK) {
         err = trp_node_make_pubsub(node);
     }
-    if (err == TROUPE_OK) {
-        err = trp_entities_create(node->base.runtime, node->link,
-                                  node->settings.values.node.split_policy, &node->entities);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_durable_create(node->entities, &node->durable);
-    }
-    if (err == TROUPE_OK) {
-        const trp_rpc_options_t options = {node->base.runtime,
-                                           node->link,
-                                           &node->log,
-                                           node->settings.clients.items,
-                                           node->settings.clients.len,
-                                           node->settings.values.node.service_dispatch_timeout_ms};
-        err = trp_rpc_create(&options, &node->rpc);
-    }
-    if (err == TROUPE_OK && trp_nats_is_wanted(&node->settings.values.node)) {
-        const trp_nats_options_t options = {&node->base,  &node->settings.values.node,
-                                            node->link,   node->settings.advertise.host,
-                                            &node->state, node->uid};
-        char problem[TRP_OPTION_PROBLEM_SIZE];
-        if (!trp_nats_origins_check(options.settings->nats_websocket_origins, problem)) {
-            TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "nats.bad_origin", "problem=%s",
-                    problem);
-        }
-        err = trp_nats_create(&options, &node->nats);
+    TRP_MODULES_FOREACH (module, node->settings.modules, create) {
+        err = err == TROUPE_OK ? module->create(node) : err;
     }
     if (err == TROUPE_OK && node->settings.has_links) {
         err = trp_node_cluster_create(node, inherited, &node->cluster);
@@ -202,6 +166,15 @@ static bool node_is_dispatcher(const trp_node_t *node)
     return false;
 }
 
+/* Does nothing after an error. */
+static troupe_err_t node_start_modules(trp_node_t *node, trp_start_stage_t stage, troupe_err_t err)
+{
+    TRP_MODULES_FOREACH (module, node->settings.modules, start[stage]) {
+        err = err == TROUPE_OK ? module->start[stage](node) : err;
+    }
+    return err;
+}
+
 static troupe_err_t node_start_rooms(trp_node_t *node)
 {
     const troupe_node_options_t *options = &node->settings.values.node;
@@ -214,28 +187,14 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     if (err == TROUPE_OK) {
         err = trp_history_owner_start(node->history_owner);
     }
-    if (err == TROUPE_OK && options->store_url != NULL) {
-        err = trp_entities_open_store(node->entities, options->store_url, options->cluster_name,
-                                      options->store_create, node->store_problem);
-        node->has_store_failed = err != TROUPE_OK;
-    }
-    if (err == TROUPE_OK) {
-        troupe_tls_identity_t identity;
-        troupe_tls_options_t tls;
-        err = trp_nats_listen(node->nats, trp_nats_tls(options, &identity, &tls) ? &tls : NULL);
-    }
+    err = node_start_modules(node, TRP_START_BEFORE_LINKS, err);
     if (err == TROUPE_OK && node->link != NULL) {
         err = trp_link_start(node->link);
         node->has_link_started = err == TROUPE_OK;
     }
-    if (err == TROUPE_OK) {
-        err = trp_monitor_listen(node->monitor);
-    }
+    err = node_start_modules(node, TRP_START_AFTER_LINKS, err);
     if (err == TROUPE_OK && options->admin_socket != NULL) {
         err = trp_admin_open(node, &node->admin);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_node_open_endpoint(node);
     }
     if (err == TROUPE_OK) {
         trp_node_set_state(node, TROUPE_NODE_JOINING, TROUPE_OK);
@@ -245,10 +204,7 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     } else if (err == TROUPE_OK) {
         trp_node_set_state(node, TROUPE_NODE_UP, TROUPE_OK);
     }
-    if (err == TROUPE_OK && options->store_url != NULL) {
-        err = trp_durable_offer(&node->base);
-    }
-    return err;
+    return node_start_modules(node, TRP_START_JOINING, err);
 }
 
 /* OK for the one call that is to start the node; a stop waits from then on until that is done. One that
@@ -304,108 +260,6 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
 
 /* ---- stop --------------------------------------------------------------------------------------- */
 
-/* Clients first: what they are told may come from anywhere in the cluster. */
-static troupe_err_t node_drain(trp_node_t *node, uint64_t end_ns)
-{
-    uint64_t wish = trp_clock_from_ms(node->settings.values.node.gateway_drain_ms);
-    uint64_t share = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
-    uint64_t own = trp_clock_add(trp_clock_now(), wish);
-    return trp_gateway_drain(node->gateway, own < share ? own : share);
-}
-
-/* While others can still be answered, and hear that they aren't. */
-static troupe_err_t node_drain_services(trp_node_t *node, uint64_t end_ns)
-{
-    uint64_t wish = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
-    uint64_t share = trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE);
-    uint64_t own = trp_clock_add(trp_clock_now(), wish);
-    return trp_rpc_drain(node->rpc, own < share ? own : share);
-}
-
-/* A node that is no member any more has nobody to give its histories to. */
-static troupe_err_t node_hand_over(trp_node_t *node, uint64_t end_ns)
-{
-    troupe_node_state_t state = troupe_node_state(&node->base);
-    if (state != TROUPE_NODE_JOINING && state != TROUPE_NODE_UP && state != TROUPE_NODE_LEAVING) {
-        return TROUPE_OK;
-    }
-    return trp_history_owner_leave_and_wait(node->history_owner,
-                                            trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE));
-}
-
-/* The node is still a member, so that what the actors send in their `stop` callbacks arrives. */
-static void node_stop_users(trp_node_t *node, uint64_t end_ns, bool waits, troupe_err_t *err)
-{
-    trp_runtime_t *runtime = node->base.runtime;
-    if (waits) {
-        trp_node_finish_work(node, end_ns, err);
-    }
-    trp_admin_close(&node->admin); /* Its subscribers have had their backlog. */
-    trp_runtime_close(runtime, TRP_CLOSED_PORTS | TRP_CLOSED_THREADS);
-    if (waits) {
-        trp_node_note_step(
-            node, err, trp_node_drain_mail(node, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
-            "mailboxes");
-        trp_node_note_step(node, err,
-                           trp_entities_withdraw_and_wait(
-                               node->entities, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
-                           "entities");
-    }
-    if (node->cluster == NULL) {
-        trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
-    }
-    trp_rpc_stop(node->rpc);
-    trp_node_note_step(
-        node, err, trp_runtime_stop_users(runtime, trp_node_time_share(end_ns, NODE_USERS_SHARE)),
-        "users");
-    if (waits && troupe_node_state(&node->base) <= TROUPE_NODE_LEAVING) {
-        trp_node_note_step(
-            node, err, trp_node_drain_mail(node, trp_node_time_share(end_ns, TRP_NODE_DRAIN_SHARE)),
-            "links");
-    }
-}
-
-static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
-{
-    uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    troupe_err_t err = TROUPE_OK;
-    if (node->has_runtime_started) {
-        trp_node_move_nats_clients(node, end);
-        trp_rpc_begin_drain(node->rpc);
-        trp_entities_leave(node->entities);
-        trp_node_note_step(node, &err, node_drain(node, end), "drain");
-        trp_node_note_step(node, &err, node_drain_services(node, end), "services");
-        node_stop_users(node, end,
-                        timeout_ms > 0 && troupe_node_state(&node->base) != TROUPE_NODE_DOWN, &err);
-    }
-    if (node->cluster != NULL && node->has_link_started) {
-        trp_node_note_step(node, &err, node_hand_over(node, end), "histories");
-        trp_node_note_step(node, &err,
-                           trp_node_cluster_leave_and_wait(
-                               node->cluster, trp_node_time_share(end, NODE_LEAVE_SHARE)),
-                           "leave");
-    }
-    trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
-    trp_monitor_stop(node->monitor);
-    trp_rpc_stop(node->rpc);
-    if (node->has_runtime_started) {
-        trp_entities_close_store(node->entities, trp_node_time_share(end, TRP_NODE_DRAIN_SHARE));
-        trp_node_cluster_stop(node->cluster);
-        trp_node_note_step(node, &err,
-                           trp_runtime_stop_system(node->base.runtime,
-                                                   trp_node_time_share(end, NODE_SYSTEM_SHARE)),
-                           "system");
-    }
-    if (node->has_link_started) {
-        trp_link_stop(node->link);
-    }
-    if (node->has_runtime_started) {
-        trp_runtime_stop(node->base.runtime);
-        trp_node_cluster_save(node->cluster);
-    }
-    return err;
-}
-
 /* True for the one caller that is to stop the node; the others wait for it. A start in progress is
  * waited for: what it makes is to be stopped, too. */
 static bool node_begin_stop(trp_node_t *node)
@@ -437,7 +291,7 @@ troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
         (void)pthread_join(node->leave_thread, NULL);
         atomic_store(&node->is_leave_canceled, false);
     }
-    troupe_err_t err = node_stop_rooms(node, timeout_ms);
+    troupe_err_t err = trp_node_shut_down(node, timeout_ms);
     pthread_mutex_lock(&node->mutex);
     node->stop_error = err;
     node->is_stop_done = true;
@@ -451,16 +305,17 @@ static void node_free(troupe_node_t *public_node)
 {
     trp_node_t *node = trp_node_of(public_node);
     trp_node_cluster_destroy(&node->cluster);
-    trp_rpc_destroy(&node->rpc);
-    trp_durable_destroy(&node->durable);
-    trp_entities_destroy(&node->entities);
+    TRP_MODULES_FOREACH_REVERSE (module, node->settings.modules, destroy) {
+        module->destroy(node);
+    }
     trp_history_owner_destroy(&node->history_owner);
     trp_pubsub_destroy(&node->pubsub);
-    trp_gateway_destroy(&node->gateway);
     trp_link_destroy(&node->link);
     trp_runtime_destroy(&node->base.runtime);
     trp_monitor_destroy(&node->monitor); /* Its listener and tasks ended with the runtime. */
-    trp_nats_destroy(&node->nats);
+    TRP_MODULES_FOREACH_REVERSE (module, node->settings.modules, destroy_after_runtime) {
+        module->destroy_after_runtime(node);
+    }
     pthread_cond_destroy(&node->changed);
     trp_refusals_fini(&node->refusals);
     pthread_mutex_destroy(&node->telling);

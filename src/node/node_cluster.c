@@ -13,10 +13,10 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
-#include "nats/listener.h"
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
+#include "node/module.h"
 #include "node/node_private.h"
 
 /* A joining node becomes up when it has the others' subscriptions; it looks so often whether it has,
@@ -68,9 +68,6 @@ static void cluster_tell_topics(trp_node_cluster_t *own, const troupe_member_eve
     const troupe_member_t *member = &event->member;
     if (pubsub == NULL || member->is_self || !cluster_takes_part(own, member)) {
         return;
-    }
-    if (member->state >= TROUPE_MEMBER_LEAVING) {
-        trp_nats_member_gone(own->node->nats, member->uid);
     }
     switch ((troupe_member_event_kind_t)event->kind) {
     case TROUPE_MEMBER_EVENT_JOINED:
@@ -166,7 +163,9 @@ static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_me
     trp_node_cluster_t *own = context;
     own->was_member = own->was_member || event->kind == TROUPE_MEMBER_EVENT_JOINED;
     cluster_tell_topics(own, event);
-    trp_entities_on_member(own->node->entities, d, event);
+    TRP_MODULES_FOREACH (module, own->node->settings.modules, on_member) {
+        module->on_member(own->node, d, event);
+    }
     cluster_tell_peers(own, event);
     if (event->member.is_self) {
         cluster_tell_self(own, d, event);
@@ -423,11 +422,6 @@ bool trp_node_cluster_has_begun(const trp_node_cluster_t *own)
     return own != NULL && cluster_has_begun(own);
 }
 
-troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *own)
-{
-    return trp_cluster_leave(own->cluster);
-}
-
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *own, uint64_t deadline_ns)
 {
     uint32_t mask = TRP_NODE_STATE_BIT(TROUPE_NODE_LEFT) | TRP_NODE_STATE_BIT(TROUPE_NODE_DOWN);
@@ -507,35 +501,9 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *own, troupe_member_t *
     return TROUPE_OK;
 }
 
-const char *trp_node_cluster_visit_seeds(trp_node_cluster_t *own, trp_cluster_seed_fn visit,
-                                         void *context)
+trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *own)
 {
-    return trp_cluster_visit_seeds(own->cluster, visit, context);
-}
-
-uint64_t trp_node_cluster_leader(trp_node_cluster_t *own)
-{
-    return trp_cluster_leader(own->cluster);
-}
-
-uint64_t trp_node_cluster_oldest(trp_node_cluster_t *own)
-{
-    return trp_cluster_oldest(own->cluster);
-}
-
-uint32_t trp_node_cluster_health(trp_node_cluster_t *own)
-{
-    return trp_cluster_health(own->cluster);
-}
-
-troupe_err_t trp_node_cluster_down(trp_node_cluster_t *own, uint64_t uid)
-{
-    return trp_cluster_down(own->cluster, uid);
-}
-
-troupe_err_t trp_node_cluster_leave_member(trp_node_cluster_t *own, uint64_t uid)
-{
-    return trp_cluster_leave_member(own->cluster, uid);
+    return own->cluster;
 }
 
 troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,

@@ -28,24 +28,13 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
 /* Whether the node has begun to join. NULL is fine. Any thread. */
 bool trp_node_cluster_has_begun(const trp_node_cluster_t *cluster);
-/* Asks to leave; the node's state tells the rest. Any thread. */
-troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *cluster);
 /* Leaves and waits until the node is out. ETIMEOUT. A deadline that has passed: doesn't even ask. */
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *cluster, uint64_t deadline_ns);
 /* All members as this node sees them, in new memory for trp_free. Any thread but a dispatcher's. */
 troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member_t **ret_members,
                                       size_t *ret_len);
-/* Who leads and who is the oldest; 0 when there is none. */
-uint64_t trp_node_cluster_leader(trp_node_cluster_t *cluster);
-uint64_t trp_node_cluster_oldest(trp_node_cluster_t *cluster);
-/* How far this node mistrusts itself as a judge of others: 0, not at all, to 8. */
-uint32_t trp_node_cluster_health(trp_node_cluster_t *cluster);
-/* An operator's word about another member. ENOENT: no such member; EPERM. Any thread but a dispatcher's. */
-troupe_err_t trp_node_cluster_down(trp_node_cluster_t *cluster, uint64_t uid);
-troupe_err_t trp_node_cluster_leave_member(trp_node_cluster_t *cluster, uint64_t uid);
-/* See trp_cluster_visit_seeds. Any thread. */
-const char *trp_node_cluster_visit_seeds(trp_node_cluster_t *cluster, trp_cluster_seed_fn visit,
-                                         void *context);
+/* For the questions and commands of cluster/driver.h. */
+trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *cluster);
 /* Writes the peers file, if there is one. After the dispatchers have ended. NULL is fine. */
 void trp_node_cluster_save(trp_node_cluster_t *cluster);
 /* What the next incarnation inherits. After the dispatchers have ended. */

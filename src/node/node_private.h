@@ -3,7 +3,7 @@
 
 /* A node: what it is made of.
  *
- *     settings -> log -> runtime -> link -> gateway -> pubsub -> entities -> rpc -> nats -> cluster -> monitor -> admin
+ *     settings -> log -> runtime -> link -> pubsub -> modules -> cluster -> monitor -> admin
  *
  * They are made from left to right and end from right to left. Thread rule: the pointers are set by
  * create and start, and cleared by destroy; the state is behind the mutex. */
@@ -20,14 +20,11 @@
 #include <troupe/node.h>
 
 #include "base/log.h"
-#include "entity/entities.h"
-#include "net/gateway/gateway.h"
 #include "net/link/link.h"
 #include "node/config/settings.h"
 #include "node/refusals.h"
 #include "pubsub/history/owner.h"
 #include "pubsub/pubsub.h"
-#include "rpc/rpc.h"
 
 typedef struct trp_admin trp_admin_t;
 typedef struct trp_monitor trp_monitor_t;
@@ -41,13 +38,9 @@ typedef struct trp_node {
     uint64_t started_ms; /* Wall clock. */
     trp_link_t *link;    /* NULL: no links. */
     trp_refusals_t refusals;
-    trp_gateway_t *gateway;
     trp_pubsub_t *pubsub;               /* NULL: this node takes no part in topics. */
     trp_history_owner_t *history_owner; /* Of their histories; NULL likewise. */
-    trp_entities_t *entities;
-    struct trp_durable *durable;
-    trp_rpc_t *rpc;
-    struct trp_nats *nats;       /* NULL: no listener for NATS clients. */
+    trp_module_states_t modules;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */
     trp_monitor_t *monitor;
@@ -58,8 +51,9 @@ typedef struct trp_node {
     _Atomic pid_t *threads;
     bool has_runtime_started;
     bool has_link_started;
-    bool has_store_failed; /* At the start, for the reason below. */
-    char store_problem[TROUPE_STORE_PROBLEM_SIZE];
+    const char
+        *failed_option; /* Not NULL: a module could not start with it, for the reason below. */
+    char start_problem[TROUPE_STORE_PROBLEM_SIZE];
     pthread_mutex_t mutex;
     pthread_mutex_t telling; /* Held while the program is told of a change. */
     pthread_cond_t changed;  /* The state, is_starting or is_stop_done. On the monotonic clock. */
@@ -95,6 +89,9 @@ void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_
 /* Waits until the state is one of those in `mask` (bits by state). ETIMEOUT. Not on a dispatcher. */
 troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadline_ns,
                                  troupe_node_state_t *ret_state, troupe_err_t *ret_reason);
+
+/* Sleeps between two checks of something that a stop or leave waits for. ETIMEOUT; ECANCELED: a stop takes over. */
+troupe_err_t trp_node_rest(trp_node_t *node, uint64_t deadline_ns);
 
 /* The member at that address, this node itself included. ENODE. Any thread. */
 troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,

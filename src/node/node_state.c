@@ -9,8 +9,12 @@
 #include "base/attr.h"
 #include "base/clock.h"
 #include "base/cond.h"
+#include "base/latch.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "node/node_private.h"
+
+#define NODE_REST_NS (2 * TRP_NS_PER_MS)
 
 const char *troupe_node_state_name(troupe_node_state_t state)
 {
@@ -97,6 +101,17 @@ troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadl
     *ret_reason = node->reason;
     pthread_mutex_unlock(&node->mutex);
     return is_there ? TROUPE_OK : TROUPE_ETIMEOUT;
+}
+
+troupe_err_t trp_node_rest(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_latch_t never;
+    trp_latch_init(&never);
+    (void)trp_latch_wait(&never, trp_min(trp_clock_now() + NODE_REST_NS, deadline_ns));
+    if (atomic_load(&node->is_leave_canceled)) {
+        return TROUPE_ECANCELED;
+    }
+    return trp_clock_now() < deadline_ns ? TROUPE_OK : TROUPE_ETIMEOUT;
 }
 
 const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_RELEASE_SIZE])

@@ -5,17 +5,12 @@
 
 #include "node/subsystem_options.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-#include <troupe/endpoint.h>
-#include <troupe/protocol.h>
 
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
-#include "base/text.h"
 #include "node/config/cgroup.h"
 #include "node/link_events.h"
 
@@ -126,79 +121,6 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     return err == TROUPE_OK ? trp_node_tell_links(node) : err;
 }
 
-static void node_read_protocol(const struct troupe_protocol *protocol, uint64_t *ret_counts)
-{
-    troupe_protocol_info_t info = {.size = sizeof(info)};
-    if (troupe_protocol_get(protocol, &info) == TROUPE_OK) {
-        memcpy(ret_counts, info.counts, sizeof(info.counts));
-    }
-}
-
-troupe_err_t trp_node_make_gateway(trp_node_t *node)
-{
-    troupe_err_t err = trp_gateway_create(node->base.runtime, &node->gateway);
-    if (err == TROUPE_OK) {
-        node->gateway->read_protocol = node_read_protocol;
-        node->gateway->trusted_proxies = node->settings.trusted_proxies;
-        node->gateway->drain_gate.connections_max =
-            node->settings.values.node.gateway_connections_max;
-        node->gateway->gather_ns_max = node->settings.values.node.gateway_gather_us * TRP_NS_PER_US;
-        if (node->settings.values.node.output_size_max != 0) {
-            node->gateway->output_size_max = node->settings.values.node.output_size_max;
-        }
-    }
-    return err;
-}
-
-bool trp_node_endpoint_tls(const troupe_node_options_t *own, troupe_tls_identity_t *ret_identity,
-                           troupe_tls_options_t *ret_tls)
-{
-    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
-    *ret_identity =
-        (troupe_tls_identity_t){NULL, own->endpoint_certificate_file, own->endpoint_key_file};
-    tls.identities = ret_identity;
-    tls.identities_len = 1;
-    tls.ca_file = own->endpoint_ca_file;
-    tls.verify =
-        own->endpoint_ca_file != NULL ? TROUPE_TLS_VERIFY_REQUIRED : TROUPE_TLS_VERIFY_NONE;
-    tls.crl_file = own->endpoint_crl_file;
-    *ret_tls = tls;
-    return own->endpoint_address != NULL && own->endpoint_certificate_file != NULL;
-}
-
-troupe_err_t trp_node_open_endpoint(trp_node_t *node)
-{
-    const troupe_node_options_t *own = &node->settings.values.node;
-    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
-    troupe_tls_options_t tls;
-    troupe_tls_identity_t identity;
-    troupe_ref_t listener;
-    if (own->endpoint_address == NULL) {
-        return TROUPE_OK;
-    }
-    char address[TROUPE_NODE_ADDRESS_SIZE];
-    (void)trp_text_format(address, sizeof(address), "%s%s",
-                          own->endpoint_proxy_protocol ? "proxy:" : "", own->endpoint_address);
-    options.listener.address = address;
-    options.listener.name = "endpoint";
-    options.calls_max = own->endpoint_calls_max;
-    options.unbounded_pacing = own->endpoint_unbounded_pacing;
-    options.idle_ms = own->endpoint_idle_ms;
-    options.listener.tls = trp_node_endpoint_tls(own, &identity, &tls) ? &tls : NULL;
-    return troupe_endpoint_open(&node->base, &options, &listener);
-}
-
-/* Whether the role that topics are limited to, if any, is among these. */
-static bool node_has_pubsub_role(const trp_node_t *node, const char *const *roles, size_t len)
-{
-    const char *role = node->settings.values.node.pubsub_role;
-    bool has_role = role == NULL;
-    for (size_t i = 0; i < len; i++) {
-        has_role = has_role || strcmp(roles[i], role) == 0;
-    }
-    return has_role;
-}
-
 /* The ids before the blob's are those of pub/sub, which a node may lack. */
 static troupe_err_t node_add_blob_type(trp_node_t *node)
 {
@@ -220,7 +142,7 @@ static troupe_err_t node_add_blob_type(trp_node_t *node)
 troupe_err_t trp_node_make_pubsub(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
-    if (!node_has_pubsub_role(node, own->roles.items, own->roles.len)) {
+    if (!trp_node_options_have_topics(own)) {
         return node_add_blob_type(node);
     }
     trp_pubsub_options_t options;

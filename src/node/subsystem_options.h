@@ -12,15 +12,7 @@
 
 troupe_err_t trp_node_make_runtime(trp_node_t *node);
 troupe_err_t trp_node_make_link(trp_node_t *node);
-troupe_err_t trp_node_make_gateway(trp_node_t *node);
 /* Makes none when the node has not the role for it. */
 troupe_err_t trp_node_make_pubsub(trp_node_t *node);
-
-/* The endpoint's TLS options, which point to `ret_identity`. False: it has no TLS, or there is no endpoint. */
-bool trp_node_endpoint_tls(const troupe_node_options_t *own, troupe_tls_identity_t *ret_identity,
-                           troupe_tls_options_t *ret_tls);
-
-/* Opens the endpoint that the settings ask for, once the runtime has started. */
-troupe_err_t trp_node_open_endpoint(trp_node_t *node);
 
 #endif

@@ -384,19 +384,6 @@ static troupe_err_t dynamic_run(dynamic_t *dynamic, const void *message)
     return is_stream ? dynamic_stream(dynamic, slot) : dynamic_await(dynamic, slot);
 }
 
-bool trp_dynamic_read_headers(const char *const *texts, size_t len, troupe_header_t *ret_headers)
-{
-    for (size_t i = 0; i < len && i < TRP_DYNAMIC_HEADERS_MAX; i++) {
-        const char *sign = strchr(texts[i], '=');
-        if (sign == NULL || sign == texts[i]) {
-            return false;
-        }
-        ret_headers[i] =
-            (troupe_header_t){{texts[i], (size_t)(sign - texts[i])}, troupe_text_from(sign + 1)};
-    }
-    return len <= TRP_DYNAMIC_HEADERS_MAX;
-}
-
 bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
                        const char **ret_method)
 {

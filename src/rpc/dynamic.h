@@ -18,7 +18,6 @@
 
 #define TRP_DYNAMIC_TEXT_SIZE 512u
 #define TRP_DYNAMIC_NAME_SIZE 256u /* A service name, including the NUL. */
-#define TRP_DYNAMIC_HEADERS_MAX 32u
 
 /* ---- services -------------------------------------------------------------------------------- */
 
@@ -77,9 +76,6 @@ typedef struct trp_dynamic_end {
     char text[TRP_DYNAMIC_TEXT_SIZE]; /* The error text; "" on success. */
 } trp_dynamic_end_t;
 
-/* Parses "name=value" texts into at most TRP_DYNAMIC_HEADERS_MAX headers, which point into the texts. False: a name
- * is missing, or there are too many. */
-bool trp_dynamic_read_headers(const char *const *texts, size_t len, troupe_header_t *ret_headers);
 /* Splits "bank.teller.open" into service and method. False: there is no dot, or the name is too long. */
 bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
                        const char **ret_method);

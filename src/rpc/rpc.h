@@ -31,8 +31,9 @@ typedef struct trp_rpc_options {
 troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rpc);
 /* Withdraws this node's services from its peers before it stops. Does not wait. */
 void trp_rpc_begin_drain(trp_rpc_t *rpc);
-/* Waits until the started calls of other nodes are answered, and refuses later ones. ETIMEOUT: some remain. */
-troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns);
+/* Waits until the started calls of other nodes are answered, and refuses later ones. ETIMEOUT: some remain;
+ * ECANCELED: `is_canceled` was set. */
+troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bool *is_canceled);
 /* Ends all current and future calls of plain threads with ESTOPPED. Call before the runtime stops. Accepts NULL. */
 void trp_rpc_stop(trp_rpc_t *rpc);
 /* The dispatchers and the link must have ended, and all proxies must be closed. Accepts NULL. */

@@ -42,7 +42,7 @@ typedef struct world {
     uint64_t accepted;
     troupe_err_t result;
     uint64_t stopped_at_ms; /* The worker. */
-    uint64_t took_ms;       /* Until then. */
+    uint64_t took_ms;       /* Until then, or until a leave has begun to exit. */
     bool has_ended;
 } world_t;
 
@@ -204,10 +204,26 @@ static void run_reader(troupe_node_t *node, void *user)
     troupe_inbox_close(&inbox);
 }
 
+static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                     void *user)
+{
+    (void)node;
+    (void)user;
+    world.result = state == TROUPE_NODE_LEFT ? reason : world.result;
+}
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    (void)user;
+    options->leave_timeout_ms = STOP_MS;
+    options->on_state = index == 1 ? on_state : options->on_state;
+}
+
 static void start(style_t style, uint32_t job_ms)
 {
     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
     options.nodes = 3;
+    options.configure = configure;
     world = (world_t){.style = style, .job_ms = job_ms};
     REQUIRE_OK(troupe_sim_create(&options, &world.sim));
     REQUIRE_OK(troupe_sim_start_all(world.sim));
@@ -238,8 +254,14 @@ static void run_stop(troupe_node_t *node, void *user)
 static void run_leave(troupe_node_t *node, void *user)
 {
     (void)user;
-    world.result = troupe_node_leave(node);
+    const uint64_t begin_ms = troupe_sim_now_ms(world.sim);
+    troupe_member_t self;
+    CHECK_OK(troupe_node_leave(node));
     while (troupe_node_state(node) < TROUPE_NODE_LEFT) {
+        if (troupe_cluster_member(node, troupe_node_uid(node), &self) == TROUPE_OK &&
+            self.state == TROUPE_MEMBER_UP) {
+            world.took_ms = troupe_sim_now_ms(world.sim) - begin_ms;
+        }
         troupe_sim_sleep(world.sim, 1);
     }
     world.has_ended = true;
@@ -275,7 +297,7 @@ static void a_stop_finishes_accepted_work(void)
 
 static void a_leave_finishes_accepted_work(void)
 {
-    check_all_are_answered(run_leave, 1200);
+    check_all_are_answered(run_leave, 4000);
 }
 
 static void a_stop_takes_over_from_a_leave(void)
@@ -290,20 +312,30 @@ static void a_stop_takes_over_from_a_leave(void)
     troupe_sim_destroy(&world.sim);
 }
 
-static void a_stop_that_leaves_work_behind_says_so(void)
+static void check_work_is_left_behind(void (*run)(troupe_node_t *node, void *user))
 {
     static const style_t styles[] = {OFFLOADS_AND_HOLDS, DECLARES, HOLDS_FOR_EVER};
     for (size_t i = 0; i < sizeof(styles) / sizeof(styles[0]); i++) {
         start(styles[i], styles[i] == DECLARES ? 2 * STOP_MS : STOP_MS / 4);
         send_jobs();
-        end_by(run_stop);
+        end_by(run);
         CHECK_ERR(world.result, TROUPE_ETIMEOUT);
         CHECK_LT_U64(world.took_ms, styles[i] == HOLDS_FOR_EVER ? STOP_MS / 2 : STOP_MS + 100);
         troupe_sim_destroy(&world.sim);
     }
 }
 
-static void a_stop_waits_little_for_work_without_end(void)
+static void a_stop_that_leaves_work_behind_says_so(void)
+{
+    check_work_is_left_behind(run_stop);
+}
+
+static void a_leave_that_leaves_work_behind_says_so(void)
+{
+    check_work_is_left_behind(run_leave);
+}
+
+static void check_endless_work_is_given_up(void (*run)(troupe_node_t *node, void *user))
 {
     static const style_t styles[] = {OFFLOADS, POLLS, OFFLOADS_FOR_EVER, READS_NOT};
     for (size_t i = 0; i < sizeof(styles) / sizeof(styles[0]); i++) {
@@ -311,11 +343,21 @@ static void a_stop_waits_little_for_work_without_end(void)
         if (styles[i] == READS_NOT) {
             send_jobs();
         }
-        end_by(run_stop);
+        end_by(run);
         CHECK_OK(world.result);
         CHECK_LT_U64(world.took_ms, styles[i] == OFFLOADS ? 100 : 2000);
         troupe_sim_destroy(&world.sim);
     }
+}
+
+static void a_stop_waits_little_for_work_without_end(void)
+{
+    check_endless_work_is_given_up(run_stop);
+}
+
+static void a_leave_waits_little_for_work_without_end(void)
+{
+    check_endless_work_is_given_up(run_leave);
 }
 
 static uint64_t take_all(troupe_probe_t *probe)
@@ -386,7 +428,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_leave_finishes_accepted_work),
     CHECK_CASE(a_stop_takes_over_from_a_leave),
     CHECK_CASE(a_stop_that_leaves_work_behind_says_so),
+    CHECK_CASE(a_leave_that_leaves_work_behind_says_so),
     CHECK_CASE(a_stop_waits_little_for_work_without_end),
+    CHECK_CASE(a_leave_waits_little_for_work_without_end),
     CHECK_CASE(what_a_stop_callback_sends_arrives_or_fails),
     CHECK_CASE(what_a_thread_sends_arrives_or_fails),
 };

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/text_file.h"
 #include "client.h"
+#include "node/admin/admin_request.h"
 #include "place.h"
 #include "print.h"
 #include "rpc/dynamic.h"
@@ -200,7 +201,7 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
                             uint64_t deadline_ns, const trp_dynamic_service_t *service,
                             const char *method, trp_view_t body)
 {
-    troupe_header_t headers[TRP_DYNAMIC_HEADERS_MAX];
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     call_visit_t visit = {args, 0};
     trp_dynamic_end_t end;
     trp_dynamic_call_t call = {
@@ -215,7 +216,7 @@ static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_
         .on_reply = call_on_reply,
         .context = &visit,
     };
-    if (!trp_dynamic_read_headers(args->options, args->options_len, headers)) {
+    if (!trp_admin_read_headers(args->options, args->options_len, headers)) {
         tool_complain("headers are NAME=VALUE, and there are 32 at most");
         return TOOL_USAGE;
     }

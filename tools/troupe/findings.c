@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "node/monitor/http.h"
+#include "node/monitor/cluster_view.h"
 #include "print.h"
 
 static const char *findings_text(const cJSON *object, const char *key)

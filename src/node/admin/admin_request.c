@@ -299,3 +299,16 @@ troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t 
     }
     return err;
 }
+
+bool trp_admin_read_headers(const char *const *texts, size_t len, troupe_header_t *ret_headers)
+{
+    for (size_t i = 0; i < len && i < TRP_ADMIN_HEADERS_MAX; i++) {
+        const char *sign = strchr(texts[i], '=');
+        if (sign == NULL || sign == texts[i]) {
+            return false;
+        }
+        ret_headers[i] =
+            (troupe_header_t){{texts[i], (size_t)(sign - texts[i])}, troupe_text_from(sign + 1)};
+    }
+    return len <= TRP_ADMIN_HEADERS_MAX;
+}

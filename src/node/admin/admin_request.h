@@ -19,6 +19,7 @@
 
 #include <troupe/error.h>
 #include <troupe/node.h>
+#include <troupe/topics.h>
 
 #include "base/arena.h"
 #include "base/view.h"
@@ -60,6 +61,7 @@ typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,
     TRP_ADMIN_OP_TABLE(TRP_ADMIN_OP_ENUM)
 #undef TRP_ADMIN_OP_ENUM
+        TRP_ADMIN_OPS,
 } trp_admin_op_t;
 
 /* Which fields a request has. */
@@ -70,6 +72,7 @@ enum {
     TRP_ADMIN_HAS_LEVEL = 1 << 3,
 };
 
+#define TRP_ADMIN_HEADERS_MAX 32u
 #define TRP_ADMIN_PROBLEM_SIZE 160
 #define TRP_ADMIN_TIMEOUT_MS 5000u /* When the request says none. */
 #define TRP_ADMIN_TIMEOUT_MAX_MS 600000u
@@ -118,5 +121,9 @@ const char *trp_admin_op_name(trp_admin_op_t op);
 troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *arena,
                                      trp_admin_request_t *ret_request,
                                      char ret_problem[TRP_ADMIN_PROBLEM_SIZE]);
+
+/* Parses "name=value" texts into at most TRP_ADMIN_HEADERS_MAX headers, which point into the texts. False: a name
+ * is missing, or there are too many. */
+bool trp_admin_read_headers(const char *const *texts, size_t len, troupe_header_t *ret_headers);
 
 #endif

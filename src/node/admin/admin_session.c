@@ -9,12 +9,14 @@
 #include <poll.h>
 #include <string.h>
 
+#include <troupe/lookup.h>
+
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "node/admin/admin_frame.h"
-#include "node/lookup.h"
+#include "node/module.h"
 
 static uint64_t session_deadline(uint32_t timeout_ms)
 {
@@ -61,6 +63,19 @@ troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, co
     trp_json_object_end(&session->json);
     troupe_err_t written = trp_json_finish(&session->json);
     return written == TROUPE_OK ? session_write(session) : written;
+}
+
+troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                  trp_admin_op_t op, const char *command)
+{
+    const trp_modules_t *modules = session->node->settings.modules;
+    char text[TRP_ADMIN_PROBLEM_SIZE];
+    TRP_MODULES_FOREACH (module, modules, admin_ops[op]) {
+        return module->admin_ops[op](session, request);
+    }
+    (void)trp_text_format(text, sizeof(text), "the node lacks `%s`: %s", command,
+                          modules->why_missing);
+    return trp_admin_refuse(session, TROUPE_ECONFIG, text);
 }
 
 void trp_admin_rows_begin(trp_admin_session_t *session, const char *key)
@@ -222,11 +237,10 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
     }
     trp_admin_mail_t mail = {session->node->lookup, NULL, session->node->lookup_type,
                              trp_view_from_string(target)};
-    trp_node_address_t address;
-    const char *path = NULL;
     troupe_letter_t *reply = NULL;
-    troupe_err_t err = trp_lookup_parse(target, &address, &path);
-    err = err == TROUPE_OK ? trp_admin_send(session, &mail, timeout_ms, &reply) : err;
+    troupe_err_t err = mail.body.size < TROUPE_ADDRESS_SIZE_MAX
+                           ? trp_admin_send(session, &mail, timeout_ms, &reply)
+                           : TROUPE_EINVAL;
     if (err == TROUPE_OK && troupe_letter_message(reply)->size != sizeof(*ret_ref)) {
         err = TROUPE_EPROTOCOL; /* Any node may answer any question. */
     } else if (err == TROUPE_OK) {

@@ -38,8 +38,13 @@ typedef struct trp_admin_session {
     troupe_ref_t sender; /* The actor in whose name it tells and asks. Spawned when first needed. */
     troupe_port_t *port; /* Made when first needed. */
     trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
-    bool is_patient;     /* The client may take any time to read. */
+    troupe_type_t parts_type;
+    bool is_patient; /* The client may take any time to read. */
 } trp_admin_session_t;
+
+/* Lets the module that has `op` answer. If this build has none, the refusal names `command`. */
+troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                  trp_admin_op_t op, const char *command);
 
 /* ---- answering: all return OK, or the error that ends the session ------------------------------ */
 

@@ -15,7 +15,7 @@
 #include "base/text_file.h"
 #include "node/config/settings.h"
 #include "node/config/yaml_tree.h"
-#include "store/load.h"
+#include "node/module.h"
 
 #define CONFIG_LINE_SIZE 640 /* Bytes of one line of errors. */
 
@@ -142,7 +142,11 @@ static void config_warn_of_text(troupe_config_t *config, const trp_config_place_
 
 static bool config_url_is_good(const char *url)
 {
-    return strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX && !trp_store_is_vague_name(url);
+    bool is_good = strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX;
+    TRP_MODULES_FOREACH (module, &trp_modules, is_vague_url) {
+        is_good = is_good && !module->is_vague_url(url);
+    }
+    return is_good;
 }
 
 /* Puts store.url_file into force, unless a stronger source has set store.url. This happens here and not when a node is
@@ -400,25 +404,11 @@ troupe_err_t troupe_config_load_environment(troupe_config_t *config, const char 
     return trp_config_verdict(config);
 }
 
-static void config_warn_of_files(troupe_config_t *config, const trp_config_place_t *place,
-                                 const trp_settings_t *settings)
+static const trp_config_place_t config_whole = {TROUPE_CONFIG_FILE, "configuration", 0};
+
+static void config_add_warning(const trp_problems_t *warnings, const char *key, const char *text)
 {
-    const troupe_node_options_t *node = &settings->values.node;
-    if (node->monitor_token_file != NULL) {
-        config_warn_of_secret(config, place, "monitor.token_file", settings->monitor_token);
-    }
-    for (size_t i = 0; i < settings->clients.len; i++) {
-        config_warn_of_secret(config, place, "services.addresses: token_file",
-                              settings->clients.items[i].token);
-    }
-    if (node->store_url != NULL && trp_store_is_misnamed_file(node->store_url)) {
-        trp_config_warn(config, place,
-                        "store.url: is used as a SQLite file, because a file of that name exists; "
-                        "rename the file, or write ./ before the value");
-    } else if (node->store_url != NULL && trp_store_is_vague_name(node->store_url)) {
-        trp_config_warn(config, place,
-                        "store.url: names a new SQLite file; if that is meant, write ./ before it");
-    }
+    trp_config_warn(warnings->context, &config_whole, "%s: %s", key, text);
 }
 
 troupe_err_t troupe_config_check(troupe_config_t *config)
@@ -427,21 +417,25 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
         return TROUPE_EINVAL;
     }
     trp_config_begin(config);
-    const trp_config_place_t place = {TROUPE_CONFIG_FILE, "configuration", 0};
     trp_settings_t settings;
     char problem[TRP_OPTION_PROBLEM_SIZE];
     size_t size = config->values.node.size; /* The program's. */
-    troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
+    troupe_err_t err = trp_settings_check_build(&config->values, problem);
+    if (err == TROUPE_OK) {
+        err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
+    }
     config->values.node.size = size;
     if (err == TROUPE_OK) {
-        config_warn_of_files(config, &place, &settings);
+        TRP_MODULES_FOREACH (module, settings.modules, warn_of_options) {
+            module->warn_of_options(&settings, &(trp_problems_t){config_add_warning, config});
+        }
         trp_settings_fini(&settings);
         return TROUPE_OK;
     }
     if (err == TROUPE_ENOMEM) {
         return err;
     }
-    return trp_config_complain(config, &place, "%s", problem);
+    return trp_config_complain(config, &config_whole, "%s", problem);
 }
 
 /* ---- looking ---------------------------------------------------------------------------------- */

@@ -75,3 +75,12 @@ bool trp_node_options_read(const troupe_node_options_t *given, troupe_node_optio
     explicit_bzero(node_options_mark(options), MARK_SIZE);
     return true;
 }
+
+bool trp_node_options_have_topics(const troupe_node_options_t *options)
+{
+    bool has_role = options->pubsub_role == NULL;
+    for (size_t i = 0; i < options->roles.len && !has_role; i++) {
+        has_role = strcmp(options->roles.items[i], options->pubsub_role) == 0;
+    }
+    return has_role;
+}

@@ -544,3 +544,17 @@ troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char 
     *ret_line = trp_arena_keep(arena, line, strlen(line));
     return *ret_line != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
+
+troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, const char *text)
+{
+    trp_text_format(out, TRP_OPTION_PROBLEM_SIZE, "%s: %s", key, text);
+    return err;
+}
+
+bool trp_option_is_default(const trp_option_t *option, const trp_option_values_t *values)
+{
+    char text[TRP_OPTION_KEY_SIZE_MAX];
+    return option_is_unset(option, values) ||
+           (trp_option_show(option, values, text, sizeof(text)) == TROUPE_OK &&
+            strcmp(text, option->about.default_text) == 0);
+}

@@ -93,6 +93,12 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
                               trp_option_values_t *to, trp_arena_t *arena,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
+/* Whether the option is unset, or shows as the text of its default. */
+bool trp_option_is_default(const trp_option_t *option, const trp_option_values_t *values);
+
+/* Writes "key: text" to `out` and returns `err`. */
+troupe_err_t trp_option_problem(char *out, troupe_err_t err, const char *key, const char *text);
+
 /* A number with an optional unit: 65536, 64KiB, "64 MiB", 1GiB. EINVAL. */
 troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size);
 

@@ -13,8 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
-#include "node/config/monitor_settings.h"
-#include "node/config/nats_settings.h"
+#include "node/module.h"
 
 /* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
 #define SETTINGS_QUEUE_WINDOWS 4u
@@ -23,21 +22,14 @@ static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_probl
 
 /* ---- one option at a time ---------------------------------------------------------------------- */
 
-/* Writes "key: text" to `out` and returns `err`. */
-static troupe_err_t settings_problem(char *out, troupe_err_t err, const char *key, const char *text)
-{
-    trp_text_format(out, TRP_OPTION_PROBLEM_SIZE, "%s: %s", key, text);
-    return err;
-}
-
 static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_options_t *options,
                                    char *ret_problem)
 {
     trp_option_values_t from;
     memset(&from, 0, sizeof(from));
     if (!trp_node_options_read(options, &from.node)) {
-        return settings_problem(ret_problem, TROUPE_EINVAL, "options",
-                                "the size is none that this version knows");
+        return trp_option_problem(ret_problem, TROUPE_EINVAL, "options",
+                                  "the size is none that this version knows");
     }
     settings->values.node = from.node;
     for (size_t i = 0; i < trp_option_len(); i++) {
@@ -46,13 +38,13 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
         troupe_err_t err =
             trp_option_adopt(option, &from, &settings->values, &settings->arena, problem);
         if (err == TROUPE_ECONFIG) {
-            return settings_problem(ret_problem, err, option->about.key, problem);
+            return trp_option_problem(ret_problem, err, option->about.key, problem);
         }
         if (err != TROUPE_OK) {
             return err;
         }
     }
-    return TROUPE_OK;
+    return trp_settings_check_build(&settings->values, ret_problem);
 }
 
 /* ---- addresses --------------------------------------------------------------------------------- */
@@ -64,9 +56,9 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
     if (!settings->has_links) {
         bool is_odd = node->advertise != NULL || node->seeds.len > 0 || node->seeds_file != NULL ||
                       node->seeds_dns != NULL || node->peers_file != NULL;
-        return is_odd ? settings_problem(ret_problem, TROUPE_ECONFIG, "node.bind",
-                                         "is needed with seeds or an advertised address; give "
-                                         "host:port")
+        return is_odd ? trp_option_problem(ret_problem, TROUPE_ECONFIG, "node.bind",
+                                           "is needed with seeds or an advertised address; give "
+                                           "host:port")
                       : TROUPE_OK;
     }
     troupe_err_t err = trp_node_address_parse(node->bind, &settings->bind);
@@ -77,9 +69,9 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
         TRP_ASSERT(err == TROUPE_OK);
     }
     if (trp_node_address_is_wildcard(&settings->advertise)) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "node.advertise",
-                                "is needed when bound to all addresses; give the host:port that "
-                                "other nodes dial");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "node.advertise",
+                                  "is needed when bound to all addresses; give the host:port that "
+                                  "other nodes dial");
     }
     return TROUPE_OK;
 }
@@ -90,10 +82,10 @@ static troupe_err_t settings_check_exposure(trp_settings_t *settings, char *ret_
     if (!is_exposed || settings->has_keys || settings->values.node.insecure) {
         return TROUPE_OK;
     }
-    return settings_problem(ret_problem, TROUPE_EPERM, "node.bind",
-                            "would listen beyond loopback without keys; set "
-                            "security.secret_key_file (`troupe keygen`), or "
-                            "security.insecure: true");
+    return trp_option_problem(ret_problem, TROUPE_EPERM, "node.bind",
+                              "would listen beyond loopback without keys; set "
+                              "security.secret_key_file (`troupe keygen`), or "
+                              "security.insecure: true");
 }
 
 /* ---- groups and levels ------------------------------------------------------------------------- */
@@ -106,16 +98,16 @@ static troupe_err_t settings_take_group(trp_settings_t *settings, const char *pa
     const char *value = trp_option_split(pair, name, sizeof(name));
     if (trp_text_parse_u64(value, TRP_SETTINGS_THREADS_MAX, &threads) != TROUPE_OK ||
         threads == 0) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                "a group has 1 to 120 threads");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                  "a group has 1 to 120 threads");
     }
     bool is_taken = strcmp(name, "default") == 0 || strcmp(name, "system") == 0;
     for (size_t i = 0; i < settings->groups_len; i++) {
         is_taken = is_taken || strcmp(settings->groups[i].name, name) == 0;
     }
     if (is_taken) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                "a group's name is taken; `default` and `system` are there");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                  "a group's name is taken; `default` and `system` are there");
     }
     const char *kept = trp_arena_keep(&settings->arena, name, strlen(name));
     if (kept == NULL) {
@@ -131,8 +123,8 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
     const troupe_string_list_t *pairs = &settings->values.node.groups;
     uint32_t threads = settings->values.node.dispatchers;
     if (pairs->len > TRP_SETTINGS_GROUPS_MAX) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                "more than 14 groups");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                  "more than 14 groups");
     }
     settings->groups = trp_arena_take(&settings->arena, pairs->len + 1, sizeof(*settings->groups));
     if (settings->groups == NULL) {
@@ -147,8 +139,8 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
     }
     return threads <= TRP_SETTINGS_THREADS_MAX
                ? TROUPE_OK
-               : settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                  "more than 120 threads in all groups together");
+               : trp_option_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                    "more than 120 threads in all groups together");
 }
 
 static troupe_err_t settings_take_levels(trp_settings_t *settings, char *ret_problem)
@@ -163,13 +155,13 @@ static troupe_err_t settings_take_levels(trp_settings_t *settings, char *ret_pro
         troupe_log_room_t room = TROUPE_LOG_BASE;
         troupe_log_level_t level = TROUPE_LOG_INFO;
         if (troupe_log_room_parse(name, &room) != TROUPE_OK) {
-            return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                    "no such room; base, actor, link, gateway, cluster, pubsub, "
-                                    "reliable, entity, rpc, hub, node or user");
+            return trp_option_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                      "no such room; base, actor, link, gateway, cluster, pubsub, "
+                                      "reliable, entity, rpc, hub, node or user");
         }
         if (troupe_log_level_parse(value, &level) != TROUPE_OK) {
-            return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                    "no such level; trace, debug, info, warn, error or off");
+            return trp_option_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                      "no such level; trace, debug, info, warn, error or off");
         }
         settings->log_levels[room] = level;
     }
@@ -180,36 +172,36 @@ static troupe_err_t settings_check_names(trp_settings_t *settings, char *ret_pro
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->name != NULL && strlen(node->name) >= TROUPE_MEMBER_NAME_SIZE) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "node.name",
-                                "is longer than 63 bytes");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "node.name",
+                                  "is longer than 63 bytes");
     }
     if (strlen(node->cluster_name) > TRP_SETTINGS_CLUSTER_SIZE_MAX) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.name",
-                                "is longer than 63 bytes");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.name",
+                                  "is longer than 63 bytes");
     }
     bool is_good = node->roles.len <= TROUPE_MEMBER_ROLES_MAX;
     for (size_t i = 0; is_good && i < node->roles.len; i++) {
         is_good = strlen(node->roles.items[i]) < TROUPE_MEMBER_ROLE_SIZE;
     }
     return is_good ? TROUPE_OK
-                   : settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.roles",
-                                      "at most 16 roles of 63 bytes");
+                   : trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.roles",
+                                        "at most 16 roles of 63 bytes");
 }
 
 static troupe_err_t settings_check_cluster(const trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->split_policy == TROUPE_SPLIT_STATIC_QUORUM && node->quorum_len == 0) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.quorum",
-                                "is needed with static-quorum; more than half of the members");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.quorum",
+                                  "is needed with static-quorum; more than half of the members");
     }
     if (node->seeds.len > TRP_SETTINGS_SEEDS_MAX) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.seeds",
-                                "more than 64 seeds; a few are enough");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.seeds",
+                                  "more than 64 seeds; a few are enough");
     }
     if (node->probe_timeout_ms >= node->probe_interval_ms) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.probe_timeout_ms",
-                                "must be shorter than cluster.probe_interval_ms");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.probe_timeout_ms",
+                                  "must be shorter than cluster.probe_interval_ms");
     }
     return TROUPE_OK;
 }
@@ -219,85 +211,48 @@ static troupe_err_t settings_check_link(trp_settings_t *settings, char *ret_prob
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->memory_size_max != 0 && node->memory_size_max < TRP_SETTINGS_MEMORY_SIZE_MIN) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "limits.memory",
-                                "must be at least 1MiB, or 0 for the default");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "limits.memory",
+                                  "must be at least 1MiB, or 0 for the default");
     }
     if (node->link_queue_size_max / SETTINGS_QUEUE_WINDOWS < node->link_window) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "link.queue_size",
-                                "must be at least four times link.window");
-    }
-    return TROUPE_OK;
-}
-
-/* Whoever reaches an endpoint may call, unless a certificate is asked for. */
-static troupe_err_t settings_check_endpoint(trp_settings_t *settings, char *ret_problem)
-{
-    const troupe_node_options_t *node = &settings->values.node;
-    bool has_certificate = node->endpoint_certificate_file != NULL;
-    trp_node_address_t address;
-    if (has_certificate != (node->endpoint_key_file != NULL) ||
-        (node->endpoint_ca_file != NULL && !has_certificate)) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.certificate_file",
-                                "is needed with endpoint.key_file, and both with "
-                                "endpoint.ca_file");
-    }
-    if (node->endpoint_crl_file != NULL && node->endpoint_ca_file == NULL) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.crl_file",
-                                "is of clients' certificates: it needs endpoint.ca_file");
-    }
-    if (node->endpoint_address == NULL ||
-        trp_node_address_parse(node->endpoint_address, &address) != TROUPE_OK ||
-        trp_node_address_is_loopback(&address) || has_certificate || node->insecure) {
-        return TROUPE_OK;
-    }
-    return settings_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
-                            "would listen beyond loopback without TLS; set "
-                            "endpoint.certificate_file, or security.insecure: true");
-}
-
-static troupe_err_t settings_take_proxies(trp_settings_t *settings, char *ret_problem)
-{
-    const troupe_string_list_t *list = &settings->values.node.gateway_trusted_proxies;
-    if (list->len == 0 && settings->values.node.endpoint_proxy_protocol) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.proxy_protocol",
-                                "needs gateway.trusted_proxies");
-    }
-    for (size_t i = 0; i < list->len; i++) {
-        if (!trp_trusted_proxies_add(&settings->trusted_proxies, list->items[i])) {
-            char shown[100];
-            (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
-                                  "gateway.trusted_proxies: can't take `%s`; give at most 256 of "
-                                  "10.0.0.1, 10.0.0.0/8, fd00::/8 or unix",
-                                  trp_text_hide_secret(shown, sizeof(shown), list->items[i]));
-            return TROUPE_ECONFIG;
-        }
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "link.queue_size",
+                                  "must be at least four times link.window");
     }
     return TROUPE_OK;
 }
 
 /* ---- life -------------------------------------------------------------------------------------- */
 
+troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *ret_problem)
+{
+    for (const char *const *prefix = trp_modules.missing_options; *prefix != NULL; prefix++) {
+        for (size_t i = 0; i < trp_option_len(); i++) {
+            const char *key = trp_option_at(i)->about.key;
+            if (strncmp(key, *prefix, strlen(*prefix)) == 0 &&
+                !trp_option_is_default(trp_option_at(i), values)) {
+                return trp_option_problem(ret_problem, TROUPE_ECONFIG, key,
+                                          trp_modules.why_missing);
+            }
+        }
+    }
+    return TROUPE_OK;
+}
+
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
                                   char *ret_problem)
 {
     static troupe_err_t (*const steps[])(trp_settings_t *, char *) = {
-        settings_take_addresses, settings_take_keys,      settings_check_exposure,
-        settings_take_groups,    settings_take_levels,    settings_check_names,
-        settings_check_link,     settings_check_endpoint, settings_take_proxies,
+        settings_take_addresses, settings_take_keys,   settings_check_exposure,
+        settings_take_groups,    settings_take_levels, settings_check_names,
+        settings_check_link,
     };
     troupe_err_t err = settings_adopt(settings, options, ret_problem);
     for (size_t i = 0; i < TRP_ARRAY_LEN(steps) && err == TROUPE_OK; i++) {
         err = steps[i](settings, ret_problem);
     }
-    if (err == TROUPE_OK) {
-        err = trp_monitor_settings_take(&settings->values.node, &settings->arena,
-                                        &settings->monitor_token, ret_problem);
+    TRP_MODULES_FOREACH (module, settings->modules, check_options) {
+        err = err == TROUPE_OK ? module->check_options(settings, ret_problem) : err;
     }
-    if (err == TROUPE_OK) {
-        err = trp_clients_read(&settings->values.node.service_addresses, &settings->arena,
-                               &settings->clients, ret_problem);
-    }
-    err = err == TROUPE_OK ? trp_nats_settings_check(&settings->values.node, ret_problem) : err;
     return err == TROUPE_OK ? settings_check_cluster(settings, ret_problem) : err;
 }
 
@@ -309,6 +264,7 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
     ret_problem[0] = '\0';
     memset(settings, 0, sizeof(*settings));
     trp_arena_init(&settings->arena);
+    settings->modules = &trp_modules;
     troupe_err_t err = settings_fill(settings, options, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(settings);
@@ -348,8 +304,9 @@ static troupe_err_t settings_file_problem(char *out, const char *key, const trp_
                                           const char *path, const char *text)
 {
     char explained[TRP_OPTION_PROBLEM_SIZE];
-    return settings_problem(out, TROUPE_ECONFIG, key,
-                            trp_text_file_explain(file, path, text, explained, sizeof(explained)));
+    return trp_option_problem(
+        out, TROUPE_ECONFIG, key,
+        trp_text_file_explain(file, path, text, explained, sizeof(explained)));
 }
 
 static troupe_err_t settings_load_own(trp_settings_t *settings, char *ret_problem)
@@ -391,8 +348,8 @@ static troupe_err_t settings_take_own(trp_settings_t *settings, char *ret_proble
     }
     if (!settings->has_keys ||
         trp_link_key_public(&settings->secret_key, &settings->public_key) != TROUPE_OK) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.secret_key",
-                                "must be 40 characters of Z85, as `troupe keygen` makes them");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "security.secret_key",
+                                  "must be 40 characters of Z85, as `troupe keygen` makes them");
     }
     return TROUPE_OK;
 }
@@ -440,8 +397,8 @@ static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_probl
         return err;
     }
     if (!settings->has_keys) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys",
-                                "is of no use without a key; set security.secret_key_file");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys",
+                                  "is of no use without a key; set security.secret_key_file");
     }
     settings->allowed =
         trp_arena_take(&settings->arena, TRP_SETTINGS_KEYS_MAX, sizeof(*settings->allowed));
@@ -451,7 +408,8 @@ static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_probl
     for (size_t i = 0; i < node->allowed_keys.len; i++) {
         const char *problem = settings_allow(settings, node->allowed_keys.items[i]);
         if (problem != NULL) {
-            return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys", problem);
+            return trp_option_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys",
+                                      problem);
         }
     }
     return node->allowed_keys_file != NULL ? settings_read_allowed(settings, ret_problem)
@@ -469,8 +427,8 @@ troupe_err_t trp_settings_reload_keys(const trp_settings_t *settings, trp_settin
     /* An empty file is more likely half written than meant to cut off every peer. */
     if (err == TROUPE_OK && fresh->allowed_len == 0 &&
         settings->values.node.allowed_keys_file != NULL) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys_file",
-                                "there is no key in the file");
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys_file",
+                                  "there is no key in the file");
     }
     return err;
 }

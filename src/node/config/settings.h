@@ -17,11 +17,10 @@
 #include <troupe/node.h>
 
 #include "base/arena.h"
-#include "net/gateway/listener/trusted_proxies.h"
 #include "net/link/link.h"
 #include "node/config/option.h"
-#include "node/config/rpc_clients.h"
 #include "node/discovery/address.h"
+#include "node/modules/table.h"
 
 #define TRP_SETTINGS_GROUPS_MAX 14u   /* What the runtime has room for besides its own two. */
 #define TRP_SETTINGS_THREADS_MAX 120u /* Dispatchers of all groups. */
@@ -50,19 +49,23 @@ typedef struct trp_settings {
     trp_link_allow_t *allowed; /* Of the list and of the file. */
     size_t allowed_len;
     troupe_log_level_t log_levels[TROUPE_LOG_ROOM_COUNT];
-    trp_clients_t clients; /* How services are called. */
-    trp_trusted_proxies_t trusted_proxies;
-    const char *monitor_token; /* Of the option or of the file; NULL: none. */
+    const trp_modules_t *modules;
+    trp_module_settings_t of_modules;
 } trp_settings_t;
 
 /* Copies a program's options into `options`, which is all zero. False: their size is invalid. */
 bool trp_node_options_read(const troupe_node_options_t *given, troupe_node_options_t *options);
+/* Whether the node has the role that topics are limited to, if there is one. */
+bool trp_node_options_have_topics(const troupe_node_options_t *options);
 
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as
  * "key: ..."; ENOMEM. On error there is nothing to fini. */
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 void trp_settings_fini(trp_settings_t *settings);
+
+/* ECONFIG, with a problem: an option of a module that this build lacks is not at its default. */
+troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *ret_problem);
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 

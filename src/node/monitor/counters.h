@@ -10,7 +10,6 @@
 #define TROUPE_NODE_MONITOR_COUNTERS_H
 
 #include "base/json_writer.h"
-#include "nats/options.h"
 
 typedef enum trp_field_kind {
     TRP_FIELD_END,
@@ -30,32 +29,29 @@ typedef struct trp_field {
     const char *(*reason)(size_t index);
 } trp_field_t;
 
-typedef union trp_nats_record {
-    uint64_t counts[TRP_NATS_COUNTER_LEN];
-    uint64_t errors[TRP_NATS_ERROR_LEN];
-} trp_nats_record_t;
+/* The rows of a table, for the struct that the macro RECORD names. */
+#define TRP_FIELD(kind, field, reason, ...)                                                        \
+    {                                                                                              \
+        kind, __VA_ARGS__, offsetof(RECORD, field), sizeof(__typeof__(((RECORD *)0)->field)),      \
+            reason                                                                                 \
+    }
+#define TRP_SUM(field, key, metric, help) TRP_FIELD(TRP_FIELD_SUM, field, NULL, key, metric, help)
+#define TRP_MAXIMUM(field, key, metric, help)                                                      \
+    TRP_FIELD(TRP_FIELD_MAXIMUM, field, NULL, key, metric, help)
+#define TRP_TIMES(field, metric, help) TRP_FIELD(TRP_FIELD_TIMES, field, NULL, NULL, metric, help)
+#define TRP_ARRAY(field, reason, ...) TRP_FIELD(TRP_FIELD_SUM, field, reason, __VA_ARGS__)
+#define TRP_KEY_AS(field, key) TRP_SUM(field, key, NULL, NULL)
+#define TRP_KEY(field) TRP_KEY_AS(field, #field)
 
-extern const trp_field_t trp_node_counters[];      /* trp_node_record_t */
-extern const trp_field_t trp_runtime_counters[];   /* troupe_stats_t */
-extern const trp_field_t trp_message_counters[];   /* troupe_flow_t */
-extern const trp_field_t trp_behavior_counters[];  /* trp_snapshot_behavior_t */
-extern const trp_field_t trp_topic_counters[];     /* troupe_topic_info_t */
-extern const trp_field_t trp_link_counters[];      /* trp_link_peer_info_t */
-extern const trp_field_t trp_traffic_counters[];   /* troupe_traffic_t */
-extern const trp_field_t trp_listener_counters[];  /* troupe_listener_info_t */
-extern const trp_field_t trp_datagram_counters[];  /* troupe_datagram_drops_t */
-extern const trp_field_t trp_hub_counters[];       /* troupe_hub_info_t */
-extern const trp_field_t trp_hub_fault_counters[]; /* troupe_hub_info_t */
-extern const trp_field_t trp_backplane_counters[]; /* troupe_backplane_info_t */
-extern const trp_field_t trp_nats_counters[];      /* trp_nats_record_t */
-extern const trp_field_t trp_server_counters[];    /* trp_method_report_t */
-extern const trp_field_t trp_client_counters[];    /* trp_method_report_t */
-extern const trp_field_t trp_kind_counters[];      /* troupe_kind_info_t */
-extern const trp_field_t trp_store_counters[];     /* troupe_store_info_t */
+extern const trp_field_t trp_node_counters[];     /* trp_node_record_t */
+extern const trp_field_t trp_runtime_counters[];  /* troupe_stats_t */
+extern const trp_field_t trp_message_counters[];  /* troupe_flow_t */
+extern const trp_field_t trp_behavior_counters[]; /* trp_snapshot_behavior_t */
+extern const trp_field_t trp_topic_counters[];    /* troupe_topic_info_t */
+extern const trp_field_t trp_link_counters[];     /* trp_link_peer_info_t */
 
 /* `index` is 0, unless the field has reasons. */
 uint64_t trp_counters_read(const trp_field_t *field, const void *record, size_t index);
-const trp_nats_record_t *trp_counters_read_nats(const trp_nats_t *nats, trp_nats_record_t *record);
 void trp_counters_write(trp_json_t *json, const trp_field_t *table, const void *record);
 void trp_counters_write_object(trp_json_t *json, const char *key, const trp_field_t *table,
                                const void *record);

@@ -27,7 +27,6 @@ troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
     monitor->node = node;
     (void)pthread_mutex_init(&monitor->mutex, NULL);
     (void)pthread_mutex_init(&monitor->collecting, NULL);
-    trp_drain_gate_init(&monitor->drain_gate, node->base.runtime);
     trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
     troupe_err_t err = trp_snapshot_init(monitor);
     err = err == TROUPE_OK ? trp_cluster_view_init(monitor) : err;
@@ -72,7 +71,6 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
         trp_buf_fini(&monitor->peers[i].report);
     }
     trp_buf_fini(&monitor->report);
-    trp_drain_gate_fini(&monitor->drain_gate);
     (void)pthread_mutex_destroy(&monitor->collecting);
     (void)pthread_mutex_destroy(&monitor->mutex);
     trp_free(monitor);

@@ -27,6 +27,7 @@ typedef struct trp_prometheus_table {
 typedef struct trp_prometheus {
     trp_buf_t *out; /* Borrowed. */
     troupe_err_t error;
+    bool is_dispatcher_late; /* Ask no dispatcher then: the questions would pile up. */
     trp_prometheus_table_t tables[TRP_PROMETHEUS_TABLES_MAX];
 } trp_prometheus_t;
 
@@ -43,5 +44,12 @@ void trp_prometheus_add(trp_prometheus_t *writer, const trp_field_t *fields, con
                         const char *key, const void *record);
 /* Writes the tables by family, as the format demands, and frees them. */
 void trp_prometheus_finish(trp_prometheus_t *writer);
+
+/* Adds a computed value, which is in no table of counters, to `writer`. */
+#define TRP_METRIC(kind, metric, label, key, value, help)                                          \
+    do {                                                                                           \
+        static const trp_field_t fields[2] = {{TRP_FIELD_##kind, NULL, metric, help, .size = 8}};  \
+        trp_prometheus_add(writer, fields, label, key, &(uint64_t){value});                        \
+    } while (0)
 
 #endif

@@ -11,19 +11,16 @@
 #include "base/json_writer.h"
 #include "base/memory.h"
 #include "base/number.h"
-#include "base/text.h"
+#include "node/module.h"
 #include "node/monitor/counters.h"
-#include "node/monitor/entity_report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/worker.h"
-#include "rpc/stats/server_stats.h"
 
 #define REPORT_FRESH_MS 700u
 #define REPORT_WATCHED_MS 5000u /* A report after a longer break has no rates. */
 #define REPORT_INCIDENT_S 600u
 #define REPORT_TIMING_S 10u
 #define REPORT_LINKS_LEN 32u
-#define REPORT_KINDS_LEN 32u
 #define REPORT_TREE_LEN 200u
 #define REPORT_RUNNING_SAMPLES 2u /* One sample finds some actor by chance. */
 
@@ -305,8 +302,9 @@ static void report_incidents(trp_json_t *json, const trp_incidents_t *incidents)
     trp_json_array_end(json);
 }
 
-static void report_time(report_t *report, const char *name, const trp_histogram_t *times)
+static void report_time(void *context, const char *name, const trp_histogram_t *times)
 {
+    report_t *report = context;
     trp_monitor_baseline_t *baseline = &report->monitor->baseline;
     const uint64_t hash = trp_hash_bytes(name, strlen(name), 0) | 1;
     const uint64_t count = trp_histogram_count(times, 64);
@@ -328,20 +326,6 @@ static void report_time(report_t *report, const char *name, const trp_histogram_
         trp_json_u64(&report->json, "mean_us", timing->mean_ns / TRP_NS_PER_US);
         trp_json_object_end(&report->json);
     }
-}
-
-static void report_served(void *report, const troupe_method_stats_t *stats)
-{
-    char name[512];
-    (void)trp_text_format(name, sizeof(name), "serves %s.%s", stats->service, stats->method);
-    report_time(report, name, ((const trp_method_report_t *)stats)->times);
-}
-
-static void report_called(void *report, const troupe_proxy_stats_t *stats)
-{
-    char name[512];
-    (void)trp_text_format(name, sizeof(name), "calls %s.%s", stats->service, stats->method);
-    report_time(report, name, ((const trp_method_report_t *)stats)->times);
 }
 
 /* ---- the whole ------------------------------------------------------------------------------- */
@@ -390,16 +374,15 @@ static troupe_err_t report_write(report_t *report)
     report_incidents(json, &report->node.incidents);
     trp_json_array_begin(json, "times");
     report_time(report, "sends requests", report->node.request_times);
-    troupe_service_stats(&node->base, report_served, report);
-    troupe_proxy_stats(&node->base, report_called, report);
+    TRP_MODULES_FOREACH (module, node->settings.modules, visit_times) {
+        module->visit_times(node, report_time, report);
+    }
     trp_json_array_end(json);
     report_messages(report);
     report_dispatchers(report);
-    if (node->nats != NULL) {
-        trp_counters_write_object(json, "nats", trp_nats_counters,
-                                  trp_counters_read_nats(node->nats, &(trp_nats_record_t){0}));
+    TRP_MODULES_FOREACH (module, node->settings.modules, write_report) {
+        module->write_report(node, json);
     }
-    trp_entity_report_write(json, &report->monitor->node->base, REPORT_KINDS_LEN);
     troupe_err_t err = report_links(report);
     err = err == TROUPE_OK ? report_lists(report) : err;
     trp_counters_write(json, trp_node_counters, &report->node);

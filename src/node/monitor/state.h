@@ -15,13 +15,13 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+#include <troupe/gateway.h>
 #include <troupe/monitor.h>
 
 #include "actor/api/stats.h"
 #include "base/buf.h"
 #include "base/latch.h"
 #include "base/top_keys.h"
-#include "net/gateway/drain_gate.h"
 #include "node/node_private.h"
 
 #define TRP_MONITOR_JOBS_MAX 256u
@@ -77,7 +77,6 @@ struct trp_monitor {
     trp_node_t *node;
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     /* Any thread. */
-    trp_drain_gate_t drain_gate; /* Never closed: the probes answer while the node drains. */
     trp_monitor_addition_t *_Atomic additions; /* Written under `mutex`. */
     trp_latch_t work;                          /* The worker waits here. */
     trp_latch_t answers;                       /* The holder of `collecting` waits here. */

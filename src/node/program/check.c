@@ -9,19 +9,13 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "base/memory.h"
 #include "base/text.h"
-#include "net/gateway/tls/tls_client.h"
-#include "net/gateway/tls/tls_context.h"
-#include "node/config/monitor_settings.h"
-#include "node/config/nats_settings.h"
 #include "node/config/settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
+#include "node/module.h"
 #include "node/program/program.h"
 #include "node/program/program_config.h"
-#include "node/subsystem_options.h"
-#include "store/load.h"
 
 /* 0 if a file can be created at the path, otherwise errno. */
 static int check_folder_of(const char *path)
@@ -73,70 +67,9 @@ static bool check_admin_socket(const char *name, const char *path)
     return error == 0;
 }
 
-static bool check_tls(const char *name, const char *key, const troupe_tls_options_t *tls)
+static void check_complain(const trp_problems_t *problems, const char *key, const char *text)
 {
-    char text[TRP_TLS_TEXT_SIZE] = "no memory";
-    const char *problem = text;
-    trp_tls_context_t *context = NULL;
-    trp_tls_config_t *config = trp_alloc(sizeof(*config));
-    troupe_err_t err = config != NULL ? trp_tls_config_init(tls, config, &problem) : TROUPE_ENOMEM;
-    if (err == TROUPE_OK) {
-        problem = text;
-        err = trp_tls_context_create(config, NULL, text, &context);
-    }
-    if (err != TROUPE_OK) {
-        trp_program_complain(name, "%s: %s", key, problem);
-    }
-    trp_tls_context_unref(&context);
-    trp_free(config);
-    return err == TROUPE_OK;
-}
-
-static bool check_listeners(const char *name, const troupe_node_options_t *options)
-{
-    troupe_tls_options_t tls;
-    troupe_tls_identity_t identity;
-    bool is_good =
-        !trp_node_endpoint_tls(options, &identity, &tls) || check_tls(name, "endpoint", &tls);
-    is_good = (!trp_nats_tls(options, &identity, &tls) || check_tls(name, "nats", &tls)) && is_good;
-    char problem[TRP_OPTION_PROBLEM_SIZE];
-    if (!trp_nats_origins_check(options->nats_websocket_origins, problem)) {
-        trp_program_complain(name, "%s", problem);
-        is_good = false;
-    }
-    return (!trp_monitor_tls(options, &identity, &tls) || check_tls(name, "monitor", &tls)) &&
-           is_good;
-}
-
-/* Leaves the database alone, since the running node may hold it. */
-static bool check_store(const char *name, const troupe_node_options_t *options)
-{
-    char problem[TROUPE_STORE_PROBLEM_SIZE];
-    troupe_store_t *store = NULL;
-    if (options->store_url == NULL) {
-        return true;
-    }
-    if (trp_store_load(options->store_url, options->store_create, &store, problem) != TROUPE_OK) {
-        trp_program_complain(name, "store.url: %s", problem);
-        return false;
-    }
-    store->destroy(store);
-    return true;
-}
-
-static void check_client(const char *name, const trp_client_t *client)
-{
-    char text[TRP_TLS_TEXT_SIZE];
-    const char *problem = NULL;
-    trp_tls_client_config_t config;
-    trp_tls_client_t *tls = NULL;
-    if (client->tls.size > 0 &&
-        (trp_tls_client_configure(&client->tls, &config, &problem) != TROUPE_OK ||
-         trp_tls_client_create(&config, "localhost", text, &tls) != TROUPE_OK)) {
-        trp_program_complain(name, "warning: services.addresses: %s: %s", client->service,
-                             problem != NULL ? problem : text);
-    }
-    trp_tls_client_destroy(&tls);
+    trp_program_complain(*(const char **)problems->context, "%s: %s", key, text);
 }
 
 /* The node starts in spite of these problems. */
@@ -159,9 +92,6 @@ static void check_warn(const char *name, trp_settings_t *settings)
         trp_program_complain(name, "warning: cluster.peers_file: %s can't be written: %s",
                              peers_file, trp_text_of_errno(error));
     }
-    for (size_t i = 0; i < settings->clients.len; i++) {
-        check_client(name, &settings->clients.items[i]);
-    }
 }
 
 trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
@@ -177,8 +107,10 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     trp_program_config_text(config, "log.file", log_file, sizeof(log_file));
     bool is_good = check_log_file(name, log_file);
     is_good = check_admin_socket(name, settings.values.node.admin_socket) && is_good;
-    is_good = check_listeners(name, &settings.values.node) && is_good;
-    is_good = check_store(name, &settings.values.node) && is_good;
+    TRP_MODULES_FOREACH (module, settings.modules, check_files) {
+        is_good =
+            module->check_files(&settings, &(trp_problems_t){check_complain, &name}) && is_good;
+    }
     check_warn(name, &settings);
     trp_settings_fini(&settings);
     return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;

@@ -328,9 +328,9 @@ static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_
 {
     const troupe_node_options_t *options = &program->options;
     const trp_node_t *node = program->node != NULL ? trp_node_of(program->node) : NULL;
-    if (node != NULL && node->has_store_failed) {
-        trp_program_complain(program->name, "store.url: %s",
-                             node->store_problem[0] != '\0' ? node->store_problem
+    if (node != NULL && node->failed_option != NULL) {
+        trp_program_complain(program->name, "%s: %s", node->failed_option,
+                             node->start_problem[0] != '\0' ? node->start_problem
                                                             : troupe_err_text(err));
         return err == TROUPE_EINVAL ? TRP_EXIT_USAGE : TRP_EXIT_FAILED;
     }

@@ -276,17 +276,6 @@ bool trp_history_owner_may_go(trp_history_owner_t *history_owner)
            trp_latch_is_set(&history_owner->retired);
 }
 
-troupe_err_t trp_history_owner_leave_and_wait(trp_history_owner_t *history_owner,
-                                              uint64_t deadline_ns)
-{
-    if (deadline_ns > trp_clock_now()) { /* Else the others would pause for nothing. */
-        trp_history_owner_leave(history_owner);
-    }
-    bool is_over = trp_history_owner_may_go(history_owner) ||
-                   trp_latch_wait(&history_owner->retired, deadline_ns);
-    return is_over ? TROUPE_OK : TROUPE_ETIMEOUT;
-}
-
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* Numbering, publishing and replaying. An epoch is drawn by one history owner and moves only with a

@@ -31,9 +31,6 @@ void trp_history_owner_ready(trp_history_owner_t *history_owner);
 void trp_history_owner_leave(trp_history_owner_t *history_owner);
 /* Whether that is over, or there is nothing to hand over. Any thread. */
 bool trp_history_owner_may_go(trp_history_owner_t *history_owner);
-/* Begins, and waits for that. ETIMEOUT. Any thread but a dispatcher's. */
-troupe_err_t trp_history_owner_leave_and_wait(trp_history_owner_t *history_owner,
-                                              uint64_t deadline_ns);
 
 /* ---- requests -------------------------------------------------------------------------------- */
 

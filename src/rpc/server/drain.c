@@ -7,11 +7,13 @@
 #include "base/attr.h"
 #include "base/clock.h"
 #include "base/cond.h"
+#include "base/number.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/frame.h"
 #include "rpc/rpc.h"
 
 #define DRAIN_GRACE_MS 1000u /* Time for peers to see the empty announcement. */
+#define DRAIN_CANCEL_CHECK_NS (10 * TRP_NS_PER_MS)
 
 /* ---- servants -------------------------------------------------------------------------------- */
 
@@ -63,23 +65,26 @@ static bool drain_awaits_dues(const trp_rpc_t *rpc)
     return atomic_load(&rpc->remote_dues) > 0;
 }
 
-/* Locked. False: the deadline has passed. */
-static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uint64_t deadline_ns)
+/* Locked. False: the deadline has passed, or the wait was canceled. */
+static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uint64_t deadline_ns,
+                       const _Atomic bool *is_canceled)
 {
-    while (awaits(rpc) &&
-           trp_cond_wait(&rpc->announce.changed, &rpc->announce.mutex, deadline_ns)) {
+    while (awaits(rpc) && trp_clock_now() < deadline_ns && !atomic_load(is_canceled)) {
+        (void)trp_cond_wait(&rpc->announce.changed, &rpc->announce.mutex,
+                            trp_min(trp_clock_now() + DRAIN_CANCEL_CHECK_NS, deadline_ns));
     }
     return !awaits(rpc);
 }
 
 /* Whether all peers have sent QUIET and no remote call is deferred. A peer does not count a stream between two
  * pulls. So after such a stream ends, the peers must be asked again: its last answer may still be in flight. */
-static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns)
+static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bool *is_canceled)
 {
     (void)pthread_mutex_lock(&rpc->announce.mutex);
-    bool is_quiet = drain_wait(rpc, drain_awaits_peers, deadline_ns) && !drain_awaits_dues(rpc);
+    bool is_quiet =
+        drain_wait(rpc, drain_awaits_peers, deadline_ns, is_canceled) && !drain_awaits_dues(rpc);
     if (!is_quiet) {
-        (void)drain_wait(rpc, drain_awaits_dues, deadline_ns);
+        (void)drain_wait(rpc, drain_awaits_dues, deadline_ns, is_canceled);
     }
     (void)pthread_mutex_unlock(&rpc->announce.mutex);
     return is_quiet;
@@ -96,17 +101,20 @@ void trp_rpc_begin_drain(trp_rpc_t *rpc)
     }
 }
 
-troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns)
+troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bool *is_canceled)
 {
     if (!atomic_load(&rpc->announce.is_draining)) {
         return TROUPE_OK;
     }
     uint64_t grace_end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(DRAIN_GRACE_MS));
-    bool is_done = drain_is_done(rpc, grace_end < deadline_ns ? grace_end : deadline_ns);
-    atomic_store(&rpc->is_closed, true);
-    while (!is_done && trp_clock_now() < deadline_ns) {
-        drain_ask(rpc);
-        is_done = drain_is_done(rpc, deadline_ns);
+    bool is_done = drain_is_done(rpc, trp_min(grace_end, deadline_ns), is_canceled);
+    if (atomic_load(is_canceled)) {
+        return TROUPE_ECANCELED;
     }
-    return is_done ? TROUPE_OK : TROUPE_ETIMEOUT;
+    atomic_store(&rpc->is_closed, true);
+    while (!is_done && trp_clock_now() < deadline_ns && !atomic_load(is_canceled)) {
+        drain_ask(rpc);
+        is_done = drain_is_done(rpc, deadline_ns, is_canceled);
+    }
+    return is_done ? TROUPE_OK : atomic_load(is_canceled) ? TROUPE_ECANCELED : TROUPE_ETIMEOUT;
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Tests of nodes that stop while others call their services: callers notice nothing. */
+/* Tests of nodes that stop or leave while others call their services: callers notice nothing. */
 
 #include <troupe/troupe.h>
 
@@ -155,13 +155,21 @@ static void spawn_actors(troupe_node_t *node, troupe_proxy_t *proxy)
 
 /* ---- rolling ----------------------------------------------------------------------------------- */
 
+static void node_leave_and_end(troupe_node_t **node)
+{
+    CHECK_OK(troupe_node_leave(*node));
+    CHECK_EVENTUALLY(troupe_node_state(*node) == TROUPE_NODE_LEFT, WAIT_MS);
+    node_end(node);
+}
+
 /* Stops the older one of two that serve, and starts a new one, again and again. */
-static void roll(troupe_node_t *caller, troupe_node_t *servers[2])
+static void roll(troupe_node_t *caller, troupe_node_t *servers[2],
+                 void (*end)(troupe_node_t **node))
 {
     for (int i = 0; i < TURNS; i++) {
         uint64_t before = atomic_load(&answered);
         CHECK_EVENTUALLY(services_count(caller) == 2, WAIT_MS);
-        node_end(&servers[0]);
+        end(&servers[0]);
         CHECK_EVENTUALLY(atomic_load(&answered) > before + 100, WAIT_MS);
         servers[0] = servers[1];
         servers[1] = node_up(caller);
@@ -182,7 +190,8 @@ static void a_rolling_restart_shows_callers_nothing(void)
         REQUIRE(pthread_create(&threads[i], NULL, thread_call, proxy) == 0);
     }
     spawn_actors(caller, proxy);
-    roll(caller, servers);
+    roll(caller, servers, node_end);
+    roll(caller, servers, node_leave_and_end);
     atomic_store(&is_over, true);
     for (int i = 0; i < THREADS; i++) {
         (void)pthread_join(threads[i], NULL);
@@ -197,7 +206,7 @@ static void a_rolling_restart_shows_callers_nothing(void)
 
 /* ---- what has begun ---------------------------------------------------------------------------- */
 
-static void a_node_answers_what_it_has_begun_before_it_stops(void)
+static void check_call_is_answered(void (*end)(troupe_node_t **node))
 {
     const calc_pair_t pair = {2000, 0};
     troupe_node_t *caller = node_up(NULL);
@@ -210,7 +219,7 @@ static void a_node_answers_what_it_has_begun_before_it_stops(void)
     atomic_store(&begun, 0);
     REQUIRE_OK(troupe_proxy_begin(&later, &slot));
     CHECK_EVENTUALLY(atomic_load(&begun) == 1, WAIT_MS);
-    node_end(&server);
+    end(&server);
     CHECK_OK(troupe_slot_take(&slot, NULL));
     troupe_proxy_close(&proxy);
     node_end(&caller);
@@ -223,7 +232,14 @@ static void *thread_stop(void *server)
     return NULL;
 }
 
-static void a_stream_comes_to_its_end_before_its_node_stops(void)
+static void *thread_leave(void *server)
+{
+    troupe_node_t *node = server;
+    node_leave_and_end(&node);
+    return NULL;
+}
+
+static void check_stream_ends(void *(*end)(void *server))
 {
     pthread_t stop;
     const calc_pair_t pair = {100, 0};
@@ -237,7 +253,7 @@ static void a_stream_comes_to_its_end_before_its_node_stops(void)
     REQUIRE_OK(troupe_proxy_wait(proxy, WAIT_MS));
     REQUIRE_OK(troupe_proxy_begin(&count, &slot));
     CHECK_OK(troupe_slot_next(slot, WAIT_MS, &result));
-    REQUIRE(pthread_create(&stop, NULL, thread_stop, server) == 0);
+    REQUIRE(pthread_create(&stop, NULL, end, server) == 0);
     uint64_t len = 1;
     troupe_err_t err = TROUPE_OK;
     while ((err = troupe_slot_next(slot, WAIT_MS, &result)) == TROUPE_OK) {
@@ -252,10 +268,56 @@ static void a_stream_comes_to_its_end_before_its_node_stops(void)
     node_end(&caller);
 }
 
+static void a_node_answers_what_it_has_begun_before_it_stops(void)
+{
+    check_call_is_answered(node_end);
+}
+
+static void a_node_answers_what_it_has_begun_before_it_leaves(void)
+{
+    check_call_is_answered(node_leave_and_end);
+}
+
+static void a_stream_comes_to_its_end_before_its_node_stops(void)
+{
+    check_stream_ends(thread_stop);
+}
+
+static void a_stream_comes_to_its_end_before_its_node_leaves(void)
+{
+    check_stream_ends(thread_leave);
+}
+
+/* The leave has begun once the caller has lost the service. */
+static void a_stop_takes_over_from_a_leave_that_waits_for_a_call(void)
+{
+    const calc_pair_t pair = {4000, 0};
+    troupe_node_t *caller = node_up(NULL);
+    troupe_node_t *server = node_up(caller);
+    troupe_proxy_t *proxy = node_proxy(caller);
+    const troupe_request_t later = calc_request(proxy, CALC_LATER, &pair);
+    troupe_slot_t *slot = NULL;
+    desk_serve(server);
+    REQUIRE_OK(troupe_proxy_wait(proxy, WAIT_MS));
+    atomic_store(&begun, 0);
+    REQUIRE_OK(troupe_proxy_begin(&later, &slot));
+    CHECK_EVENTUALLY(atomic_load(&begun) == 1, WAIT_MS);
+    CHECK_OK(troupe_node_leave(server));
+    CHECK_EVENTUALLY(services_count(caller) == 0, WAIT_MS);
+    CHECK_ERR(troupe_node_stop(server, 0), TROUPE_ETIMEOUT);
+    CHECK(troupe_slot_take(&slot, NULL) != TROUPE_OK);
+    troupe_proxy_close(&proxy);
+    troupe_node_destroy(&server);
+    troupe_node_destroy(&caller);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_rolling_restart_shows_callers_nothing),
     CHECK_CASE(a_node_answers_what_it_has_begun_before_it_stops),
     CHECK_CASE(a_stream_comes_to_its_end_before_its_node_stops),
+    CHECK_CASE(a_node_answers_what_it_has_begun_before_it_leaves),
+    CHECK_CASE(a_stream_comes_to_its_end_before_its_node_leaves),
+    CHECK_CASE(a_stop_takes_over_from_a_leave_that_waits_for_a_call),
 };
 
 CHECK_MAIN("rpc.rolling", cases)

@@ -31,10 +31,10 @@ static void cluster_marks(trp_json_t *json, const trp_node_t *node, const troupe
     if (member->is_self) {
         trp_json_text(json, NULL, "self");
     }
-    if (member->uid == trp_node_cluster_leader(node->cluster)) {
+    if (member->uid == trp_cluster_leader(trp_node_cluster_driver(node->cluster))) {
         trp_json_text(json, NULL, "leader");
     }
-    if (member->uid == trp_node_cluster_oldest(node->cluster)) {
+    if (member->uid == trp_cluster_oldest(trp_node_cluster_driver(node->cluster))) {
         trp_json_text(json, NULL, "oldest");
     }
     trp_json_array_end(json);
@@ -143,7 +143,7 @@ troupe_err_t trp_admin_leave(trp_admin_session_t *session, const trp_admin_reque
     if (err == TROUPE_OK && uid != node->uid) {
         err = trp_lookup_ask_to_leave(node, uid) == TROUPE_OK
                   ? TROUPE_OK
-                  : trp_node_cluster_leave_member(node->cluster, uid);
+                  : trp_cluster_leave_member(trp_node_cluster_driver(node->cluster), uid);
     } else if (err == TROUPE_OK) {
         err = troupe_node_leave(&node->base);
     }
@@ -159,7 +159,8 @@ troupe_err_t trp_admin_down(trp_admin_session_t *session, const trp_admin_reques
     }
     troupe_err_t err = cluster_find(node, request->node, &uid);
     if (err == TROUPE_OK) {
-        err = uid == node->uid ? TROUPE_EPERM : trp_node_cluster_down(node->cluster, uid);
+        err = uid == node->uid ? TROUPE_EPERM
+                               : trp_cluster_down(trp_node_cluster_driver(node->cluster), uid);
     }
     return cluster_finish(session, err);
 }

@@ -43,9 +43,10 @@ static void local_put_seed(void *context, const trp_cluster_seed_t *seed)
 
 static void local_put_cluster(trp_json_t *json, trp_node_t *node, troupe_node_state_t state)
 {
-    trp_json_u64(json, "health_score", trp_node_cluster_health(node->cluster));
+    trp_json_u64(json, "health_score", trp_cluster_health(trp_node_cluster_driver(node->cluster)));
     trp_json_array_begin(json, "seeds");
-    const char *obstacle = trp_node_cluster_visit_seeds(node->cluster, local_put_seed, json);
+    const char *obstacle =
+        trp_cluster_visit_seeds(trp_node_cluster_driver(node->cluster), local_put_seed, json);
     trp_json_array_end(json);
     if (obstacle != NULL && (state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED)) {
         trp_json_text(json, "waiting", obstacle);
@@ -273,20 +274,15 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
         return trp_admin_refuse(session, err,
                                 err == TROUPE_ETIMEOUT ? "a dispatcher does not answer" : NULL);
     }
-    trp_admin_gateways_t gateways;
-    err = trp_admin_gateways_take(session, request, &gateways);
-    if (err != TROUPE_OK) {
-        return trp_admin_refuse(session, err, NULL);
-    }
     trp_admin_reply_begin(session);
     trp_counters_write_object(json, "user", trp_message_counters, &stats.user);
     trp_counters_write_object(json, "system", trp_message_counters, &stats.system);
     trp_counters_write(json, trp_runtime_counters, &stats);
-    trp_admin_methods_write(json, session->node);
-    trp_admin_gateways_write(json, &gateways);
-    trp_admin_hubs_write(json, session->node);
-    trp_admin_gateways_fini(&gateways);
-    return trp_admin_reply_send(session, false);
+    TRP_MODULES_FOREACH (module, session->node->settings.modules, write_stats) {
+        err = err == TROUPE_OK ? module->write_stats(session, request) : err;
+    }
+    return err == TROUPE_OK ? trp_admin_reply_send(session, false)
+                            : trp_admin_refuse(session, err, NULL);
 }
 
 /* ---- the tree of actors ------------------------------------------------------------------------------ */

@@ -8,6 +8,7 @@
 
 #include <troupe/topics.h>
 
+#include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
 #include "base/clock.h"
@@ -50,7 +51,7 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
 typedef struct topics_message {
     troupe_message_t message;
     troupe_publish_options_t options;
-    troupe_header_t headers[TRP_DYNAMIC_HEADERS_MAX];
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
 } topics_message_t;
 
 /* ETYPE; EBODY: the headers are wrong. */
@@ -66,7 +67,7 @@ static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_re
                                               .headers = ret->headers,
                                               .headers_len = request->headers.len};
     bool is_good =
-        trp_dynamic_read_headers(request->headers.items, request->headers.len, ret->headers);
+        trp_admin_read_headers(request->headers.items, request->headers.len, ret->headers);
     for (size_t i = 0; is_good && i < request->headers.len; i++) {
         size += 3 + ret->headers[i].name.size + ret->headers[i].value.size;
         is_good = ret->headers[i].name.size <= UINT8_MAX && size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
@@ -326,12 +327,8 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
         return trp_admin_reply_send(session, false);
     }
     if (err == TROUPE_OK && request->is_durable) {
-        const troupe_entry_options_t options = {sizeof(options),
-                                                {(const char *)request->id.data, request->id.size},
-                                                what.headers,
-                                                what.options.headers_len};
-        err = trp_admin_durable_pub(session, request, &options, what.message.type,
-                                    trp_buf_view(&session->parts));
+        session->parts_type = what.message.type;
+        err = trp_admin_run_module(session, request, TRP_ADMIN_PUB, "pub --durable");
         trp_buf_fini(&session->parts);
         return err;
     }
@@ -469,7 +466,7 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     if (request->consumer != NULL) {
-        return trp_admin_durable_sub(session, request);
+        return trp_admin_run_module(session, request, TRP_ADMIN_SUB, "sub --consumer");
     }
     const bool is_reply = request->op == TRP_ADMIN_REPLY;
     topics_answer_t answer = {.error = request->error != NULL ? trp_error_find(request->error)

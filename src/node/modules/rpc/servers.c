@@ -14,7 +14,7 @@
 #include "base/sized.h"
 #include "base/text.h"
 #include "node/config/config_private.h"
-#include "node/config/rpc_clients.h"
+#include "node/modules/rpc/module.h"
 
 #define RPC_SERVERS_KEY "services.serve"
 #define RPC_SERVERS_NAME_SIZE                                                                      \

@@ -1,16 +1,87 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Operations that look at the clients of this node. */
+/* The module of gateways: their options, their drain, and what their clients do. */
+
+#include "node/modules/gateway/module.h"
 
 #include <troupe/gateway.h>
+#include <troupe/protocol.h>
 
 #include "base/clock.h"
+#include "base/memory.h"
+#include "base/number.h"
+#include "base/text.h"
 #include "net/gateway/connector/connector.h"
+#include "net/gateway/gateway.h"
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/stats/top_sessions.h"
+#include "net/gateway/stats/traffic.h"
+#include "net/gateway/tls/tls_context.h"
 #include "node/admin/admin_frame.h"
-#include "node/admin/ops/admin_ops.h"
+#include "node/admin/admin_session.h"
+#include "node/monitor/prometheus.h"
+
+#define METRICS_TRAFFIC_WAIT_MS 500u
+
+static const char *counters_unsent(size_t reason)
+{
+    return troupe_unsent_name((troupe_unsent_t)reason);
+}
+
+static const char *counters_end(size_t end)
+{
+    return end != TROUPE_SESSION_OPEN ? troupe_session_end_name((troupe_session_end_t)end) : NULL;
+}
+
+#define RECORD troupe_traffic_t
+static const trp_field_t traffic_counters[] = {
+    TRP_SUM(sessions, "sessions", "gateway_sessions", "Open sessions of a listener or connector."),
+    TRP_SUM(frames_in, "frames_in", "gateway_received_frames_total", "Frames from clients."),
+    TRP_SUM(frames_out, "frames_out", "gateway_sent_frames_total",
+            "Frames that were accepted for clients."),
+    TRP_SUM(frames_refused, "frames_refused", "gateway_refused_frames_total",
+            "Frames that were not accepted for clients."),
+    TRP_SUM(bytes_in, "bytes_in", "gateway_received_bytes_total", "Bytes from clients."),
+    TRP_SUM(bytes_out, "bytes_out", "gateway_sent_bytes_total", "Bytes to clients."),
+    TRP_SUM(waiting_size, "waiting", "gateway_queue_bytes", "Bytes that wait for clients."),
+    TRP_KEY_AS(sent.written, "frames_written"),
+    TRP_KEY_AS(sent.waiting, "frames_waiting"),
+    TRP_ARRAY(sent.unsent, counters_unsent, "unsent", "gateway_dropped_frames_total",
+              "Frames that were accepted and never sent."),
+    {0},
+};
+#undef RECORD
+
+#define RECORD troupe_listener_info_t
+static const trp_field_t listener_counters[] = {
+    TRP_KEY_AS(is_draining, "draining"),
+    TRP_KEY(cut),
+    TRP_KEY(crowded),
+    TRP_KEY(accepted),
+    TRP_SUM(refused, "refused", "gateway_refused_connections_total",
+            "Connections that were closed at once."),
+    TRP_SUM(handshakes_failed, "handshakes_failed", "gateway_failed_handshakes_total",
+            "Of TLS or WebSocket."),
+    TRP_KEY(handshakes_delayed),
+    TRP_ARRAY(ended, counters_end, NULL, "gateway_ended_sessions_total",
+              "Sessions that have ended."),
+    {0},
+};
+#undef RECORD
+
+#define RECORD troupe_datagram_drops_t
+static const trp_field_t datagram_counters[] = {
+    TRP_KEY(busy),    TRP_KEY(bad),   TRP_KEY(unsent),      TRP_KEY(truncated),
+    TRP_KEY(overrun), TRP_KEY(hasty), TRP_KEY(unconfirmed), {0},
+};
+#undef RECORD
+
+typedef struct trp_admin_gateways {
+    trp_traffic_table_t before; /* No rows: there is one look only. */
+    trp_traffic_table_t now;
+    uint64_t between_ns;
+} trp_admin_gateways_t;
 
 #define GATEWAY_SESSIONS_LIMIT 100u
 
@@ -29,36 +100,7 @@ static troupe_err_t gateways_look(const trp_admin_session_t *session, uint32_t t
                                   trp_traffic_table_t *ret_table)
 {
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    return trp_traffic_take(session->node->gateway, NULL, deadline, ret_table);
-}
-
-troupe_err_t trp_admin_gateways_take(trp_admin_session_t *session,
-                                     const trp_admin_request_t *request,
-                                     trp_admin_gateways_t *ret_gateways)
-{
-    trp_admin_gateways_t gateways = {.between_ns = 0};
-    troupe_err_t err = TROUPE_OK;
-    if (request->wait_ms > 0) {
-        err = gateways_look(session, request->timeout_ms, &gateways.before);
-        if (err == TROUPE_OK) {
-            gateways.between_ns = gateway_pause(session, request->wait_ms);
-        }
-    }
-    if (err == TROUPE_OK) {
-        err = gateways_look(session, request->timeout_ms, &gateways.now);
-    }
-    if (err != TROUPE_OK) {
-        trp_admin_gateways_fini(&gateways);
-        return err;
-    }
-    *ret_gateways = gateways;
-    return TROUPE_OK;
-}
-
-void trp_admin_gateways_fini(trp_admin_gateways_t *gateways)
-{
-    trp_traffic_fini(&gateways->before);
-    trp_traffic_fini(&gateways->now);
+    return trp_traffic_take(session->node->modules.gateway, NULL, deadline, ret_table);
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -135,10 +177,10 @@ static void write_listener(trp_json_t *json, const trp_traffic_row_t *row)
     troupe_listener_info_t info = {.size = sizeof(info)};
     trp_gateway_listener_get(listener, &info);
     write_refusals(json, &info);
-    trp_counters_write(json, trp_listener_counters, &info);
+    trp_counters_write(json, listener_counters, &info);
     write_endings(json, &info);
     if (listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
-        trp_counters_write_object(json, "dropped", trp_datagram_counters, &info.dropped);
+        trp_counters_write_object(json, "dropped", datagram_counters, &info.dropped);
         trp_json_u64(json, "errors", info.errors);
     }
     write_outcomes(json, row);
@@ -162,7 +204,7 @@ static void write_connector(trp_json_t *json, const trp_traffic_row_t *row)
     trp_json_object_end(json);
     trp_json_text(json, "error", info.error);
     if (trp_connector_of(row->source)->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
-        trp_counters_write_object(json, "dropped", trp_datagram_counters, &info.dropped);
+        trp_counters_write_object(json, "dropped", datagram_counters, &info.dropped);
     }
 }
 
@@ -176,7 +218,7 @@ static void write_rows(trp_json_t *json, const trp_admin_gateways_t *gateways, b
         }
         trp_json_object_begin(json, NULL);
         trp_json_text(json, "address", row->source->address);
-        trp_counters_write(json, trp_traffic_counters, &row->traffic);
+        trp_counters_write(json, traffic_counters, &row->traffic);
         write_source_rates(json, gateways, row);
         if (is_connector) {
             write_connector(json, row);
@@ -188,10 +230,47 @@ static void write_rows(trp_json_t *json, const trp_admin_gateways_t *gateways, b
     trp_json_array_end(json);
 }
 
-void trp_admin_gateways_write(trp_json_t *json, const trp_admin_gateways_t *gateways)
+/* With `wait_ms` it looks twice, so far apart, and adds rates. */
+static troupe_err_t gateway_write_stats(trp_admin_session_t *session,
+                                        const trp_admin_request_t *request)
 {
-    write_rows(json, gateways, false);
-    write_rows(json, gateways, true);
+    trp_admin_gateways_t gateways = {.between_ns = 0};
+    troupe_err_t err = TROUPE_OK;
+    if (request->wait_ms > 0) {
+        err = gateways_look(session, request->timeout_ms, &gateways.before);
+        gateways.between_ns = err == TROUPE_OK ? gateway_pause(session, request->wait_ms) : 0;
+    }
+    err = err == TROUPE_OK ? gateways_look(session, request->timeout_ms, &gateways.now) : err;
+    if (err == TROUPE_OK) {
+        write_rows(&session->json, &gateways, false);
+        write_rows(&session->json, &gateways, true);
+    }
+    trp_traffic_fini(&gateways.before);
+    trp_traffic_fini(&gateways.now);
+    return err;
+}
+
+/* If a dispatcher does not answer, these series are missing. */
+static void metrics_gateways(trp_node_t *node, trp_prometheus_t *writer)
+{
+    trp_traffic_table_t table;
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(METRICS_TRAFFIC_WAIT_MS);
+    if (writer->is_dispatcher_late ||
+        trp_traffic_take(node->modules.gateway, NULL, deadline, &table) != TROUPE_OK) {
+        return;
+    }
+    for (size_t i = 0; i < table.len; i++) {
+        const trp_session_origin_t *source = table.rows[i].source;
+        troupe_listener_info_t info = {.refused = trp_counter_get(&source->refused)};
+        info.handshakes_failed = trp_counter_get(&source->handshakes_failed);
+        for (size_t k = 0; k < TROUPE_SESSION_ENDS; k++) {
+            info.ended[k] = trp_counter_get(&source->past.ended[k]);
+        }
+        trp_prometheus_add(writer, traffic_counters, "address", source->address,
+                           &table.rows[i].traffic);
+        trp_prometheus_add(writer, listener_counters, "address", source->address, &info);
+    }
+    trp_traffic_fini(&table);
 }
 
 /* ---- sessions -------------------------------------------------------------------------------- */
@@ -208,7 +287,8 @@ static troupe_err_t rolls_look(const trp_admin_session_t *session,
                                trp_top_sessions_t *ret_top)
 {
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
-    return trp_top_sessions_take(session->node->gateway, request->target, limit, deadline, ret_top);
+    return trp_top_sessions_take(session->node->modules.gateway, request->target, limit, deadline,
+                                 ret_top);
 }
 
 /* Who is among the busiest then may not have been before. */
@@ -290,7 +370,8 @@ static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_top_
     trp_json_object_end(json);
 }
 
-troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_request_t *request)
+static troupe_err_t gateway_sessions(trp_admin_session_t *session,
+                                     const trp_admin_request_t *request)
 {
     rolls_t rolls = {.between_ns = 0};
     uint32_t limit = request->limit > 0 ? request->limit : GATEWAY_SESSIONS_LIMIT;
@@ -310,3 +391,106 @@ troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_re
     rolls_fini(&rolls);
     return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
 }
+
+/* ---- options and life ------------------------------------------------------------------------ */
+
+const troupe_tls_options_t *trp_listener_tls_finish(trp_listener_tls_t *tls)
+{
+    tls->options.size = sizeof(tls->options);
+    tls->options.identities = &tls->identity;
+    tls->options.identities_len = 1;
+    tls->options.verify =
+        tls->options.ca_file != NULL ? tls->options.verify : TROUPE_TLS_VERIFY_NONE;
+    return tls->identity.certificate_file != NULL ? &tls->options : NULL;
+}
+
+bool trp_listener_tls_check(const trp_problems_t *problems, const char *key,
+                            const troupe_tls_options_t *tls)
+{
+    if (tls == NULL) {
+        return true;
+    }
+    char text[TRP_TLS_TEXT_SIZE] = "no memory";
+    const char *problem = text;
+    trp_tls_context_t *context = NULL;
+    trp_tls_config_t *config = trp_alloc(sizeof(*config));
+    troupe_err_t err = config != NULL ? trp_tls_config_init(tls, config, &problem) : TROUPE_ENOMEM;
+    if (err == TROUPE_OK) {
+        problem = text;
+        err = trp_tls_context_create(config, NULL, text, &context);
+    }
+    if (err != TROUPE_OK) {
+        problems->add(problems, key, problem);
+    }
+    trp_tls_context_unref(&context);
+    trp_free(config);
+    return err == TROUPE_OK;
+}
+
+static troupe_err_t gateway_check_options(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_string_list_t *list = &settings->values.node.gateway_trusted_proxies;
+    trp_trusted_proxies_t proxies = {.len = 0};
+    for (size_t i = 0; i < list->len; i++) {
+        if (!trp_trusted_proxies_add(&proxies, list->items[i])) {
+            char shown[100];
+            (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                                  "gateway.trusted_proxies: can't take `%s`; give at most 256 of "
+                                  "10.0.0.1, 10.0.0.0/8, fd00::/8 or unix",
+                                  trp_text_hide_secret(shown, sizeof(shown), list->items[i]));
+            return TROUPE_ECONFIG;
+        }
+    }
+    return TROUPE_OK;
+}
+
+static void gateway_read_protocol(const struct troupe_protocol *protocol, uint64_t *ret_counts)
+{
+    troupe_protocol_info_t info = {.size = sizeof(info)};
+    if (troupe_protocol_get(protocol, &info) == TROUPE_OK) {
+        memcpy(ret_counts, info.counts, sizeof(info.counts));
+    }
+}
+
+static troupe_err_t gateway_create(trp_node_t *node)
+{
+    const troupe_node_options_t *own = &node->settings.values.node;
+    troupe_err_t err = trp_gateway_create(node->base.runtime, &node->modules.gateway);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_gateway_t *gateway = node->modules.gateway;
+    gateway->read_protocol = gateway_read_protocol;
+    gateway->drain_gate.connections_max = own->gateway_connections_max;
+    gateway->gather_ns_max = own->gateway_gather_us * TRP_NS_PER_US;
+    if (own->output_size_max != 0) {
+        gateway->output_size_max = own->output_size_max;
+    }
+    for (size_t i = 0; i < own->gateway_trusted_proxies.len; i++) { /* They were checked. */
+        (void)trp_trusted_proxies_add(&gateway->trusted_proxies,
+                                      own->gateway_trusted_proxies.items[i]);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t gateway_end_sessions(trp_node_t *node, uint64_t deadline_ns)
+{
+    const uint64_t wish_ns = trp_clock_from_ms(node->settings.values.node.gateway_drain_ms);
+    return trp_gateway_drain(node->modules.gateway,
+                             trp_min(trp_clock_now() + wish_ns, deadline_ns));
+}
+
+static void gateway_destroy(trp_node_t *node)
+{
+    trp_gateway_destroy(&node->modules.gateway);
+}
+
+const trp_module_t trp_gateway_module = {
+    .check_options = gateway_check_options,
+    .create = gateway_create,
+    .phases[TRP_PHASE_END_SESSIONS] = gateway_end_sessions,
+    .destroy = gateway_destroy,
+    .admin_ops[TRP_ADMIN_SESSIONS] = gateway_sessions,
+    .write_stats = gateway_write_stats,
+    .write_metrics = metrics_gateways,
+};

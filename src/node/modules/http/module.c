@@ -1,18 +1,22 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "node/monitor/http.h"
+/* The module of the monitor's HTTP server. Each connection carries one request. Sessions run on the system dispatcher,
+ * and leave whatever may wait to the worker. */
 
 #include <string.h>
+
+#include <troupe/entity.h>
 
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"
+#include "net/gateway/gateway.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/http.h"
-#include "node/config/monitor_settings.h"
+#include "node/modules/gateway/module.h"
+#include "node/modules/http/metrics.h"
 #include "node/monitor/cluster_view.h"
-#include "node/monitor/metrics.h"
 #include "node/monitor/worker.h"
 #include "node/node_cluster.h"
 
@@ -26,6 +30,7 @@
 #define HTTP_TIMEOUT_MS 10000u
 #define HTTP_HUNG_MS                                                                               \
     5000u /* A dispatcher that is in one callback for so long makes the node unready. */
+#define HTTP_TOKEN_SIZE_MAX 512u
 #define HTTP_REASON_SIZE 512
 
 #define HTTP_OK "200 OK"
@@ -207,9 +212,10 @@ static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
     }
     if (state != TROUPE_NODE_UP) {
         const bool is_waiting = state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED;
-        const char *why = is_waiting && node->cluster != NULL
-                              ? trp_node_cluster_visit_seeds(node->cluster, skip_seed, NULL)
-                              : NULL;
+        const char *why =
+            is_waiting && node->cluster != NULL
+                ? trp_cluster_visit_seeds(trp_node_cluster_driver(node->cluster), skip_seed, NULL)
+                : NULL;
         (void)trp_text_format(out, HTTP_REASON_SIZE, "%s%s%s", troupe_node_state_name(state),
                               why != NULL ? ": " : "", why != NULL ? why : "");
         return out;
@@ -265,7 +271,7 @@ static bool is_token(troupe_text_t shown, const char *token)
 /* As a bearer token, or as the password of any user, which a browser asks for. */
 static bool http_shows_token(const trp_http_head_t *head, const char *token)
 {
-    uint8_t decoded[TRP_BASE64_SIZE_MAX(2 * TRP_MONITOR_TOKEN_SIZE_MAX)];
+    uint8_t decoded[TRP_BASE64_SIZE_MAX(2 * HTTP_TOKEN_SIZE_MAX)];
     troupe_text_t rest = troupe_http_header(head, "Authorization");
     if (rest.data == NULL) {
         return false;
@@ -274,7 +280,7 @@ static bool http_shows_token(const trp_http_head_t *head, const char *token)
     troupe_text_t shown = rest;
     if (trp_http_is(scheme, "Basic")) {
         size_t size = 0;
-        const bool is_good = rest.size > 0 && rest.size <= 2 * (size_t)TRP_MONITOR_TOKEN_SIZE_MAX &&
+        const bool is_good = rest.size > 0 && rest.size <= 2 * (size_t)HTTP_TOKEN_SIZE_MAX &&
                              trp_base64_decode(rest.data, rest.size, decoded, &size);
         const uint8_t *colon = is_good ? memchr(decoded, ':', size) : NULL;
         if (colon == NULL) {
@@ -307,7 +313,7 @@ static bool http_names_an_address(const trp_http_head_t *head)
 static bool http_admit(troupe_actor_t *self, const trp_settings_t *settings,
                        const trp_http_head_t *head)
 {
-    const char *token = settings->monitor_token;
+    const char *token = settings->of_modules.monitor_token;
     troupe_tls_info_t tls = {.size = sizeof(tls)};
     if ((troupe_session_get_tls(self, &tls) == TROUPE_OK && tls.fingerprint[0] != '\0') ||
         (token != NULL && http_shows_token(head, token))) {
@@ -441,25 +447,112 @@ static troupe_listener_options_t http_options(const char *address, const http_se
     return options;
 }
 
-troupe_err_t trp_monitor_listen(trp_monitor_t *monitor)
+/* ---- options and life ------------------------------------------------------------------------ */
+
+#define TOKEN_RULE "a token is one word of at most 512 printable ASCII characters"
+
+static bool token_is_good(const char *token)
 {
-    trp_node_t *node = monitor->node;
+    size_t size = 0;
+    while (token[size] > ' ' && token[size] < 0x7f) {
+        size++;
+    }
+    return token[size] == '\0' && size > 0 && size <= HTTP_TOKEN_SIZE_MAX;
+}
+
+static troupe_err_t token_take(const troupe_node_options_t *node, trp_arena_t *arena,
+                               const char **ret_token, char *ret_problem)
+{
+    if (node->monitor_token_file != NULL) {
+        static const trp_option_secret_t kind = {token_is_good, true, TOKEN_RULE};
+        char problem[TRP_OPTION_PROBLEM_SIZE];
+        troupe_err_t err =
+            trp_option_read_secret(&kind, node->monitor_token_file, arena, ret_token, problem);
+        return err == TROUPE_ECONFIG
+                   ? trp_option_problem(ret_problem, err, "monitor.token_file", problem)
+                   : err;
+    }
+    *ret_token = node->monitor_token;
+    return node->monitor_token == NULL || token_is_good(node->monitor_token)
+               ? TROUPE_OK
+               : trp_option_problem(ret_problem, TROUPE_ECONFIG, "monitor.token", TOKEN_RULE);
+}
+
+static troupe_err_t http_check_options(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_node_options_t *node = &settings->values.node;
+    const char **token = &settings->of_modules.monitor_token;
+    const bool has_certificate = node->monitor_certificate_file != NULL;
+    trp_node_address_t address;
+    trp_sockaddr_t place;
+    if (node->monitor_address == NULL) {
+        return TROUPE_OK;
+    }
+    if (trp_node_address_parse(node->monitor_address, &address) != TROUPE_OK ||
+        trp_sockaddr_parse(node->monitor_address, &place) != TROUPE_OK) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "monitor.address",
+                                  "must be an IP address and a port, such as 127.0.0.1:9600");
+    }
+    if (has_certificate != (node->monitor_key_file != NULL) ||
+        (node->monitor_ca_file != NULL && !has_certificate)) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "monitor.certificate_file",
+                                  "is needed with monitor.key_file, and both with monitor.ca_file");
+    }
+    troupe_err_t err = token_take(node, &settings->arena, token, ret_problem);
+    if (err != TROUPE_OK || *token != NULL || node->monitor_ca_file != NULL || node->insecure ||
+        trp_node_address_is_loopback(&address)) {
+        return err;
+    }
+    return trp_option_problem(ret_problem, TROUPE_EPERM, "monitor.address",
+                              "would listen beyond loopback for anybody; set monitor.token_file, "
+                              "monitor.ca_file, or security.insecure: true");
+}
+
+static void http_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
+{
+    if (settings->values.node.monitor_token_file != NULL) {
+        trp_problems_doubt_secret(warnings, "monitor.token_file",
+                                  settings->of_modules.monitor_token);
+    }
+}
+
+/* The probes need no certificate. */
+static const troupe_tls_options_t *http_tls(const troupe_node_options_t *own,
+                                            trp_listener_tls_t *tls)
+{
+    *tls = (trp_listener_tls_t){
+        {NULL, own->monitor_certificate_file, own->monitor_key_file},
+        {.ca_file = own->monitor_ca_file, .verify = TROUPE_TLS_VERIFY_OPTIONAL}};
+    return own->monitor_address != NULL ? trp_listener_tls_finish(tls) : NULL;
+}
+
+static bool http_check_files(const trp_settings_t *settings, const trp_problems_t *problems)
+{
+    trp_listener_tls_t tls;
+    return trp_listener_tls_check(problems, "monitor", http_tls(&settings->values.node, &tls));
+}
+
+static troupe_err_t http_listen(trp_node_t *node)
+{
+    trp_monitor_t *monitor = node->monitor;
     const troupe_node_options_t *own = &node->settings.values.node;
     const http_session_t args = {.monitor = monitor};
     troupe_listener_options_t options = http_options(own->monitor_address, &args);
     troupe_listener_info_t info = {.size = sizeof(info)};
-    troupe_tls_identity_t identity;
-    troupe_tls_options_t tls;
+    trp_listener_tls_t tls;
     troupe_ref_t listener;
     if (own->monitor_address == NULL) {
         return TROUPE_OK;
     }
-    if (trp_monitor_tls(own, &identity, &tls)) {
-        options.tls = &tls;
-        options.handshakes_per_second_max = HTTP_HANDSHAKES_PER_S;
+    trp_drain_gate_t *gate = trp_calloc(1, sizeof(*gate));
+    if (gate == NULL) {
+        return TROUPE_ENOMEM;
     }
-    troupe_err_t err =
-        trp_gateway_listen_system(node->base.runtime, &options, &monitor->drain_gate, &listener);
+    trp_drain_gate_init(gate, node->base.runtime);
+    node->modules.http_gate = gate;
+    options.tls = http_tls(own, &tls);
+    options.handshakes_per_second_max = options.tls != NULL ? HTTP_HANDSHAKES_PER_S : 0;
+    troupe_err_t err = trp_gateway_listen_system(node->base.runtime, &options, gate, &listener);
     err = err == TROUPE_OK ? troupe_listener_get(&node->base, listener, &info) : err;
     if (err != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "monitor.listen_failed",
@@ -471,3 +564,19 @@ troupe_err_t trp_monitor_listen(trp_monitor_t *monitor)
             options.tls != NULL ? "https" : "http", info.address);
     return TROUPE_OK;
 }
+
+static void http_destroy(trp_node_t *node)
+{
+    if (node->modules.http_gate != NULL) {
+        trp_drain_gate_fini(node->modules.http_gate);
+        trp_free(node->modules.http_gate);
+    }
+}
+
+const trp_module_t trp_http_module = {
+    .check_options = http_check_options,
+    .warn_of_options = http_warn,
+    .check_files = http_check_files,
+    .start[TRP_START_AFTER_LINKS] = http_listen,
+    .destroy_after_runtime = http_destroy,
+};

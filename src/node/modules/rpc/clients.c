@@ -8,7 +8,7 @@
  *
  * A name is a setting if what stands before its last dot is in the map, too. */
 
-#include "node/config/rpc_clients.h"
+#include "node/modules/rpc/module.h"
 
 #include <string.h>
 

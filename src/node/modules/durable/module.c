@@ -1,15 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The operations `pub` and `sub` on a durable topic, and the operation `durable`. */
+/* The module of durable topics: the operations of the admin socket, metrics, and life. */
 
 #include <troupe/entity.h>
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "durable/durable.h"
+#include "durable/owner/topic.h"
 #include "durable/producer.h"
 #include "node/admin/admin_frame.h"
-#include "node/admin/ops/admin_ops.h"
+#include "node/admin/admin_session.h"
+#include "node/module.h"
+#include "node/monitor/prometheus.h"
 
 #define DURABLE_LOOK_MS 250u /* So often a session looks whether its client is still there. */
 #define DURABLE_BATCH_LEN                                                                          \
@@ -106,10 +110,18 @@ static troupe_err_t durable_flush(const trp_admin_session_t *session, troupe_pro
     return err;
 }
 
-troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
-                                   const troupe_entry_options_t *options, troupe_type_t type,
-                                   trp_view_t body)
+/* `pub` has checked the request, and has left the message in the session. */
+static troupe_err_t admin_durable_pub(trp_admin_session_t *session,
+                                      const trp_admin_request_t *request)
 {
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
+    (void)trp_admin_read_headers(request->headers.items, request->headers.len, headers);
+    const troupe_entry_options_t options = {sizeof(options),
+                                            {(const char *)request->id.data, request->id.size},
+                                            headers,
+                                            request->headers.len};
+    const troupe_type_t type = session->parts_type;
+    const trp_view_t body = trp_buf_view(&session->parts);
     troupe_node_t *node = &session->node->base;
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     troupe_producer_t *producer = NULL;
@@ -123,7 +135,7 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
     troupe_err_t err = durable_name(request->topic, topic);
     err = err == TROUPE_OK ? trp_producer_open(node, topic, 1, true, &producer) : err;
     if (err == TROUPE_OK) {
-        err = troupe_producer_send_with(producer, options, type, body.data, body.size,
+        err = troupe_producer_send_with(producer, &options, type, body.data, body.size,
                                         request->timeout_ms);
     }
     err = err == TROUPE_OK ? durable_flush(session, producer, request->timeout_ms, &seq) : err;
@@ -199,7 +211,8 @@ static troupe_err_t durable_on_entry(const troupe_entry_t *entry, void *context)
     return ++sub->taken == sub->request->limit ? TROUPE_EEND : TROUPE_OK;
 }
 
-troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session, const trp_admin_request_t *request)
+static troupe_err_t admin_durable_sub(trp_admin_session_t *session,
+                                      const trp_admin_request_t *request)
 {
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
@@ -414,7 +427,7 @@ static troupe_err_t durable_act(durable_sub_t *sub, const char *topic)
     return TROUPE_EPROTOCOL;
 }
 
-troupe_err_t trp_admin_durable(trp_admin_session_t *session, const trp_admin_request_t *request)
+static troupe_err_t admin_durable(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     durable_sub_t sub = {.session = session, .request = request};
@@ -435,3 +448,64 @@ troupe_err_t trp_admin_durable(trp_admin_session_t *session, const trp_admin_req
     }
     return err == TROUPE_OK ? trp_admin_reply_send(session, false) : durable_refuse(session, err);
 }
+
+/* ---- metrics and life ------------------------------------------------------------------------ */
+
+/* The series without labels has the rest. */
+static void metrics_highest(trp_prometheus_t *writer, const char *name, const char *help,
+                            const trp_durable_top_t *top)
+{
+    char texts[2][4 * TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    uint64_t rest = top->sum;
+    trp_prometheus_family(writer, name, help);
+    for (const trp_durable_reading_t *at = top->readings; at < top->readings + top->len; at++) {
+        const char *const labels[] = {
+            "topic", trp_text_escape(texts[0], sizeof(texts[0]), at->topic, strlen(at->topic)),
+            at->consumer[0] != '\0' ? "consumer" : "",
+            trp_text_escape(texts[1], sizeof(texts[1]), at->consumer, strlen(at->consumer)), ""};
+        trp_prometheus_labelled(writer, name, labels, at->value);
+        rest -= at->value;
+    }
+    trp_prometheus_series(writer, name, "", "", (double)rest);
+}
+
+static void metrics_durable(trp_node_t *node, trp_prometheus_t *writer)
+{
+    trp_durable_report_t report;
+    if (node->settings.values.node.store_url == NULL) {
+        return;
+    }
+    trp_durable_report(&node->base, &report);
+    metrics_highest(writer, "troupe_durable_consumer_lag",
+                    "Entries that a consumer has not finished.", &report.lag);
+    metrics_highest(writer, "troupe_durable_dead_letters",
+                    "Dead letters that a durable topic keeps.", &report.dead);
+    TRP_METRIC(SUM, "durable_given_up_total", "", "", report.given_up,
+               "Entries that have become dead letters.");
+}
+
+static troupe_err_t durable_create(trp_node_t *node)
+{
+    return trp_durable_create(node->modules.entities, &node->modules.durable);
+}
+
+static troupe_err_t durable_offer(trp_node_t *node)
+{
+    return node->settings.values.node.store_url != NULL ? trp_durable_offer(&node->base)
+                                                        : TROUPE_OK;
+}
+
+static void durable_destroy(trp_node_t *node)
+{
+    trp_durable_destroy(&node->modules.durable);
+}
+
+const trp_module_t trp_durable_module = {
+    .create = durable_create,
+    .start[TRP_START_JOINING] = durable_offer,
+    .destroy = durable_destroy,
+    .admin_ops[TRP_ADMIN_DURABLE] = admin_durable,
+    .admin_ops[TRP_ADMIN_PUB] = admin_durable_pub,
+    .admin_ops[TRP_ADMIN_SUB] = admin_durable_sub,
+    .write_metrics = metrics_durable,
+};

@@ -10,7 +10,8 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "node/admin/ops/admin_ops.h"
+#include "node/admin/admin_session.h"
+#include "node/modules/rpc/module.h"
 
 #define CALL_NAMES_MAX 256u /* Services that are looked at for a hint. */
 
@@ -146,7 +147,7 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
                              uint64_t deadline_ns, const trp_dynamic_service_t *service,
                              const char *method)
 {
-    troupe_header_t headers[TRP_DYNAMIC_HEADERS_MAX];
+    troupe_header_t headers[TRP_ADMIN_HEADERS_MAX];
     trp_dynamic_end_t end;
     trp_dynamic_call_t call = {
         .node = &session->node->base,
@@ -162,7 +163,7 @@ static troupe_err_t call_run(trp_admin_session_t *session, const trp_admin_reque
         .is_over = call_is_over,
         .context = session,
     };
-    if (!trp_dynamic_read_headers(request->headers.items, request->headers.len, headers)) {
+    if (!trp_admin_read_headers(request->headers.items, request->headers.len, headers)) {
         return trp_admin_refuse(session, TROUPE_EINVAL,
                                 "headers are NAME=VALUE, and there are 32 at most");
     }

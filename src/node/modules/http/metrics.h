@@ -3,8 +3,8 @@
 
 /* The page /metrics. Thread rule: the monitor's worker. */
 
-#ifndef TROUPE_NODE_MONITOR_METRICS_H
-#define TROUPE_NODE_MONITOR_METRICS_H
+#ifndef TROUPE_NODE_MODULES_HTTP_METRICS_H
+#define TROUPE_NODE_MODULES_HTTP_METRICS_H
 
 #include "node/monitor/state.h"
 
