@@ -14,7 +14,7 @@
 #include "entity/shards.h"
 #include "support/check.h"
 
-#define NODES_MAX 4u
+#define NODES_MAX 5u
 #define KIND "counter"
 #define PATIENCE_MS 25000u
 

@@ -6,10 +6,30 @@
 #include "base/memory.h"
 #include "entity/placement/peers.h"
 
-/* A member of release 0.1.0 answers no ping, so it counts while it is reachable. */
-static trp_quorum_voter_t peer_lease_voter(const trp_entity_peer_t *peer, uint64_t stamp)
+static bool peer_lease_is_voter(const trp_entity_peer_t *peer)
 {
-    bool has_promised = peer->is_old ? !peer->is_unreachable : peer->acked >= stamp;
+    return peer->state == TROUPE_MEMBER_UP || peer->state == TROUPE_MEMBER_LEAVING;
+}
+
+/* Whether more than half of the members that answer pings, this node included, have answered. */
+static bool peer_lease_most_have_answered(trp_entities_t *entities, uint64_t stamp)
+{
+    int32_t lead = 1;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer_lease_is_voter(peer) && !peer->is_old) {
+            lead += peer->acked >= stamp ? 1 : -1;
+        }
+    }
+    return lead > 0;
+}
+
+/* A core node or a member of release 0.1.0 answers no ping. It counts while it is reachable, but only if most others have
+ * answered: a node that is cut off, or was paused, still takes it for reachable. */
+static trp_quorum_voter_t peer_lease_voter(const trp_entity_peer_t *peer, uint64_t stamp,
+                                           bool most_have_answered)
+{
+    bool has_promised =
+        peer->is_old ? most_have_answered && !peer->is_unreachable : peer->acked >= stamp;
     return (trp_quorum_voter_t){peer->address, peer->uid, peer->up_number, has_promised};
 }
 
@@ -23,11 +43,12 @@ static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
     if (voters == NULL) {
         return;
     }
+    const bool most_have_answered = peer_lease_most_have_answered(entities, stamp);
     size_t len = 0;
-    voters[len++] = peer_lease_voter(&entities->self, stamp);
+    voters[len++] = peer_lease_voter(&entities->self, stamp, most_have_answered);
     TRP_PEERS_FOREACH (peer, entities) {
-        if (peer->state == TROUPE_MEMBER_UP || peer->state == TROUPE_MEMBER_LEAVING) {
-            voters[len++] = peer_lease_voter(peer, stamp);
+        if (peer_lease_is_voter(peer)) {
+            voters[len++] = peer_lease_voter(peer, stamp, most_have_answered);
         }
     }
     bool by_oldest = entities->strategy == TRP_QUORUM_OLDEST;

@@ -73,12 +73,15 @@ static troupe_err_t handshake_sections(trp_link_t *link, trp_hello_t *hello, trp
 
 troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn)
 {
+    /* A claim waits for the grant of every member that announces entities. */
+    const uint64_t lacks =
+        link->services[TRP_SERVICE_ENTITY].fn == NULL ? TRP_LINK_CAP_ENTITIES : 0;
     trp_hello_t hello = {
         .version = link->options.version,
         .version_min = link->options.version_min,
         .uid = link->options.uid,
         .expect = conn->expect,
-        .capabilities = TRP_LINK_CAPS,
+        .capabilities = TRP_LINK_CAPS & ~lacks,
         .member = atomic_load_explicit(&link->member, memory_order_relaxed),
         .is_recheck = conn->dial != NULL && conn->dial->is_recheck,
         .cluster = trp_view_from_string(link->cluster),
