@@ -94,7 +94,7 @@ static size_t depot_limit(const trp_depot_t *depot, bool is_system)
     return is_system ? depot->ceiling + depot->ceiling / SYSTEM_RESERVE_SHARE : depot->ceiling;
 }
 
-/* Counters are relaxed: they bound memory, they order nothing. */
+/* A charge is relaxed: it bounds memory, and orders nothing. */
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
 {
     if (!is_system && atomic_load_explicit(&depot->is_shedding, memory_order_relaxed)) {
@@ -114,7 +114,8 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
 
 void trp_depot_discharge(trp_depot_t *depot, size_t size)
 {
-    size_t before = atomic_fetch_sub_explicit(&depot->used, size, memory_order_relaxed);
+    /* Pairs with itself: a discharge after that of a refused charge must see `is_shedding`, or it stays set. */
+    size_t before = atomic_fetch_sub_explicit(&depot->used, size, memory_order_acq_rel);
     TRP_ASSERT(before >= size);
     if (atomic_load_explicit(&depot->is_shedding, memory_order_relaxed) &&
         before - size <= depot->ceiling / SHED_END_DEN * SHED_END_NUM) {

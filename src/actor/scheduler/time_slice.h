@@ -42,9 +42,10 @@ typedef struct trp_time_slices {
 static inline void trp_time_slice_begin(trp_time_slices_t *slices, const troupe_actor_t *cell)
 {
     uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
+    /* Release: pairs with the fence in watchdog_identify, which then sees that the last turn has ended. */
     atomic_store_explicit(&slices->ids[turn / 2 % TRP_TIME_SLICES_KEPT], cell->id,
-                          memory_order_relaxed);
-    atomic_store_explicit(&slices->name, cell->name, memory_order_relaxed);
+                          memory_order_release);
+    atomic_store_explicit(&slices->name, cell->name, memory_order_release);
     /* Release: pairs with the acquire in watchdog_check. */
     atomic_store_explicit(&slices->turn, turn + 1, memory_order_release);
 }
