@@ -13,6 +13,7 @@
 #include <troupe/version.h>
 
 #include "base/text.h"
+#include "net/link/socket/key.h"
 #include "tool.h"
 
 #define LOCAL_PATH_SIZE 4096
@@ -69,7 +70,7 @@ tool_exit_t tool_run_keygen(const tool_args_t *args)
     const char *out = tool_flag(args, "out");
     troupe_err_t err = troupe_key_generate(public_key, secret_key);
     if (err != TROUPE_OK) {
-        tool_complain("no keys: %s", troupe_err_text(err));
+        tool_complain("no keys: %s", TRP_LINK_NO_CURVE);
         return TOOL_FAILED;
     }
     tool_exit_t code = TOOL_OK;

@@ -346,10 +346,13 @@ static troupe_err_t settings_take_own(trp_settings_t *settings, char *ret_proble
     if (err != TROUPE_OK || (node->secret_key_file == NULL && node->secret_key == NULL)) {
         return err;
     }
-    if (!settings->has_keys ||
-        trp_link_key_public(&settings->secret_key, &settings->public_key) != TROUPE_OK) {
-        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "security.secret_key",
-                                  "must be 40 characters of Z85, as `troupe keygen` makes them");
+    err = settings->has_keys ? trp_link_key_public(&settings->secret_key, &settings->public_key)
+                             : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return trp_option_problem(
+            ret_problem, TROUPE_ECONFIG, "security.secret_key",
+            err == TROUPE_ESYSTEM ? TRP_LINK_NO_CURVE
+                                  : "must be 40 characters of Z85, as `troupe keygen` makes them");
     }
     return TROUPE_OK;
 }

@@ -24,5 +24,5 @@ troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *r
     if (!key_is_valid(secret)) {
         return TROUPE_EINVAL;
     }
-    return zmq_curve_public(ret_public->text, secret->text) == 0 ? TROUPE_OK : TROUPE_EINVAL;
+    return zmq_curve_public(ret_public->text, secret->text) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }

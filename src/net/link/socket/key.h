@@ -16,6 +16,9 @@ typedef struct trp_link_key {
     char text[TRP_LINK_KEY_SIZE + 1];
 } trp_link_key_t;
 
+/* The reason for TROUPE_ESYSTEM from both functions. */
+#define TRP_LINK_NO_CURVE "this libzmq was built without CURVE; install one that uses libsodium"
+
 troupe_err_t trp_link_keygen(trp_link_key_t *ret_public, trp_link_key_t *ret_secret);
 /* Derives the public key. EINVAL: the secret key is malformed. */
 troupe_err_t trp_link_key_public(const trp_link_key_t *secret, trp_link_key_t *ret_public);
