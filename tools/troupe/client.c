@@ -64,13 +64,14 @@ void tool_client_complain(const tool_client_t *client)
 }
 
 /* Only our own node, or root's, is believed: bodies may be secrets. */
-static bool client_peer_is_trusted(int fd)
+static bool client_peer_is_trusted(tool_client_t *client)
 {
     struct ucred peer;
     socklen_t size = sizeof(peer);
-    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) {
+    if (getsockopt(client->fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) {
         return false;
     }
+    client->pid = peer.pid;
     bool is_trusted = peer.uid == geteuid() || peer.uid == 0 || geteuid() == 0;
     errno = is_trusted ? 0 : EPERM;
     return is_trusted;
@@ -96,7 +97,7 @@ tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
     }
     client->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     bool is_open = client->fd >= 0 && client_connect(client->fd, &address, args->timeout_ms) &&
-                   client_peer_is_trusted(client->fd);
+                   client_peer_is_trusted(client);
     if (!is_open) {
         int saved = errno;
         tool_client_close(client);

@@ -18,6 +18,7 @@
 typedef struct tool_client {
     const tool_args_t *args;
     int fd;
+    int pid; /* The node's; 0 if it is outside our PID namespace. */
     trp_buf_t in;
 } tool_client_t;
 

@@ -3,9 +3,11 @@
 
 /* `troupe backup`, which a node carries out, and `troupe store`, which works on a database that no node uses. */
 
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/random.h"
@@ -24,6 +26,7 @@
 #define STORE_LOOK_US 100000u
 #define STORE_NAME_SIZE 256u
 #define STORE_BACKUP_MS INT32_MAX
+#define STORE_BACKUP_ADVICE "choose a folder that the node shares with you, such as /var/lib/troupe"
 #define STORE_UNFINISHED                                                                           \
     "(an unfinished import)" /* In place of a cluster's name, so that no node starts on it. */
 
@@ -62,6 +65,25 @@ static tool_exit_t store_finish(const tool_args_t *args, const char *key, uint64
     return TOOL_OK;
 }
 
+/* Whether the node is known to see another folder at the file's place, as with systemd's private /tmp. */
+static bool store_is_private_folder(const tool_args_t *args, const char *path)
+{
+    tool_client_t client;
+    if (tool_client_open(&client, args) != TOOL_OK) {
+        return false;
+    }
+    char folder[PATH_MAX];
+    const size_t root_size = trp_text_format(folder, sizeof(folder), "/proc/%d/root", client.pid);
+    tool_client_close(&client);
+    trp_text_copy(folder + root_size, sizeof(folder) - root_size, path);
+    strrchr(folder, '/')[1] = '\0';
+    struct stat ours;
+    struct stat theirs;
+    return stat(folder, &theirs) == 0 &&
+           (stat(folder + root_size, &ours) != 0 || ours.st_dev != theirs.st_dev ||
+            ours.st_ino != theirs.st_ino);
+}
+
 tool_exit_t tool_run_backup(const tool_args_t *args)
 {
     char folder[PATH_MAX] = "";
@@ -72,6 +94,15 @@ tool_exit_t tool_run_backup(const tool_args_t *args)
         return TOOL_USAGE;
     }
     trp_text_format(path, sizeof(path), "%s%s%s", folder, is_relative ? "/" : "", args->items[0]);
+    struct stat file;
+    if (lstat(path, &file) == 0) {
+        tool_complain("backup: the file exists");
+        return TOOL_FAILED;
+    }
+    if (store_is_private_folder(args, path)) {
+        tool_complain("backup: the node has a private folder at that path; " STORE_BACKUP_ADVICE);
+        return TOOL_FAILED;
+    }
     cJSON *request = tool_request("backup");
     cJSON *reply = NULL;
     tool_client_t client;
@@ -83,6 +114,12 @@ tool_exit_t tool_run_backup(const tool_args_t *args)
         code = tool_client_receive(&client, args->is_timed ? args->timeout_ms : STORE_BACKUP_MS,
                                    &reply);
         tool_client_close(&client);
+    }
+    if (code == TOOL_OK && lstat(path, &file) != 0) {
+        tool_complain(
+            "backup: the node wrote the file where you cannot see it (%s); " STORE_BACKUP_ADVICE,
+            trp_text_of_errno(errno));
+        code = TOOL_FAILED;
     }
     if (code == TOOL_OK && args->is_json) {
         print_json(reply);

@@ -253,7 +253,8 @@ const tool_command_t tool_commands[] = {
      2, tool_entities_flags, false, false, tool_run_entities},
     {"backup", "FILE", "write a snapshot of the node's SQLite store to a new file",
      "The node writes FILE, as its own user, and goes on working meanwhile. For PostgreSQL, use\n"
-     "pg_dump.\n",
+     "pg_dump. The node and you must see the same folder: under the systemd unit, "
+     "/var/lib/troupe.\n",
      1, 1, tool_no_flags, false, false, tool_run_backup},
     {"store", "ACTION [FILE]", "prepare the database of store.url: schema, import FILE, adopt",
      "schema prints the SQL that creates PostgreSQL's tables. import copies the SQLite store FILE\n"
