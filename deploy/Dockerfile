@@ -24,7 +24,7 @@ RUN apt-get update \
 COPY --from=build /source/build/troupe /usr/bin/troupe
 # The engines of the store, which the node loads by these names.
 COPY --from=build /engines/ /usr/lib/
-COPY deploy/troupe.yaml /etc/troupe/troupe.yaml
+COPY deploy/image.yaml /etc/troupe/troupe.yaml
 COPY LICENSE NOTICE /usr/share/doc/troupe/
 # A number, so that Kubernetes can tell that the user is not root.
 USER 10001:10001

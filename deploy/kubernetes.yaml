@@ -26,6 +26,9 @@ data:
       # is scaled to 1, troupe-0 founds one after it has seen for 15 s that the other names do not exist.
       form_quorum: 2
       peers_file: /var/lib/troupe/peers
+    dispatchers:
+      # The pod has no CPU limit, so the default would be one thread for each processor of the host.
+      threads: 2
     security:
       secret_key_file: /run/secrets/troupe/node.key
       allowed_keys_file: /run/secrets/troupe/allowed

@@ -208,10 +208,17 @@ class Container(Confined):
 
 
 def the_images_command_runs_a_node_that_stops_as_process_1():
-    with network(1) as net, Fleet(1, Container) as fleet:
+    with network(2) as net, Fleet(1, Container) as fleet:
         fleet[0].create(net.names[0])
+        key = fleet[0].path("/run/troupe/node.key")
+        netns.command(TOOL, "keygen", "--out", key)
+        os.chown(key, fleet[0].uid, 0)
+        fleet[0].variables.update(TROUPE_NODE_ADVERTISE=f"{net.host(0)}:7001",
+                                  TROUPE_SECURITY_SECRET_KEY_FILE="/run/troupe/node.key",
+                                  TROUPE_SECURITY_ALLOWED_KEYS_FILE="/run/troupe/node.key.pub")
         fleet[0].start()
         wait(20, "the node is up", lambda: fleet[0].info().get("state") == "up")
+        netns.command("ip", "netns", "exec", net.names[1], "bash", "-c", f": </dev/tcp/{net.host(0)}/7001")
         fleet[0].stop(10)
 
 
