@@ -1,0 +1,9 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The development container: Debian with the packages of scripts/test.
+
+FROM debian:12
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates gdb git procps
+COPY bootstrap /tmp/
+RUN /tmp/bootstrap --test
