@@ -4,27 +4,32 @@
 # Troupe: the library, its tools, benchmark and tests. Sources are found by folder, so that a new file
 # needs no edit here; a folder that has no sources yet is passed over.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.22...3.25)
 
 file(STRINGS include/troupe/version.h version_lines
      REGEX "^#define TROUPE_VERSION_(MAJOR|MINOR|PATCH) [0-9]+$")
 string(REGEX REPLACE "[^0-9;]" "" version_numbers "${version_lines}")
 list(JOIN version_numbers "." troupe_version)
 
-project(troupe VERSION ${troupe_version} LANGUAGES C
-        DESCRIPTION "Clusters of actors with publish/subscribe")
+# With a VERSION, this call would set CMAKE_PROJECT_VERSION for an outer project that has none.
+project(troupe LANGUAGES C DESCRIPTION "Clusters of actors with publish/subscribe")
+set(PROJECT_VERSION ${troupe_version})
 
-include(CMakeDependentOption)
+# A part is ON, OFF or AUTO, which builds it if its dependencies are there (cmake/TroupeParts.cmake).
+set(top_level_only OFF)
+if(PROJECT_IS_TOP_LEVEL)
+    set(top_level_only AUTO)
+endif()
 option(TROUPE_HUB "Build the hub" ON)
-cmake_dependent_option(TROUPE_REDIS "Build the hub's Redis backplane (hiredis)" ON TROUPE_HUB OFF)
-option(TROUPE_NATS "Build the listener for NATS clients (libcrypt)" ON)
-option(TROUPE_YAML "Read configuration files (libfyaml)" ON)
-option(TROUPE_DEFLATE "Compress WebSocket messages (zlib)" ON)
-option(TROUPE_SQLITE "Build the store's engine for SQLite" ON)
-option(TROUPE_POSTGRES "Build the store's engine for PostgreSQL (libpq)" ON)
-cmake_dependent_option(TROUPE_TESTS "Build the tests, which need the whole library" ${PROJECT_IS_TOP_LEVEL}
-                       "TROUPE_REDIS;TROUPE_NATS;TROUPE_YAML;TROUPE_DEFLATE;TROUPE_SQLITE;TROUPE_POSTGRES" OFF)
-option(TROUPE_TOOLS "Build the command line and the benchmark" ${PROJECT_IS_TOP_LEVEL})
+set(TROUPE_REDIS AUTO CACHE STRING "Build the hub's Redis backplane (hiredis)")
+set(TROUPE_NATS AUTO CACHE STRING "Build the listener for NATS clients (libcrypt)")
+set(TROUPE_YAML AUTO CACHE STRING "Read configuration files (libfyaml)")
+set(TROUPE_DEFLATE AUTO CACHE STRING "Compress WebSocket messages (zlib)")
+set(TROUPE_SQLITE AUTO CACHE STRING "Build the store's engine for SQLite")
+set(TROUPE_POSTGRES AUTO CACHE STRING "Build the store's engine for PostgreSQL (libpq)")
+set(TROUPE_TESTS ${top_level_only} CACHE STRING "Build the tests, which need the whole library")
+set(TROUPE_TOOLS ${top_level_only} CACHE STRING "Build the command line, troupec and the benchmark")
+option(TROUPE_INSTALL "In a subproject, install the shared libraries with the outer project" ON)
 option(TROUPE_WERROR "Treat warnings as errors" OFF)
 option(TROUPE_LTO "Optimize across files" OFF)
 option(TROUPE_COVERAGE "Count executed lines" OFF)
@@ -33,13 +38,18 @@ set(TROUPE_ROOMS "." CACHE STRING "Rooms of src/ to build, for work on a part: b
 set(TROUPE_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
-include(GNUInstallDirs)
+include(TroupeParts)
+if(PROJECT_IS_TOP_LEVEL)
+    include(GNUInstallDirs)
+else()
+    include(TroupeSubproject)
+endif()
 include(TroupeCompiler)
 include(TroupeDependencies)
 include(TroupeDashboard)
 include(TroupeLibrary)
 include(TroupeStore)
-if(TROUPE_ROOMS STREQUAL ".")
+if(TROUPE_ROOMS STREQUAL "." AND TROUPE_HAS_GLIBC)
     include(TroupeSim)
 endif()
 include(TroupeContractCompiler)
@@ -53,7 +63,6 @@ if(TROUPE_TESTS)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
     include(TroupeInstall)
-elseif(NOT TROUPE_TOOLS AND NOT TROUPE_TESTS)
-    # A subproject builds only the targets that the outer project depends on.
-    set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
+elseif(TROUPE_INSTALL)
+    troupe_install_with_outer_project(troupe_shared ${troupe_engines})
 endif()

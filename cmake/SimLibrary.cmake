@@ -17,6 +17,8 @@ list(TRANSFORM aliases PREPEND "--redefine-sym=")
 get_filename_component(folder "${OUTPUT}" DIRECTORY)
 file(MAKE_DIRECTORY "${folder}")
 execute_process(COMMAND "${LINKER}" -r --whole-archive "${LIBRARY}" -o "${OUTPUT}.new" COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND "${OBJCOPY}" --wildcard "--remove-section=.gnu.lto_*" "--remove-section=.gnu.debuglto_*"
+                        "${OUTPUT}.new" COMMAND_ERROR_IS_FATAL ANY)
 # Fibers need no marks for ThreadSanitizer (src/base/tsan.h), so the weak symbol that enables them stays NULL.
 execute_process(COMMAND "${OBJCOPY}" ${aliases} --redefine-sym=__tsan_acquire=__tsan_absent "${OUTPUT}.new"
                 COMMAND_ERROR_IS_FATAL ANY)

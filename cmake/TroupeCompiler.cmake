@@ -26,14 +26,15 @@ set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
+set(CMAKE_UNITY_BUILD OFF) # Static names repeat across files.
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 # dlopen finds the engines of the store through the run path (src/store/load.c).
-list(APPEND CMAKE_BUILD_RPATH "${PROJECT_BINARY_DIR}")
+list(APPEND CMAKE_BUILD_RPATH "${PROJECT_BINARY_DIR}" ${CMAKE_LIBRARY_OUTPUT_DIRECTORY})
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 
 add_library(troupe_flags INTERFACE)
-target_compile_definitions(troupe_flags INTERFACE _GNU_SOURCE)
+target_compile_definitions(troupe_flags INTERFACE _GNU_SOURCE $<$<NOT:$<BOOL:${TROUPE_HAS_GLIBC}>>:TRP_WITHOUT_GLIBC>)
 foreach(part HUB REDIS NATS YAML DEFLATE)
     if(NOT TROUPE_${part})
         target_compile_definitions(troupe_flags INTERFACE TRP_WITHOUT_${part})
@@ -65,6 +66,12 @@ target_compile_options(
               -fno-tree-slp-vectorize
               # Assertions name files by their path in the source tree.
               -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+
+if(NOT TROUPE_HAS_GLIBC)
+    # musl's struct msghdr has narrower fields, and its CMSG_NXTHDR mixes signs.
+    set_source_files_properties(src/net/gateway/session/transport_tcp.c src/net/gateway/udp/read.c
+                                src/net/gateway/udp/write.c PROPERTIES COMPILE_OPTIONS "-Wno-conversion;-Wno-sign-conversion")
+endif()
 
 if(TROUPE_SANITIZE)
     target_compile_options(

@@ -8,13 +8,6 @@ include(TroupeContract)
 include(TroupeSystemNames)
 
 # The library alone builds without flex and bison.
-if(TROUPE_TOOLS OR TROUPE_TESTS)
-    set(troupec_needs REQUIRED)
-else()
-    set(troupec_needs QUIET)
-endif()
-find_package(FLEX 2.6 ${troupec_needs})
-find_package(BISON 3.8 ${troupec_needs})
 if(NOT FLEX_FOUND OR NOT BISON_FOUND)
     return()
 endif()

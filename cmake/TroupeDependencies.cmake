@@ -2,44 +2,40 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # The libraries that Troupe stands on; docs/internals/dependencies.md says why each. scripts/bootstrap installs
-# their packages.
+# their packages. TroupeParts.cmake finds those of the optional parts.
 
-find_package(PkgConfig REQUIRED)
 # From its cache, CMake 3.25 gives libzmq's -isystem flags in another form, and a second configure would rebuild all.
-unset(ZMQ_FOUND CACHE)
-pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq>=4.3)
+unset(TRP_ZMQ_FOUND CACHE)
+pkg_check_modules(TRP_ZMQ REQUIRED IMPORTED_TARGET libzmq>=4.3)
 # The C library of MessagePack goes by three names.
-pkg_search_module(MSGPACK REQUIRED IMPORTED_TARGET msgpack-c msgpackc msgpack)
+pkg_search_module(TRP_MSGPACK REQUIRED IMPORTED_TARGET msgpack-c msgpackc msgpack)
 # Debian 13's module has an include folder that is relative to its prefix, and CMake refuses that.
-list(TRANSFORM MSGPACK_INCLUDE_DIRS PREPEND "${MSGPACK_PREFIX}/" REGEX "^[^/]" OUTPUT_VARIABLE folders)
-set_property(TARGET PkgConfig::MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES "")
+list(TRANSFORM TRP_MSGPACK_INCLUDE_DIRS PREPEND "${TRP_MSGPACK_PREFIX}/" REGEX "^[^/]" OUTPUT_VARIABLE folders)
+set_property(TARGET PkgConfig::TRP_MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES "")
 foreach(folder IN LISTS folders)
     if(IS_DIRECTORY "${folder}")
-        target_include_directories(PkgConfig::MSGPACK INTERFACE "${folder}")
+        target_include_directories(PkgConfig::TRP_MSGPACK INTERFACE "${folder}")
     endif()
 endforeach()
-# YAML for the node's configuration, JSON for the admin socket and the tools, TLS and hashes.
-pkg_check_modules(FYAML IMPORTED_TARGET libfyaml)
-pkg_check_modules(CJSON IMPORTED_TARGET libcjson)
-pkg_check_modules(CRYPTO IMPORTED_TARGET libcrypto>=3.0)
-pkg_check_modules(SSL IMPORTED_TARGET libssl>=3.0)
+# JSON for the admin socket and the tools; TLS and hashes.
+pkg_check_modules(TRP_CJSON IMPORTED_TARGET libcjson)
+pkg_check_modules(TRP_CRYPTO IMPORTED_TARGET libcrypto>=3.0)
+pkg_check_modules(TRP_SSL IMPORTED_TARGET libssl>=3.0)
 
-pkg_check_modules(ZLIB IMPORTED_TARGET zlib)
-pkg_check_modules(LLHTTP QUIET IMPORTED_TARGET libllhttp)
-pkg_check_modules(HIREDIS IMPORTED_TARGET hiredis>=0.14)
-if(HIREDIS_FOUND)
+pkg_check_modules(TRP_LLHTTP QUIET IMPORTED_TARGET libllhttp)
+if(TROUPE_REDIS)
     # Its module would change off_t, and put headers as plain as read.h on the path of every source.
     set_target_properties(
-        PkgConfig::HIREDIS PROPERTIES INTERFACE_COMPILE_OPTIONS ""
-                                      INTERFACE_INCLUDE_DIRECTORIES "${HIREDIS_PREFIX}/include")
+        PkgConfig::TRP_HIREDIS PROPERTIES INTERFACE_COMPILE_OPTIONS ""
+                                          INTERFACE_INCLUDE_DIRECTORIES "${TRP_HIREDIS_PREFIX}/include")
 endif()
-find_path(UTHASH_INCLUDE_DIR uthash.h REQUIRED)
+find_path(TRP_UTHASH_INCLUDE_DIR uthash.h REQUIRED)
 
 # For a consumer of the static library: what it must link and what troupe.pc requires privately.
 # MessagePack is named by its flags, so that its include folder does not reach a consumer.
 set(troupe_private_modules libzmq)
-set(troupe_private_libraries zmq ${MSGPACK_LIBRARIES})
-set(troupe_dependencies PkgConfig::ZMQ PkgConfig::MSGPACK)
+set(troupe_private_libraries ${TRP_ZMQ_LINK_LIBRARIES} ${TRP_MSGPACK_LINK_LIBRARIES})
+set(troupe_dependencies PkgConfig::TRP_ZMQ PkgConfig::TRP_MSGPACK)
 
 # The others are linked if a source of the library asks for them.
 set(troupe_all_sources "")
@@ -70,42 +66,40 @@ function(troupe_uses_header header ret_uses)
     set(${ret_uses} ${uses} PARENT_SCOPE)
 endfunction()
 
-macro(troupe_add_optional header module prefix library)
+macro(troupe_add_optional header module prefix)
     troupe_uses_header("${header}" uses)
     if(uses)
         if(NOT ${prefix}_FOUND)
-            message(FATAL_ERROR "${module} is missing: run scripts/bootstrap")
+            message(FATAL_ERROR "${module} is missing or too old: run scripts/bootstrap")
         endif()
         list(APPEND troupe_private_modules ${module})
-        list(APPEND troupe_private_libraries ${library})
+        get_target_property(libraries PkgConfig::${prefix} INTERFACE_LINK_LIBRARIES)
+        list(APPEND troupe_private_libraries ${libraries})
         list(APPEND troupe_dependencies PkgConfig::${prefix})
     endif()
 endmacro()
 
 if(TROUPE_YAML)
-    troupe_add_optional("libfyaml\\.h" libfyaml FYAML fyaml)
+    troupe_add_optional("libfyaml[.]h" libfyaml TRP_FYAML)
 endif()
-troupe_add_optional("cjson/cJSON\\.h" libcjson CJSON cjson)
-troupe_add_optional("openssl/ssl\\.h" libssl SSL ssl)
-troupe_add_optional("openssl/.*\\.h" libcrypto CRYPTO crypto)
+troupe_add_optional("cjson/cJSON[.]h" libcjson TRP_CJSON)
+troupe_add_optional("openssl/ssl[.]h" libssl TRP_SSL)
+troupe_add_optional("openssl/.*[.]h" libcrypto TRP_CRYPTO)
 if(TROUPE_DEFLATE)
-    troupe_add_optional("zlib\\.h" zlib ZLIB z)
+    troupe_add_optional("zlib[.]h" zlib TRP_ZLIB)
 endif()
-if(TROUPE_NATS)
-    pkg_check_modules(CRYPT REQUIRED libcrypt) # Only its header: the library is loaded at run time.
-endif()
-troupe_add_optional("hiredis/hiredis\\.h" hiredis HIREDIS hiredis)
+troupe_add_optional("hiredis/hiredis[.]h" hiredis TRP_HIREDIS)
 
 # Debian 12 has llhttp as sources only, in the package that its Node.js is built with.
-if(LLHTTP_FOUND)
-    troupe_add_optional("llhttp\\.h" libllhttp LLHTTP llhttp)
+if(TRP_LLHTTP_FOUND)
+    troupe_add_optional("llhttp[.]h" libllhttp TRP_LLHTTP)
 else()
-    find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp)
-    find_path(LLHTTP_HEADER_DIR llhttp.h PATHS /usr/share/include/llhttp)
-    if(NOT LLHTTP_SOURCE_DIR OR NOT LLHTTP_HEADER_DIR)
+    find_path(TRP_LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp)
+    find_path(TRP_LLHTTP_HEADER_DIR llhttp.h PATHS /usr/share/include/llhttp)
+    if(NOT TRP_LLHTTP_SOURCE_DIR OR NOT TRP_LLHTTP_HEADER_DIR)
         message(FATAL_ERROR "llhttp is missing: run scripts/bootstrap")
     endif()
-    file(GLOB llhttp_sources "${LLHTTP_SOURCE_DIR}/*.c")
+    file(GLOB llhttp_sources "${TRP_LLHTTP_SOURCE_DIR}/*.c")
     # Its functions get our prefix, so that a program can link the static library beside its own llhttp.
     set(llhttp_names "")
     foreach(source IN LISTS llhttp_sources)
@@ -121,7 +115,7 @@ else()
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${llhttp_sources})
     set_source_files_properties(
         ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/net/gateway/websocket/http.c"
-        PROPERTIES COMPILE_FLAGS "-isystem ${LLHTTP_HEADER_DIR} -DLLHTTP_STRICT_MODE=1 -include \"${llhttp_renames}\"")
+        PROPERTIES COMPILE_FLAGS "-isystem ${TRP_LLHTTP_HEADER_DIR} -DLLHTTP_STRICT_MODE=1 -include \"${llhttp_renames}\"")
     set_source_files_properties(${llhttp_sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-fno-lto")
     list(APPEND troupe_all_sources ${llhttp_sources})
 endif()

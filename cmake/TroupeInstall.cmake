@@ -13,7 +13,9 @@ if(NOT TROUPE_SANITIZE)
 endif()
 install(TARGETS troupe_static EXPORT troupe-static
         ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+set(troupe_pc_files troupe.pc)
 if(TARGET troupe_sim)
+    list(APPEND troupe_pc_files troupe-sim.pc)
     install(TARGETS troupe_sim EXPORT troupe-static ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
 endif()
 
@@ -22,7 +24,7 @@ if(NOT TROUPE_SANITIZE)
     install(EXPORT troupe-shared NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
 endif()
 install(EXPORT troupe-static NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
-if(TROUPE_TOOLS)
+if(TROUPE_TOOLS AND TARGET troupec)
     install(EXPORT troupe-tools NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
     install(FILES "${PROJECT_SOURCE_DIR}/cmake/TroupeContract.cmake"
             DESTINATION "${troupe_package_dir}")
@@ -41,12 +43,19 @@ install(FILES "${PROJECT_BINARY_DIR}/troupeConfig.cmake"
               "${PROJECT_BINARY_DIR}/troupeConfigVersion.cmake"
         DESTINATION "${troupe_package_dir}")
 
-# Relative to the file itself: `cmake --install --prefix` may choose another place than configuring did.
-file(RELATIVE_PATH troupe_pc_prefix "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
-string(REGEX REPLACE "/$" "" troupe_pc_prefix "${troupe_pc_prefix}")
+if(IS_ABSOLUTE "${CMAKE_INSTALL_LIBDIR}")
+    set(troupe_pc_prefix "${CMAKE_INSTALL_PREFIX}")
+else()
+    # Relative to the file itself: `cmake --install --prefix` may choose another place than configuring did.
+    file(RELATIVE_PATH troupe_pc_prefix "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
+    string(REGEX REPLACE "/$" "" troupe_pc_prefix "\${pcfiledir}/${troupe_pc_prefix}")
+endif()
+foreach(kind LIBDIR INCLUDEDIR BINDIR)
+    cmake_path(APPEND troupe_pc_${kind} "\${prefix}" "${CMAKE_INSTALL_${kind}}") # An absolute folder stays as it is.
+endforeach()
 list(JOIN troupe_private_modules ", " troupe_pc_requires)
-list(JOIN MSGPACK_LDFLAGS " " troupe_pc_libraries)
-foreach(file troupe.pc troupe-sim.pc)
+list(JOIN TRP_MSGPACK_LDFLAGS " " troupe_pc_libraries)
+foreach(file IN LISTS troupe_pc_files)
     configure_file("${PROJECT_SOURCE_DIR}/cmake/${file}.in" "${PROJECT_BINARY_DIR}/${file}" @ONLY)
     install(FILES "${PROJECT_BINARY_DIR}/${file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
 endforeach()

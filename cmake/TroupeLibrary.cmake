@@ -9,7 +9,7 @@ target_include_directories(
     troupe_objects
     PRIVATE "${PROJECT_SOURCE_DIR}/src"
     PUBLIC "${PROJECT_SOURCE_DIR}/include")
-target_include_directories(troupe_objects SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
+target_include_directories(troupe_objects SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 target_link_libraries(troupe_objects PRIVATE troupe_flags Threads::Threads ${troupe_dependencies})
 target_compile_options(troupe_objects PRIVATE ${troupe_lto_options})
 # A C++ exception may leave the callback of troupe_inbox_run, and must run its cleanups.
@@ -42,7 +42,7 @@ target_link_libraries(
     troupe_static
     PUBLIC Threads::Threads
     INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>"
-              "$<INSTALL_INTERFACE:${troupe_private_libraries}>")
+              "$<INSTALL_INTERFACE:troupe::dependencies>")
 set_target_properties(troupe_static PROPERTIES OUTPUT_NAME troupe EXPORT_NAME static)
 if(troupe_lto_options)
     # With these sections, gcc would compile the library again at every link, even without -flto.
@@ -87,7 +87,7 @@ if(TROUPE_TESTS)
     target_compile_options(troupe_testing PUBLIC -UNDEBUG PRIVATE $<$<CONFIG:Release>:-O2>)
     target_include_directories(troupe_testing PUBLIC "${PROJECT_SOURCE_DIR}/src"
                                                      "${PROJECT_SOURCE_DIR}/include")
-    target_include_directories(troupe_testing SYSTEM PUBLIC "${UTHASH_INCLUDE_DIR}")
+    target_include_directories(troupe_testing SYSTEM PUBLIC "${TRP_UTHASH_INCLUDE_DIR}")
     target_link_libraries(troupe_testing PUBLIC troupe_flags Threads::Threads
                                                 ${troupe_dependencies})
 endif()

@@ -7,8 +7,17 @@
 file(GLOB_RECURSE testkit_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/testkit/*.c")
 add_library(troupe_testkit OBJECT ${testkit_sources})
 target_include_directories(troupe_testkit PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
-target_include_directories(troupe_testkit SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
-target_link_libraries(troupe_testkit PRIVATE troupe_flags PkgConfig::ZMQ)
+target_include_directories(troupe_testkit SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
+target_link_libraries(troupe_testkit PRIVATE troupe_flags PkgConfig::TRP_ZMQ)
+
+# Only machine code can be renamed, and the flags of a packager or an outer project may ask for link-time optimization.
+# gcc then emits both forms, and SimLibrary.cmake drops the other. Older versions of clang cannot emit both.
+string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
+if(NOT PROJECT_IS_TOP_LEVEL OR CMAKE_CONFIGURATION_TYPES OR "${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${type}}" MATCHES "-flto"
+   OR CMAKE_INTERPROCEDURAL_OPTIMIZATION OR CMAKE_INTERPROCEDURAL_OPTIMIZATION_${type})
+    target_compile_options(troupe_objects PRIVATE $<IF:$<C_COMPILER_ID:GNU>,-ffat-lto-objects,-fno-lto>)
+    target_compile_options(troupe_testkit PRIVATE -fno-lto)
+endif()
 
 set(troupe_sim_object "${PROJECT_BINARY_DIR}/sim/library.o")
 add_custom_command(
@@ -26,7 +35,7 @@ add_library(troupe_sim STATIC "${troupe_sim_object}" $<TARGET_OBJECTS:troupe_tes
 target_link_libraries(
     troupe_sim
     PUBLIC Threads::Threads
-    INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>" "$<INSTALL_INTERFACE:${troupe_private_libraries}>")
+    INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>" "$<INSTALL_INTERFACE:troupe::dependencies>")
 target_include_directories(troupe_sim INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
                                                 "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
 set_target_properties(troupe_sim PROPERTIES OUTPUT_NAME troupe-sim EXPORT_NAME sim)

@@ -17,8 +17,8 @@ endfunction()
 
 add_library(troupe_sim_checks OBJECT "${PROJECT_SOURCE_DIR}/tests/support/check.c")
 target_include_directories(troupe_sim_checks PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
-target_include_directories(troupe_sim_checks SYSTEM PRIVATE "${CUNIT_INCLUDE_DIR}")
-target_link_libraries(troupe_sim_checks PUBLIC troupe_flags troupe_sim "${CUNIT_LIBRARY}" m)
+target_include_directories(troupe_sim_checks SYSTEM PRIVATE "${TRP_CUNIT_INCLUDE_DIR}")
+target_link_libraries(troupe_sim_checks PUBLIC troupe_flags troupe_sim "${TRP_CUNIT_LIBRARY}" m)
 
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/test_*.c")
 foreach(source IN LISTS sources)
@@ -34,7 +34,7 @@ endforeach()
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c" "${folder}/program/*.c")
 list(FILTER sources EXCLUDE REGEX "/test_[^/]*$")
 troupe_add_sim_program(troupe-sim ${sources})
-target_include_directories(troupe-sim SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
+target_include_directories(troupe-sim SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 troupe_contract(troupe-sim "${folder}/load.troupe")
 
 # The program of `scripts/bench instructions`.

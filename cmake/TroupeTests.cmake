@@ -19,18 +19,16 @@
 # A test that is a script (.sh, .py) finds the programs through the environment. C tests find the
 # command line by the macro TROUPE_TOOL.
 
-find_path(CUNIT_INCLUDE_DIR CUnit/CUnit.h REQUIRED)
-find_library(CUNIT_LIBRARY cunit REQUIRED)
 find_package(Python3 COMPONENTS Interpreter)
 
 file(GLOB support_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/support/*.c")
 list(FILTER support_sources EXCLUDE REGEX "/fuzz_main\\.c$")
 add_library(troupe_test_support STATIC ${support_sources})
 target_include_directories(troupe_test_support PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-target_include_directories(troupe_test_support SYSTEM PUBLIC "${CUNIT_INCLUDE_DIR}")
-target_link_libraries(troupe_test_support PUBLIC troupe_testing "${CUNIT_LIBRARY}" m)
-if(CJSON_FOUND)
-    target_link_libraries(troupe_test_support PUBLIC PkgConfig::CJSON)
+target_include_directories(troupe_test_support SYSTEM PUBLIC "${TRP_CUNIT_INCLUDE_DIR}")
+target_link_libraries(troupe_test_support PUBLIC troupe_testing "${TRP_CUNIT_LIBRARY}" m)
+if(TRP_CJSON_FOUND)
+    target_link_libraries(troupe_test_support PUBLIC PkgConfig::TRP_CJSON)
 endif()
 
 set(troupe_test_environment
@@ -213,7 +211,7 @@ endif()
 function(troupe_add_driven_program name)
     add_executable(${name} ${ARGN})
     target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies}
-                                          PkgConfig::CJSON)
+                                          PkgConfig::TRP_CJSON)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 endfunction()
 
@@ -230,7 +228,7 @@ troupe_add_driven_program(troupe-gate ${gate_sources})
 # The same for WebSocket and the hub, with all assertions of the library that the unit tests have.
 file(GLOB hubgate_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/hubgate/*.c")
 add_executable(troupe-hubgate ${hubgate_sources})
-target_link_libraries(troupe-hubgate PRIVATE troupe_testing PkgConfig::CJSON)
+target_link_libraries(troupe-hubgate PRIVATE troupe_testing PkgConfig::TRP_CJSON)
 set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
                                                 "${PROJECT_BINARY_DIR}/tests")
 
@@ -263,11 +261,11 @@ troupe_page(troupe-webchat "${PROJECT_SOURCE_DIR}/examples/webchat/page")
 troupe_page(troupe-dashboard "${PROJECT_SOURCE_DIR}/examples/dashboard/page")
 
 # A hub over a backplane that is not the library's.
-pkg_check_modules(NATS QUIET IMPORTED_TARGET libnats)
-if(NATS_FOUND)
+pkg_check_modules(TRP_NATS QUIET IMPORTED_TARGET libnats)
+if(TRP_NATS_FOUND)
     file(GLOB wall_sources "${PROJECT_SOURCE_DIR}/examples/nats_backplane/*.c")
     troupe_add_driven_program(troupe-wall ${wall_sources})
-    target_link_libraries(troupe-wall PRIVATE PkgConfig::NATS)
+    target_link_libraries(troupe-wall PRIVATE PkgConfig::TRP_NATS)
 endif()
 
 # The actors that NATS clients talk to, the example, and a user of the C client.
@@ -275,9 +273,9 @@ set(nats_programs "${PROJECT_SOURCE_DIR}/tests/nats/programs")
 troupe_add_driven_program(troupe-nats-actors "${nats_programs}/actors.c")
 troupe_contract(troupe-nats-actors "${nats_programs}/desk.troupe")
 troupe_add_driven_program(troupe-greeter "${PROJECT_SOURCE_DIR}/examples/nats/greeter.c")
-if(NATS_FOUND)
+if(TRP_NATS_FOUND)
     troupe_add_driven_program(troupe-nats-client "${nats_programs}/client.c")
-    target_link_libraries(troupe-nats-client PRIVATE PkgConfig::NATS)
+    target_link_libraries(troupe-nats-client PRIVATE PkgConfig::TRP_NATS)
 endif()
 
 # Troupe's own clients, for the nodes of bench/edges.

@@ -12,7 +12,7 @@ function(troupe_add_program name folder)
     add_executable(${name} ${sources})
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/${folder}"
                                                "${PROJECT_SOURCE_DIR}/src")
-    target_include_directories(${name} SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
+    target_include_directories(${name} SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
     # Optimizing the whole library anew takes long, and only the benchmark has actors that gain from it.
     if(name STREQUAL "troupe-bench" AND troupe_lto_options)
         target_sources(${name} PRIVATE $<TARGET_OBJECTS:troupe_objects>)
@@ -22,8 +22,8 @@ function(troupe_add_program name folder)
     # dl and m: interposed allocators and statistics.
     target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies} m
                                           ${CMAKE_DL_LIBS})
-    if(CJSON_FOUND)
-        target_link_libraries(${name} PRIVATE PkgConfig::CJSON)
+    if(TRP_CJSON_FOUND)
+        target_link_libraries(${name} PRIVATE PkgConfig::TRP_CJSON)
     endif()
     # For the engines of the store.
     file(RELATIVE_PATH libraries "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}")
@@ -32,8 +32,8 @@ function(troupe_add_program name folder)
 endfunction()
 
 troupe_add_program(troupe tools/troupe)
-if(NOT TROUPE_REDIS)
-    message(STATUS "troupe-bench is left out: it needs the hub and Redis")
+if(NOT TROUPE_REDIS OR NOT TARGET troupec OR NOT TROUPE_HAS_GLIBC)
+    message(STATUS "Troupe leaves out troupe-bench (needs the Redis backplane, troupec and glibc)")
     return()
 endif()
 troupe_add_program(troupe-bench bench)

@@ -5,6 +5,8 @@
 
 #include "base/text.h"
 
+#include <locale.h>
+#include <regex.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -38,8 +40,23 @@ size_t trp_text_copy(char *out, size_t capacity, const char *text)
 
 const char *trp_text_of_errno(int number)
 {
+#ifdef __GLIBC__
     const char *text = strerrordesc_np(number);
+#else /* In musl, the text and the locale "C" are both static. */
+    const char *text = strerror_l(number, newlocale(LC_ALL_MASK, "C", NULL));
+#endif
     return text != NULL ? text : "unknown error";
+}
+
+bool trp_text_matches(const char *text, const char *pattern)
+{
+    regex_t compiled;
+    if (regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB) != 0) {
+        return false;
+    }
+    const bool matches = regexec(&compiled, text, 0, NULL, 0) == 0;
+    regfree(&compiled);
+    return matches;
 }
 
 troupe_err_t trp_text_parse_u64(const char *text, uint64_t max, uint64_t *ret_value)

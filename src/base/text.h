@@ -26,6 +26,9 @@ size_t trp_text_copy(char *out, size_t capacity, const char *text);
  * no buffer is shared and no locale is asked. */
 const char *trp_text_of_errno(int number);
 
+/* Whether a POSIX extended regular expression matches. Each call compiles it; false without memory. */
+bool trp_text_matches(const char *text, const char *pattern);
+
 /* A whole decimal number without sign or space. TROUPE_EINVAL when it is none or above `max`. */
 troupe_err_t trp_text_parse_u64(const char *text, uint64_t max, uint64_t *ret_value);
 

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define THREAD_STATUS_SIZE_MAX 4096u
@@ -28,7 +29,7 @@ void trp_signals_block(sigset_t *ret_before)
 static void signals_on_signal(int number)
 {
     /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
-    if (gettid() == signals_reader || tgkill(getpid(), signals_reader, number) != 0) {
+    if (gettid() == signals_reader || syscall(SYS_tgkill, getpid(), signals_reader, number) != 0) {
         (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
         (void)raise(number);
     }
@@ -78,9 +79,15 @@ void trp_signals_unblock(sigset_t blocked)
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,
                               pthread_t *ret_thread)
 {
+    pthread_attr_t attributes;
+    (void)pthread_attr_init(&attributes);
+#ifndef __GLIBC__ /* Callbacks get the usual 8 MiB of stack, not musl's 128 KiB. */
+    (void)pthread_attr_setstacksize(&attributes, (size_t)8 << 20);
+#endif
     sigset_t before;
     trp_signals_block(&before);
-    int failed = pthread_create(ret_thread, NULL, run, context);
+    int failed = pthread_create(ret_thread, &attributes, run, context);
+    (void)pthread_attr_destroy(&attributes);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (failed != 0) {
         return TROUPE_ESYSTEM;

@@ -6,7 +6,6 @@
 #include "store/load.h"
 
 #include <dlfcn.h>
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -36,12 +35,7 @@ static bool load_has_keyword(const char *url)
     return false;
 }
 
-#define LOAD_DATABASE_NAME "*.@(db|sqlite*([!.]))"
-
-static bool load_matches(const char *url, const char *pattern)
-{
-    return fnmatch(pattern, url, FNM_EXTMATCH) == 0;
-}
+#define LOAD_DATABASE_NAME "[.](db|sqlite[^.]*)$"
 
 /* Why the URL does not look like the path of a file; NULL if it does. */
 static const char *load_doubt(const char *url)
@@ -58,13 +52,13 @@ static const char *load_doubt(const char *url)
     if (load_has_keyword(url)) {
         return "is a connection string, but not in libpq's form host=... dbname=...";
     }
-    if (load_matches(url, "@(undefined|null|nil|None|*([A-Z0-9_])@(URL|URI|DSN))")) {
+    if (trp_text_matches(url, "^(undefined|null|nil|None|[A-Z0-9_]*(URL|URI|DSN))$")) {
         return "is a placeholder that was not filled in";
     }
-    if (load_matches(url, "@(cG9zdGdy|aG9zdD)*")) { /* "postgr" and "host=" */
+    if (trp_text_matches(url, "^(cG9zdGdy|aG9zdD)")) { /* "postgr" and "host=" */
         return "is still in base64";
     }
-    if (load_matches(url, "*([A-Za-z_.])@(: |url=|URL=)*")) {
+    if (trp_text_matches(url, "^[A-Za-z_.]*(: |url=|URL=)")) {
         return "begins with the name of a setting";
     }
     if (strstr(url, ":memory:") != NULL) {
@@ -74,7 +68,7 @@ static const char *load_doubt(const char *url)
         return "has a prefix such as sqlite: or file:, which a path does not take";
     }
     if (is_remote || strstr(url, "jdbc:") == url ||
-        (has_scheme && !load_matches(url, LOAD_DATABASE_NAME))) {
+        (has_scheme && !trp_text_matches(url, LOAD_DATABASE_NAME))) {
         return "has an unknown scheme";
     }
     return query != NULL && strchr(query, '=') != NULL
@@ -89,8 +83,8 @@ bool trp_store_is_misnamed_file(const char *url)
 
 bool trp_store_is_vague_name(const char *url)
 {
-    return load_doubt(url) == NULL && !load_matches(url, "@(/|./|../)*") &&
-           !load_matches(url, LOAD_DATABASE_NAME) && access(url, F_OK) != 0;
+    return load_doubt(url) == NULL && !trp_text_matches(url, "^[.]{0,2}/") &&
+           !trp_text_matches(url, LOAD_DATABASE_NAME) && access(url, F_OK) != 0;
 }
 
 /* The engine's name, or NULL. */
@@ -103,7 +97,7 @@ static const char *load_choose(const char *url)
     const char *equals = url + strspn(url, "abcdefghijklmnopqrstuvwxyz_ ");
     const bool is_pairs =
         load_has_keyword(url) && *equals == '=' && equals[strcspn(equals, " ;")] != ';';
-    return is_pairs || load_matches(url, "postgres?(ql)://*") ? "postgres" : NULL;
+    return is_pairs || trp_text_matches(url, "^postgres(ql)?://") ? "postgres" : NULL;
 }
 
 /* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
@@ -213,7 +207,7 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                       err == TROUPE_EINVAL ? reason : troupe_err_text(err));
     }
-    if (err == TROUPE_EINVAL && load_matches(url, "@(postgres|+([a-z_])=)*")) {
+    if (err == TROUPE_EINVAL && trp_text_matches(url, "^(postgres|[a-z_]+=)")) {
         load_blame_parameter(create, url, problem);
     }
     return err;

@@ -80,7 +80,6 @@ int trp_fake_sched_yield(void)
     return 0;
 }
 
-TRP_FAKE_FAILS(tgkill, ESRCH); /* It only asks whether a joined thread is gone. */
 TRP_FAKE_FAILS(process_vm_readv, ENOSYS);
 TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
@@ -181,10 +180,13 @@ TRP_FAKE_SUCCEEDS(pthread_mutex_destroy);
 TRP_FAKE_SUCCEEDS(pthread_cond_init);
 TRP_FAKE_SUCCEEDS(pthread_cond_destroy);
 
-/* Only the futex of base/latch.c. */
+/* Only the futex of base/latch.c, and the question whether a joined thread is gone. */
 TRP_FAKE(syscall);
 long trp_fake_syscall(long number, ...)
 {
+    if (number == SYS_tgkill) {
+        return trp_fail_with(ESRCH);
+    }
     if (number != SYS_futex) {
         trp_world_abort("the library has made a system call that is not simulated");
     }

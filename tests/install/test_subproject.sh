@@ -2,35 +2,23 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # As a subproject, Troupe leaves the outer project's build type and flags alone, and builds only what that project
-# links. The quick run reads the build's commands; the full run also builds and runs the programs.
+# links. The quick run reads the build's commands; the full run also builds with link-time optimization, installs, and
+# runs the programs.
 
 # shellcheck source=../cli/common.sh
 . "$(dirname "$0")/../cli/common.sh"
 unset CFLAGS CMAKE_BUILD_TYPE
 
 # The outer project has the programs of this folder.
-cp -r "$TROUPE_SOURCE_DIR"/tests/install/{version.c,greet.c,greeting.troupe,words} "$WORK"
-cat >"$WORK/CMakeLists.txt" <<END
-cmake_minimum_required(VERSION 3.25)
-project(outer LANGUAGES C)
-include(FetchContent)
-FetchContent_Declare(troupe SOURCE_DIR "$TROUPE_SOURCE_DIR")
-FetchContent_MakeAvailable(troupe)
-
-add_executable(version version.c)
-target_link_libraries(version PRIVATE troupe::troupe)
-
-add_executable(greet EXCLUDE_FROM_ALL greet.c)
-troupe_contract(greet greeting.troupe words/language.troupe)
-target_link_libraries(greet PRIVATE troupe::static)
-END
+cp -r "$TROUPE_SOURCE_DIR"/tests/install/{version.c,greet.c,greeting.troupe,words,outer/CMakeLists.txt} "$WORK"
 
 # commands TARGET: OUT has the commands that build it.
 commands() {
     run 0 ninja -C "$WORK/build" -t commands "$1"
 }
 
-run 0 cmake -S "$WORK" -B "$WORK/build" -G Ninja
+run 0 cmake -S "$WORK" -B "$WORK/build" -G Ninja "-DTROUPE_SOURCE=$TROUPE_SOURCE_DIR" -Werror=dev
+run 0 grep libtroupe-sqlite.so "$WORK/build/cmake_install.cmake"
 run 0 grep -x 'CMAKE_BUILD_TYPE:STRING=' "$WORK/build/CMakeCache.txt"
 commands all
 has OUT libtroupe.so
@@ -50,9 +38,13 @@ has OUT troupec_objects.dir
 lacks OUT libtroupe.so
 
 if [ -n "${TROUPE_TEST_FULL:-}" ]; then
-    run 0 ninja -C "$WORK/build" all greet
-    run 0 "$WORK/build/version"
+    run 0 cmake "$WORK/build" -DCMAKE_INTERPROCEDURAL_OPTIMIZATION=ON -DCMAKE_C_FLAGS=-g1 -DTROUPE_WERROR=ON
+    run 0 ninja -C "$WORK/build" -j "$(nproc)" all greet simulated
     run 0 "$WORK/build/greet"
+    run 0 "$WORK/build/simulated"
+    run 0 cmake --install "$WORK/build" --prefix "$WORK/prefix"
+    run 0 "$WORK/prefix/bin/version"
+    run 0 test -e "$WORK/prefix/lib/libtroupe-sqlite.so.0.1"
 fi
 
 # The outer project's flags for its build type apply to Troupe too.

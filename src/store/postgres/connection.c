@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <fnmatch.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -176,15 +175,15 @@ static bool pg_option_is_clear(const PQconninfoOption *option)
     }
     /* libpq checks these only when it connects, and then fails as if the server were unreachable. */
     static const char *const patterns[][2] = {
-        {"port", "*([0-9,])"},
-        {"@(keepalives*|tcp_user_timeout)", "?(*( )?([-+])+([0-9])*( ))"},
-        {"sslmode", "?(disable|allow|prefer|require|verify-ca|verify-full)"},
-        {"@(gssencmode|channel_binding)", "?(disable|prefer|require)"},
-        {"ssl_m??_protocol_version", "?([Tt][Ll][Ss][Vv]1?(.[1-3]))"},
+        {"^port$", "^[0-9,]*$"},
+        {"^(keepalives.*|tcp_user_timeout)$", "^( *[-+]?[0-9]+ *)?$"},
+        {"^sslmode$", "^(disable|allow|prefer|require|verify-ca|verify-full)?$"},
+        {"^(gssencmode|channel_binding)$", "^(disable|prefer|require)?$"},
+        {"^ssl_(min|max)_protocol_version$", "^([Tt][Ll][Ss][Vv]1([.][1-3])?)?$"},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(patterns); i++) {
-        if (fnmatch(patterns[i][0], option->keyword, FNM_EXTMATCH) == 0) {
-            return fnmatch(patterns[i][1], option->val, FNM_EXTMATCH) == 0;
+        if (trp_text_matches(option->keyword, patterns[i][0])) {
+            return trp_text_matches(option->val, patterns[i][1]);
         }
     }
     return option->dispchar[0] == '*' || (strcasestr(option->val, "password=") == NULL &&

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -60,7 +61,7 @@ static void system_probe_join(const system_probe_t *probe)
 {
     (void)pthread_join(probe->thread, NULL);
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(SYSTEM_EXIT_MS));
-    while (tgkill(getpid(), probe->id, 0) == 0 && trp_clock_now() < end) {
+    while (syscall(SYS_tgkill, getpid(), probe->id, 0) == 0 && trp_clock_now() < end) {
         (void)sched_yield();
     }
 }

@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Decides which optional parts are built. Afterwards, each of their options is true or false in this folder.
+# pkg-config's results go into the cache, which an outer project shares, so their names begin with TRP_.
+
+find_package(PkgConfig REQUIRED)
+
+# Reports that PART cannot be built. That is an error unless OPTION is AUTO.
+function(troupe_leave_out option part needs)
+    string(TOUPPER "${${option}}" value)
+    if(NOT value STREQUAL "AUTO")
+        message(FATAL_ERROR "${option} is ${value}, but needs ${needs}. Install that, or pass -D${option}=AUTO.")
+    endif()
+    message(STATUS "Troupe leaves out ${part} (needs ${needs})")
+endfunction()
+
+function(troupe_find_part option part prefix module)
+    if(NOT ${option})
+        return()
+    endif()
+    pkg_check_modules(${prefix} QUIET IMPORTED_TARGET ${module})
+    if(NOT ${prefix}_FOUND)
+        string(REGEX REPLACE ">=(.*)" " \\1 or later" needs "${module}")
+        troupe_leave_out(${option} "${part}" "${needs}")
+        set(${option} OFF PARENT_SCOPE)
+        set(troupe_missing ${troupe_missing} "${needs}" PARENT_SCOPE)
+    endif()
+endfunction()
+
+if(NOT TROUPE_HUB)
+    set(TROUPE_REDIS OFF)
+endif()
+if(NOT (TROUPE_REDIS AND TROUPE_NATS AND TROUPE_YAML AND TROUPE_DEFLATE AND TROUPE_SQLITE AND TROUPE_POSTGRES))
+    set(TROUPE_TESTS OFF)
+endif()
+
+set(troupe_missing "")
+troupe_find_part(TROUPE_REDIS "the Redis backplane" TRP_HIREDIS hiredis>=0.14)
+troupe_find_part(TROUPE_NATS "the NATS listener" TRP_CRYPT libcrypt) # For its header; it is loaded at run time.
+troupe_find_part(TROUPE_YAML "configuration files" TRP_FYAML libfyaml>=0.7)
+troupe_find_part(TROUPE_DEFLATE "WebSocket compression" TRP_ZLIB zlib)
+troupe_find_part(TROUPE_SQLITE "the SQLite engine" TRP_SQLITE sqlite3>=3.27) # For VACUUM INTO.
+troupe_find_part(TROUPE_POSTGRES "the PostgreSQL engine" TRP_POSTGRES libpq>=14) # For pipeline mode.
+
+find_package(FLEX 2.6 QUIET)
+find_package(BISON 3.7 QUIET)
+if(NOT FLEX_FOUND OR NOT BISON_FOUND)
+    set(needs "flex 2.6 and bison 3.7 or later")
+    list(APPEND troupe_missing "${needs}")
+    if(TROUPE_TOOLS)
+        troupe_leave_out(TROUPE_TOOLS troupec "${needs}")
+    endif()
+endif()
+
+# The simulator's fibers need makecontext, and its replacements have the types of glibc.
+include(CheckSymbolExists)
+check_symbol_exists(__GLIBC__ features.h TROUPE_HAS_GLIBC)
+if(NOT TROUPE_HAS_GLIBC)
+    message(STATUS "Troupe leaves out the simulator (needs glibc)")
+    list(APPEND troupe_missing glibc)
+endif()
+
+if(TROUPE_TESTS)
+    find_path(TRP_CUNIT_INCLUDE_DIR CUnit/CUnit.h)
+    find_library(TRP_CUNIT_LIBRARY cunit)
+    if(NOT TRP_CUNIT_INCLUDE_DIR OR NOT TRP_CUNIT_LIBRARY)
+        list(APPEND troupe_missing CUnit)
+    endif()
+    if(troupe_missing)
+        list(JOIN troupe_missing ", " needs)
+        troupe_leave_out(TROUPE_TESTS "the tests" "${needs}")
+        set(TROUPE_TESTS OFF)
+    endif()
+endif()
