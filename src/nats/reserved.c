@@ -12,7 +12,6 @@
 #include "contract/value.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
-#include "rpc/call_window.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/dynamic.h"
 
@@ -35,7 +34,6 @@ typedef struct reserved_target {
     char *topic;
     troupe_ref_t producer;
     uint32_t pending_len;
-    trp_call_window_t window;
 } reserved_target_t;
 
 typedef struct trp_nats_targets {
@@ -49,15 +47,13 @@ typedef struct trp_nats_targets {
     troupe_err_t describe_error; /* For the request that waits. */
 } reserved_targets_t;
 
-/* A call, a probe or an append. */
+/* A call or an append. */
 typedef struct reserved_pending {
     trp_node_link_t link;
     reserved_target_t *target;
     const troupe_method_t *method;
     size_t body_size;
     trp_actor_call_t *call; /* NULL unless it is a call. */
-    trp_call_charge_t charge;
-    uint64_t sent_ns; /* Only for a probe. */
     bool is_stream;
     trp_view_t reply;
     uint8_t bytes[];
@@ -319,46 +315,12 @@ static troupe_err_t reserved_on_result(troupe_actor_t *self, void *state,
         text = "the reply does not fit 1 MiB of JSON";
     }
     trp_nats_answer(state, pending->reply, error, text, trp_buf_view(&json));
-    if (error != TROUPE_ETIMEOUT) {
-        trp_call_window_on_answer(&pending->target->window, pending->charge, json.size);
-        pending->charge.weight = 0;
-    }
     trp_buf_fini(&json);
     if (has_more && error == TROUPE_OK && reserved_is_heard(state, pending->reply)) {
         return TROUPE_OK;
     }
     reserved_end(state, pending);
     return has_more ? TROUPE_ECANCELED : TROUPE_OK;
-}
-
-static troupe_err_t reserved_on_probe(troupe_actor_t *self, void *state,
-                                      const troupe_reply_t *reply, void *context)
-{
-    reserved_pending_t *probe = context;
-    trp_call_window_on_probe_ended(&probe->target->window, reply->error == TROUPE_OK,
-                                   probe->sent_ns, trp_clock_now());
-    reserved_end(state, probe);
-    (void)self;
-    return TROUPE_OK;
-}
-
-/* If no probe can be sent, the next call tries again. */
-static void reserved_probe(trp_nats_client_t *client, reserved_target_t *target,
-                           const troupe_request_t *call)
-{
-    if (!trp_call_window_needs_probe(&target->window) || client->is_stopping ||
-        client->nats->options.settings->nats_unbounded_pacing) {
-        return;
-    }
-    reserved_pending_t *probe =
-        reserved_begin(client->targets, target, &(trp_nats_message_t){.reply = TRP_NATS_TEXT("")});
-    if (probe != NULL &&
-        trp_actor_call_probe(client->self, call, reserved_on_probe, probe) == TROUPE_OK) {
-        probe->sent_ns = trp_clock_now();
-        trp_call_window_on_probe_sent(&target->window);
-    } else if (probe != NULL) {
-        reserved_end(client, probe);
-    }
 }
 
 static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_target_t *target,
@@ -369,10 +331,8 @@ static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_targe
     if (is_stream && client->targets->stream_len == RESERVED_STREAMS_MAX) {
         return TROUPE_EFULL;
     }
-    const trp_call_charge_t charge =
-        trp_call_window_on_call(&target->window, message->body.size, client->self->dispatcher->now);
     if ((call->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
-        trp_nats_answer(client, message->reply, trp_actor_call_send(call), NULL, TRP_NATS_TEXT(""));
+        trp_nats_answer(client, message->reply, troupe_proxy_send(call), NULL, TRP_NATS_TEXT(""));
         return TROUPE_OK;
     }
     if (client->is_stopping) {
@@ -383,7 +343,6 @@ static troupe_err_t reserved_send_call(trp_nats_client_t *client, reserved_targe
         return TROUPE_ENOMEM;
     }
     pending->method = call->method;
-    pending->charge = charge;
     pending->is_stream = is_stream;
     client->targets->stream_len += is_stream;
     const troupe_err_t err =
@@ -408,11 +367,6 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     if (target == NULL) {
         return reserved_no_room(client->targets);
     }
-    /* A client may send one-way calls and close at once. */
-    if (client->is_stopping ? target->window.weight >= RESERVED_PENDING_MAX
-                            : !trp_call_window_is_open(&target->window)) {
-        return TROUPE_EAGAIN;
-    }
     if (target->proxy == NULL) {
         troupe_proxy_options_t where = TROUPE_PROXY_OPTIONS_INIT;
         where.service = &dynamic.service->service;
@@ -428,9 +382,6 @@ static troupe_err_t reserved_call(trp_nats_client_t *client, reserved_request_t 
     troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, RESERVED_MEMORY_MAX);
     err = err == TROUPE_OK ? trp_dynamic_prepare(&dynamic, &memory, &call, &request->end) : err;
     err = err == TROUPE_OK ? reserved_send_call(client, target, request->message, &call) : err;
-    if (err == TROUPE_OK) {
-        reserved_probe(client, target, &call);
-    }
     troupe_memory_free(&memory);
     return err;
 }

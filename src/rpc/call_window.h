@@ -9,7 +9,7 @@
  *
  *     edge: waiting calls --> | probe, batch | probe, batch | --> servant
  *
- * The batch doubles while probes return quickly, and halves when they queue. A client with few calls in flight sends
+ * The batch doubles while probes return quickly, and shrinks when they queue. A client with few calls in flight sends
  * no probes.
  *
  * Thread rule: pure functions. A zeroed struct is a new window. */
@@ -30,7 +30,11 @@
 #define TRP_CALL_WINDOW_PROBES 2u
 #define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
 #define TRP_CALL_WINDOW_BATCH_MIN 4u
-#define TRP_CALL_WINDOW_DOUBLINGS_MAX 8u
+/* Slow calls may follow quick ones at any time, so a batch grows beyond NEAR only to cover a long round trip: by one
+ * call for each CALL_NS. */
+#define TRP_CALL_WINDOW_BATCH_NEAR 64u
+#define TRP_CALL_WINDOW_BATCH_MAX 1024u
+#define TRP_CALL_WINDOW_CALL_NS (40 * TRP_NS_PER_US)
 #define TRP_CALL_WINDOW_UNIT_SIZE 4096u              /* So many bytes weigh as much as one call. */
 #define TRP_CALL_WINDOW_DELAY_NS (2 * TRP_NS_PER_MS) /* The queueing that a client may cause. */
 #define TRP_CALL_WINDOW_DECAY_NS                                                                   \
@@ -97,16 +101,22 @@ static inline void trp_call_window_on_probe_sent(trp_call_window_t *window)
 static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, bool is_answered,
                                                   uint64_t sent_ns, uint64_t now_ns)
 {
-    const uint64_t took_ns = now_ns - sent_ns + 1;
+    uint64_t took_ns = now_ns - sent_ns + 1;
     if (is_answered && (window->best_ns == 0 || took_ns < window->best_ns)) {
         window->best_ns = took_ns;
     }
-    if (is_answered &&
-        took_ns <= window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS &&
-        window->answers_size <= TRP_CALL_WINDOW_ANSWERS_SIZE) {
-        window->doublings += window->doublings < TRP_CALL_WINDOW_DOUBLINGS_MAX ? 1 : 0;
-    } else {
-        window->doublings -= window->doublings > 0 ? 1 : 0;
+    const uint64_t target_ns = window->best_ns + window->best_ns / 2 + TRP_CALL_WINDOW_DELAY_NS;
+    const uint64_t len = TRP_CALL_WINDOW_BATCH_MIN << window->doublings;
+    if (!is_answered || took_ns > target_ns ||
+        window->answers_size > TRP_CALL_WINDOW_ANSWERS_SIZE) {
+        do {
+            window->doublings -= window->doublings > 0 ? 1 : 0;
+            took_ns /= 2;
+        } while (took_ns > target_ns);
+    } else if (len < TRP_CALL_WINDOW_BATCH_NEAR ||
+               (len < TRP_CALL_WINDOW_BATCH_MAX &&
+                len * TRP_CALL_WINDOW_CALL_NS < window->best_ns)) {
+        window->doublings++;
     }
     window->probes--;
     window->answers_size = 0;
@@ -115,12 +125,13 @@ static inline void trp_call_window_on_probe_ended(trp_call_window_t *window, boo
 
 #define TRP_PROBE_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
 
-/* Writes a probe for the instance that the request `last` goes to, or for its host if that is NULL. Returns the size. */
+/* Writes the probe that follows the request `last` to its instance, and returns its size. After a two-way call with a
+ * key, the host answers instead: one busy key must not stop a client's other keys. */
 static inline size_t trp_probe_put(uint8_t out[TRP_PROBE_SIZE_MAX], const uint8_t *last)
 {
     trp_request_t head = {
         .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .contract = TRP_CONTRACT_PROBE};
-    if (last != NULL) {
+    if ((last[TRP_REQUEST_FLAGS_OFFSET] & (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0) {
         head.headers_size = trp_load_le32(last + TRP_REQUEST_HEADERS_OFFSET);
         memcpy(out + TRP_REQUEST_SIZE, last + TRP_REQUEST_SIZE, head.headers_size);
     }

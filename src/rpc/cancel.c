@@ -5,10 +5,9 @@
 
 #include <string.h>
 
-#include "actor/api/actor.h"
-#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "rpc/client/session_window.h"
 
 size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TRP_CANCEL_SIZE_MAX])
 {
@@ -33,7 +32,7 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
     return TRP_REQUEST_SIZE + cancel->headers.size;
 }
 
-void trp_cancel_sessions(const troupe_actor_t *self, troupe_ref_t host, uint64_t own_key)
+void trp_cancel_sessions(troupe_actor_t *self, troupe_ref_t host, uint64_t own_key)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     const trp_request_t head = {
@@ -43,6 +42,7 @@ void trp_cancel_sessions(const troupe_actor_t *self, troupe_ref_t host, uint64_t
                                           trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
                                           frame, sizeof(frame)};
         trp_request_put(frame, &head);
-        (void)!trp_send(self->dispatcher, &letter);
+        (void)!(trp_session_is_paced(self) ? trp_session_window_send(self, &letter, NULL)
+                                           : trp_send(self->dispatcher, &letter));
     }
 }

@@ -30,7 +30,7 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
 
 /* Ends the per-caller instances that `host` keeps for a caller's own key. `host` may be none. If the notice is lost,
  * the instances end when they are idle. */
-void trp_cancel_sessions(const troupe_actor_t *self, troupe_ref_t host, uint64_t own_key);
+void trp_cancel_sessions(troupe_actor_t *self, troupe_ref_t host, uint64_t own_key);
 
 /* The headers of the request that is kept for retries; empty if none is kept. */
 static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)

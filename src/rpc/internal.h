@@ -17,7 +17,6 @@
 #include <troupe/service.h>
 
 #include "base/list.h"
-#include "base/map.h"
 #include "base/table.h"
 #include "net/link/send/external_outbox.h"
 #include "rpc/client/config.h"
@@ -143,7 +142,7 @@ typedef struct trp_rpc_shard {
     trp_forward_t *forwards; /* All records of endpoint/forward.c. */
     trp_forward_t *forward_free;
     uint64_t forward_number;
-    trp_map_t session_windows;                         /* By actor: see client/session_window.h. */
+    trp_table_t session_windows;                       /* See client/session_window.h. */
     TRP_ALIGNED(16) uint8_t arena[TRP_RPC_ARENA_SIZE]; /* The arena for `request`. */
 } trp_rpc_shard_t;
 

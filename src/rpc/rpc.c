@@ -42,6 +42,7 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
     /* Starts at a hashed value, because a client may still pull a stream id of another dispatcher or an earlier
      * node. */
     shard->forward_number = trp_hash_u64(d->uid ^ d->index);
+    trp_table_init(&shard->session_windows, d->uid, SIZE_MAX);
     trp_dues_init(shard);
     trp_chunked_reply_init(shard);
     d->ext[TRP_EXT_RPC] = shard;

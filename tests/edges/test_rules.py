@@ -215,6 +215,13 @@ async def a_flood_of_one_way_calls_leaves_room_for_others(cluster, ann, bob, bys
         assert found.bobs_calls < 12_000, found
 
 
+async def a_busy_servant_holds_up_no_other_call(cluster, ann, bob, bystander):
+    """The notes are a minute of work for the desk. The till is another servant."""
+    bob.send("note", 250_000, count=240)
+    async with asyncio.timeout(30):
+        assert await bob.call("add", 1) != CLOSED
+
+
 async def burst(client, count, *request):
     """On a busy machine, a hub refuses the requests that have waited for 5 s. Those are sent again."""
     async def call():
@@ -294,6 +301,15 @@ async def a_stopping_node_answers_each_call_that_ran(cluster, ann, bob, bystande
     await until(f"{served} calls are answered, not {answered}", lambda: answered + late.qsize() == served)
 
 
+async def a_stopping_node_passes_on_its_one_way_calls(cluster, ann, bob, bystander):
+    bob.send("note", 25_000, count=240)
+    await bob.call("add", 1)
+    await cluster.stop(0)
+    while await ann.call("work") != "done":  # It may time out behind the notes.
+        pass
+    await until_count(ann, "bobs_calls", 240)
+
+
 async def a_rolling_restart_fails_and_repeats_no_call(cluster, ann, bob, bystander):
     async def load_arrives():
         for node in (0, 1):
@@ -370,12 +386,14 @@ TABLE = [
     (4, a_slow_reader_falls_behind_alone_and_is_closed,  YES,         YES,         YES,         YES),
     (4, a_busy_client_does_not_hold_up_the_feed,         YES,         YES,         YES,         YES),
     (4, a_flood_of_one_way_calls_leaves_room_for_others, YES,         YES,         YES,         YES),
+    (4, a_busy_servant_holds_up_no_other_call,           YES,         YES,         YES,         YES),
     (4, a_burst_of_calls_is_answered,                    YES,         YES,         YES,         YES),
     (4, a_burst_of_large_replies_is_delivered,           OWN_POLICY,  YES,         YES,         YES),
     (5, the_calls_of_a_departed_client_end,              YES,         YES,         YES,         YES),
     (5, cancelled_calls_end,                             NO_CANCEL,   YES,         YES,         YES),
     (5, abandoned_logins_are_dropped,                    NO_HASHES,   NO_HASHES,   NO_HASHES,   YES),
     (6, a_stopping_node_answers_each_call_that_ran,      YES,         YES,         YES,         YES),
+    (6, a_stopping_node_passes_on_its_one_way_calls,     YES,         YES,         YES,         YES),
     (6, a_rolling_restart_fails_and_repeats_no_call,     NO_CLIENT,   YES,         YES,         NO_CLIENT),
     (6, workers_move_one_after_another,                  NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),
 ]

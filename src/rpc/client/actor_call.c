@@ -6,8 +6,8 @@
 #include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "rpc/call_window.h"
 #include "rpc/cancel.h"
+#include "rpc/client/session_window.h"
 #include "rpc/pending/table.h"
 
 static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame,
@@ -58,11 +58,12 @@ bool trp_ask_is_actor(const troupe_proxy_t *proxy)
 
 TRP_NOINLINE troupe_err_t trp_ask_send(const trp_rpc_request_t *outgoing)
 {
-    const troupe_actor_t *self = *trp_here;
+    troupe_actor_t *self = *trp_here;
     const trp_letter_spec_t letter = {outgoing->choice.servant, self->id,
                                       trp_rpc_type_of(outgoing->proxy->rpc, outgoing->data),
                                       outgoing->data, outgoing->size};
-    return trp_send(self->dispatcher, &letter);
+    return trp_session_is_paced(self) ? trp_session_window_send(self, &letter, NULL)
+                                      : trp_send(self->dispatcher, &letter);
 }
 
 /* ---- asking ---------------------------------------------------------------------------------- */
@@ -118,12 +119,33 @@ bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node)
     return trp_asks_wait_for(d, node, call_abandon);
 }
 
+static TRP_NOINLINE troupe_err_t call_send_paced(troupe_actor_t *self, trp_actor_call_t *call,
+                                                 trp_letter_spec_t *question, uint32_t left_ms)
+{
+    troupe_err_t err =
+        trp_ask_open(self, question->to.node, left_ms, call_on_reply, call, &question->sender);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    call->ask = trp_ask_on_abandon(self, call_abandon);
+    err = trp_session_window_send(self, question, &call->charge);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(self->dispatcher, call->ask);
+    }
+    return err;
+}
+
 static troupe_err_t call_send(troupe_actor_t *self, trp_actor_call_t *call, trp_view_t frame)
 {
     trp_letter_spec_t question = {call->attempt.servant, 0,
                                   trp_rpc_type_of(call->shard->rpc, frame.data), frame.data,
                                   frame.size};
     uint32_t left_ms = call_left_ms(self->dispatcher, call);
+    call->charge.weight = 0;
+    if (trp_session_is_paced(self) && call->inflight.proxy->connection == NULL &&
+        frame.data[0] == TRP_REQUEST_CALL) {
+        return call_send_paced(self, call, &question, left_ms);
+    }
     troupe_err_t err = call->inflight.proxy->connection != NULL
                            ? ask_by_endpoint(self, call, frame, left_ms, call_on_reply)
                            : trp_ask(self, &question, left_ms, call_on_reply, call);
@@ -240,6 +262,10 @@ static troupe_err_t call_on_reply(troupe_actor_t *self, void *state, const troup
     if (call->slot != NULL) {
         ask_forget(call);
     }
+    if (call->charge.weight > 0 && reply->error == TROUPE_OK) {
+        trp_session_window_on_answer(self, call->attempt.servant, call->charge,
+                                     reply->message.size);
+    }
     troupe_err_t loss =
         trp_attempt_error(&call->attempt, reply->error, reply->message.body, reply->message.size);
     if (loss != TROUPE_OK && call_retry(self, call, loss)) {
@@ -345,42 +371,6 @@ void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call)
 {
     trp_ask_cancel(d, call->ask);
     call_abandon(d, call);
-}
-
-troupe_err_t trp_actor_call_send(const troupe_request_t *request)
-{
-    trp_rpc_request_t outgoing;
-    trp_inflight_t inflight;
-    trp_inflight_begin(&inflight, request);
-    troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
-    if (err == TROUPE_OK) {
-        trp_request_set_target(outgoing.proxy, outgoing.data, &outgoing.choice, 0,
-                               (trp_time_left_t){0, 0});
-        err = trp_ask_send(&outgoing);
-    }
-    trp_rpc_request_end(&outgoing);
-    trp_inflight_end(&inflight, err);
-    return err;
-}
-
-/* After a two-way call with a key, the host answers: one busy key must not stop the caller's other keys. */
-troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
-                                  troupe_reply_fn on_reply, void *context)
-{
-    trp_rpc_request_t outgoing;
-    trp_inflight_t inflight = {.proxy = request->proxy, .method = request->method};
-    troupe_err_t err = trp_rpc_request_write(&outgoing, request, &inflight);
-    if (err == TROUPE_OK) {
-        uint8_t frame[TRP_PROBE_SIZE_MAX];
-        const bool is_for_instance = (outgoing.data[TRP_REQUEST_FLAGS_OFFSET] &
-                                      (TRP_REQUEST_ONEWAY | TRP_REQUEST_OWN_KEY)) != 0;
-        trp_letter_spec_t probe = {outgoing.choice.servant, 0, request->proxy->rpc->request_type,
-                                   frame,
-                                   trp_probe_put(frame, is_for_instance ? outgoing.data : NULL)};
-        err = trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, on_reply, context);
-    }
-    trp_rpc_request_end(&outgoing);
-    return err;
 }
 
 /* ---- through an endpoint --------------------------------------------------------------------- */

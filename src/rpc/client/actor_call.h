@@ -8,6 +8,7 @@
 #ifndef TROUPE_RPC_CLIENT_ACTOR_CALL_H
 #define TROUPE_RPC_CLIENT_ACTOR_CALL_H
 
+#include "rpc/call_window.h"
 #include "rpc/client/stream.h"
 
 /* The state of an actor's pending call. */
@@ -15,6 +16,7 @@ struct trp_actor_call {
     trp_actor_call_t *next_free;
     trp_rpc_shard_t *shard;
     trp_inflight_t inflight;
+    trp_call_charge_t charge; /* In the window of a paced session. */
     trp_attempt_t attempt;
     uint64_t ask; /* Id of the current ask, by which the servant identifies the call. */
     troupe_result_fn fn;
@@ -34,11 +36,6 @@ troupe_err_t trp_actor_call_begin(troupe_actor_t *self, const troupe_request_t *
                                   trp_actor_call_t **ret_call);
 /* Ends the call without a result, also at its servant. Not in the call's own callback. */
 void trp_actor_call_cancel(trp_dispatcher_t *d, trp_actor_call_t *call);
-/* As troupe_proxy_send, for a session that keeps a window itself, and must not be parked for it. */
-troupe_err_t trp_actor_call_send(const troupe_request_t *request);
-/* Sends a probe (rpc/call_window.h) to where the request goes. The proxy has no endpoint and no interceptors. */
-troupe_err_t trp_actor_call_probe(troupe_actor_t *self, const troupe_request_t *request,
-                                  troupe_reply_fn on_reply, void *context);
 /* Whether an actor on this dispatcher has a call in flight to `node`. */
 bool trp_actor_calls_wait_for(trp_dispatcher_t *d, uint64_t node);
 /* Frees the records on the free list. */

@@ -3,139 +3,261 @@
 
 #include "rpc/client/session_window.h"
 
-#include "actor/api/actor.h"
-#include "actor/api/send.h"
 #include "base/memory.h"
-#include "rpc/call_window.h"
+#include "net/gateway/session/session.h"
 
-/* A window without probes is dropped after this time, so a session that calls rarely never waits for a servant. */
-#define SESSION_WINDOW_IDLE_NS (250 * TRP_NS_PER_MS)
+#define WINDOW_IDLE_NS (2 * TRP_NS_PER_S) /* An unused window is freed after this time. */
+/* A queued request weighs its size and this. With these weights, the client is not read, and calls get EFULL. */
+#define QUEUE_ENTRY_WEIGHT 1024u
+#define QUEUE_PAUSE_WEIGHT ((size_t)5 * 1024 * 1024)
+#define QUEUE_FULL_WEIGHT ((size_t)80 * 1024 * 1024)
 
-typedef struct session_window {
+typedef struct window_request {
+    trp_node_link_t link;
+    trp_letter_spec_t letter;
+    trp_call_charge_t *charge;
+    uint64_t queued_ns;
+    uint8_t frame[];
+} window_request_t;
+
+typedef struct window_key {
     uint64_t actor;
+    troupe_ref_t servant;
+} window_key_t;
+
+/* Requests are queued only while a probe is out. A probe is an ask of the session, so `self` is alive meanwhile. */
+typedef struct session_window {
+    trp_table_entry_t entry;
+    window_key_t key;
+    troupe_actor_t *self;
     trp_call_window_t calls;
-    trp_parking_t parking;
+    uint64_t probes_ns[TRP_CALL_WINDOW_PROBES]; /* When they were sent, the oldest first. */
+    trp_list_t queue;
+    size_t queue_weight;
+    bool is_pausing;
+    bool is_used; /* Since the last expiry. */
     trp_alarm_t expiry;
 } session_window_t;
 
-typedef struct session_probe {
-    uint64_t actor;
-    uint64_t sent_ns;
-    bool is_answered;
-} session_probe_t;
+/* ---- records --------------------------------------------------------------------------------- */
 
-static session_window_t *session_window_find(const trp_dispatcher_t *d, uint64_t actor)
+static session_window_t *window_find(const troupe_actor_t *self, troupe_ref_t servant)
 {
-    const uint64_t *found = trp_map_find(&trp_rpc_shard_of(d)->session_windows, actor);
-    return found != NULL ? (session_window_t *)(uintptr_t)*found : NULL;
+    const window_key_t key = {self->id, servant};
+    trp_table_entry_t *entry =
+        trp_table_find(&trp_rpc_shard_of(self->dispatcher)->session_windows, &key, sizeof(key));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, session_window_t, entry) : NULL;
 }
 
-static void session_window_on_expiry(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void window_destroy(trp_rpc_shard_t *shard, session_window_t *window)
 {
-    session_window_t *window = TRP_CONTAINER_OF(alarm, session_window_t, expiry);
-    trp_parking_release(d, &window->parking);
-    (void)trp_map_remove(&trp_rpc_shard_of(d)->session_windows, window->actor, NULL);
+    TRP_ASSERT(trp_list_is_empty(&window->queue));
+    trp_alarm_cancel(shard->d, &window->expiry);
+    trp_table_remove(&shard->session_windows, &window->entry);
     trp_free(window);
 }
 
-/* The expiry also releases a session whose probe could not report back. */
-static void session_window_renew(trp_dispatcher_t *d, session_window_t *window)
+static void window_on_expiry(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    const uint64_t probe_ns = window->calls.probes > 0 ? TRP_CALL_WINDOW_PROBE_NS : 0;
-    trp_alarm_set(d, &window->expiry, d->now + probe_ns + SESSION_WINDOW_IDLE_NS);
+    session_window_t *window = TRP_CONTAINER_OF(alarm, session_window_t, expiry);
+    if (window->is_used || window->calls.probes > 0) {
+        window->is_used = false;
+        trp_alarm_set(d, alarm, d->now + WINDOW_IDLE_NS);
+    } else {
+        window_destroy(trp_rpc_shard_of(d), window);
+    }
 }
 
 /* NULL without memory. */
-static session_window_t *session_window_create(trp_dispatcher_t *d, uint64_t actor)
+static session_window_t *window_create(troupe_actor_t *self, troupe_ref_t servant)
 {
-    session_window_t *window = trp_calloc(1, sizeof(*window));
-    if (window == NULL ||
-        trp_map_put(&trp_rpc_shard_of(d)->session_windows, actor, (uintptr_t)window) != TROUPE_OK) {
+    trp_dispatcher_t *d = self->dispatcher;
+    session_window_t *window = trp_alloc(sizeof(*window));
+    if (window == NULL) {
+        return NULL;
+    }
+    *window =
+        (session_window_t){.key = {self->id, servant}, .self = self, .expiry.fn = window_on_expiry};
+    if (trp_table_add(&trp_rpc_shard_of(d)->session_windows, &window->entry, &window->key,
+                      sizeof(window->key)) != TROUPE_OK) {
         trp_free(window);
         return NULL;
     }
-    window->actor = actor;
-    window->expiry.fn = session_window_on_expiry;
-    session_window_renew(d, window);
+    trp_list_init(&window->queue);
+    trp_alarm_set(d, &window->expiry, d->now + WINDOW_IDLE_NS);
     return window;
-}
-
-static void session_window_on_probe(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    const session_probe_t probe = TRP_PAYLOAD(session_probe_t, payload, size);
-    session_window_t *window = session_window_find(d, probe.actor);
-    if (window == NULL || window->calls.probes == 0) {
-        return;
-    }
-    trp_call_window_on_probe_ended(&window->calls, probe.is_answered, probe.sent_ns,
-                                   trp_clock_now());
-    session_window_renew(d, window);
-    if (trp_call_window_is_open(&window->calls)) {
-        trp_parking_release(d, &window->parking);
-    }
-}
-
-/* Any thread. */
-static void session_window_on_slot(troupe_slot_t *slot)
-{
-    trp_runtime_t *runtime = slot->then_context;
-    const session_probe_t probe = {slot->attempt.asker, slot->inflight.begun_ns,
-                                   slot->error == TROUPE_OK};
-    trp_pending_table_put(slot);
-    (void)!trp_runtime_post(runtime, trp_id_dispatcher(probe.actor), session_window_on_probe,
-                            &probe, sizeof(probe));
-}
-
-/* If no probe can be sent, the next call tries again. */
-static void session_window_send_probe(trp_dispatcher_t *d, session_window_t *window,
-                                      const trp_rpc_request_t *last)
-{
-    trp_rpc_t *rpc = last->proxy->rpc;
-    const trp_inflight_t inflight = {.begun_ns = trp_clock_now()};
-    const trp_attempt_t attempt = {.servant = last->choice.servant,
-                                   .deadline_ns = inflight.begun_ns + TRP_CALL_WINDOW_PROBE_NS,
-                                   .asker = window->actor};
-    troupe_slot_t *slot = NULL;
-    if (trp_pending_table_take(rpc->pending, &inflight, &attempt, &slot) != TROUPE_OK) {
-        return;
-    }
-    uint8_t frame[TRP_PROBE_SIZE_MAX];
-    const trp_letter_spec_t letter = {attempt.servant, slot->id, rpc->request_type, frame,
-                                      trp_probe_put(frame, last->data)};
-    if (trp_send(d, &letter) != TROUPE_OK) {
-        (void)trp_slot_end(slot, TROUPE_EFULL);
-    }
-    trp_call_window_on_probe_sent(&window->calls);
-    session_window_renew(d, window);
-    trp_rpc_watch_deadline(rpc, attempt.deadline_ns);
-    slot->then_context = rpc->runtime;
-    trp_slot_give(slot, session_window_on_slot);
-}
-
-void trp_session_window_on_call(const troupe_actor_t *self, const trp_rpc_request_t *outgoing)
-{
-    trp_dispatcher_t *d = self->dispatcher;
-    session_window_t *window = session_window_find(d, self->id);
-    if (window == NULL && (window = session_window_create(d, self->id)) == NULL) {
-        return;
-    }
-    (void)trp_call_window_on_call(&window->calls, outgoing->size, d->now);
-    if (trp_call_window_needs_probe(&window->calls) && trp_call_window_is_open(&window->calls)) {
-        session_window_send_probe(d, window, outgoing);
-    }
-    if (!trp_call_window_is_open(&window->calls)) {
-        trp_parking_enter(d, &window->parking);
-    }
 }
 
 void trp_session_windows_fini(trp_rpc_shard_t *shard)
 {
-    TRP_MAP_FOREACH(entry, &shard->session_windows)
-    {
-        session_window_t *window = (session_window_t *)(uintptr_t)entry->value;
-        trp_alarm_cancel(shard->d, &window->expiry);
-        trp_parking_release(shard->d, &window->parking);
-        trp_free(window);
+    TRP_TABLE_FOREACH (entry, &shard->session_windows) {
+        window_destroy(shard, TRP_CONTAINER_OF(entry, session_window_t, entry));
     }
-    trp_map_fini(&shard->session_windows);
+    trp_table_fini(&shard->session_windows);
+}
+
+/* ---- the queue ------------------------------------------------------------------------------- */
+
+typedef enum window_release {
+    WINDOW_RELEASE_PACED,
+    WINDOW_RELEASE_ALL,
+    WINDOW_RELEASE_ONE_WAY, /* The session is ending, and its other calls with it. */
+} window_release_t;
+
+static void window_count(session_window_t *window, const trp_letter_spec_t *letter,
+                         trp_call_charge_t *charge);
+
+static void window_pace_reading(session_window_t *window)
+{
+    if (window->is_pausing != (window->queue_weight >= QUEUE_PAUSE_WEIGHT)) {
+        window->is_pausing = !window->is_pausing;
+        trp_gateway_session_throttle(trp_gateway_session_of(window->self), window->is_pausing);
+    }
+}
+
+static troupe_err_t window_enqueue(session_window_t *window, const trp_letter_spec_t *letter,
+                                   trp_call_charge_t *charge)
+{
+    if (window->queue_weight >= QUEUE_FULL_WEIGHT) {
+        return TROUPE_EFULL;
+    }
+    window_request_t *request = trp_alloc(sizeof(*request) + letter->size);
+    if (request == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *request =
+        (window_request_t){.letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
+    request->letter.body = memcpy(request->frame, letter->body, letter->size);
+    trp_list_push_back(&window->queue, &request->link);
+    window->queue_weight += QUEUE_ENTRY_WEIGHT + letter->size;
+    window_pace_reading(window);
+    return TROUPE_OK;
+}
+
+/* False: the call has ended meanwhile, or could not be sent. A one-way call is then counted as a dead letter. */
+static bool window_send_queued(trp_dispatcher_t *d, window_request_t *request)
+{
+    const bool is_ask = request->charge != NULL;
+    if (is_ask && trp_ask_context(d, request->letter.sender) == NULL) {
+        return false;
+    }
+    if (is_ask && request->letter.to.node != d->uid) {
+        const uint64_t left_ns = trp_load_le64(request->frame + TRP_REQUEST_LEFT_OFFSET);
+        const uint64_t waited_ns = trp_clock_now() - request->queued_ns;
+        trp_store_le64(request->frame + TRP_REQUEST_LEFT_OFFSET,
+                       left_ns > waited_ns ? left_ns - waited_ns : 1);
+    }
+    const troupe_err_t err = trp_send(d, &request->letter);
+    if (is_ask && err != TROUPE_OK) {
+        trp_ask_reply_fail(d, trp_dispatcher_ref(d, request->letter.sender), err);
+    }
+    return err == TROUPE_OK;
+}
+
+static void window_release(trp_dispatcher_t *d, session_window_t *window, window_release_t how)
+{
+    while (!trp_list_is_empty(&window->queue) &&
+           (how != WINDOW_RELEASE_PACED || trp_call_window_is_open(&window->calls))) {
+        window_request_t *request =
+            TRP_CONTAINER_OF(trp_list_first(&window->queue), window_request_t, link);
+        const bool is_wanted = how != WINDOW_RELEASE_ONE_WAY || request->charge == NULL;
+        trp_list_remove(&request->link);
+        window->queue_weight -= QUEUE_ENTRY_WEIGHT + request->letter.size;
+        if (is_wanted && window_send_queued(d, request) && how == WINDOW_RELEASE_PACED) {
+            window_count(window, &request->letter, request->charge);
+        }
+        trp_free(request);
+    }
+    window_pace_reading(window);
+}
+
+void trp_session_windows_flush(trp_dispatcher_t *d, uint64_t node)
+{
+    TRP_TABLE_FOREACH (entry, &trp_rpc_shard_of(d)->session_windows) {
+        session_window_t *window = TRP_CONTAINER_OF(entry, session_window_t, entry);
+        if (window->key.servant.node == node) {
+            window_release(d, window, WINDOW_RELEASE_ALL);
+        }
+    }
+}
+
+/* ---- probes ---------------------------------------------------------------------------------- */
+
+static bool window_is_draining(const session_window_t *window)
+{
+    return trp_gateway_session_of(window->self)->is_leaving;
+}
+
+static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                    void *context)
+{
+    session_window_t *window = context;
+    (void)state;
+    trp_call_window_on_probe_ended(&window->calls, reply->error == TROUPE_OK, window->probes_ns[0],
+                                   trp_clock_now());
+    memmove(window->probes_ns, window->probes_ns + 1, sizeof(window->probes_ns) - sizeof(uint64_t));
+    window_release(self->dispatcher, window,
+                   window_is_draining(window) ? WINDOW_RELEASE_ALL : WINDOW_RELEASE_PACED);
+    return TROUPE_OK;
+}
+
+static void window_on_abandon(trp_dispatcher_t *d, void *context)
+{
+    session_window_t *window = context;
+    window->calls.probes--;
+    window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+}
+
+/* Counts a request that was sent. If it needs a probe that cannot be sent, the next request tries again. */
+static void window_count(session_window_t *window, const trp_letter_spec_t *letter,
+                         trp_call_charge_t *charge)
+{
+    troupe_actor_t *self = window->self;
+    const trp_call_charge_t taken =
+        trp_call_window_on_call(&window->calls, letter->size, self->dispatcher->now);
+    if (charge != NULL) {
+        *charge = taken;
+    }
+    if (!trp_call_window_needs_probe(&window->calls) || window_is_draining(window)) {
+        return;
+    }
+    uint8_t frame[TRP_PROBE_SIZE_MAX];
+    trp_letter_spec_t probe = {letter->to, 0, trp_rpc_shard_of(self->dispatcher)->rpc->request_type,
+                               frame, trp_probe_put(frame, letter->body)};
+    if (trp_ask(self, &probe, TRP_CALL_WINDOW_PROBE_NS / TRP_NS_PER_MS, window_on_probe, window) ==
+        TROUPE_OK) {
+        (void)trp_ask_on_abandon(self, window_on_abandon);
+        window->probes_ns[window->calls.probes] = trp_clock_now();
+        trp_call_window_on_probe_sent(&window->calls);
+    }
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
+                                     trp_call_charge_t *charge)
+{
+    session_window_t *window = window_find(self, letter->to);
+    if (window == NULL && (window = window_create(self, letter->to)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    window->is_used = true;
+    if (!trp_call_window_is_open(&window->calls)) {
+        return window_enqueue(window, letter, charge);
+    }
+    const troupe_err_t err = trp_send(self->dispatcher, letter);
+    if (err == TROUPE_OK) {
+        window_count(window, letter, charge);
+    }
+    return err;
+}
+
+void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,
+                                  trp_call_charge_t charge, size_t size)
+{
+    session_window_t *window = window_find(self, servant);
+    if (window != NULL &&
+        charge.weight <= window->calls.weight) { /* The call may be older than the window. */
+        trp_call_window_on_answer(&window->calls, charge, size);
+    }
 }

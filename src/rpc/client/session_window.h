@@ -1,20 +1,38 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Paces the one-way calls that a gateway or hub session makes for its client. While the session's window
- * (call_window.h) is closed, the session is parked, and so its client is not read.
+/* Paces the calls that a gateway, hub or NATS session makes for its client. The session has a window (call_window.h)
+ * for each servant. While that is closed, further requests wait in a queue, and the session goes on with all else.
  *
- * A parked actor takes no replies, so a probe is sent from a slot of the pending table.
+ *     session --> queue --window--> servant
+ *
+ * The client is not read while a queue is long. A queue is sent at once when the session ends or drains, or when the
+ * servant's node stops, so no one-way call is lost in it.
  *
  * Thread rule: the session's dispatcher. */
 
 #ifndef TROUPE_RPC_CLIENT_SESSION_WINDOW_H
 #define TROUPE_RPC_CLIENT_SESSION_WINDOW_H
 
-#include "rpc/client/proxy.h"
+#include "actor/api/actor.h"
+#include "actor/api/send.h"
+#include "rpc/call_window.h"
+#include "rpc/internal.h"
 
-/* Counts a call that the session has just sent. In its callback. */
-void trp_session_window_on_call(const troupe_actor_t *self, const trp_rpc_request_t *outgoing);
+/* Whether the actor serves a client that is not trusted. */
+static inline bool trp_session_is_paced(const troupe_actor_t *self)
+{
+    return TRP_UNLIKELY((self->flags & TRP_CELL_CLIENT) != 0);
+}
+
+/* Sends or queues a request. If its sender is an ask, `charge` must live as long as that, and is set when the request
+ * is sent. Otherwise `charge` is NULL. The errors of trp_send. */
+troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
+                                     trp_call_charge_t *charge);
+void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t servant,
+                                  trp_call_charge_t charge, size_t size);
+/* Sends all that waits for the servants of a node. */
+void trp_session_windows_flush(trp_dispatcher_t *d, uint64_t node);
 void trp_session_windows_fini(trp_rpc_shard_t *shard);
 
 #endif

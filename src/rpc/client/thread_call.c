@@ -11,7 +11,6 @@
 #include "base/clock.h"
 #include "rpc/cancel.h"
 #include "rpc/client/actor_call.h"
-#include "rpc/client/session_window.h"
 #include "rpc/client/stream.h"
 
 /* Dispatchers must not wait, nor may a thread inside a slot's callback. */
@@ -221,16 +220,6 @@ static TRP_NOINLINE troupe_err_t oneway_park(const trp_rpc_request_t *outgoing)
     return err;
 }
 
-static TRP_NOINLINE troupe_err_t oneway_send_from_actor(const trp_rpc_request_t *outgoing)
-{
-    const troupe_actor_t *self = *trp_here;
-    troupe_err_t err = trp_ask_send(outgoing);
-    if (err == TROUPE_OK && (self->flags & TRP_CELL_CLIENT) != 0) {
-        trp_session_window_on_call(self, outgoing);
-    }
-    return err;
-}
-
 TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 {
     trp_rpc_request_t outgoing;
@@ -246,7 +235,7 @@ TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
                                (trp_time_left_t){0, 0});
         trp_view_t frame = trp_view_make(outgoing.data, outgoing.size);
         err = trp_ask_is_actor(outgoing.proxy)
-                  ? oneway_send_from_actor(&outgoing)
+                  ? trp_ask_send(&outgoing)
                   : trp_proxy_post(outgoing.proxy, outgoing.choice.servant, 0, frame,
                                    request_space_deadline(&outgoing));
         if (err == TROUPE_EUNREACHABLE && outgoing.proxy->connection != NULL && *trp_here != NULL) {

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "rpc/client/actor_call.h"
+#include "rpc/client/session_window.h"
 #include "rpc/endpoint/forward.h"
 #include "rpc/internal.h"
 #include "rpc/pending/table.h"
@@ -85,6 +86,7 @@ static void drain_ack_asked(trp_dispatcher_t *d, void *payload, size_t size)
 {
     drain_ack_question_t question = TRP_PAYLOAD(drain_ack_question_t, payload, size);
     trp_runtime_t *runtime = question.rpc->runtime;
+    trp_session_windows_flush(d, question.uid);
     if (!trp_actor_calls_wait_for(d, question.uid) && !trp_forwards_wait_for(d, question.uid)) {
         (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), drain_ack_on_reply,
                                 &question, sizeof(question));

@@ -352,8 +352,7 @@ static troupe_err_t forward_on_probe(troupe_actor_t *self, void *state, const tr
     return route_resume(self, state, guest, route);
 }
 
-/* The probe follows `last` to its instance. But after a two-way call with a key, the host answers it: one busy key must
- * not stop a client's other keys, and `calls_max` bounds such calls. If no probe can be sent, the next call tries again. */
+/* If no probe can be sent, the next call tries again. */
 static void forward_send_probe(troupe_actor_t *self, const trp_forward_t *last)
 {
     trp_forward_t *probe = forward_take(last->shard, last->guest, last->route, TRP_FORWARD_PROBE);
@@ -361,8 +360,7 @@ static void forward_send_probe(troupe_actor_t *self, const trp_forward_t *last)
         return;
     }
     uint8_t frame[TRP_PROBE_SIZE_MAX];
-    const bool is_for_instance = last->kind == TRP_FORWARD_ONEWAY || trp_forward_has_own_key(last);
-    const size_t size = trp_probe_put(frame, is_for_instance ? last->attempt.request.data : NULL);
+    const size_t size = trp_probe_put(frame, last->attempt.request.data);
     probe->since_ns = trp_clock_now();
     probe->attempt.servant = last->attempt.servant;
     probe->attempt.deadline_ns = probe->since_ns + TRP_CALL_WINDOW_PROBE_NS;

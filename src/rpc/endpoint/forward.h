@@ -17,7 +17,7 @@
 #include "base/view.h"
 #include "rpc/endpoint/client_state.h"
 
-#define TRP_GUEST_ONEWAYS_MAX 256u
+#define TRP_GUEST_ONEWAYS_MAX 4096u
 #define TRP_GUEST_KEPT_SIZE_MAX ((size_t)32 * 1024 * 1024)
 
 void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max);

@@ -127,6 +127,11 @@ troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                : TROUPE_OK;
 }
 
+static bool forward_has_own_key(const trp_forward_t *forward)
+{
+    return (forward->attempt.request.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_OWN_KEY) != 0;
+}
+
 bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward, trp_retry_t retry)
 {
     if (retry == TRP_RETRY_NONE) {
@@ -135,7 +140,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
     trp_attempt_t *attempt = &forward->attempt;
     trp_seek_t seek = {.near = troupe_self(self), .contract = forward->route->contract};
     trp_balancer_choice_t choice;
-    if (trp_forward_has_own_key(forward)) {
+    if (forward_has_own_key(forward)) {
         seek.home = routes_home(forward->guest, seek.contract);
     } else if (attempt->key_hash != 0) {
         seek.key_hash = attempt->key_hash;
@@ -147,7 +152,7 @@ bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *forward
         (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(choice.servant, attempt->servant))) {
         return false;
     }
-    if (trp_forward_has_own_key(forward)) {
+    if (forward_has_own_key(forward)) {
         trp_guest_route_t *home = route_open(forward->guest, &choice, self->dispatcher->now);
         if (home == NULL) {
             return false;

@@ -57,11 +57,6 @@ typedef struct trp_forward_parts {
     trp_guest_route_t *route;
 } trp_forward_parts_t;
 
-static inline bool trp_forward_has_own_key(const trp_forward_t *forward)
-{
-    return (forward->attempt.request.data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_OWN_KEY) != 0;
-}
-
 /* Finds the route and the key for a request. EVERSION, ENOENT, EINVAL, ENOMEM, ESYSTEM. */
 troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
                                 trp_forward_parts_t *parts);

@@ -284,6 +284,16 @@ static void a_window_grows_despite_distance_and_shrinks_with_queueing(void)
     CHECK_EQ_U64(window_batch(&window, 9000, 80), 4);
 }
 
+static void quick_calls_leave_little_room_for_slow_ones(void)
+{
+    trp_call_window_t window = {0};
+    for (uint64_t i = 0; i < 20; i++) {
+        CHECK_LE_U64(window_batch(&window, i, 1), 64);
+    }
+    CHECK_EQ_U64(window_batch(&window, 20, 640), 64);
+    CHECK_EQ_U64(window_batch(&window, 660, 40), TRP_CALL_WINDOW_BATCH_MIN);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_bystander_waits_for_one_window_unless_the_flood_is_trusted),
     CHECK_CASE(only_one_way_calls_outlive_their_client),
@@ -291,6 +301,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_burst_of_large_calls_closes_no_client),
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
     CHECK_CASE(a_window_grows_despite_distance_and_shrinks_with_queueing),
+    CHECK_CASE(quick_calls_leave_little_room_for_slow_ones),
 };
 
 CHECK_MAIN("rpc.floods", cases)

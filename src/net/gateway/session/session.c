@@ -545,7 +545,7 @@ static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 void trp_gateway_session_resume(trp_gateway_session_t *session)
 {
     session->resume_ns = TRP_CLOCK_NEVER;
-    if (!session->is_held && !session->is_read_out) {
+    if (!session->is_held && session->throttles == 0 && !session->is_read_out) {
         session->is_paused = false;
         trp_gateway_shard_resume_soon(session);
     }
@@ -558,6 +558,21 @@ void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held)
         session->is_paused = true;
         trp_gateway_session_watch(session);
     } else {
+        trp_gateway_session_resume(session);
+    }
+}
+
+void trp_gateway_session_throttle(trp_gateway_session_t *session, bool is_full)
+{
+    if (session->transport->read == NULL) {
+        return;
+    }
+    if (is_full) {
+        session->throttles++;
+        session->is_paused = true;
+        trp_gateway_session_watch(session);
+    } else {
+        session->throttles--;
         trp_gateway_session_resume(session);
     }
 }

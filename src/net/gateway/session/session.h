@@ -61,8 +61,9 @@ struct trp_gateway_session {
     bool wants_out;               /* The transport waits until it can write. */
     bool is_paused;               /* Reading is paused. */
     bool is_held;                 /* The actor has paused reading: see trp_gateway_session_hold. */
-    bool is_owing;                /* The actor owes replies, which a drain waits for. */
-    bool has_failed;              /* The actor has ended by a failure. */
+    uint8_t throttles;            /* See trp_gateway_session_throttle. */
+    bool is_owing : 1;            /* The actor owes replies, which a drain waits for. */
+    bool has_failed : 1;          /* The actor has ended by a failure. */
     bool is_ended;                /* Nothing is read for the actor any more. */
     bool is_half_closed;          /* The client has half-closed, and the actor continues. */
     bool is_send_closed;          /* Further sends are refused. */
@@ -173,6 +174,10 @@ void trp_gateway_session_resume(trp_gateway_session_t *session);
 
 /* Pauses or resumes reading for the actor. Frames in the mailbox or the current activation are still delivered. */
 void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held);
+
+/* The same for queues that the actor has filled. Reading resumes when each has called this again with false. It does
+ * nothing for datagrams. */
+void trp_gateway_session_throttle(trp_gateway_session_t *session, bool is_full);
 
 /* Bytes that wait for the client. */
 static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *session)
