@@ -93,6 +93,13 @@ static bool output_is_stuck(trp_nats_client_t *client, uint64_t now)
            trp_clock_from_ms(client->nats->options.settings->nats_stall_ms);
 }
 
+/* The bound of a mailbox does not apply to replies, so a client could fill the node's memory with them. */
+static bool output_is_overrun(const trp_nats_client_t *client)
+{
+    const uint64_t share = client->nats->runtime->options.ceiling / 4;
+    return (client->self->flags & TRP_CELL_CLIENT) != 0 && client->self->mail_size > share;
+}
+
 /* ---- deadlines ------------------------------------------------------------------------------- */
 
 static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -111,7 +118,8 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         (client->is_waiting && trp_cell_has_asks(client->self))) {
         client->parsed_ns = d->now; /* The delay is not the client's. */
     }
-    if (session->output_hooks != NULL && output_is_stuck(client, d->now)) {
+    if (session->output_hooks != NULL &&
+        (output_is_stuck(client, d->now) || output_is_overrun(client))) {
         trp_nats_fail(client, TRP_NATS_ERROR_SLOW);
     } else if (!client->is_admitted && d->now - session->since_ns >= OUTPUT_CONNECT_NS) {
         const bool is_up = atomic_load(client->nats->options.state) == TROUPE_NODE_UP;

@@ -470,6 +470,8 @@ bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t 
     subscription_t *subscription = trp_nats_subscription_for(client, message->subject);
     return subscription != NULL && !client->is_closed &&
            trp_nats_may(client, TRP_NATS_SUBSCRIBE, message->subject) &&
+           (message->reply.size == 0 ||
+            subscribe_remember(client, message->reply, troupe_ref_none())) &&
            subscribe_send(client, subscription, message) == TROUPE_DROP_LEN;
 }
 

@@ -138,6 +138,18 @@ def test_nobody_publishes_for_a_user_what_it_may_not_publish():
     equal(eve.flush(pub(eve.read().reply)), [denied("Publish to", "no.a")])
 
 
+def test_a_confined_reply_can_be_answered_and_cannot_fill_the_node():
+    users = USERS + "user eve\ntoken eve\npublish work.*\nsubscribe own\n"
+    node = Node("--limits.memory=128MiB", users_file=scratch_file(users), stall_ms=30000)
+    eve, worker = Client(node, auth_token="eve"), Client(node, auth_token="r00t")
+    worker.flush("SUB work.a 1\r\nSUB _INBOX.ack 2\r\n")
+    eve.flush("SUB own 1\r\n" + pub("work.a", "", "own"))
+    worker.send(pub(reply := worker.read().reply, "part", "_INBOX.ack"))
+    equal((eve.flush(pub(eve.read().reply, "more")), worker.read().body), ([], "more"))
+    worker.send(pub(reply, "x" * 60000) * 900)
+    until(lambda: node.errors("slow consumer") == 1)
+
+
 def test_a_reload_takes_a_subject_that_a_user_has_named_as_its_reply():
     node = Node(users_file=(path := scratch_file(USERS)))
     root = Client(node, auth_token="r00t")

@@ -5,9 +5,10 @@
  *
  *     mailbox:       0 ...... the limit ...... half full ...... the bound
  *     fast client             paces for 10 s                    is closed
- *     slow client             falls behind     paces for 0.5 s  is closed
+ *     slow client             falls behind     paces for 10 s   is closed
+ *     stalled client          falls behind     paces for 0.5 s  is closed
  *
- * The slow client's half second lets a healthy client survive a short pause in a large burst. Only the time in which
+ * The half second lets a healthy client survive a short pause in a large burst. Only the time in which
  * the session waits, or handles its client's frames, counts. Otherwise the node is the bottleneck, and not the client.
  *
  * Thread rule: pure. */
@@ -26,10 +27,13 @@
 #define TRP_CLIENT_LAG_NS                                                                          \
     (100 * TRP_NS_PER_MS) /* A client is slow if it lags that pace by this much. */
 #define TRP_CLIENT_PACING_NS (10 * TRP_NS_PER_S)
-#define TRP_CLIENT_SLOW_FACTOR 20u /* A slow client's time counts this many times. */
+/* A client has stalled if it lags a quarter of that pace by this much. A socket frees space in steps of megabytes. */
+#define TRP_CLIENT_STALL_NS (500 * TRP_NS_PER_MS)
+#define TRP_CLIENT_STALL_FACTOR 4u
 
 typedef struct trp_client_pacing {
     uint64_t lag_ns;
+    uint64_t stall_ns;
     uint64_t spent_ns; /* The used part of TRP_CLIENT_PACING_NS. */
 } trp_client_pacing_t;
 
@@ -51,7 +55,10 @@ static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t n
     const uint64_t lag_ns = pacing->lag_ns + ns;
     pacing->lag_ns = trp_min(lag_ns - trp_min(lag_ns, earned_ns), 2 * TRP_CLIENT_LAG_NS);
     if (is_limiting) {
-        pacing->spent_ns += trp_client_pacing_is_slow(pacing) ? ns * TRP_CLIENT_SLOW_FACTOR : ns;
+        pacing->stall_ns += ns;
+        pacing->stall_ns -= trp_min(pacing->stall_ns, earned_ns * TRP_CLIENT_STALL_FACTOR);
+        pacing->spent_ns =
+            pacing->stall_ns >= TRP_CLIENT_STALL_NS ? TRP_CLIENT_PACING_NS : pacing->spent_ns + ns;
     }
 }
 
@@ -59,6 +66,8 @@ static inline void trp_client_pacing_add(trp_client_pacing_t *pacing, uint64_t n
 static inline void trp_client_pacing_recover(trp_client_pacing_t *pacing, uint64_t ns)
 {
     pacing->lag_ns -= trp_min(pacing->lag_ns, ns);
+    pacing->stall_ns -=
+        trp_min(pacing->stall_ns, ns / (TRP_CLIENT_PACING_NS / TRP_CLIENT_STALL_NS));
     pacing->spent_ns -= trp_min(pacing->spent_ns, ns);
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "rpc/connection/state.h"
 #include "rpc/pending/table.h"
 
@@ -18,6 +19,8 @@
 #define CONNECTION_DRAIN_MAX 100u                   /* Reads of a socket after a write error. */
 #define CONNECTION_DRAIN_NS (5 * TRP_NS_PER_MS)     /* The timeout of each such read. */
 #define CONNECTION_ASK_NS (50 * TRP_NS_PER_MS)      /* Polling interval for a servant. */
+/* How often a waiting sender looks at `out`. Another thread can empty it although the socket never polls as writable. */
+#define CONNECTION_SPACE_NS (20 * TRP_NS_PER_MS)
 
 /* ---- output: with the mutex held ------------------------------------------------------------- */
 
@@ -88,7 +91,8 @@ static troupe_err_t connection_wait_space(trp_rpc_connection_t *connection, uint
         int fd = connection->sock.fd;
         (void)pthread_mutex_unlock(&connection->mutex);
         /* The descriptor may be closed or reused during the poll. The check of the epoch below detects that. */
-        bool has_space = trp_client_socket_poll(fd, POLLOUT, deadline_ns);
+        const uint64_t until_ns = trp_min(trp_clock_now() + CONNECTION_SPACE_NS, deadline_ns);
+        bool has_space = trp_client_socket_poll(fd, POLLOUT, until_ns) || until_ns < deadline_ns;
         (void)pthread_mutex_lock(&connection->mutex);
         err = atomic_load(&connection->epoch) != epoch ? TROUPE_EAGAIN
               : has_space                              ? TROUPE_OK

@@ -130,16 +130,29 @@ static uint32_t pacing_ms(trp_client_pacing_t *pacing, uint64_t taken)
 static void a_fast_client_may_pace_a_long_burst_and_regains_its_time(void)
 {
     trp_client_pacing_t pacing = {0};
-    CHECK_LT_U64(pacing_ms(&pacing, 1), 700);
+    CHECK_EQ_U64(pacing_ms(&pacing, 0), 500);
+    trp_client_pacing_recover(&pacing, 2 * TRP_CLIENT_PACING_NS);
+    CHECK_LT_U64(pacing_ms(&pacing, 1), 1200);
     trp_client_pacing_recover(&pacing, 2 * TRP_CLIENT_PACING_NS);
     CHECK_EQ_U64(pacing_ms(&pacing, 10), 10000);
     CHECK_FALSE(trp_client_pacing_is_slow(&pacing));
+}
+
+/* 6 MB a second, as a socket takes them. */
+static void a_client_that_reads_in_steps_has_not_stalled(void)
+{
+    trp_client_pacing_t pacing = {0};
+    for (uint32_t ms = 1; ms < 9000; ms++) {
+        trp_client_pacing_add(&pacing, TRP_NS_PER_MS, ms % 300 == 0 ? 30 : 0, 60000, true);
+    }
+    CHECK_FALSE(trp_client_pacing_is_spent(&pacing));
 }
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_busy_client_falls_behind_alone_and_is_closed_at_the_bound),
     CHECK_CASE(a_busy_client_is_closed_before_the_node_runs_out_of_memory),
     CHECK_CASE(a_trusted_client_keeps_its_senders_waiting),
+    CHECK_CASE(a_client_that_reads_in_steps_has_not_stalled),
     CHECK_CASE(a_poison_ends_a_session_whose_mail_waits),
     CHECK_CASE(a_hold_does_not_outlast_a_broken_connection),
     CHECK_CASE(a_fast_client_may_pace_a_long_burst_and_regains_its_time),
