@@ -32,6 +32,7 @@ set(TROUPE_TOOLS ${top_level_only} CACHE STRING "Build the command line, troupec
 option(TROUPE_INSTALL "In a subproject, install the shared libraries with the outer project" ON)
 option(TROUPE_WERROR "Treat warnings as errors" OFF)
 option(TROUPE_LTO "Optimize across files" OFF)
+option(TROUPE_QUICK "Optimize little, so that the tests build sooner" OFF)
 option(TROUPE_COVERAGE "Count executed lines" OFF)
 option(TROUPE_FUZZ "Build the fuzzers with libFuzzer (clang)" OFF)
 set(TROUPE_ROOMS "." CACHE STRING "Rooms of src/ to build, for work on a part: base;contract;actor;net/link")

@@ -11,10 +11,25 @@ if(PROJECT_IS_TOP_LEVEL)
     # TRP_ASSERT doesn't look at NDEBUG; TRP_ASSERT_DEBUG does.
     set(CMAKE_C_FLAGS_RELEASE "-O3 -g1 -DNDEBUG")
     set(CMAKE_C_FLAGS_DEBUG "-Og -g")
+    if(TROUPE_QUICK)
+        set(CMAKE_C_FLAGS_RELEASE "-O0 -g1 -DNDEBUG")
+        set(CMAKE_CXX_FLAGS_RELEASE "${CMAKE_C_FLAGS_RELEASE}")
+    endif()
     if(TROUPE_SANITIZE)
         # Fast enough for the long tests, and still with whole stacks.
         set(CMAKE_C_FLAGS_DEBUG "-O1 -g")
     endif()
+endif()
+
+# These override the build type's level. A test is compiled once and runs for a moment, but the library runs in all.
+if(TROUPE_QUICK)
+    set(troupe_library_level -O1)
+    set(troupe_test_library_level -O1)
+    set(troupe_test_level -O0)
+else()
+    set(troupe_library_level "")
+    set(troupe_test_library_level $<$<CONFIG:Release>:-O2>)
+    set(troupe_test_level -O1)
 endif()
 
 set(troupe_werror "")

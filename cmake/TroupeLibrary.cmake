@@ -11,7 +11,7 @@ target_include_directories(
     PUBLIC "${PROJECT_SOURCE_DIR}/include")
 target_include_directories(troupe_objects SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 target_link_libraries(troupe_objects PRIVATE troupe_flags Threads::Threads ${troupe_dependencies})
-target_compile_options(troupe_objects PRIVATE ${troupe_lto_options})
+target_compile_options(troupe_objects PRIVATE ${troupe_library_level} ${troupe_lto_options})
 # A C++ exception may leave the callback of troupe_inbox_run, and must run its cleanups.
 set_source_files_properties("${PROJECT_SOURCE_DIR}/src/actor/threads/inbox.c" PROPERTIES COMPILE_OPTIONS -fexceptions)
 
@@ -84,7 +84,7 @@ if(TROUPE_TESTS)
         add_library(troupe_testing STATIC ${sources} "$<FILTER:$<TARGET_OBJECTS:troupe_objects>,EXCLUDE,${objects}>")
     endif()
     target_compile_definitions(troupe_testing PUBLIC TRP_TESTING=1)
-    target_compile_options(troupe_testing PUBLIC -UNDEBUG PRIVATE $<$<CONFIG:Release>:-O2>)
+    target_compile_options(troupe_testing PUBLIC -UNDEBUG PRIVATE ${troupe_test_library_level})
     target_include_directories(troupe_testing PUBLIC "${PROJECT_SOURCE_DIR}/src"
                                                      "${PROJECT_SOURCE_DIR}/include")
     target_include_directories(troupe_testing SYSTEM PUBLIC "${TRP_UTHASH_INCLUDE_DIR}")

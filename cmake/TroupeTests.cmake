@@ -5,7 +5,7 @@
 #
 #     tests/unit/<room>/test_*.c   unit      other .c files of the folder are linked into each
 #     tests/sim/sim_*.c            sim       simulated networks, seeded
-#     tests/cluster/test_*         cluster   real processes; run alone, for they are about time
+#     tests/cluster/test_*         cluster   real processes
 #     tests/cli/test_*             cli       the command line
 #     tests/fuzz/fuzz_*.c          fuzz      corpus and random inputs; with TROUPE_FUZZ libFuzzer
 #     tests/contracts/test_*       contracts  troupec, and what it makes of the contracts there
@@ -68,6 +68,15 @@ function(troupe_test_timeout label ret_timeout)
     set(${ret_timeout} ${timeout} PARENT_SCOPE)
 endfunction()
 
+# These tests get the label `gate`, and scripts/test runs them only by name or with --all.
+set(slow_tests "simulator.(regressions|replay|seeds)" "cluster.(busy|exit|links|pubsub)" "edges.rules" "gateway.hostile"
+               "nats.cluster" "cli.(bench|bench_long|figures|scripts)")
+set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples)" "contracts.random")
+# They need programs that `scripts/bootstrap --test` does not install.
+set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations)"
+                    "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
+string(JOIN "|" troupe_gate_tests ${slow_tests} ${compiling_tests} ${demanding_tests})
+
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
     set_tests_properties(
@@ -75,12 +84,22 @@ function(troupe_describe_test name label)
                              ENVIRONMENT "${troupe_test_environment}")
     # As tests/support/skips.py has it.
     set_tests_properties("${name}" PROPERTIES SKIP_RETURN_CODE 77)
+    if(name MATCHES "^(${troupe_gate_tests})$")
+        set_property(TEST "${name}" APPEND PROPERTY LABELS gate)
+    endif()
+    if(name MATCHES "^(cluster.(membership|pubsub|seeds)|store.postgres|simulator.regressions)$")
+        set_tests_properties("${name}" PROPERTIES COST 50) # Long, so they start first.
+    endif()
+    # Tests with bounds of time run alone at their full counts. Beside other tests, they get more time.
     set(full "$ENV{TROUPE_TEST_FULL}")
-    # Most clusters of processes, and the benchmark, wait more than they work. These want the processors for
-    # themselves; at full counts, which have plain bounds of time, the one of links does too.
-    if(name MATCHES "^cluster\\.(actors|conservation|membership)$"
-       OR (name STREQUAL "cluster.links" AND full))
+    if(name STREQUAL "cluster.busy" OR (name STREQUAL "cluster.links" AND full))
         set_tests_properties("${name}" PROPERTIES RUN_SERIAL ON)
+    elseif(name MATCHES "^cluster.(actors|conservation|membership)$")
+        if(full OR TROUPE_SANITIZE)
+            set_tests_properties("${name}" PROPERTIES RUN_SERIAL ON)
+        else()
+            set_property(TEST "${name}" APPEND PROPERTY ENVIRONMENT TROUPE_TEST_SLOW=3)
+        endif()
     endif()
 endfunction()
 
@@ -97,8 +116,7 @@ endif()
 function(troupe_compile_as_test target)
     target_link_options(${target} PRIVATE $<$<BOOL:${TROUPE_HAS_GOLD}>:-fuse-ld=gold>)
     target_link_libraries(${target} PRIVATE troupe_test_support)
-    # Compiled once and run for a moment; and deliberate misuse is no fault to be deduced at length.
-    target_compile_options(${target} PRIVATE -O1)
+    target_compile_options(${target} PRIVATE ${troupe_test_level})
     target_compile_definitions(
         ${target} PRIVATE "TROUPE_TOOL=\"${troupe_tool_command}\""
                           "TROUPE_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\"")
@@ -305,7 +323,9 @@ if(TARGET troupe_sim)
     include(TroupeSimTests)
 endif()
 include(TroupeFuzzers)
-include(TroupeHeaders)
+if(NOT TROUPE_QUICK)
+    include(TroupeHeaders)
+endif()
 if(NOT TROUPE_SANITIZE AND NOT TROUPE_COVERAGE)
     add_test(
         NAME examples.installed

@@ -55,6 +55,46 @@ configure_and_build() {
     configure "$1" "$2" && build_targets "${@:2}"
 }
 
+# Reads the output of Ninja or Make, and shows how far the build is: in one line on a terminal, else at each tenth.
+show_progress() {
+    local line percent shown=-1
+    while IFS= read -r line; do
+        if [[ $line =~ ^\[([0-9]+)/([0-9]+)\]\ (Building|Linking) ]]; then
+            percent=$((100 * BASH_REMATCH[1] / BASH_REMATCH[2]))
+        elif [[ $line =~ ^\[\ *([0-9]+)%\] ]]; then
+            percent=${BASH_REMATCH[1]}
+        else
+            continue
+        fi
+        if [ -t 1 ]; then
+            printf '\r%3d %% after %d s' "$percent" "$SECONDS"
+        elif [ $((percent / 10)) -gt $((shown / 10)) ]; then
+            printf '%3d %% after %d s\n' "$percent" "$SECONDS"
+        fi
+        shown=$percent
+    done
+    if [ "$shown" -ge 0 ] && [ -t 1 ]; then
+        echo
+    fi
+}
+
+# build_with_progress PRESET FOLDER TARGET...
+build_with_progress() {
+    configure "$1" "$2" || return
+    if ! cmake --build "$2" -j "$(nproc)" --target "${@:3}" 2>&1 | tee "$2/build.log" | show_progress; then
+        tell_failure "$2/build.log"
+        echo "The build failed. Its whole output is in $2/build.log" >&2
+        return 1
+    fi
+}
+
+# npm_install FOLDER: installs the packages of the folder's lock file, unless they are there.
+npm_install() {
+    cmp -s "$1/package-lock.json" "$1/node_modules/installed.json" && return
+    quietly npm ci --prefix "$1" --include=dev --ignore-scripts --no-audit --no-fund &&
+        cp "$1/package-lock.json" "$1/node_modules/installed.json"
+}
+
 # export_release VERSION: puts the source of that release into build/VERSION, unless it is there.
 export_release() {
     local commit
@@ -78,13 +118,15 @@ junit_attribute() {
 # (tests/support/skips.py).
 tell_skipped() {
     [ -s "$1" ] || return 0
-    echo "$(wc -l <"$1") skipped, which are neither passed nor failed:"
-    sed 's/^/    /' "$1"
+    local reasons
+    reasons=$(sed -E 's/^.*: //; s/(.*) is not installed$/no \1/' "$1" | sort -u | paste -sd ';' | sed 's/;/; /g')
+    echo "$(wc -l <"$1") skipped cases, listed in ${1#"$PWD/"}: $reasons"
 }
 
 # run_tests FOLDER LIMIT CTEST_OPTION...: runs ctest for at most LIMIT seconds (0: without end) and
 # prints `N passed, N failed` last. A test that didn't run is a failed one, but for those that say why.
 # With TROUPE_TEST_NEEDS_ALL, so is each case that was skipped because something "is not installed".
+# The variable summary_note adds a line to the summary.
 run_tests() {
     local folder=$1 limit=$2 status=0
     shift 2
@@ -93,8 +135,8 @@ run_tests() {
     local skips=${junit%/*}/skipped.txt
     rm -f "$junit" "$skips"
     # Most tests wait more than they work; those that need the processors run alone (RUN_SERIAL).
-    timeout --kill-after=20 "$limit" ctest --test-dir "$folder" --output-on-failure \
-        --no-tests=error -j "${TROUPE_TEST_JOBS:-$((3 * $(nproc)))}" --output-junit "$junit" "$@" || status=$?
+    timeout --kill-after=20 "$limit" python3 scripts/lib/loopback.py ctest --test-dir "$folder" --output-on-failure \
+        --no-tests=error --no-label-summary -j "${TROUPE_TEST_JOBS:-$((3 * $(nproc)))}" --output-junit "$junit" "$@" || status=$?
     if [ ! -s "$junit" ]; then
         echo "ctest ended without a result (status $status)" >&2
         echo "0 passed, 1 failed"
@@ -107,6 +149,7 @@ run_tests() {
     skipped=$(junit_attribute "$junit" skipped)
     excused=$(grep -c '<skipped message="SKIP_RETURN_CODE=' "$junit" || true)
     failed=$((failed + disabled + skipped - excused))
+    [ -z "${summary_note:-}" ] || echo "$summary_note"
     tell_skipped "$skips"
     python3 scripts/lib/failures.py "$junit"
     local passed=$((total - failed - excused))

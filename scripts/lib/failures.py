@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""failures.py JUNIT_FILE: of every test that failed, the lines that say why.
+"""failures.py JUNIT_FILE: the slowest tests and, of every test that failed, the lines that say why.
 
 They stand in the midst of what all tests printed, which is long, and of which a digest keeps only the end."""
 
@@ -24,7 +24,10 @@ def reason(output):
 
 
 def main():
-    failed = [case for case in ElementTree.parse(sys.argv[1]).getroot() if case.get("status") == "fail"]
+    cases = ElementTree.parse(sys.argv[1]).getroot()
+    times = sorted(((float(case.get("time", 0)), case.get("name")) for case in cases), reverse=True)
+    print("Slowest:", ", ".join(f"{name} {seconds:.0f} s" for seconds, name in times[:TESTS_MAX]))
+    failed = [case for case in cases if case.get("status") == "fail"]
     for case in failed[:TESTS_MAX]:
         print(f"{case.get('name')} failed:")
         for line in reason(case.findtext("system-out") or ""):

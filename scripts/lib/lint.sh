@@ -57,10 +57,7 @@ lint_python() {
 lint_javascript() {
     local status=0 tools=scripts/lint/node_modules files errors folder
     for folder in scripts/lint examples/nats; do
-        if ! cmp -s $folder/package-lock.json $folder/node_modules/installed.json; then
-            quietly npm ci --prefix $folder --include=dev --ignore-scripts --no-audit --no-fund || return
-            cp $folder/package-lock.json $folder/node_modules/installed.json
-        fi
+        npm_install $folder || return
     done
     linted_files '\.[cm]?js$' |
         xargs -r "$tools/.bin/eslint" --config scripts/lint/eslint.config.js --max-warnings 0 || status=1

@@ -117,6 +117,14 @@ lacks CALLS ctest
 ci 1 'gcovr *' nightly memory
 ci 2 none nightly nonsense
 
+# ---- tests run with only loopback, as the same user
+if unshare -rn true; then
+    run 0 python3 "$SCRIPTS/lib/loopback.py" sh -c 'id -u; sed -n "s/:.*//p" /proc/net/dev; readlink /proc/self/ns/net'
+    has OUT "$(id -u)"
+    has OUT " lo"
+    lacks OUT "$(readlink /proc/self/ns/net)"
+fi
+
 # ---- packages take one line, and a failure shows its cause
 fake sudo 'shift; exec "$@"'
 fake pkg-config "[ \$2 != libfyaml ] || [ -e '$WORK/fakes/installed' ]"

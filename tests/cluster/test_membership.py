@@ -6,10 +6,8 @@
 
 Each case starts its own nodes and looks at them through `troupe members --json`."""
 
-import contextlib
 import os
 import signal
-import subprocess
 import sys
 import time
 
@@ -34,48 +32,6 @@ def a_node_killed_and_restarted_at_its_port_is_back_within_ten_seconds():
             node.kill()
             node.start()
             wait(10, f"node {node.index} is back, turn {turn}", lambda: are_whole(fleet.nodes))
-
-
-@contextlib.contextmanager
-def busy_processors():
-    """Every processor has somebody else to run all the time."""
-    hogs = [subprocess.Popen([sys.executable, "-c", "while True: pass"])
-            for _ in range(os.cpu_count())]
-    try:
-        yield
-    finally:
-        for hog in hogs:
-            hog.kill()
-            hog.wait()
-
-
-def worst_score(node, seconds):
-    """How much it mistrusts itself at most meanwhile."""
-    worst = 0
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        worst = max(worst, node.info().get("health_score", 0))
-        time.sleep(0.05)
-    return worst
-
-
-def pauses_of_two_seconds_on_busy_processors_remove_nobody():
-    with Fleet(3) as fleet:
-        fleet.start()
-        wait(10, "three members", lambda: are_whole(fleet.nodes))
-        before = fleet[0].members()
-        worst = 0
-        with busy_processors():
-            for _ in range(6 if FULL else 2):
-                fleet[2].signal(signal.SIGSTOP)
-                time.sleep(2)
-                fleet[2].signal(signal.SIGCONT)
-                worst = max(worst, worst_score(fleet[2], 8 if FULL else 3))
-        wait(10, "three members", lambda: are_whole(fleet.nodes))
-        assert fleet[0].members() == before, "somebody was removed"
-        wait(5, "it knows that it didn't run", lambda: "note=starved" in fleet[2].log())
-        assert worst > 0, "it trusts itself as if nothing had been"
-        wait(30, "it trusts itself again", lambda: fleet[2].info().get("health_score") == 0)
 
 
 def a_node_paused_for_long_comes_back_with_a_new_uid():
@@ -172,7 +128,6 @@ def a_wrong_cluster_name_is_refused():
 CASES = [
     three_nodes_join,
     a_node_killed_and_restarted_at_its_port_is_back_within_ten_seconds,
-    pauses_of_two_seconds_on_busy_processors_remove_nobody,
     a_node_paused_for_long_comes_back_with_a_new_uid,
     a_node_that_is_told_to_end_leaves,
     the_seed_may_stop_and_others_still_join,

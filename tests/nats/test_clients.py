@@ -4,7 +4,6 @@
 """Debian's C and Go clients and npm's client, against C actors on a node that has no listener."""
 
 import contextlib
-import filecmp
 import functools
 import json
 import os
@@ -41,13 +40,10 @@ def go_client():
 @functools.cache
 def npm_script(name="client.js"):
     folder = os.path.join(PROGRAMS, "nats-npm")
-    lock, installed = os.path.join(EXAMPLE, "package-lock.json"), os.path.join(folder, "installed.json")
-    shutil.copytree(EXAMPLE, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("node_modules"))
+    if not os.path.exists(os.path.join(EXAMPLE, "node_modules", "installed.json")):
+        raise skips.Skip("npm's NATS client is not installed")
+    shutil.copytree(EXAMPLE, folder, dirs_exist_ok=True)
     shutil.copy(os.path.join(HERE, "programs", "client.js"), folder)
-    if not os.path.exists(installed) or not filecmp.cmp(lock, installed):
-        subprocess.run([skips.need("npm"), "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"],
-                       cwd=folder, check=True)
-        shutil.copy(lock, installed)
     return skips.need("node"), os.path.join(folder, name)
 
 
