@@ -19,8 +19,10 @@ foreach(folder IN LISTS folders)
 endforeach()
 # JSON for the admin socket and the tools; TLS and hashes.
 pkg_check_modules(TRP_CJSON IMPORTED_TARGET libcjson)
-pkg_check_modules(TRP_CRYPTO IMPORTED_TARGET libcrypto>=3.0)
-pkg_check_modules(TRP_SSL IMPORTED_TARGET libssl>=3.0)
+if(NOT TROUPE_CORE_ONLY)
+    pkg_check_modules(TRP_CRYPTO IMPORTED_TARGET libcrypto>=3.0)
+    pkg_check_modules(TRP_SSL IMPORTED_TARGET libssl>=3.0)
+endif()
 
 pkg_check_modules(TRP_LLHTTP QUIET IMPORTED_TARGET libllhttp)
 if(TROUPE_REDIS)
@@ -39,13 +41,18 @@ set(troupe_dependencies PkgConfig::TRP_ZMQ PkgConfig::TRP_MSGPACK)
 
 # The others are linked if a source of the library asks for them.
 set(troupe_all_sources "")
+if(TROUPE_CORE_ONLY)
+    set(TROUPE_ROOMS base contract actor net/link cluster pubsub node)
+endif()
 foreach(room IN LISTS TROUPE_ROOMS)
     file(GLOB_RECURSE room_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.c")
     list(APPEND troupe_all_sources ${room_sources})
 endforeach()
 list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/(store/)?[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
 list(FILTER troupe_all_sources EXCLUDE REGEX "/store/(engine\\.c|(sqlite|postgres)/[^/]*)$") # TroupeStore.cmake
-if(NOT TROUPE_HUB)
+if(TROUPE_CORE_ONLY)
+    list(FILTER troupe_all_sources EXCLUDE REGEX "/node/modules/[a-z]+/[^/]*$")
+elseif(NOT TROUPE_HUB)
     # The checkout itself may lie below a folder src/hub, so the files are listed instead of matched.
     file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./hub/*.c" "${PROJECT_SOURCE_DIR}/src/hub/*.c")
     list(REMOVE_ITEM troupe_all_sources ${hub_sources})
@@ -93,7 +100,7 @@ troupe_add_optional("hiredis/hiredis[.]h" hiredis TRP_HIREDIS)
 # Debian 12 has llhttp as sources only, in the package that its Node.js is built with.
 if(TRP_LLHTTP_FOUND)
     troupe_add_optional("llhttp[.]h" libllhttp TRP_LLHTTP)
-else()
+elseif(NOT TROUPE_CORE_ONLY)
     find_path(TRP_LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp)
     find_path(TRP_LLHTTP_HEADER_DIR llhttp.h PATHS /usr/share/include/llhttp)
     if(NOT TRP_LLHTTP_SOURCE_DIR OR NOT TRP_LLHTTP_HEADER_DIR)

@@ -61,7 +61,7 @@ endforeach()
 add_library(troupe::troupe ALIAS troupe_shared)
 add_library(troupe::static ALIAS troupe_static)
 
-if(TROUPE_TESTS)
+if(TROUPE_TESTS AND NOT TROUPE_CORE_ONLY)
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE)
         # Such a build is for tests alone, and slow enough once.
         target_compile_definitions(troupe_objects PRIVATE TRP_TESTING=1)

@@ -9,6 +9,9 @@ function(troupe_add_program name folder)
     if(NOT sources)
         return()
     endif()
+    if(TROUPE_CORE_ONLY)
+        list(FILTER sources EXCLUDE REGEX "/(cmd_call|cmd_service|cmd_store|place)\\.c$") # See commands.c.
+    endif()
     add_executable(${name} ${sources})
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/${folder}"
                                                "${PROJECT_SOURCE_DIR}/src")

@@ -84,6 +84,8 @@ ci() {
 ci 0 none run
 [ "${OUT##*$'\n'}" = "7 passed, 0 failed" ] || fail "the gate does not end with the line of scripts/test"
 has CALLS "ctest full=0 seed=fixed --test-dir build/asan"
+has CALLS "-DTROUPE_CORE_ONLY=ON"
+has CALLS "ctest full=0 seed=fixed --test-dir build/core"
 lacks CALLS "seed=42"
 for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build*' 'ctest *'; do
     ci 1 "$failing" run

@@ -16,10 +16,14 @@ tool_exit_t tool_run_node(const tool_args_t *args)
     if (code != TOOL_OK) {
         return code;
     }
+#ifndef TRP_CORE_ONLY
     if (troupe_config_serve(config, NULL, NULL, 0) != TROUPE_OK) { /* It has no servants. */
         fputs(troupe_config_errors(config), stderr);
-        code = TOOL_USAGE;
-    } else if (tool_flag(args, "check") != NULL) {
+        troupe_config_destroy(&config);
+        return TOOL_USAGE;
+    }
+#endif
+    if (tool_flag(args, "check") != NULL) {
         code = (tool_exit_t)trp_program_check("troupe", config);
         if (code == TOOL_OK) {
             puts(args->is_json ? "{\"ok\":true}" : "the configuration is good");

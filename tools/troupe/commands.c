@@ -6,6 +6,19 @@
 #include "place.h"
 #include "tool.h"
 
+#ifdef TRP_CORE_ONLY
+/* These commands use optional layers in this program. The node refuses the other commands that it lacks. */
+static tool_exit_t tool_refuse(const tool_args_t *args)
+{
+    tool_complain("this program lacks `%s`: Troupe was built with TROUPE_CORE_ONLY=ON",
+                  args->command->name);
+    return TOOL_USAGE;
+}
+#define IF_WHOLE(run) tool_refuse
+#else
+#define IF_WHOLE(run) run
+#endif
+
 static const tool_flag_t tool_no_flags[] = {{TOOL_FLAG_END, "", "", ""}};
 
 static const tool_flag_t tool_node_flags[] = {
@@ -242,12 +255,12 @@ const tool_command_t tool_commands[] = {
      2, tool_tell_flags, false, false, tool_run_ask},
     {"services", "[SERVICE]", "who serves what in the cluster; a service's contract",
      "With SERVICE its contract: methods, and the messages that they take and give.\n", 0, 1,
-     tool_services_flags, false, false, tool_run_services},
+     tool_services_flags, false, false, IF_WHOLE(tool_run_services)},
     {"call", "SERVICE.METHOD [MESSAGE]", "call a method of a service", TOOL_CALL_HELP, 1, 2,
-     tool_call_flags, false, false, tool_run_call},
+     tool_call_flags, false, false, IF_WHOLE(tool_run_call)},
     {"dump", "[SERVICE]", "write calls and answers to the node's log, in plain text",
      "Of what this node serves, and of what it calls: of SERVICE, or of all.\n", 0, 1,
-     tool_dump_flags, false, false, tool_run_dump},
+     tool_dump_flags, false, false, IF_WHOLE(tool_run_dump)},
     {"entities", "[KIND [KEY]]", "the node's kinds of entities and its store; the place of a key",
      "With KIND, shows the shard of KEY and the node that wants it. A singleton needs no KEY.\n", 0,
      2, tool_entities_flags, false, false, tool_run_entities},
@@ -255,12 +268,12 @@ const tool_command_t tool_commands[] = {
      "The node writes FILE, as its own user, and goes on working meanwhile. For PostgreSQL, use\n"
      "pg_dump. The node and you must see the same folder: under the systemd unit, "
      "/var/lib/troupe.\n",
-     1, 1, tool_no_flags, false, false, tool_run_backup},
+     1, 1, tool_no_flags, false, false, IF_WHOLE(tool_run_backup)},
     {"store", "ACTION [FILE]", "prepare the database of store.url: schema, import FILE, adopt",
      "schema prints the SQL that creates PostgreSQL's tables. import copies the SQLite store FILE\n"
      "into an empty database. adopt hands the database to the cluster of cluster.name. Stop the\n"
      "nodes that use FILE or the database first.\n",
-     1, 2, tool_store_flags, true, true, tool_run_store},
+     1, 2, tool_store_flags, true, true, IF_WHOLE(tool_run_store)},
     {"durable", "[TOPIC [ACTION]]", "durable topics, their consumers and dead letters",
      "Lists the topics, or shows one with its consumers. The actions read and dead print entries\n"
      "and dead letters. resend gives dead letters to their consumers again. seek, retain, purge,\n"
