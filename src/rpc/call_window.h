@@ -29,7 +29,7 @@
 
 #define TRP_CALL_WINDOW_PROBES 2u
 #define TRP_CALL_WINDOW_PROBE_NS (10 * TRP_NS_PER_S) /* A probe's timeout. */
-#define TRP_CALL_WINDOW_BATCH_MIN 4u
+#define TRP_CALL_WINDOW_BATCH_MIN 2u
 /* Slow calls may follow quick ones at any time, so a batch grows beyond NEAR only to cover a long round trip: by one
  * call for each CALL_NS. */
 #define TRP_CALL_WINDOW_BATCH_NEAR 64u

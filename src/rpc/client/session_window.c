@@ -238,6 +238,12 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
                                      trp_call_charge_t *charge)
 {
     session_window_t *window = window_find(self, letter->to);
+    if ((self->flags & TRP_CELL_CLIENT) == 0) {
+        if (window != NULL) { /* Its calls are from before the session was trusted. */
+            window_release(self->dispatcher, window, WINDOW_RELEASE_ALL);
+        }
+        return trp_send(self->dispatcher, letter);
+    }
     if (window == NULL && (window = window_create(self, letter->to)) == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -19,10 +19,10 @@
 #include "rpc/call_window.h"
 #include "rpc/internal.h"
 
-/* Whether the actor serves a client that is not trusted. */
+/* Whether the actor is a session, whose calls must use trp_session_window_send. */
 static inline bool trp_session_is_paced(const troupe_actor_t *self)
 {
-    return TRP_UNLIKELY((self->flags & TRP_CELL_CLIENT) != 0);
+    return TRP_UNLIKELY((self->flags & TRP_CELL_ATTACHED) != 0);
 }
 
 /* Sends or queues a request. If its sender is an ask, `charge` must live as long as that, and is set when the request

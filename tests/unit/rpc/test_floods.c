@@ -5,8 +5,11 @@
 
 #include <troupe/troupe.h>
 
+#include <netinet/in.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "calc.h"
 #include "nodes.h"
@@ -260,6 +263,44 @@ static void a_client_that_never_reads_is_slowed_and_then_closed(void)
     scene_end(&scene);
 }
 
+/* Sends half of a flood, which mostly waits, and the other half as a trusted session. */
+static troupe_err_t front_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_proxy_t *proxy = node_proxy(troupe_actor_node(self));
+    (void)state;
+    (void)args;
+    for (uint32_t i = 0; i < FLOOD_LEN; i++) {
+        const calc_pair_t pair = {i, 1};
+        const troupe_request_t request = calc_request(proxy, CALC_NOTE, &pair);
+        CHECK_OK(i == FLOOD_LEN / 2 ? troupe_session_trust(self) : TROUPE_OK);
+        CHECK_OK(troupe_proxy_send(&request));
+    }
+    troupe_proxy_close(&proxy);
+    return TROUPE_OK;
+}
+
+static void calls_keep_their_order_when_their_session_is_trusted(void)
+{
+    static const troupe_behavior_t front = {
+        .size = sizeof(front), .name = "front", .init = front_init, .receive = desk_receive};
+    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
+    scene_t scene;
+    scene_begin(&scene, false);
+    options.address = "127.0.0.1:0";
+    options.session.behavior = &front;
+    REQUIRE_OK(troupe_node_listen(scene.node, &options, &scene.listener));
+    const troupe_listener_info_t info = scene_info(&scene);
+    const struct sockaddr_in address = {
+        .sin_family = AF_INET,
+        .sin_port = htons((uint16_t)strtoul(strchr(info.address, ':') + 1, NULL, 10)),
+        .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
+    CHECK_EVENTUALLY(atomic_load(&served) == FLOOD_LEN, WAIT_MS);
+    (void)close(fd);
+    scene_end(&scene);
+}
+
 /* Sends one batch at `now_ms`, whose probe takes `took_ms`. Returns its length. */
 static uint32_t window_batch(trp_call_window_t *window, uint64_t now_ms, uint64_t took_ms)
 {
@@ -277,11 +318,11 @@ static void a_window_grows_despite_distance_and_shrinks_with_queueing(void)
 {
     trp_call_window_t window = {0};
     for (uint64_t i = 0; i < 10; i++) {
-        CHECK_EQ_U64(window_batch(&window, i * 80, 80), i < 8 ? 4u << i : 1024);
+        CHECK_EQ_U64(window_batch(&window, i * 80, 80), i < 9 ? 2u << i : 1024);
     }
     CHECK_EQ_U64(window_batch(&window, 800, 200), 1024);
     CHECK_EQ_U64(window_batch(&window, 1000, 80), 512);
-    CHECK_EQ_U64(window_batch(&window, 9000, 80), 4);
+    CHECK_EQ_U64(window_batch(&window, 9000, 80), 2);
 }
 
 static void quick_calls_leave_little_room_for_slow_ones(void)
@@ -300,6 +341,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(cancelled_calls_that_wait_never_start),
     CHECK_CASE(a_burst_of_large_calls_closes_no_client),
     CHECK_CASE(a_client_that_never_reads_is_slowed_and_then_closed),
+    CHECK_CASE(calls_keep_their_order_when_their_session_is_trusted),
     CHECK_CASE(a_window_grows_despite_distance_and_shrinks_with_queueing),
     CHECK_CASE(quick_calls_leave_little_room_for_slow_ones),
 };
