@@ -11,6 +11,10 @@
 #include "pubsub/publish/request.h"
 
 #define PUBLISH_TEXT_SIZE 512u
+#define PUBLISH_KEPT_LEN_MAX 256u /* A client's answered requests that take more answers. */
+/* Once a dispatcher's clients hold a quarter of its asks, each keeps only a few. Actors need the rest. */
+#define PUBLISH_SHARD_ASKS (1u << 18)
+#define PUBLISH_CROWDED_LEN_MAX 256u
 
 /* A message on its way into a topic. */
 typedef struct publish {
@@ -208,6 +212,13 @@ static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
     trp_buf_fini(&json);
 }
 
+static void publish_forget_oldest(trp_nats_client_t *client)
+{
+    trp_nats_request_t *oldest = trp_nats_requests_oldest(&client->asked);
+    trp_ask_cancel(client->self->dispatcher, oldest->asker.id);
+    trp_nats_requests_remove(&client->asked, oldest);
+}
+
 static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                      void *context)
 {
@@ -218,6 +229,10 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
         publish_pass_reply(client, subject, &reply->message);
         request->is_answered = true;
         if (request->is_private) {
+            trp_nats_requests_keep(&client->asked, request);
+            if (client->asked.kept_len > PUBLISH_KEPT_LEN_MAX) {
+                publish_forget_oldest(client);
+            }
             return TROUPE_OK;
         }
     } else if (!request->is_answered && reply->error == TROUPE_ENOSUBSCRIBER) {
@@ -233,14 +248,14 @@ static troupe_err_t publish_on_reply(troupe_actor_t *self, void *state, const tr
 
 /* ---- requests and replies of the client ------------------------------------------------------ */
 
-/* Returns the request's sender. If no ask can be opened, NATS clients can still answer. */
+/* Returns the request's sender. If no ask can be opened, NATS clients can still answer, unless it is private. */
 static uint64_t publish_open_ask(trp_nats_client_t *client, trp_view_t reply, bool is_private)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
-    while (client->asked.size >= TRP_NATS_REQUESTS_SIZE_MAX) {
-        trp_nats_request_t *oldest = trp_nats_requests_oldest(&client->asked);
-        trp_ask_cancel(d, oldest->asker.id);
-        trp_nats_requests_remove(&client->asked, oldest);
+    while (client->asked.size >= TRP_NATS_REQUESTS_SIZE_MAX ||
+           (client->asked.len >= PUBLISH_CROWDED_LEN_MAX &&
+            client->shard->asked_len >= PUBLISH_SHARD_ASKS)) {
+        publish_forget_oldest(client);
     }
     trp_nats_request_t *request = trp_nats_requests_add(&client->asked, reply, d->now);
     if (request == NULL) {
@@ -313,6 +328,11 @@ static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
     }
     if (message->reply.size > 0) {
         publish.sender = publish_open_ask(client, message->reply, is_private);
+    }
+    if (is_private && !trp_id_is_ask(publish.sender) && !client->is_stopping) {
+        publish_drop(client->self->dispatcher, &publish, TROUPE_DROP_OVERLOAD);
+        trp_nats_answer(client, message->reply, TROUPE_EOVERLOAD, NULL, TRP_NATS_TEXT(""));
+        return;
     }
     publish_send(client, &publish);
 }

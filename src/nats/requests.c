@@ -12,17 +12,29 @@ static uint64_t requests_hash(const trp_nats_requests_t *requests, trp_view_t re
     return trp_hash_bytes(reply.data, reply.size, requests->seed) | 1;
 }
 
-void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed)
+static void requests_count(trp_nats_requests_t *requests, int amount)
+{
+    requests->len += (uint32_t)amount;
+    if (requests->total != NULL) {
+        *requests->total += (uint32_t)amount;
+    }
+}
+
+void trp_nats_requests_init(trp_nats_requests_t *requests, uint64_t seed, uint32_t *total)
 {
     *requests = (trp_nats_requests_t){.seed = seed};
+    requests->total = total;
     trp_list_init(&requests->by_age);
+    trp_list_init(&requests->kept);
 }
 
 void trp_nats_requests_fini(trp_nats_requests_t *requests)
 {
+    trp_list_append(&requests->by_age, &requests->kept);
     TRP_LIST_FOREACH_SAFE (link, &requests->by_age) {
         trp_free(TRP_CONTAINER_OF(link, trp_nats_request_t, link));
     }
+    requests_count(requests, -(int)requests->len);
     trp_map_fini(&requests->by_reply);
 }
 
@@ -43,7 +55,7 @@ trp_nats_request_t *trp_nats_requests_add(trp_nats_requests_t *requests, trp_vie
                                     .is_shared = requests->by_reply.len == subjects};
     memcpy(request->reply, reply.data, reply.size);
     trp_list_push_back(&requests->by_age, &request->link);
-    requests->len++;
+    requests_count(requests, 1);
     requests->size += (uint32_t)(sizeof(*request) + reply.size);
     return request;
 }
@@ -55,9 +67,18 @@ void trp_nats_requests_remove(trp_nats_requests_t *requests, trp_nats_request_t 
         (void)trp_map_remove(&requests->by_reply, request->hash, NULL);
     }
     trp_list_remove(&request->link);
-    requests->len--;
+    requests_count(requests, -1);
+    requests->kept_len -= request->is_kept;
     requests->size -= (uint32_t)(sizeof(*request) + request->size);
     trp_free(request);
+}
+
+void trp_nats_requests_keep(trp_nats_requests_t *requests, trp_nats_request_t *request)
+{
+    trp_list_remove(&request->link);
+    trp_list_push_back(&requests->kept, &request->link);
+    requests->kept_len += !request->is_kept;
+    request->is_kept = true;
 }
 
 trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, trp_view_t reply)
@@ -71,7 +92,8 @@ trp_nats_request_t *trp_nats_requests_find(const trp_nats_requests_t *requests, 
 
 trp_nats_request_t *trp_nats_requests_oldest(trp_nats_requests_t *requests)
 {
-    trp_node_link_t *link = trp_list_first(&requests->by_age);
+    trp_node_link_t *link =
+        trp_list_first(requests->kept_len > 0 ? &requests->kept : &requests->by_age);
     return link != NULL ? TRP_CONTAINER_OF(link, trp_nats_request_t, link) : NULL;
 }
 

@@ -312,8 +312,8 @@ static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *
     client->number = atomic_fetch_add(&nats->last_client, 1) + 1;
     client->transport =
         client->session->source->framer.opcode != 0 ? TRP_NATS_WEBSOCKET : TRP_NATS_TCP;
-    trp_nats_requests_init(&client->asked, nats->seed);
-    trp_nats_requests_init(&client->given, nats->seed);
+    trp_nats_requests_init(&client->asked, nats->seed, &client->shard->asked_len);
+    trp_nats_requests_init(&client->given, nats->seed, NULL);
     trp_list_push_back(&client->shard->clients, &client->link);
     trp_nats_count(client, TRP_NATS_CLIENTS, 1);
     trp_nats_watch(client);

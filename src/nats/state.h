@@ -48,6 +48,7 @@ typedef struct trp_nats_peer {
 typedef struct trp_nats_shard {
     TRP_ALIGNED(TRP_CACHE_LINE) trp_list_t clients;
     trp_log_limit_t log_limit;
+    uint32_t asked_len; /* The sum over its clients. */
     uint64_t
         local_acks_until_ns; /* A member is late, so subscriptions do not wait for the cluster. */
     _Atomic uint64_t counters[TRP_NATS_COUNTER_LEN];
@@ -103,6 +104,8 @@ typedef enum trp_nats_wave {
 /* It stays until its end is acknowledged, since mail for it may wait until then. */
 typedef struct trp_nats_subscription {
     trp_subscription_sink_t sink;
+    struct trp_nats_subscription *older; /* With the same key in `by_prefix`, as is the next. */
+    struct trp_nats_subscription *newer;
     trp_view_t sid;
     trp_view_t subject;
     trp_view_t group; /* Empty: none. */
@@ -161,9 +164,9 @@ typedef struct trp_nats_client {
     uint64_t taken_ns;
 
     trp_map_t subscriptions; /* By id, and by the hash of the sid. */
+    trp_map_t by_prefix; /* Hash of the tokens before any wildcard -> the newest subscription. */
     uint32_t subscription_len;
     uint32_t last_id;
-    uint32_t inbox_id; /* The subscription that trp_nats_subscription_for found last. */
     uint32_t topic_id; /* Of the last publish, as is the next. */
     uint32_t topic_generation;
     trp_nats_requests_t asked; /* The client's requests whose asks are open. */

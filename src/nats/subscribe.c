@@ -26,15 +26,102 @@ typedef trp_nats_subscription_t subscription_t;
 static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, trp_view_t subject,
                            const trp_publication_t *what);
 
+static subscription_t *subscribe_at(const trp_map_t *map, uint64_t key)
+{
+    const uint64_t *value = trp_map_find(map, key);
+    return value != NULL ? (subscription_t *)(uintptr_t)*value : NULL;
+}
+
 static subscription_t *subscribe_find(const trp_nats_client_t *client, uint64_t key)
 {
-    const uint64_t *value = trp_map_find(&client->subscriptions, key);
-    return value != NULL ? (subscription_t *)(uintptr_t)*value : NULL;
+    return subscribe_at(&client->subscriptions, key);
 }
 
 static uint64_t subscribe_sid_key(const trp_nats_client_t *client, trp_view_t sid)
 {
     return trp_hash_bytes(sid.data, sid.size, client->nats->seed) | SUBSCRIBE_SID_BIT;
+}
+
+/* ---- finding by subject ---------------------------------------------------------------------- */
+
+/* A walk over the prefixes of a subject, from the empty one. Begin with only `subject` set. */
+typedef struct subscribe_walk {
+    trp_view_t subject;
+    size_t at;
+    uint64_t key; /* In `by_prefix`, for the tokens before `at`. */
+    subscription_t *next;
+} subscribe_walk_t;
+
+/* False: there is no longer prefix without a wildcard. */
+static bool subscribe_next_prefix(const trp_nats_client_t *client, subscribe_walk_t *walk)
+{
+    const trp_view_t subject = walk->subject;
+    if (walk->key == 0) {
+        walk->key = client->nats->seed | 1;
+        return true;
+    }
+    if (walk->at >= subject.size || subject.data[walk->at] == '*' ||
+        subject.data[walk->at] == '>') {
+        return false;
+    }
+    const uint8_t *token = subject.data + walk->at;
+    const uint8_t *dot = memchr(token, '.', subject.size - walk->at);
+    const size_t size = dot != NULL ? (size_t)(dot - token) : subject.size - walk->at;
+    walk->key = trp_hash_bytes(token, size, walk->key) | 1;
+    walk->at += size + 1;
+    return true;
+}
+
+static uint64_t subscribe_prefix_key(const trp_nats_client_t *client, trp_view_t subject)
+{
+    subscribe_walk_t walk = {.subject = subject};
+    while (subscribe_next_prefix(client, &walk)) {
+    }
+    return walk.key;
+}
+
+/* The next subscription that takes messages on the subject, or NULL. */
+static subscription_t *subscribe_next_match(const trp_nats_client_t *client, subscribe_walk_t *walk)
+{
+    while (walk->next != NULL || subscribe_next_prefix(client, walk)) {
+        subscription_t *found =
+            walk->next != NULL ? walk->next : subscribe_at(&client->by_prefix, walk->key);
+        walk->next = found != NULL ? found->older : NULL;
+        if (found != NULL && found->delivered < found->deliveries_max &&
+            trp_nats_subject_covers(found->subject, walk->subject)) {
+            return found;
+        }
+    }
+    return NULL;
+}
+
+static troupe_err_t subscribe_index(trp_nats_client_t *client, subscription_t *added)
+{
+    const uint64_t key = subscribe_prefix_key(client, added->subject);
+    subscription_t *older = subscribe_at(&client->by_prefix, key);
+    const troupe_err_t err = trp_map_put(&client->by_prefix, key, (uintptr_t)added);
+    if (err == TROUPE_OK && older != NULL) {
+        added->older = older;
+        older->newer = added;
+    }
+    return err;
+}
+
+static void subscribe_unindex(trp_nats_client_t *client, const subscription_t *subscription)
+{
+    const uint64_t key = subscribe_prefix_key(client, subscription->subject);
+    uint64_t *newest = trp_map_find(&client->by_prefix, key);
+    if (subscription->older != NULL) {
+        subscription->older->newer = subscription->newer;
+    }
+    if (subscription->newer != NULL) {
+        subscription->newer->older = subscription->older;
+    } else if (newest != NULL && *newest == (uintptr_t)subscription) {
+        *newest = (uintptr_t)subscription->older;
+        if (*newest == 0) {
+            (void)trp_map_remove(&client->by_prefix, key, NULL);
+        }
+    }
 }
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
@@ -91,6 +178,7 @@ static void subscribe_remove(trp_nats_client_t *client, subscription_t *subscrip
         (void)trp_map_remove(&client->subscriptions, key, NULL);
     }
     (void)trp_map_remove(&client->subscriptions, subscription->id, NULL);
+    subscribe_unindex(client, subscription);
     subscribe_end_wait(client, subscription);
     client->subscription_len--;
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
@@ -122,6 +210,7 @@ static troupe_err_t subscribe_add(trp_nats_client_t *client, const trp_nats_op_t
         err = trp_map_put(&client->subscriptions, subscribe_sid_key(client, op->sid),
                           (uintptr_t)added);
     }
+    err = err == TROUPE_OK ? subscribe_index(client, added) : err;
     err = err == TROUPE_OK ? subscribe_change(client, added, false) : err;
     if (err != TROUPE_OK) {
         subscribe_remove(client, added);
@@ -257,6 +346,7 @@ void trp_nats_subscriptions_fini(trp_nats_client_t *client)
         trp_free(entry->key < SUBSCRIBE_SID_BIT ? (void *)(uintptr_t)entry->value : NULL);
     }
     trp_map_fini(&client->subscriptions);
+    trp_map_fini(&client->by_prefix);
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -(int)client->subscription_len);
 }
 
@@ -442,32 +532,14 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
     }
 }
 
-static bool subscribe_takes(const subscription_t *subscription, trp_view_t subject)
-{
-    return subscription != NULL && subscription->delivered < subscription->deliveries_max &&
-           trp_nats_subject_covers(subscription->subject, subject);
-}
-
 trp_nats_subscription_t *trp_nats_subscription_for(trp_nats_client_t *client, trp_view_t subject)
 {
-    subscription_t *last = client->inbox_id != 0 ? subscribe_find(client, client->inbox_id) : NULL;
-    if (subscribe_takes(last, subject)) {
-        return last;
-    }
-    TRP_MAP_FOREACH(entry, &client->subscriptions)
-    {
-        subscription_t *subscription = (subscription_t *)(uintptr_t)entry->value;
-        if (entry->key < SUBSCRIBE_SID_BIT && subscribe_takes(subscription, subject)) {
-            client->inbox_id = subscription->id;
-            return subscription;
-        }
-    }
-    return NULL;
+    return subscribe_next_match(client, &(subscribe_walk_t){.subject = subject});
 }
 
-bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t *message)
+static bool subscribe_send_reply(trp_nats_client_t *client, subscription_t *subscription,
+                                 const trp_nats_message_t *message)
 {
-    subscription_t *subscription = trp_nats_subscription_for(client, message->subject);
     return subscription != NULL && !client->is_closed &&
            trp_nats_may(client, TRP_NATS_SUBSCRIBE, message->subject) &&
            (message->reply.size == 0 ||
@@ -475,11 +547,28 @@ bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t 
            subscribe_send(client, subscription, message) == TROUPE_DROP_LEN;
 }
 
+bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    subscribe_walk_t walk = {.subject = message->subject};
+    trp_map_t served; /* Hash of a queue group -> the member that got the reply. */
+    trp_map_init(&served);
+    bool is_sent = false;
+    for (subscription_t *match; (match = subscribe_next_match(client, &walk)) != NULL;) {
+        const uint64_t key = match->group.size > 0 ? subscribe_sid_key(client, match->group) : 0;
+        if (key == 0 || (subscribe_at(&served, key) == NULL &&
+                         trp_map_put(&served, key, (uintptr_t)match) == TROUPE_OK)) {
+            is_sent |= subscribe_send_reply(client, match, message);
+        }
+    }
+    trp_map_fini(&served);
+    return is_sent;
+}
+
 void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply)
 {
     const trp_nats_message_t status = {.subject = reply,
                                        .headers = TRP_NATS_TEXT("NATS/1.0 503\r\n\r\n")};
     if (client->modes.has_no_responders && client->modes.has_headers) {
-        (void)trp_nats_deliver_reply(client, &status);
+        (void)subscribe_send_reply(client, trp_nats_subscription_for(client, reply), &status);
     }
 }

@@ -150,6 +150,35 @@ def test_a_confined_reply_can_be_answered_and_cannot_fill_the_node():
     until(lambda: node.errors("slow consumer") == 1)
 
 
+def confined_client():
+    node = Node(users_file=scratch_file("user eve\ntoken eve\npublish work\nsubscribe >\n"))
+    eve = Client(node, auth_token="eve")
+    eve.flush("SUB work work\r\n")
+    return eve
+
+
+def test_only_the_last_answered_confined_requests_stay_open():
+    eve = confined_client()
+    eve.send("SUB app.* 1\r\n" + "".join(pub("work", "", f"app.{i}") for i in range(302)))
+    slow, stream, *others = (pub(eve.read().reply) for _ in range(302))
+    eve.send(stream.join(others))
+    equal({eve.read().sid for _ in range(599)}, {"1"})
+    eve.send(others[0] + others[-1] + stream + slow)
+    equal([eve.read().subject for _ in range(3)], ["app.301", "app.1", "app.0"])
+
+
+def test_a_confined_reply_reaches_each_subscription_and_queue_group():
+    eve = confined_client()
+    subscriptions = ("app.> a", "app.in.* b", "*.in.x c", "app.in.x d", "app.in.x e", "app.in.x f",
+                     "app.in.x q q1", "app.in.x q q2", "app.> r r", "app.* x", "app.in y", "app.in.x.> z")
+    eve.flush("".join(f"SUB {words}\r\n" for words in subscriptions))
+    for ended, wanted in ("e", "abcdfqr"), ("q2", "abcdfqr"), ("d", "abcfqr"), ("b", "acfqr"), ("c", "afqr"):
+        eve.flush(f"UNSUB {ended}\r\n")
+        eve.send(pub("work", "", "app.in.x"))
+        eve.send(pub(eve.read().reply))
+        equal("".join(sorted(message.sid[0] for message in [eve.read(), *eve.flush()])), wanted)
+
+
 def test_a_reload_takes_a_subject_that_a_user_has_named_as_its_reply():
     node = Node(users_file=(path := scratch_file(USERS)))
     root = Client(node, auth_token="r00t")
