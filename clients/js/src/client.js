@@ -78,10 +78,12 @@ export class HubClient {
 
     async logout() {
         const command = this.#session.logout();
+        const error = new HubError("auth", "the program has logged out");
         if (this.#state === "connected") {
+            this.#outbox.failOnDetach(error);
             await promised((done) => this.#changeSession("logout", command, done));
         } else {
-            this.#outbox.failWaiting(new HubError("auth", "the program has logged out"));
+            this.#outbox.failWaiting(error);
         }
     }
 

@@ -111,9 +111,15 @@ export class Outbox {
         this.#waiting = new Set();
         this.#sent.forEach((call) => this.#retry(call, "retriesOnClose", error));
         younger.forEach((call) => this.#waiting.add(call));
+        this.#waiting.forEach((call) => call.detachError && this.#finish(call, call.detachError));
         if (this.#command) {
             this.#endCommand(this.#command, error);
         }
+    }
+
+    // The requests made so far need a session that no later connection will have.
+    failOnDetach(error) {
+        this.#counted.forEach((call) => (call.detachError = error));
     }
 
     failWaiting(error) {

@@ -124,6 +124,21 @@ scene("what a draining hub has not read is sent again", {}, async ({ client, acc
     next.hear("later");
 });
 
+scene("an unread request is not sent again after a logout", { token: "t" }, async (stage) => {
+    const peer = await stage.accept();
+    await peer.say("auth:success");
+    const request = held(stage.client.request("before"));
+    held(stage.client.logout());
+    held(stage.client.request("behind"));
+    await peer.say(drain(1));
+    await peer.drop(1001);
+    const next = await stage.accept();
+    await next.say("logout:success");
+    await next.say("logout:success");
+    next.hear("logout", "logout", "behind");
+    await rejects(request, { kind: "auth", sent: false });
+});
+
 scene("an unread request that never leaves again has not run", {}, async (stage) => {
     const request = held(stage.client.request("a"));
     await (await stage.accept()).say(drain(0));

@@ -247,7 +247,11 @@ void trp_hubc_pending_recall(troupe_hub_client_t *client, uint64_t read_len)
         trp_hubc_call_t *call = pending_of_entry(entry);
         if (call->number > read_len && !trp_hubc_call_is_own(call)) {
             call->was_sent = call->was_sent_before;
-            pending_settle(call, &(trp_hubc_outcome_t){.error = TROUPE_EUNREACHABLE});
+            if (trp_hubc_call_is_command(call)) {
+                pending_leave(call); /* Earlier calls still need the token. */
+            } else {
+                pending_settle(call, &(trp_hubc_outcome_t){.error = TROUPE_EUNREACHABLE});
+            }
             trp_hubc_pending_wait(call);
         }
     }

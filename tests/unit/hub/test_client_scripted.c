@@ -210,6 +210,22 @@ static void calls_that_a_draining_hub_has_not_read_are_sent_again(void)
     say("auth:success");
     REPLY(unread, "1");
     REPLY(login, "");
+
+    unread = BEGIN(.action = "a:unread");
+    promise_t *logout = BEGIN(OF(LOGOUT));
+    EXPECT("'a:unread'");
+    EXPECT("logout");
+    say("{'id':'@','action':'@drain','data':{'read':2}}");
+    stand_in_hang_up(&hub);
+    stand_in_welcome(&hub);
+    EXPECT("auth:t");
+    say("auth:success");
+    EXPECT("'a:unread'");
+    EXPECT("logout");
+    answer(last_id, "'data':2");
+    say("logout:success");
+    REPLY(unread, "2");
+    REPLY(logout, "");
     finish();
 }
 
