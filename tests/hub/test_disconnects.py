@@ -12,7 +12,7 @@ import time
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import SLOWNESS, run, wait  # noqa: E402
 from gate import certificate  # noqa: E402
-from hubgate import Hubgate  # noqa: E402
+from hubgate import Hubgate, request  # noqa: E402
 from rawsocket import BINARY, PING, TEXT, check, frame  # noqa: E402
 
 BEAT_MS = int(500 * SLOWNESS)
@@ -76,8 +76,30 @@ def a_client_that_a_drain_cuts_off_gets_its_close_frame():
         gate.code = gate.process.wait()
 
 
+def a_drain_answers_a_paused_backlog():
+    with Hubgate({"gateway.drain_ms": 20000}, actions_max=1, intake_max=2, action_ms=3) as gate:
+        with gate.client() as client:
+            client.write(b"".join(request(i, "test:never") for i in range(100)))
+            client.answer()
+            gate.stop()
+            check(len({client.answer()["id"] for _ in range(99)}), 99)
+            check((client.event()["data"], client.closed()), ({"read": 100}, 1001))
+
+
+def a_backlog_that_outlasts_a_drain_is_reported():
+    with Hubgate({"gateway.drain_ms": 2 * BEAT_MS}, actions_max=1, intake_max=2) as gate, gate.client() as client:
+        client.write(request("first", "test:echo") + b"".join(request(i, "test:never") for i in range(500)))
+        client.answer()
+        gate.stop()
+        while (said := client.next())["id"] != "@":
+            pass
+        assert said["data"]["read"] < 500, said
+        gate.code = gate.process.wait()
+
+
 if __name__ == "__main__":
     sys.exit(run([
         a_slow_client_that_reads_steadily_stays, a_slow_client_that_reads_steadily_stays_over_tls,
         a_client_that_stops_reading_behind_a_backlog_goes, each_disconnect_has_a_close_frame_and_a_logged_reason,
-        a_client_that_a_drain_cuts_off_gets_its_close_frame]))
+        a_client_that_a_drain_cuts_off_gets_its_close_frame, a_drain_answers_a_paused_backlog,
+        a_backlog_that_outlasts_a_drain_is_reported]))

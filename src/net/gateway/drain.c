@@ -10,6 +10,12 @@
 #include "net/gateway/shard.h"
 #include "net/gateway/websocket/websocket.h"
 
+static bool drain_is_late(const trp_session_origin_t *source)
+{
+    return atomic_load_explicit(&source->is_late, memory_order_relaxed) ||
+           atomic_load_explicit(&source->drain_gate->is_late, memory_order_relaxed);
+}
+
 static bool drain_is_cut(const trp_session_origin_t *source)
 {
     return atomic_load_explicit(&source->is_cut, memory_order_relaxed) ||
@@ -43,8 +49,10 @@ static uint64_t session_handled(const trp_gateway_session_t *session)
  * never be reached, so an empty socket also counts as done. */
 static bool session_has_more(const trp_gateway_session_t *session)
 {
-    if (session->tells_drain && session->is_paused && session->ahead == 0) {
-        return false; /* The backlog might outlast the drain, and the client can resend it. */
+    /* The backlog might outlast the drain. Not every client resends it, so it gets half of the time first. */
+    if (session->tells_drain && session->is_paused && session->ahead == 0 &&
+        drain_is_late(session->source)) {
+        return false;
     }
     return session_is_stream(session) && session_handled(session) < session->drain_limit &&
            (session->is_paused || trp_list_is_linked(&session->resume_link) ||
@@ -257,6 +265,12 @@ troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *sourc
                           memory_order_seq_cst);
     troupe_err_t err = drain_post(drain_gate);
     if (err == TROUPE_OK) {
+        err = trp_drain_gate_wait(drain_gate, drain_is_over, source,
+                                  trp_clock_now() / 2 + deadline_ns / 2);
+    }
+    if (err == TROUPE_ETIMEOUT) {
+        atomic_store_explicit(source != NULL ? &source->is_late : &drain_gate->is_late, true,
+                              memory_order_relaxed);
         err = trp_drain_gate_wait(drain_gate, drain_is_over, source, deadline_ns);
     }
     if (err == TROUPE_ETIMEOUT) {

@@ -19,6 +19,7 @@ typedef struct trp_drain_gate {
     _Atomic uint64_t connections; /* Currently open. */
     uint32_t connections_max;     /* Set before the start; 0: no bound. */
     _Atomic bool is_closed;       /* The node is stopping, and admits no clients. */
+    _Atomic bool is_late;         /* Half of the drain's time has passed. */
     _Atomic bool is_cut;          /* The drain's deadline has passed. */
     pthread_mutex_t mutex;
     pthread_cond_t changed; /* Uses the monotonic clock. */

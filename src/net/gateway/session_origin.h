@@ -109,6 +109,7 @@ typedef struct trp_session_origin_past {
 struct trp_session_origin {
     _Atomic uint32_t refs;
     _Atomic bool is_draining; /* See drain.h. */
+    _Atomic bool is_late;     /* Half of the drain's time has passed. */
     _Atomic bool is_cut;      /* The drain's deadline has passed. */
     _Atomic bool is_closed;   /* The listener's or connector's actor has ended. */
     trp_drain_gate_t *drain_gate;
