@@ -10,6 +10,8 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
 
 #include "expect.h"
 
@@ -30,6 +32,18 @@ static unsigned char large[300000];
 static char long_id[256];
 static troupe_node_t *node;
 static troupe_kind_t *orders;
+
+/* A topic forgets an id after an hour. So the wall clock of each run starts when the first stores were recorded. */
+#define RECORDED_AT_S 1798524264
+static time_t clock_offset_s;
+
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+int clock_gettime(clockid_t id, struct timespec *now)
+{
+    const int result = (int)syscall(SYS_clock_gettime, id, now);
+    now->tv_sec += id == CLOCK_REALTIME ? clock_offset_s : 0;
+    return result;
+}
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -226,6 +240,7 @@ int main(int argc, char **argv)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = receive};
     EXPECT(argc >= 3);
+    clock_offset_s = RECORDED_AT_S - time(NULL);
     const bool is_stranger = strcmp(argv[1], "stranger") == 0;
     const troupe_node_options_t options = {.size = sizeof(options),
                                            .dispatchers = 2,
