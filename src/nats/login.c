@@ -59,6 +59,7 @@ void trp_nats_login_renew(trp_nats_client_t *client)
         }
         login_set_user(client, users, user);
         trp_nats_subscriptions_review(client);
+        trp_nats_targets_review(client);
     }
     trp_nats_users_unref(&users);
 }

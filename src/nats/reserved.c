@@ -166,6 +166,27 @@ void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscript
     }
 }
 
+void trp_nats_targets_review(trp_nats_client_t *client)
+{
+    if (client->targets == NULL || client->user == NULL) {
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
+        reserved_pending_t *pending = TRP_CONTAINER_OF(link, reserved_pending_t, link);
+        char subject[TROUPE_TOPIC_SIZE_MAX + 1];
+        if (pending->call == NULL) {
+            continue;
+        }
+        trp_text_format(subject, sizeof(subject), "troupe.call.%s.%s",
+                        pending->target->service->service.name, pending->method->name);
+        if (!trp_nats_user_may(client->user, TRP_NATS_PUBLISH, trp_view_from_string(subject))) {
+            trp_actor_call_cancel(client->self->dispatcher, pending->call);
+            trp_nats_answer(client, pending->reply, TROUPE_EPERM, NULL, TRP_NATS_TEXT(""));
+            reserved_end(client, pending);
+        }
+    }
+}
+
 void trp_nats_targets_fini(trp_nats_client_t *client)
 {
     if (client->targets == NULL) {
