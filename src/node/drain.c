@@ -355,8 +355,9 @@ static const struct drain_phase {
     {"clients", 50, IF_STARTED, .of_modules = TRP_PHASE_MOVE_CLIENTS},
     {"offers", 0, IF_STARTED, .of_modules = TRP_PHASE_REFUSE_WORK},
     {"drain", 50, IF_STARTED | IF_STOP, .of_modules = TRP_PHASE_END_SESSIONS},
+    {"subscriptions", 20, IF_WAITS | IF_LEAVE, .run = drain_withdraw}, /* Ends its readiness. */
     {"services", 50, IF_STARTED, .of_modules = TRP_PHASE_FINISH_CALLS},
-    {"subscriptions", 20, IF_WAITS, .run = drain_withdraw},
+    {"subscriptions", 20, IF_WAITS | IF_STOP, .run = drain_withdraw},
     {"work", 80, IF_WAITS, .run = drain_work},
     {"admin", 0, IF_STARTED | IF_STOP, .run = drain_close_admin},
     {"mailboxes", 50, IF_WAITS, .run = drain_mail, .closes = TRP_CLOSED_PORTS},

@@ -303,6 +303,7 @@ static void a_stop_takes_over_from_a_leave_that_waits_for_a_call(void)
     REQUIRE_OK(troupe_proxy_begin(&later, &slot));
     CHECK_EVENTUALLY(atomic_load(&begun) == 1, WAIT_MS);
     CHECK_OK(troupe_node_leave(server));
+    CHECK_EVENTUALLY(!troupe_node_is_up(server), 4000); /* Not only after the 5 s for calls. */
     CHECK_EVENTUALLY(services_count(caller) == 0, WAIT_MS);
     CHECK_ERR(troupe_node_stop(server, 0), TROUPE_ETIMEOUT);
     CHECK(troupe_slot_take(&slot, NULL) != TROUPE_OK);
