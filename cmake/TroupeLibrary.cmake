@@ -30,8 +30,8 @@ set_target_properties(
                VERSION ${PROJECT_VERSION}
                # Later versions only add to the ABI of 0.1.0 (tests/compat), so the soname stays.
                SOVERSION 0.1
-               INSTALL_RPATH "$ORIGIN" # For the engines of the store.
                LINK_DEPENDS "${PROJECT_SOURCE_DIR}/cmake/troupe.map")
+set_property(TARGET troupe_shared APPEND PROPERTY INSTALL_RPATH "$ORIGIN") # For the engines of the store.
 if(TROUPE_SANITIZE)
     # The sanitizer's run-time is in the program, not in the library.
     set_target_properties(troupe_shared PROPERTIES EXCLUDE_FROM_ALL ON)

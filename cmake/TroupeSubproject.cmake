@@ -11,8 +11,8 @@ endif()
 set(troupe_JS_DIR "${PROJECT_SOURCE_DIR}/clients/js" CACHE INTERNAL "For troupe_page")
 
 # GNUInstallDirs would fill the cache, and so move the outer project's libraries from lib to lib64.
-set(kinds BINDIR LIBDIR DATADIR MANDIR)
-set(defaults bin lib share share/man)
+set(kinds BINDIR LIBDIR INCLUDEDIR DATADIR MANDIR)
+set(defaults bin lib include share share/man)
 foreach(kind default IN ZIP_LISTS kinds defaults)
     if(NOT CMAKE_INSTALL_${kind})
         set(CMAKE_INSTALL_${kind} ${default})

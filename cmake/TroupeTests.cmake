@@ -86,6 +86,8 @@ function(troupe_describe_test name label)
     set_tests_properties("${name}" PROPERTIES SKIP_RETURN_CODE 77)
     if(name MATCHES "^(${troupe_gate_tests})$")
         set_property(TEST "${name}" APPEND PROPERTY LABELS gate)
+        math(EXPR timeout "${timeout} * 2") # They compute, and share the processors.
+        set_tests_properties("${name}" PROPERTIES TIMEOUT ${timeout})
     endif()
     if(name MATCHES "^(cluster.(membership|pubsub|seeds)|store.postgres|simulator.regressions)$")
         set_tests_properties("${name}" PROPERTIES COST 50) # Long, so they start first.

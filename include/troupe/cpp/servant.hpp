@@ -71,6 +71,9 @@ void run_method(instance<A> &it, [[maybe_unused]] troupe_call_t *call,
     if constexpr (answers<A, M, task<call_reply<M>>>) {
         if (method_of<M>::form != TROUPE_METHOD_ONEWAY) {
             check(troupe_call_defer(call, &due));
+            it.core().fail_due = [](actor_core &core, troupe_err_t err, const char *text) noexcept {
+                fail_call(troupe_call_due(core.self, core.due), err, text);
+            };
         }
         it.begin(await_method(it, std::move(method), due), troupe_ref_none(), due);
     } else if constexpr (answers<A, M, void>) {

@@ -148,6 +148,8 @@ struct actor_core : pinned {
     std::optional<task<>> handler; /* At most one is suspended, */
     troupe_ref_t asker{};          /* and owes an answer to this sender */
     troupe_due_t due{};            /* or to this call. */
+    /* Set by servants only, so that other actors link with a core build. */
+    void (*fail_due)(actor_core &, troupe_err_t, const char *) noexcept = nullptr;
     std::list<std::shared_ptr<pending>> asks;
     std::list<std::shared_ptr<pending>>
         postponed; /* Callbacks and signals that wait for `handler`. */
@@ -175,8 +177,8 @@ struct actor_core : pinned {
 
     void fail_asker(troupe_err_t err, const char *text) noexcept
     {
-        if (troupe_call_t *call = due.id != 0 ? troupe_call_due(self, due) : nullptr) {
-            fail_call(call, err, text);
+        if (due.id != 0) {
+            fail_due(*this, err, text);
         } else {
             ignore(troupe_ask_fail(self, asker, err));
         }
