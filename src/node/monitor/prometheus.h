@@ -49,7 +49,8 @@ void trp_prometheus_finish(trp_prometheus_t *writer);
 #define TRP_METRIC(kind, metric, label, key, value, help)                                          \
     do {                                                                                           \
         static const trp_field_t fields[2] = {{TRP_FIELD_##kind, NULL, metric, help, .size = 8}};  \
-        trp_prometheus_add(writer, fields, label, key, &(uint64_t){value});                        \
+        const uint64_t metric_value = (value);                                                     \
+        trp_prometheus_add(writer, fields, label, key, &metric_value);                             \
     } while (0)
 
 #endif
