@@ -62,14 +62,14 @@ static void cloud_draw_fault(trp_random_t *random, plan_t *plan, trp_fault_kind_
     }
 }
 
-void cloud_draw(trp_random_t *random, plan_t *plan)
+static void cloud_draw_with(trp_random_t *random, plan_t *plan, uint32_t names)
 {
     static const trp_fault_kind_t kinds[] = {
         TRP_FAULT_REPLACE,   TRP_FAULT_REPLACE, TRP_FAULT_REPLACE,  TRP_FAULT_SCALE,
         TRP_FAULT_SCALE,     TRP_FAULT_SWAP,    TRP_FAULT_LOSS,     TRP_FAULT_PARTITION,
         TRP_FAULT_PARTITION, TRP_FAULT_STOP,    TRP_FAULT_BLACKOUT, TRP_FAULT_SLOW_CPU,
         TRP_FAULT_CRASH};
-    plan->names = trp_plan_between(random, 0, PLAN_NAMES_FOREIGN);
+    plan->names = names;
     plan->seeds = plan->names == PLAN_NAMES_SEEDS_DNS  ? plan->nodes
                   : plan->names == PLAN_NAMES_BALANCER ? 1
                   : trp_plan_one_in(random, 4)         ? trp_plan_between(random, 1, 2)
@@ -83,6 +83,24 @@ void cloud_draw(trp_random_t *random, plan_t *plan)
         }
         cloud_draw_fault(random, plan, kind);
     }
+}
+
+void cloud_draw(trp_random_t *random, plan_t *plan)
+{
+    cloud_draw_with(random, plan, trp_plan_between(random, 0, PLAN_NAMES_FOREIGN));
+}
+
+void cloud_draw_lost_majority(trp_random_t *random, plan_t *plan)
+{
+    cloud_draw_with(random, plan, trp_plan_between(random, PLAN_NAMES_HOSTS, PLAN_NAMES_BALANCER));
+    plan->strategy =
+        plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_MAJORITY : plan->strategy;
+    uint32_t survivors = 1u << trp_plan_between(random, 0, plan->nodes - 1);
+    survivors |= plan->nodes > 4 ? 1u << trp_plan_between(random, 0, plan->nodes - 1) : 0;
+    plan->faults.len = plan->faults.items[0].kind != TRP_FAULT_LOSS;
+    trp_fault_t *loss = cloud_add(random, plan, TRP_FAULT_LOSS);
+    loss->at_ms += TRP_PLAN_FORMED_MS;
+    loss->from = ((1u << plan->nodes) - 1) & ~survivors;
 }
 
 /* ---- during a run ---------------------------------------------------------------------------- */

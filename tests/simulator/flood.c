@@ -5,8 +5,9 @@
 
 #include <inttypes.h>
 
-#define FLOOD_SEEDS 32u /* One run of so many has a flood. */
-#define FLOOD_SEED 13u
+#define FLOOD_SEEDS 32u /* Of so many seeds in a row, these have a flood: */
+#define FLOOD_SEED_FIRST 13u
+#define FLOOD_SEED_LAST 18u
 #define FLOOD_LEN 1400u /* More than a mailbox holds. */
 #define FLOOD_SIZE 60000u
 #define FLOOD_AHEAD_MAX 800u /* The watermark and the link's queue, and half as much again. */
@@ -103,7 +104,8 @@ void flood_start(life_t *life, troupe_node_t *node)
     const flooder_t flooder = {.life = life};
     const troupe_spawn_options_t spawn = {
         .size = sizeof(spawn), .args = &flooder, .args_size = sizeof(flooder)};
-    if (record.plan->seed % FLOOD_SEEDS != FLOOD_SEED) {
+    const uint64_t place = record.plan->seed % FLOOD_SEEDS;
+    if (place < FLOOD_SEED_FIRST || place > FLOOD_SEED_LAST) {
         record_check("flow", false, EXCUSE_NOT_SAMPLED);
     } else if (life->host <= 1) {
         troupe_err_t err = troupe_node_spawn(node, &behavior, &spawn, NULL);

@@ -18,8 +18,8 @@
 #include "simulator/database.h"
 #include "simulator/program/program.h"
 
-static const char *const step_names[] = {"reader", "sender", "quit", "watcher",
-                                         "client", "feeder", NULL};
+static const char *const step_names[] = {"reader", "sender", "quit",  "watcher",
+                                         "client", "feeder", "crowd", NULL};
 
 static const struct {
     const char *name;
@@ -31,11 +31,13 @@ static const struct {
     {"seeds", offsetof(plan_t, seeds), 1, PLAN_NODES_MAX},
     {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_KEEP_ALL},
     {"form_quorum", offsetof(plan_t, form_quorum), 1, PLAN_NODES_MAX},
-    {"dispatchers", offsetof(plan_t, dispatchers), 1, 8},
+    {"dispatchers", offsetof(plan_t, dispatchers), 1, PLAN_DISPATCHERS_MAX},
     {"names", offsetof(plan_t, names), 0, PLAN_NAMES_FOREIGN},
     {"peers_file", offsetof(plan_t, peers_file), 0, 1},
     {"store", offsetof(plan_t, store), 0, 1},
     {"program", offsetof(plan_t, program), 0, 1},
+    {"window_kib", offsetof(plan_t, window_kib), 0, 4096},
+    {"memory_mib", offsetof(plan_t, memory_mib), 0, 1024},
 };
 
 /* ---- drawing --------------------------------------------------------------------------------- */
@@ -129,6 +131,8 @@ plan_t plan_draw(uint64_t seed)
     }
     if (seed % 5 < 2) {
         cloud_draw(&random, &plan);
+    } else if (trp_plan_one_in(&random, 5)) {
+        cloud_draw_lost_majority(&random, &plan);
     }
     draw_store_faults(&random, &plan);
     return plan;
@@ -195,6 +199,37 @@ static void draw_program_end(trp_random_t *random, plan_t *plan)
     }
 }
 
+static void draw_budgets(trp_random_t *random, plan_t *plan)
+{
+    if (trp_plan_one_in(random, 2)) {
+        plan->window_kib = trp_plan_one_in(random, 2) ? 64 : trp_plan_between(random, 65, 1024);
+    }
+    if (trp_plan_one_in(random, 2)) {
+        plan->memory_mib = trp_plan_one_in(random, 2) ? 64 : trp_plan_between(random, 65, 128);
+    }
+    if (trp_plan_one_in(random, 6)) {
+        plan->dispatchers = trp_plan_between(random, 4, PLAN_DISPATCHERS_MAX);
+    }
+}
+
+/* Crowds start together. Beside them, a thread publishes another topic to a quick reader. */
+static void draw_crowds(trp_random_t *random, plan_t *plan)
+{
+    trp_fault_t *steps = plan->faults.items;
+    draw_step(random, plan, PLAN_READER, TOPIC_NEWS);
+    draw_step(random, plan, PLAN_SENDER, TOPIC_NEWS);
+    steps[0].value = 0;
+    steps[1].value = SENDER_PORT * (int32_t)step_unit(STEP_STYLE);
+    steps[1].duration_ms = 3000;
+    for (uint32_t len = trp_plan_between(random, 1, 3); len > 0; len--) {
+        draw_step(random, plan, PLAN_CROWD, trp_plan_between(random, 0, PROGRAM_NODES));
+        steps[plan->faults.len - 1].at_ms = steps[1].at_ms;
+        steps[plan->faults.len - 1].duration_ms = trp_plan_one_in(random, 8)
+                                                      ? trp_plan_between(random, 20, 100)
+                                                      : trp_plan_between(random, 1, 5);
+    }
+}
+
 /* Most steps share a topic, so that they meet. */
 plan_t plan_draw_program(uint64_t seed)
 {
@@ -207,6 +242,11 @@ plan_t plan_draw_program(uint64_t seed)
                    .form_quorum = 1,
                    .dispatchers = trp_plan_between(&random, 1, 3),
                    .program = 1};
+    draw_budgets(&random, &plan);
+    if (seed % 4 == 0) {
+        draw_crowds(&random, &plan);
+        return plan;
+    }
     const uint32_t topic = trp_plan_between(&random, 0, TOPICS - 1);
     const uint32_t readers = trp_plan_between(&random, 1, 8);
     for (uint32_t len = readers + trp_plan_between(&random, 1, 3); plan.faults.len < len;) {

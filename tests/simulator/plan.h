@@ -15,6 +15,7 @@
 #include "testkit/plan.h"
 
 #define PLAN_NODES_MAX 7u
+#define PLAN_DISPATCHERS_MAX 16u
 #define PLAN_NAMES_HOSTS 1u     /* Nodes advertise host names, and list their seeds by them. */
 #define PLAN_NAMES_SEEDS_DNS 2u /* One name has the addresses of all nodes. */
 #define PLAN_NAMES_BALANCER 3u  /* The only seed is an address that leads to any node. */
@@ -27,7 +28,8 @@ enum {
     PLAN_QUIT,
     PLAN_WATCHER,
     PLAN_CLIENT,
-    PLAN_FEEDER
+    PLAN_FEEDER,
+    PLAN_CROWD
 };
 
 typedef struct plan {
@@ -41,6 +43,9 @@ typedef struct plan {
     uint32_t peers_file; /* Not 0: the nodes have one. */
     uint32_t store;   /* Not 0: they have a store, and run entities. The text may leave it out. */
     uint32_t program; /* Not 0: the faults are the steps of a program. It may be left out too. */
+    uint32_t
+        window_kib; /* A program's link.window, and a quarter of its link.queue_size; 0: the defaults. */
+    uint32_t memory_mib; /* A program's limits.memory; 0: the default. */
     trp_plan_t faults;
 } plan_t;
 

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 36u
+#define TALLY_INVARIANTS 37u
 #define TALLY_OF_PROGRAMS 25u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */

@@ -26,14 +26,20 @@ uint32_t step_choices(uint32_t kind, uint32_t digit)
         {1, 2, 1, 1, 1, 1},
         {PROGRAM_NODES, 1, 2, 1, 1, 1},
         {PROGRAM_NODES, 1, 1, 1, 1, 1},
+        {PROGRAM_NODES + 1, CROWD_STYLES, PACES, CROWD_SIZES, CROWD_SHAPES, ROUTES},
     };
     return choices[kind - PLAN_READER][digit];
 }
 
-static uint32_t step_digit(const trp_fault_t *step, uint32_t digit)
+uint32_t step_unit(uint32_t digit)
 {
     static const uint32_t units[STEP_DIGITS] = {100000, 10000, 1000, 100, 10, 1};
-    return (uint32_t)step->value / units[digit] % 10;
+    return units[digit];
+}
+
+static uint32_t step_digit(const trp_fault_t *step, uint32_t digit)
+{
+    return (uint32_t)step->value / step_unit(digit) % 10;
 }
 
 bool step_is_valid(const trp_fault_t *step)
@@ -100,6 +106,8 @@ static void step_run(troupe_node_t *node, void *user)
         program.quitting |= 1u << step->host;
         MUST(step->choices[STEP_STYLE] ? troupe_node_leave(node)
                                        : troupe_node_stop(node, PROGRAM_PATIENCE_MS));
+    } else if (step->kind == PLAN_CROWD) {
+        crowd_run(step, node);
     } else if (step->kind >= PLAN_WATCHER) {
         (step->kind == PLAN_WATCHER  ? watcher_run
          : step->kind == PLAN_CLIENT ? client_run
@@ -177,8 +185,12 @@ static void program_play_faults(const plan_t *plan)
 static void program_watch_memory(troupe_node_t *node, void *host)
 {
     troupe_stats_t stats = {.size = sizeof(stats)};
+    /* The senders of a crowd may all send before the first is paused. System messages get 1/16 more. */
+    const uint64_t ceiling =
+        (uint64_t)(record.plan->memory_mib != 0 ? record.plan->memory_mib : 1024) << 20;
+    const uint64_t bound = program.has_crowd ? ceiling + ceiling / 16 : PROGRAM_MEMORY_MAX;
     while (!record.is_over && troupe_node_stats(node, PROGRAM_PATIENCE_MS, &stats) == TROUPE_OK) {
-        EXPECT_UNLESS(program.hindrance, "memory", stats.pool_bytes <= PROGRAM_MEMORY_MAX,
+        EXPECT_UNLESS(program.hindrance, "memory", stats.pool_bytes <= bound,
                       "node %u has %u MiB of messages", (unsigned)(uintptr_t)host,
                       (unsigned)(stats.pool_bytes >> 20));
         troupe_sim_sleep(record.sim, 1000);
@@ -196,6 +208,9 @@ static void program_configure(uint32_t index, troupe_node_options_t *options, vo
 {
     (void)user;
     options->dispatchers = record.plan->dispatchers;
+    options->link_window = (uint64_t)record.plan->window_kib << 10;
+    options->link_queue_size_max = 4 * options->link_window;
+    options->memory_size_max = (uint64_t)record.plan->memory_mib << 20;
     options->offload_threads = record.plan->faults.len;
     options->log = program_on_log;
     options->log_user = (void *)(uintptr_t)index;
@@ -234,6 +249,7 @@ void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     for (uint32_t i = 0; i < plan->faults.len; i++) {
         const trp_fault_t *fault = &plan->faults.items[i];
         program.doomed |= fault_is_fatal(fault) ? fault->from : 0;
+        program.has_crowd |= fault->kind == PLAN_CROWD;
         if (fault->kind < PLAN_READER) {
             program.hindrance = fault->kind == TRP_FAULT_LOSS    ? EXCUSE_CRASH
                                 : fault->kind == TRP_FAULT_PAUSE ? EXCUSE_PAUSE

@@ -11,7 +11,10 @@
  *     quit                     1: it leaves
  *     watcher                  1: it unwatches at its end
  *     client   server's node                 1: slow
- *     feeder   source's node */
+ *     feeder   source's node
+ *     crowd    readers' node   CROWD_*       PACE_*    body size        shape      ROUTE_*
+ *
+ * The duration of a crowd is the load that it offers, in MiB. If its readers' node is 3, they are on all nodes. */
 
 #ifndef TROUPE_SIMULATOR_PROGRAM_PROGRAM_H
 #define TROUPE_SIMULATOR_PROGRAM_PROGRAM_H
@@ -56,6 +59,12 @@ enum { SPEED_QUICK, SPEED_SLOW, SPEED_STUCK, SPEEDS };
 /* It unsubscribes and reads the rest; it ends at once; an actor's callback closes its inbox; it drains. */
 enum { ENDING_UNSUBSCRIBE, ENDING_ABRUPT, ENDING_CALLBACK, ENDING_DRAIN, ENDINGS };
 
+/* The senders of a crowd are actors with timers, actors that send in `init` and stop, or threads. */
+enum { CROWD_ACTORS, CROWD_BRIEF_ACTORS, CROWD_PORTS, CROWD_STYLES };
+enum { PACE_QUICK, PACE_HOLDS, PACE_STASHES, PACES };
+enum { ROUTE_PUBLISH, ROUTE_TELL, ROUTE_JOB, ROUTES };
+enum { CROWD_SIZES = 6, CROWD_SHAPES = 4 };
+
 /* A step while it runs. Each has an application thread, and maybe an actor. */
 typedef struct step {
     uint32_t index;
@@ -78,11 +87,14 @@ typedef struct program {
     uint32_t quitting;  /* One bit for each node that has begun to stop or leave, or to fail. */
     uint32_t doomed;    /* The nodes that a fault ends, or may end. */
     excuse_t hindrance; /* The plan has a fault, so no time is promised. */
+    bool has_crowd;
 } program_t;
 
 extern program_t program;
 
 uint32_t step_choices(uint32_t kind, uint32_t digit);
+/* The place value of a digit. */
+uint32_t step_unit(uint32_t digit);
 bool step_is_valid(const trp_fault_t *step);
 const char *step_topic(const step_t *step);
 bool step_has_group(const step_t *step);
@@ -101,6 +113,7 @@ void watcher_audit(const step_t *step);
 void server_start(uint32_t host);
 void client_run(step_t *step, troupe_node_t *node);
 void feeder_run(step_t *step, troupe_node_t *node);
+void crowd_run(step_t *step, troupe_node_t *node);
 
 /* As run_plan. */
 void program_run(const plan_t *plan, bool is_verbose, outcome_t *outcome);
