@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "calc.h"
+#include "node/node_private.h"
 #include "nodes.h"
 #include "rpc/call_window.h"
 #include "support/check.h"
@@ -23,6 +24,8 @@
 
 static char page[PAGE_SIZE];
 static _Atomic uint64_t served;
+static _Atomic uint64_t
+    idle_at_wait; /* The number of the last wait that found the dispatcher idle. */
 
 static troupe_err_t desk_note(troupe_actor_t *self, void *state, troupe_call_t *call,
                               const calc_pair_t *request)
@@ -142,12 +145,25 @@ static void scene_end(scene_t *scene)
     node_end(&scene->node);
 }
 
+static void scene_on_look(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    if (d->run_first == NULL) {
+        atomic_store(&idle_at_wait, TRP_PAYLOAD(uint64_t, payload, size));
+    }
+}
+
+/* A frame is counted when it enters its session's mailbox. The session has handled it once no actor can run. */
 static void scene_await_frames(const scene_t *scene, uint64_t len)
 {
     troupe_traffic_t traffic = {.size = sizeof(traffic)};
     CHECK_EVENTUALLY(troupe_listener_count(scene->node, scene->listener, WAIT_MS, &traffic) ==
                              TROUPE_OK &&
                          traffic.frames_in > len,
+                     WAIT_MS);
+    const uint64_t wait = atomic_load(&idle_at_wait) + 1;
+    CHECK_EVENTUALLY(trp_runtime_post(trp_node_runtime(scene->node), 0, scene_on_look, &wait,
+                                      sizeof(wait)) == TROUPE_OK &&
+                         atomic_load(&idle_at_wait) == wait,
                      WAIT_MS);
 }
 
