@@ -15,7 +15,7 @@ typedef struct trp_connection_slot {
     trp_node_link_t unverified;
     int fd;
     bool is_over;      /* At the last check it had sent too much. */
-    bool is_ending;    /* Evicted, but not closed yet. */
+    bool is_counted;   /* It has been added, and not evicted. */
     uint64_t since_ns; /* When it began to wait. */
     const void *owner; /* The owner of its session, or NULL. */
 } trp_connection_slot_t;
@@ -43,7 +43,7 @@ static void connection_slots_stop_checking(trp_connection_slot_t *connection_slo
 static void connection_slots_free(trp_connection_slots_t *connection_slots,
                                   trp_connection_slot_t *connection_slot)
 {
-    connection_slots->len -= connection_slot->is_ending ? 0 : 1;
+    connection_slots->len -= connection_slot->is_counted ? 1 : 0;
     connection_slots_stop_checking(connection_slot);
     trp_list_unlink(&connection_slot->link);
     trp_table_remove(&connection_slots->table, &connection_slot->entry);
@@ -69,24 +69,39 @@ void trp_connection_slots_fini(trp_connection_slots_t *connection_slots)
     trp_table_fini(&connection_slots->table);
 }
 
+/* Adds a slot that does not count yet. Returns NULL if there is no space. */
+static trp_connection_slot_t *connection_slots_new(trp_connection_slots_t *connection_slots, int fd)
+{
+    trp_connection_slot_t *slot = trp_calloc(1, sizeof(*slot));
+    if (slot == NULL) {
+        return NULL;
+    }
+    slot->fd = fd;
+    if (trp_table_add(&connection_slots->table, &slot->entry, &slot->fd, sizeof(slot->fd)) !=
+        TROUPE_OK) {
+        trp_free(slot);
+        return NULL;
+    }
+    return slot;
+}
+
 troupe_err_t trp_connection_slots_add(trp_connection_slots_t *connection_slots, int fd,
                                       uint64_t now)
 {
-    trp_connection_slots_remove(connection_slots, fd); /* In case a disconnect event was missed. */
-    trp_connection_slot_t *connection_slot = trp_calloc(1, sizeof(*connection_slot));
-    if (connection_slot == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    connection_slot->fd = fd;
-    troupe_err_t err = trp_table_add(&connection_slots->table, &connection_slot->entry,
-                                     &connection_slot->fd, sizeof(connection_slot->fd));
-    if (err != TROUPE_OK) {
-        trp_free(connection_slot);
-        return err;
+    trp_connection_slot_t *slot = connection_slots_find(connection_slots, fd);
+    const void *owner = slot != NULL ? slot->owner : NULL;
+    trp_connection_slots_remove(connection_slots, fd);
+    slot = connection_slots_new(connection_slots, fd);
+    if (slot == NULL) {
+        return TROUPE_EFULL;
     }
     connection_slots->len++;
-    trp_list_push_back(&connection_slots->unverified, &connection_slot->unverified);
-    connection_slots_wait(connection_slots, connection_slot, now);
+    slot->is_counted = true;
+    slot->owner = owner;
+    if (owner == NULL) {
+        trp_list_push_back(&connection_slots->unverified, &slot->unverified);
+        connection_slots_wait(connection_slots, slot, now);
+    }
     return TROUPE_OK;
 }
 
@@ -110,7 +125,7 @@ static int connection_slots_end(trp_connection_slots_t *connection_slots,
 {
     trp_list_remove(&connection_slot->link);
     connection_slots_stop_checking(connection_slot);
-    connection_slot->is_ending = true;
+    connection_slot->is_counted = false;
     connection_slots->len--;
     return connection_slot->fd;
 }
@@ -145,7 +160,10 @@ uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
 void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner)
 {
     trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
-    if (connection_slot != NULL && !connection_slot->is_ending) {
+    if (connection_slot == NULL) {
+        connection_slot = connection_slots_new(connection_slots, fd);
+    }
+    if (connection_slot != NULL) {
         connection_slot->owner = owner;
         connection_slots_stop_checking(connection_slot);
         trp_list_unlink(&connection_slot->link);
@@ -156,7 +174,12 @@ void trp_connection_slots_release(trp_connection_slots_t *connection_slots, int 
                                   const void *owner, uint64_t now)
 {
     trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
-    if (connection_slot != NULL && connection_slot->owner == owner) {
+    if (connection_slot == NULL || connection_slot->owner != owner) {
+        return;
+    }
+    if (connection_slot->is_counted) {
         connection_slots_wait(connection_slots, connection_slot, now);
+    } else {
+        connection_slots_free(connection_slots, connection_slot);
     }
 }

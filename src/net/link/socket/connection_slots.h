@@ -28,7 +28,7 @@ typedef struct trp_connection_slots {
 void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_t len_max);
 void trp_connection_slots_fini(trp_connection_slots_t *connection_slots);
 
-/* Adding fails with EFULL or ENOMEM. */
+/* Adding fails with EFULL. */
 troupe_err_t trp_connection_slots_add(trp_connection_slots_t *connection_slots, int fd,
                                       uint64_t now);
 void trp_connection_slots_remove(trp_connection_slots_t *connection_slots, int fd);
@@ -48,7 +48,8 @@ int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
 uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
                                     const trp_listener_fd_t *listener);
 
-/* Mark the connection as joining or leaving the session of `owner`. */
+/* Mark the connection as joining or leaving the session of `owner`. A connection may join before it is added: with
+ * several I/O threads, ZeroMQ can deliver its first message before it reports the connection. */
 void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner);
 void trp_connection_slots_release(trp_connection_slots_t *connection_slots, int fd,
                                   const void *owner, uint64_t now);

@@ -359,7 +359,7 @@ static uint32_t router_io_threads(const trp_link_t *link)
 {
     const uint32_t dispatchers =
         link->runtime != NULL ? trp_runtime_system_index(link->runtime) : 0;
-    const uint32_t len = dispatchers / (link->has_curve ? 2 : 4);
+    const uint32_t len = trp_or(link->options.io_threads, dispatchers / (link->has_curve ? 2 : 4));
     return trp_tsan_is_marked() ? 1 : (uint32_t)trp_min(trp_max(len, 1), SOCKET_IO_THREADS_MAX);
 }
 
