@@ -12,8 +12,9 @@ target_include_directories(
 target_include_directories(troupe_objects SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}")
 target_link_libraries(troupe_objects PRIVATE troupe_flags Threads::Threads ${troupe_dependencies})
 target_compile_options(troupe_objects PRIVATE ${troupe_library_level} ${troupe_lto_options})
-# A C++ exception may leave the callback of troupe_inbox_run, and must run its cleanups.
-set_source_files_properties("${PROJECT_SOURCE_DIR}/src/actor/threads/inbox.c" PROPERTIES COMPILE_OPTIONS -fexceptions)
+# A C++ exception may leave the callback of troupe_inbox_run or troupe_consumer_run, and must run their cleanups.
+set_source_files_properties("${PROJECT_SOURCE_DIR}/src/actor/threads/inbox.c" "${PROJECT_SOURCE_DIR}/src/durable/worker.c"
+                            PROPERTIES COMPILE_OPTIONS -fexceptions)
 
 add_library(troupe_shared SHARED $<TARGET_OBJECTS:troupe_objects>)
 target_link_libraries(troupe_shared PRIVATE troupe_flags Threads::Threads ${troupe_dependencies})

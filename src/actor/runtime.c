@@ -7,6 +7,7 @@
 
 #include <unistd.h>
 
+#include "base/cancel.h"
 #include "base/memory.h"
 #include "base/tsan.h"
 
@@ -38,6 +39,7 @@ void trp_runtime_retire(trp_runtime_t *runtime, trp_node_cleanup_t *handle)
 
 static void runtime_link_wait_fini(trp_link_wait_t *wait)
 {
+    TRP_DEFER_CANCEL();
     if (wait->epoll_fd >= 0) {
         (void)close(wait->epoll_fd);
     }

@@ -62,6 +62,7 @@ typedef struct trp_runtime_core {
     uint32_t hooks_len;
     uint64_t guardian_temp;
     uint64_t guardian_remote;
+    int niceness;             /* The node's threads inherit it from the thread that starts them. */
     _Atomic uint32_t posting; /* Threads inside trp_runtime_post_task. */
     struct trp_watchdog *watchdog;
     /* Starting and stopping. */

@@ -284,6 +284,7 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 {
     TRP_ASSERT(!atomic_load_explicit(&runtime->is_running, memory_order_relaxed));
     atomic_store_explicit(&runtime->fork_depth, trp_fork_depth, memory_order_relaxed);
+    trp_runtime_core(runtime)->niceness = trp_thread_niceness();
     troupe_err_t err =
         trp_offload_create(runtime, runtime->options.offload_threads,
                            runtime->options.offload_queue_max, &trp_runtime_core(runtime)->offload);

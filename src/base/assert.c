@@ -8,8 +8,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/cancel.h"
+
 void trp_assert_fail(const char *text, const char *file, int line)
 {
+    TRP_DEFER_CANCEL();
     (void)fprintf(stderr, "troupe: assertion failed: %s (%s:%d)\n", text, file, line);
     abort();
 }

@@ -15,6 +15,7 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/cancel.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -55,6 +56,7 @@ static troupe_err_t file_read_all(int fd, size_t size_max, char *out, size_t *re
 static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidden, char **ret_text,
                               size_t *ret_size)
 {
+    TRP_DEFER_CANCEL();
     TRP_ASSERT(path != NULL);
     TRP_CLEANUP(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
     struct stat about;

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/text.h"
 
@@ -80,6 +81,7 @@ static size_t log_split(char *text, troupe_log_field_t fields[TROUPE_LOG_FIELDS_
 void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level,
                    const char *event, const char *format, ...)
 {
+    TRP_DEFER_CANCEL();
     TRP_ASSERT(log->sink != NULL);
     char marked[LOG_FORMAT_SIZE_MAX];
     log_mark_format(format, marked);
@@ -114,6 +116,7 @@ static const char *log_copy(char text[TRP_LOG_TEXT_SIZE_MAX], size_t *used, cons
 
 void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
 {
+    TRP_DEFER_CANCEL();
     char text[TRP_LOG_TEXT_SIZE_MAX];
     troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
     size_t used = 0;

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/bits.h"
+#include "base/cancel.h"
 
 /* One step of splitmix64: what xoshiro's authors recommend for filling its state from one number. */
 static uint64_t random_split(uint64_t *counter)
@@ -68,6 +69,7 @@ void trp_random_shuffle(trp_random_t *random, void *array, size_t len, size_t si
 
 troupe_err_t trp_random_system(void *out, size_t size)
 {
+    TRP_DEFER_CANCEL();
     TRP_ASSERT(out != NULL || size == 0);
     uint8_t *bytes = out;
     while (size > 0) {

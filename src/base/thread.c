@@ -4,16 +4,26 @@
 #include "base/thread.h"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+
 #define THREAD_STATUS_SIZE_MAX 4096u
+#define THREAD_PRIORITY_AGE_NS (16 * TRP_NS_PER_MS)
+#define THREAD_NICE_RANGE 40
 
 uint32_t trp_fork_depth;
 static _Atomic pid_t signals_reader;
+static TRP_THREAD_LOCAL struct {
+    uint64_t valid_until;
+    int niceness;
+} thread_priority;
 
 void trp_signals_block(sigset_t *ret_before)
 {
@@ -74,6 +84,22 @@ void trp_signals_unblock(sigset_t blocked)
         }
     }
     (void)pthread_sigmask(SIG_SETMASK, &blocked, NULL);
+}
+
+int trp_thread_niceness(void)
+{
+    const uint64_t now = trp_clock_coarse();
+    if (now >= thread_priority.valid_until) {
+        /* musl has no working sched_getscheduler. */
+        const long policy = syscall(SYS_sched_getscheduler, 0) & ~SCHED_RESET_ON_FORK;
+        const bool is_background = policy == SCHED_BATCH || policy == SCHED_IDLE;
+        const int offset = is_background          ? THREAD_NICE_RANGE
+                           : policy > SCHED_OTHER ? -THREAD_NICE_RANGE
+                                                  : 0;
+        thread_priority.niceness = getpriority(PRIO_PROCESS, 0) + offset;
+        thread_priority.valid_until = now + THREAD_PRIORITY_AGE_NS;
+    }
+    return thread_priority.niceness;
 }
 
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,

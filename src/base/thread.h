@@ -30,6 +30,10 @@ void trp_signals_forward(const sigset_t *signals);
  * if they are in `blocked`, or if taking them here could end the process against the program's will. */
 void trp_signals_unblock(sigset_t blocked);
 
+/* The calling thread's priority, as it was at most 20 ms ago. The scale is that of nice(2), with real-time policies
+ * below it and background policies above it. */
+int trp_thread_niceness(void);
+
 /* `name` is for debuggers and ps(1), and has up to 15 bytes. The caller joins it. ESYSTEM. */
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,
                               pthread_t *ret_thread);

@@ -8,6 +8,7 @@
 #include <troupe/timer.h>
 
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
@@ -120,6 +121,7 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
                                      const trp_durable_frame_t *frame, uint64_t deadline_ns,
                                      trp_durable_answer_t *answer)
 {
+    TRP_DEFER_CANCEL();
     trp_buf_t out;
     trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
     troupe_letter_free(&answer->letter);

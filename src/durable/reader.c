@@ -3,6 +3,7 @@
 
 /* A thread's requests about a topic: reading without a consumer, finding a time, retention, and operating it. */
 
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/sized.h"
 #include "durable/client.h"
@@ -42,6 +43,7 @@ static troupe_err_t reader_call(reader_t *reader, const trp_durable_frame_t *fra
 static troupe_err_t reader_call_once(troupe_node_t *node, const char *topic,
                                      const trp_durable_frame_t *frame, uint32_t timeout_ms)
 {
+    TRP_DEFER_CANCEL();
     reader_t reader;
     troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
     err = err == TROUPE_OK ? reader_call(&reader, frame) : err;
@@ -157,6 +159,7 @@ static troupe_err_t reader_search(reader_t *reader, uint64_t time_ms, uint64_t *
 troupe_err_t troupe_durable_find(troupe_node_t *node, const char *topic, uint64_t time_ms,
                                  uint32_t timeout_ms, uint64_t *ret_seq)
 {
+    TRP_DEFER_CANCEL();
     reader_t reader;
     if (ret_seq == NULL) {
         return TROUPE_EINVAL;
@@ -214,6 +217,7 @@ troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic, uint32_
                                  troupe_consumer_info_fn fn, void *context,
                                  troupe_durable_info_t *ret_info)
 {
+    TRP_DEFER_CANCEL();
     reader_t reader;
     troupe_durable_info_t info = {0};
     trp_durable_entry_t entry;
@@ -235,6 +239,7 @@ troupe_err_t troupe_durable_info(troupe_node_t *node, const char *topic, uint32_
 static troupe_err_t reader_operate(troupe_node_t *node, const char *topic,
                                    trp_durable_frame_t frame, uint32_t timeout_ms)
 {
+    TRP_DEFER_CANCEL();
     reader_t reader;
     troupe_durable_info_t info = {0};
     troupe_err_t err = reader_describe(&reader, node, topic, timeout_ms, &info);

@@ -146,15 +146,33 @@ static troupe_err_t worker_progress(void *context)
     return trp_durable_client_tell(&worker->client, worker->inbox, &frame);
 }
 
+typedef struct worker_thread {
+    worker_t *worker;
+    trp_durable_answer_t *answer;
+} worker_thread_t;
+
+/* The thread was cancelled, or its callback threw. The topic gets the verdicts so far, and the other entries back. */
+static void worker_on_cancel(void *context)
+{
+    const worker_thread_t *thread = context;
+    worker_give_back(thread->worker, thread->worker->inbox);
+    troupe_letter_free(&thread->answer->letter);
+    trp_buf_fini(&thread->worker->verdicts);
+    troupe_inbox_close(&thread->worker->inbox);
+}
+
 static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms,
                                troupe_entry_fn fn, void *context)
 {
     trp_durable_answer_t answer = {0};
+    worker_thread_t thread = {worker, &answer};
     trp_durable_delivery_t delivery = {false, worker_progress, worker, fn, context};
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t handled = TROUPE_OK;
     troupe_err_t err = TROUPE_OK;
+    pthread_cleanup_push(worker_on_cancel, &thread);
     while (err == TROUPE_OK) {
+        pthread_testcancel();
         const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
         if (err != TROUPE_OK) {
@@ -173,6 +191,7 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
             err = TROUPE_ETIMEOUT;
         }
     }
+    pthread_cleanup_pop(false);
     troupe_letter_free(&answer.letter);
     return handled == TROUPE_ENOMEM ? handled : err;
 }

@@ -4,6 +4,7 @@
 #include "entity/entities.h"
 
 #include "actor/api/balance.h"
+#include "base/cancel.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -284,6 +285,7 @@ static troupe_kind_info_t entities_describe(troupe_kind_t *kind)
 
 void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
 {
+    TRP_DEFER_CANCEL();
     if (!trp_node_is_usable(node) || fn == NULL) {
         return;
     }
@@ -295,6 +297,7 @@ void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
 
 troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path)
 {
+    TRP_DEFER_CANCEL();
     char problem[TROUPE_STORE_PROBLEM_SIZE];
     if (!trp_node_is_usable(node) || path == NULL || path[0] == '\0') {
         return TROUPE_EINVAL;

@@ -4,6 +4,7 @@
 /* What a program or an operator does to stored entities from outside: list, show and delete them. */
 
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/state.h"
@@ -107,6 +108,7 @@ static troupe_err_t inspect_check(const troupe_entity_t *entity, troupe_stored_f
 troupe_err_t troupe_entity_list(troupe_entity_t prefix, uint32_t timeout_ms, troupe_stored_fn fn,
                                 void *user)
 {
+    TRP_DEFER_CANCEL();
     const troupe_err_t err = inspect_check(&prefix, fn);
     if (err != TROUPE_OK) {
         return err;
@@ -121,6 +123,7 @@ troupe_err_t troupe_entity_list(troupe_entity_t prefix, uint32_t timeout_ms, tro
 troupe_err_t troupe_entity_show(troupe_entity_t entity, uint32_t timeout_ms, troupe_stored_fn fn,
                                 void *user)
 {
+    TRP_DEFER_CANCEL();
     troupe_err_t err = inspect_check(&entity, fn);
     if (err != TROUPE_OK) {
         return err;

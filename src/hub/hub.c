@@ -8,6 +8,7 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 
+#include "base/cancel.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "hub/backplane/bridge.h"
@@ -192,6 +193,7 @@ static troupe_err_t hub_start(troupe_hub_t *hub)
 troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *options,
                              troupe_hub_t **ret_hub)
 {
+    TRP_DEFER_CANCEL();
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
         hub_build_routes,    hub_register_types, hub_open_topic,  trp_bridge_create,
         trp_presence_create, hub_start,          trp_bridge_start};

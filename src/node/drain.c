@@ -8,6 +8,7 @@
 
 #include "actor/api/balance.h"
 #include "actor/api/stats.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/thread.h"
 #include "net/link/topic_hooks.h"
@@ -444,6 +445,7 @@ static void *drain_leave_main(void *context)
 
 troupe_err_t troupe_node_leave(troupe_node_t *public_node)
 {
+    TRP_DEFER_CANCEL();
     if (!trp_node_is_usable(public_node)) {
         return TROUPE_EINVAL;
     }

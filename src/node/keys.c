@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/cancel.h"
 #include "node/module.h"
 #include "node/node_private.h"
 
@@ -20,6 +21,7 @@ static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *re
 
 troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
 {
+    TRP_DEFER_CANCEL();
     if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }

@@ -10,6 +10,7 @@
 #include <troupe/node.h>
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
@@ -132,11 +133,13 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
 
 troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
 {
+    TRP_DEFER_CANCEL();
     return node_create(options, NULL, ret_node);
 }
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
 {
+    TRP_DEFER_CANCEL();
     if (node == NULL || !trp_node_is_usable(*node)) {
         return TROUPE_EINVAL;
     }
@@ -235,6 +238,7 @@ static void node_end_start(trp_node_t *node)
 
 troupe_err_t troupe_node_start(troupe_node_t *public_node)
 {
+    TRP_DEFER_CANCEL();
     if (!trp_node_is_usable(public_node)) {
         return TROUPE_EINVAL;
     }
@@ -276,6 +280,7 @@ static bool node_begin_stop(trp_node_t *node)
 
 troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
 {
+    TRP_DEFER_CANCEL();
     if (!trp_node_is_usable(public_node)) {
         return TROUPE_EINVAL;
     }
@@ -326,6 +331,7 @@ static void node_free(troupe_node_t *public_node)
 
 void troupe_node_destroy(troupe_node_t **public_node)
 {
+    TRP_DEFER_CANCEL();
     if (public_node == NULL || *public_node == NULL) {
         return;
     }
@@ -361,6 +367,7 @@ _Static_assert(TROUPE_KEY_SIZE == TRP_LINK_KEY_SIZE + 1, "one size of key");
 
 troupe_err_t troupe_key_generate(char ret_public[TROUPE_KEY_SIZE], char ret_secret[TROUPE_KEY_SIZE])
 {
+    TRP_DEFER_CANCEL();
     trp_link_key_t public_key;
     trp_link_key_t secret_key;
     if (ret_public == NULL || ret_secret == NULL) {

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/cancel.h"
 #include "base/sized.h"
 #include "pubsub/publish/incoming.h"
 
@@ -57,6 +58,7 @@ troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *
 
 troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit, void *context)
 {
+    TRP_DEFER_CANCEL();
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;

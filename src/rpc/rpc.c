@@ -11,6 +11,7 @@
 #include <troupe/services.h>
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
@@ -268,6 +269,7 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
 
 void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
 {
+    TRP_DEFER_CANCEL();
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
         trp_service_directory_visit(&rpc->directory, fn, user);
@@ -276,6 +278,7 @@ void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
 
 void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn, void *user)
 {
+    TRP_DEFER_CANCEL();
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
         trp_client_stats_table_visit(&rpc->client_stats_table, fn, user);

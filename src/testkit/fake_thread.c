@@ -187,6 +187,9 @@ long trp_fake_syscall(long number, ...)
     if (number == SYS_tgkill) {
         return trp_fail_with(ESRCH);
     }
+    if (number == SYS_sched_getscheduler) {
+        return SCHED_OTHER;
+    }
     if (number != SYS_futex) {
         trp_world_abort("the library has made a system call that is not simulated");
     }
@@ -250,6 +253,11 @@ int trp_fake_getrlimit(__rlimit_resource_t resource, struct rlimit *ret_limit)
     ret_limit->rlim_max = ret_limit->rlim_cur;
     return 0;
 }
+
+/* Fibers have one priority, and nobody cancels them. */
+TRP_FAKE_SUCCEEDS(getpriority);
+TRP_FAKE_SUCCEEDS(pthread_setcancelstate);
+TRP_FAKE_SUCCEEDS(pthread_testcancel);
 
 /* Huge pages would only make a short run slow. */
 TRP_FAKE_SUCCEEDS(madvise);

@@ -190,6 +190,9 @@ void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_
 
 /* ---- borrowing ------------------------------------------------------------------------------- */
 
+/* Whether the calling thread may do work of the node's threads. A thread of lower priority may not, since it can lose
+ * its processor for long, and the node would wait for it. */
+bool trp_runtime_may_help(trp_runtime_t *runtime);
 /* An application thread may stand in for a dispatcher that sleeps, to save waking it. Until it gives the dispatcher
  * back, it has the owner's rights, but runs no task and no actor of the program. NULL: the dispatcher has work. */
 trp_dispatcher_t *trp_dispatcher_borrow(trp_runtime_t *runtime, uint32_t index);

@@ -10,6 +10,7 @@
 
 #include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/memory.h"
 
 #define CLOSE_WAIT_MS 10 /* One wait for space. */
@@ -41,6 +42,7 @@ void trp_waker_write(trp_waker_t *waker)
         return;
     }
     atomic_fetch_add_explicit(&waker->wakeups, 1, memory_order_relaxed);
+    TRP_DEFER_CANCEL();
     /* This fails only if the counter is at its maximum, and then the descriptor is readable already. */
     ssize_t written = write(waker->fd, &one, sizeof(one));
     (void)written;

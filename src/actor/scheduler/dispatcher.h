@@ -75,7 +75,8 @@ typedef struct trp_dispatcher_core {
     pthread_mutex_t owner;
     uint64_t sleeps_until;
     troupe_actor_t *const *borrower_here; /* The borrower's trp_here; NULL: it is not borrowed. */
-    _Atomic uint64_t sent_at;             /* When a borrower last sent. */
+    int borrower_cancel_state;
+    _Atomic uint64_t sent_at; /* When a borrower last sent. */
     bool is_sending;
     trp_flow_control_t flow;
     trp_mailbox_depths_t gauges;

@@ -13,7 +13,9 @@
 #include "actor/scheduler/activation.h"
 #include "actor/scheduler/watchdog.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
+#include "base/thread.h"
 #include "base/tsan.h"
 
 #define ROUND_ACTIVATIONS 64u          /* Between two checks of channels, timers and sockets. */
@@ -558,6 +560,11 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
 
 /* ---- borrowing ------------------------------------------------------------------------------- */
 
+bool trp_runtime_may_help(trp_runtime_t *runtime)
+{
+    return trp_thread_niceness() <= trp_runtime_core(runtime)->niceness;
+}
+
 /* Clears `is_sleeping` as a waker would, so that no other thread wakes the dispatcher meanwhile. An empty injector
  * proves that the thread's earlier sends are done. */
 static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
@@ -570,7 +577,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
     const uint64_t now = trp_clock_now();
     if ((is_sending &&
          now < atomic_load_explicit(&core->sent_at, memory_order_relaxed) + BORROW_GAP_NS) ||
-        pthread_mutex_trylock(&core->owner) != 0) {
+        !trp_runtime_may_help(d->runtime) || pthread_mutex_trylock(&core->owner) != 0) {
         return false;
     }
     if (!trp_injector_is_empty(&core->injector) || !atomic_exchange(is_sleeping, false)) {
@@ -580,6 +587,7 @@ static bool borrow_take(trp_dispatcher_t *d, bool is_sending)
     d->now = core->slices.checked_at = now > d->now ? now : d->now;
     core->is_sending = is_sending;
     core->is_in_task = true;
+    core->borrower_cancel_state = trp_cancel_disable();
     core->borrower_here = trp_here;
     trp_here = &d->current;
     return true;
@@ -657,6 +665,7 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     must_wake = must_wake || dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
                 core->channel_set.dirty_len > 0 || core->wheel_next < core->sleeps_until;
     core->sleeps_until = must_wake ? 0 : core->sleeps_until;
+    trp_cancel_restore(&core->borrower_cancel_state);
     pthread_mutex_unlock(&core->owner);
     if (must_wake) {
         trp_waker_wake(waker);

@@ -20,6 +20,7 @@
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
 #include "actor/threads/link_wait.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
@@ -87,6 +88,7 @@ static void inbox_unlock(troupe_inbox_t *inbox)
     trp_letter_queue_t *queue = &inbox->queue;
     const bool is_readable = inbox->is_stopped || inbox_is_closed(inbox) || !inbox_is_empty(inbox);
     if (is_readable != inbox->is_signaled) {
+        TRP_DEFER_CANCEL();
         uint64_t count = 1;
         inbox->is_signaled = is_readable;
         (void)!(is_readable ? write(inbox->fd, &count, sizeof(count))
@@ -110,6 +112,7 @@ static void inbox_leave(troupe_inbox_t *inbox)
     if (!is_last) {
         return;
     }
+    TRP_DEFER_CANCEL();
     while (inbox->spare_len > 0) {
         trp_depot_put(inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
     }
@@ -355,24 +358,47 @@ uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-/* With the mutex held, which it releases meanwhile. */
+typedef struct inbox_sleeper {
+    troupe_inbox_t *inbox;
+    bool is_on_link;
+} inbox_sleeper_t;
+
+static void inbox_wake_up(const inbox_sleeper_t *sleeper)
+{
+    pthread_mutex_lock(&sleeper->inbox->queue.mutex);
+    if (sleeper->is_on_link) {
+        sleeper->inbox->waits_on_link = false;
+        trp_link_wait_end(&trp_runtime_core(sleeper->inbox->runtime)->link_wait);
+    }
+}
+
+static void inbox_on_cancel(void *context)
+{
+    const inbox_sleeper_t *sleeper = context;
+    if (sleeper->is_on_link) { /* The kernel may have woken only this thread for a frame. */
+        trp_link_wait_read(sleeper->inbox->runtime, sleeper->inbox->ref.id);
+    }
+    inbox_wake_up(sleeper);
+    inbox_leave(sleeper->inbox);
+}
+
+/* With the mutex held, which it releases meanwhile. The thread may be cancelled here. */
 static void inbox_sleep(troupe_inbox_t *inbox, int timeout_ms)
 {
-    trp_link_wait_t *wait = &trp_runtime_core(inbox->runtime)->link_wait;
-    struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
-    if (!trp_link_wait_begin(wait, &inbox->handle)) {
-        inbox_unlock(inbox);
-        (void)poll(&poll_fd, 1, timeout_ms);
-        pthread_mutex_lock(&inbox->queue.mutex);
-        return;
+    inbox_sleeper_t sleeper = {inbox, trp_link_wait_begin(inbox->runtime, &inbox->handle)};
+    if (sleeper.is_on_link) {
+        inbox->waits_on_link = true;
+        trp_link_wait_arm(&trp_runtime_core(inbox->runtime)->link_wait);
     }
-    inbox->waits_on_link = true;
-    trp_link_wait_arm(wait);
     inbox_unlock(inbox);
-    trp_link_wait_sleep(inbox->runtime, &inbox->handle, inbox->ref.id, timeout_ms);
-    pthread_mutex_lock(&inbox->queue.mutex);
-    inbox->waits_on_link = false;
-    trp_link_wait_end(wait);
+    pthread_cleanup_push(inbox_on_cancel, &sleeper);
+    if (sleeper.is_on_link) {
+        trp_link_wait_sleep(inbox->runtime, &inbox->handle, inbox->ref.id, timeout_ms);
+    } else {
+        (void)poll(&(struct pollfd){.fd = inbox->fd, .events = POLLIN}, 1, timeout_ms);
+    }
+    pthread_cleanup_pop(false);
+    inbox_wake_up(&sleeper);
 }
 
 /* With the mutex held, which it releases if it fails. Sets the deadline at the first wait. */
@@ -673,6 +699,7 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
                               const void *body, size_t size, uint32_t timeout_ms,
                               troupe_letter_t **ret_reply)
 {
+    TRP_CANCEL_ON_ENTRY();
     if (inbox == NULL || trp_runtime_is_inherited(inbox->runtime) || ret_reply == NULL ||
         troupe_ref_is_none(to) || (body == NULL && size > 0) || timeout_ms == 0 ||
         timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {

@@ -5,6 +5,8 @@
 
 #include <sys/epoll.h>
 
+#include "base/cancel.h"
+
 /* After this many reads without a message for itself, a thread leaves the socket to others. */
 #define LINK_WAIT_TRIES 8u
 
@@ -41,10 +43,11 @@ void trp_link_wait_note(trp_handle_t *handle, const trp_message_t *message)
                           memory_order_relaxed);
 }
 
-bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle)
+bool trp_link_wait_begin(trp_runtime_t *runtime, const trp_handle_t *handle)
 {
+    trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
     return atomic_load_explicit(&handle->link_tries, memory_order_relaxed) > 0 &&
-           *trp_here == NULL && atomic_load(&wait->is_open) &&
+           *trp_here == NULL && atomic_load(&wait->is_open) && trp_runtime_may_help(runtime) &&
            !atomic_exchange(&wait->is_taken, true);
 }
 
@@ -55,8 +58,10 @@ void trp_link_wait_arm(trp_link_wait_t *wait)
 }
 
 /* Objects are decoded on their receiver's own thread, as type.h promises. */
-static void link_wait_read(trp_runtime_t *runtime, trp_link_wait_t *wait, uint64_t actor)
+void trp_link_wait_read(trp_runtime_t *runtime, uint64_t actor)
 {
+    TRP_DEFER_CANCEL();
+    trp_link_wait_t *wait = &trp_runtime_core(runtime)->link_wait;
     trp_dispatcher_t *d = atomic_load(&runtime->types.has_objects)
                               ? NULL
                               : trp_dispatcher_borrow(runtime, trp_id_dispatcher(actor));
@@ -83,7 +88,7 @@ void trp_link_wait_sleep(trp_runtime_t *runtime, trp_handle_t *handle, uint64_t 
             const uint8_t tries = atomic_load_explicit(&handle->link_tries, memory_order_relaxed);
             atomic_store_explicit(&handle->link_tries, tries > 0 ? tries - 1 : 0,
                                   memory_order_relaxed);
-            link_wait_read(runtime, wait, actor);
+            trp_link_wait_read(runtime, actor);
         }
     }
 }

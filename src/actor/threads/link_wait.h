@@ -13,13 +13,15 @@
 #include "actor/runtime.h"
 
 /* Returns false if the thread must wait in the usual way. */
-bool trp_link_wait_begin(trp_link_wait_t *wait, const trp_handle_t *handle);
+bool trp_link_wait_begin(trp_runtime_t *runtime, const trp_handle_t *handle);
 /* From here on, trp_waker_wake ends the next sleep. The caller then checks once more whether it has to sleep. */
 void trp_link_wait_arm(trp_link_wait_t *wait);
 /* Sleeps until the waker, the timeout or a frame. `actor` is the library's, and gets its mail at once if its dispatcher
  * sleeps. */
 void trp_link_wait_sleep(trp_runtime_t *runtime, trp_handle_t *handle, uint64_t actor,
                          int timeout_ms);
+/* The part of that which follows a frame. */
+void trp_link_wait_read(trp_runtime_t *runtime, uint64_t actor);
 void trp_link_wait_end(trp_link_wait_t *wait);
 
 /* Records whether the handle's latest message came from another node. */

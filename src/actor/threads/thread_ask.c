@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/link_wait.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
@@ -161,6 +162,7 @@ static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t siz
 static void asker_wait_on_link(trp_runtime_t *runtime, ask_wait_t *asker,
                                const trp_thread_ask_t *ask)
 {
+    TRP_DEFER_CANCEL();
     const uint64_t end_ns = trp_min(trp_clock_now() + TRP_HANDLE_CHECK_NS, ask->deadline_ns);
     while (atomic_load_explicit(&ask->handle->link_tries, memory_order_relaxed) > 0) {
         trp_link_wait_arm(asker->link_wait);
@@ -208,7 +210,7 @@ troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
     asker->err = TROUPE_ETIMEOUT;
     const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
     trp_link_wait_t *link_wait = &trp_runtime_core(runtime)->link_wait;
-    const bool is_remote = ask->replies_max > 0 && trp_link_wait_begin(link_wait, ask->handle);
+    const bool is_remote = ask->replies_max > 0 && trp_link_wait_begin(runtime, ask->handle);
     asker->link_wait = is_remote ? link_wait : NULL;
     trp_dispatcher_t *d =
         is_remote ? trp_dispatcher_borrow_to_send(runtime, trp_id_dispatcher(ask->actor)) : NULL;

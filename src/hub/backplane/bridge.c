@@ -3,6 +3,7 @@
 
 #include "hub/backplane/bridge.h"
 
+#include "base/cancel.h"
 #include "base/sized.h"
 #include "hub/backplane/bridge_in.h"
 #include "hub/backplane/bridge_out.h"
@@ -125,6 +126,7 @@ troupe_err_t troupe_backplane_get(const troupe_hub_t *hub, troupe_backplane_info
 
 void troupe_backplane_destroy(troupe_backplane_t **backplane)
 {
+    TRP_DEFER_CANCEL();
     if (backplane != NULL && *backplane != NULL) {
         (*backplane)->destroy(*backplane);
         *backplane = NULL;

@@ -7,6 +7,7 @@
 #include <troupe/redis.h>
 
 #include "base/backoff.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -194,6 +195,7 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
 troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
                                  troupe_backplane_t **ret_backplane)
 {
+    TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
     if (!options_are_good(options) || ret_backplane == NULL) {
         return TROUPE_EINVAL;

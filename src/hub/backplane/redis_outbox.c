@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "hub/backplane/redis_connection.h"
 
 troupe_err_t trp_redis_outbox_init(trp_redis_outbox_t *outbox, size_t size_max)
@@ -88,6 +89,7 @@ uint64_t trp_redis_outbox_take(trp_redis_outbox_t *outbox, trp_buf_t *empty)
 
 void trp_redis_outbox_wake(const trp_redis_outbox_t *outbox)
 {
+    TRP_DEFER_CANCEL();
     (void)eventfd_write(outbox->wake_fd, 1);
 }
 

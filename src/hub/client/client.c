@@ -9,6 +9,7 @@
 
 #include "actor/api/send.h"
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
@@ -383,6 +384,7 @@ static troupe_err_t waiter_call(client_waiter_t *waiter, troupe_hub_client_t *cl
 troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hub_call_t *call,
                                     troupe_hub_reply_t *reply)
 {
+    TRP_CANCEL_ON_ENTRY();
     client_waiter_t waiter = {0};
     troupe_err_t err = client != NULL && !trp_runtime_is_inherited(client->runtime) && call != NULL
                            ? waiter_call(&waiter, client, call)

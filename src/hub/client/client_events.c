@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "hub/client/client_state.h"
@@ -146,6 +147,7 @@ static bool taking_must_wait(void *context)
 troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
                                     troupe_hub_event_t **ret_event)
 {
+    TRP_CANCEL_ON_ENTRY();
     if (client == NULL || trp_runtime_is_inherited(client->runtime) || ret_event == NULL ||
         client->options.on_event != NULL) {
         return TROUPE_EINVAL;

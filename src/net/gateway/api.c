@@ -8,6 +8,7 @@
 #include <troupe/node.h>
 
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/sized.h"
@@ -82,6 +83,7 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
                                 const trp_peek_t *peek, const char *tls_greeting,
                                 troupe_ref_t *ret_listener)
 {
+    TRP_DEFER_CANCEL();
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
     if (!trp_node_is_usable(node) || ret_listener == NULL) {
@@ -140,6 +142,7 @@ troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
 troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
                                        const troupe_tls_options_t *options)
 {
+    TRP_DEFER_CANCEL();
     const char *text = NULL;
     if (!trp_node_is_usable(node) || options == NULL) {
         return TROUPE_EINVAL;

@@ -6,6 +6,7 @@
 #include <troupe/topics.h>
 
 #include "actor/api/threads.h"
+#include "base/cancel.h"
 #include "base/sized.h"
 #include "pubsub/history/history.h"
 #include "pubsub/publish/headers.h"
@@ -68,6 +69,7 @@ static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, voi
 static troupe_err_t topics_call(troupe_inbox_t *inbox, topics_call_t call,
                                 const troupe_subscribe_options_t *given)
 {
+    TRP_DEFER_CANCEL();
     const troupe_subscribe_options_t *options = &call.options;
     if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox)) ||
         !trp_subscribe_options_read(given, &call.options)) {
@@ -182,6 +184,7 @@ troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
                                   const void *body, size_t size, uint32_t timeout_ms,
                                   troupe_letter_t **ret_replies, size_t *len)
 {
+    TRP_CANCEL_ON_ENTRY();
     options = TRP_SIZED_READ_OPTIONAL(options);
     size_t len_max = len != NULL ? *len : 0;
     if (len != NULL) {

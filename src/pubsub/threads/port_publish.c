@@ -5,6 +5,7 @@
 
 #include "pubsub/threads/port_publish.h"
 
+#include "base/cancel.h"
 #include "base/cond.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
@@ -305,6 +306,7 @@ troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox, con
 
 troupe_err_t troupe_port_flush(troupe_port_t *port, uint32_t timeout_ms)
 {
+    TRP_CANCEL_ON_ENTRY();
     trp_port_publisher_t *publisher = NULL;
     troupe_err_t err = trp_port_get(port, &publisher);
     if (err != TROUPE_OK) {
@@ -413,6 +415,7 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
                                            troupe_type_t type, const void *body, size_t size,
                                            troupe_published_t *ret_published)
 {
+    TRP_CANCEL_ON_ENTRY();
     options = TRP_SIZED_READ_OPTIONAL(options);
     port_publish_t publish = {.handle = topic};
     troupe_publish_report_t report = {0};

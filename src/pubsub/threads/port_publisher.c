@@ -8,6 +8,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "base/cancel.h"
 #include "base/cond.h"
 #include "base/memory.h"
 #include "base/number.h"
@@ -318,6 +319,7 @@ static const troupe_behavior_t port_behavior = {
 /* The actor stops after the last record. Without memory it stays until the node stops. */
 static void port_close(void *context)
 {
+    TRP_DEFER_CANCEL();
     trp_port_publisher_t *publisher = context;
     pthread_mutex_lock(&publisher->mutex);
     const uint64_t actor = publisher->is_over ? 0 : trp_port_actor(publisher);
@@ -339,6 +341,7 @@ static void port_close(void *context)
 void trp_port_refuse(trp_port_publisher_t *publisher, const trp_destination_t *to,
                      troupe_ref_t from, size_t size, bool is_paced)
 {
+    TRP_DEFER_CANCEL();
     uint64_t count = 0;
     pthread_mutex_lock(&publisher->mutex);
     const uint64_t actor = trp_port_actor(publisher);

@@ -13,6 +13,7 @@
 #include "actor/api/actor.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
@@ -172,6 +173,7 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
 troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options,
                                troupe_proxy_t **ret_proxy)
 {
+    TRP_DEFER_CANCEL();
     options = TRP_SIZED_READ(options);
     if (options == NULL || ret_proxy == NULL || !options_are_good(node, options)) {
         return TROUPE_EINVAL;
@@ -214,6 +216,7 @@ static bool slot_is_of(const troupe_slot_t *slot, const void *proxy)
 
 void troupe_proxy_close(troupe_proxy_t **proxy_p)
 {
+    TRP_DEFER_CANCEL();
     troupe_proxy_t *proxy = proxy_p != NULL ? *proxy_p : NULL;
     if (!trp_proxy_is_usable(proxy)) {
         return;
@@ -235,6 +238,7 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
 
 troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
+    TRP_CANCEL_ON_ENTRY();
     if (!trp_proxy_is_usable(proxy)) {
         return TROUPE_EINVAL;
     }

@@ -9,6 +9,7 @@
 
 #include "actor/api/actor.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 
@@ -179,6 +180,7 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
 
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
+    TRP_CANCEL_ON_ENTRY();
     if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || result == NULL ||
         slot->inflight.method == NULL ||
         (slot->inflight.method->flags & TROUPE_METHOD_STREAM) == 0) {

@@ -8,6 +8,7 @@
 #include "actor/api/actor.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "rpc/cancel.h"
 #include "rpc/client/actor_call.h"
@@ -165,6 +166,7 @@ static bool proxy_is_inside(const troupe_proxy_t *proxy)
 
 troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t *result)
 {
+    TRP_CANCEL_ON_ENTRY();
     troupe_slot_t *slot = NULL;
     troupe_err_t err = request_check(request, TROUPE_METHOD_ONEWAY | TROUPE_METHOD_STREAM);
     if (err == TROUPE_OK && proxy_is_inside(request->proxy)) {
@@ -296,6 +298,7 @@ bool troupe_slot_is_done(troupe_slot_t *slot)
 troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t done_min,
                                uint32_t timeout_ms)
 {
+    TRP_CANCEL_ON_ENTRY();
     if (slots == NULL || len == 0 || len > INT32_MAX || done_min > len ||
         !slots_are_distinct(slots, len)) {
         return TROUPE_EINVAL;
@@ -310,6 +313,7 @@ troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t d
 
 troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
 {
+    TRP_CANCEL_ON_ENTRY();
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
     if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy) || slot_is_stream(slot)) {
         return trp_result_fail(result, NULL, TROUPE_EINVAL);
@@ -340,6 +344,7 @@ static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, ui
 
 void troupe_slot_cancel(troupe_slot_t **slot_p)
 {
+    TRP_DEFER_CANCEL();
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
     if (slot == NULL || !trp_proxy_is_usable(slot->inflight.proxy)) {
         return;
@@ -360,6 +365,7 @@ void troupe_slot_cancel(troupe_slot_t **slot_p)
 
 void troupe_slot_then(troupe_slot_t **slot_p, troupe_slot_fn fn, void *context)
 {
+    TRP_DEFER_CANCEL();
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
     if (slot != NULL && trp_proxy_is_usable(slot->inflight.proxy) && fn != NULL &&
         !slot_is_stream(slot)) {

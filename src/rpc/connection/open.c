@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <string.h>
 
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -147,6 +148,7 @@ void trp_rpc_connection_close(trp_rpc_connection_t *connection)
 
 void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
 {
+    TRP_DEFER_CANCEL();
     trp_rpc_connection_t *connection = *connection_p;
     *connection_p = NULL;
     if (connection == NULL) {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "rpc/connection/state.h"
@@ -294,6 +295,7 @@ static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t 
 TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection,
                                                   trp_view_t frame, uint64_t deadline_ns)
 {
+    TRP_DEFER_CANCEL();
     TRP_ASSERT(frame.size >= TRP_REQUEST_SIZE);
     bool is_cancel = frame.data[0] == TRP_REQUEST_CANCEL;
     uint64_t id = is_cancel ? 0 : trp_load_le64(frame.data + TRP_REQUEST_ID_OFFSET);

@@ -7,6 +7,7 @@
 
 #include <troupe/services.h>
 
+#include "base/cancel.h"
 #include "base/counter.h"
 #include "rpc/server/servant.h"
 
@@ -62,6 +63,7 @@ static bool served_is_shown(const trp_served_t *first, const trp_served_t *serve
 
 void troupe_service_stats(troupe_node_t *node, troupe_method_stats_fn fn, void *user)
 {
+    TRP_DEFER_CANCEL();
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc == NULL || fn == NULL) {
         return;

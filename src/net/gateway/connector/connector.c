@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/cancel.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -72,6 +73,7 @@ static void configure_times(const troupe_connect_options_t *options, trp_connect
 troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
                                      trp_connector_args_t *ret_args, const char **ret_text)
 {
+    TRP_DEFER_CANCEL();
     trp_connector_config_t *config = &ret_args->config;
     memset(ret_args, 0, sizeof(*ret_args));
     *ret_text = options_validate(options);

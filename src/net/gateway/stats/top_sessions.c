@@ -12,6 +12,7 @@
 #include "actor/api/stats.h"
 #include "actor/api/threads.h"
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -285,6 +286,7 @@ static void sessions_show(sessions_gather_t *gather, troupe_session_visit_fn vis
 troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms,
                                    troupe_session_visit_fn visit, void *context)
 {
+    TRP_DEFER_CANCEL();
     sessions_gather_t *gather = NULL;
     if (!trp_node_is_usable(node) || visit == NULL) {
         return TROUPE_EINVAL;

@@ -88,7 +88,8 @@ troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
     if (must_give) {
         external->state = EXTERNAL_QUEUED;
     } else if (is_last && external->state != EXTERNAL_QUEUED) {
-        trp_outbox_seal_all(&external->outbox, 1);
+        trp_outbox_seal_all(&external->outbox,
+                            trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
     }
     (void)pthread_mutex_unlock(&external->mutex);
     if (must_give) {
@@ -102,7 +103,8 @@ void trp_external_outboxes_flush(trp_external_outboxes_t *externals)
     trp_external_outbox_t *external = external_own(externals);
     (void)pthread_mutex_lock(&external->mutex);
     if (external->state == EXTERNAL_FLOODED) {
-        trp_outbox_seal_all(&external->outbox, 1);
+        trp_outbox_seal_all(&external->outbox,
+                            trp_runtime_may_help(externals->link->runtime) ? 1 : 0);
     }
     (void)pthread_mutex_unlock(&external->mutex);
 }

@@ -6,6 +6,7 @@
 #include "net/link/send/transmit.h"
 
 #include "base/assert.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
@@ -164,6 +165,7 @@ static bool transmit_is_clear(const trp_link_t *link, trp_peer_t *peer, const tr
 
 static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
 {
+    TRP_DEFER_CANCEL();
     trp_session_t *session = &peer->session;
     atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
     trp_retransmit_push(&peer->ordinary, frame);
