@@ -6,6 +6,8 @@
 #include "base/cancel.h"
 #include "base/clock.h"
 
+#define COND_LOCK_WAIT_NS 50000u
+
 void trp_cond_init(pthread_cond_t *cond)
 {
     pthread_condattr_t attributes;
@@ -21,4 +23,17 @@ bool trp_cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t deadli
     const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
                                       (long)(deadline_ns % TRP_NS_PER_S)};
     return pthread_cond_timedwait(cond, mutex, &deadline) == 0;
+}
+
+bool trp_mutex_lock_soon(pthread_mutex_t *mutex)
+{
+    struct timespec deadline;
+    if (pthread_mutex_trylock(mutex) == 0) {
+        return true;
+    }
+    (void)clock_gettime(CLOCK_REALTIME, &deadline);
+    const uint64_t ns = (uint64_t)deadline.tv_nsec + COND_LOCK_WAIT_NS;
+    deadline.tv_sec += (time_t)(ns / TRP_NS_PER_S);
+    deadline.tv_nsec = (long)(ns % TRP_NS_PER_S);
+    return pthread_mutex_timedlock(mutex, &deadline) == 0;
 }

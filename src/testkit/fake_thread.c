@@ -128,6 +128,15 @@ int trp_fake_pthread_mutex_lock(pthread_mutex_t *mutex)
     return 0;
 }
 
+/* Gives up at random, so that both outcomes are tried. */
+TRP_FAKE(pthread_mutex_timedlock);
+int trp_fake_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *deadline)
+{
+    (void)deadline;
+    return trp_random_below(&trp_world.random, 2) == 0 ? ETIMEDOUT
+                                                       : trp_fake_pthread_mutex_lock(mutex);
+}
+
 TRP_FAKE(pthread_mutex_unlock);
 int trp_fake_pthread_mutex_unlock(pthread_mutex_t *mutex)
 {

@@ -149,13 +149,12 @@ static bool inbox_push(troupe_inbox_t *inbox, trp_backlog_t *queued, trp_message
     return true;
 }
 
-/* Queues `message`, which may be NULL, and as much of the mailbox as fits. Returns false if `message` was refused;
- * the caller then keeps it. */
+/* With the mutex held, which it releases. Queues `message`, which may be NULL, and as much of the mailbox as fits.
+ * Returns false if `message` was refused; the caller then keeps it. */
 static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
     troupe_inbox_t *inbox = inbox_of(self->state);
-    pthread_mutex_lock(&inbox->queue.mutex);
     trp_backlog_t queued = trp_letter_queue_backlog(&inbox->queue);
     trp_balance_take_many(d, trp_letter_queue_count(&inbox->queue, queued.taken));
     const bool is_queued = message == NULL || inbox_push(inbox, &queued, message);
@@ -172,6 +171,7 @@ static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
 void trp_inbox_refill(troupe_actor_t *cell)
 {
     if (cell->extra != NULL && cell->extra->queue != NULL && cell->extra->queue->was_emptied) {
+        pthread_mutex_lock(&cell->extra->queue->mutex);
         (void)inbox_move(cell, NULL);
     }
 }
@@ -198,7 +198,11 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    if (inbox_move(self, d->message)) {
+    if (!trp_mutex_lock_soon(&inbox_of(state)->queue.mutex)) {
+        trp_message_t *unread = trp_message_detach(d);
+        unread->next = NULL;
+        trp_mailbox_prepend(d, self, unread, unread);
+    } else if (inbox_move(self, d->message)) {
         (void)trp_message_detach(d);
     } else {
         trp_mailbox_note_drop(self);

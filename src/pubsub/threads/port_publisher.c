@@ -59,7 +59,10 @@ static bool port_has_room(const trp_port_publisher_t *publisher)
 static void port_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_port_publisher_t *publisher = TRP_CONTAINER_OF(alarm, trp_port_publisher_t, look);
-    pthread_mutex_lock(&publisher->mutex);
+    if (!trp_mutex_lock_soon(&publisher->mutex)) {
+        trp_alarm_set(d, alarm, d->now + TRP_NS_PER_MS);
+        return;
+    }
     if (publisher->look_ns != 0 && port_has_room(publisher)) {
         port_set_ready(publisher);
     } else if (publisher->look_ns != 0) {
@@ -154,20 +157,28 @@ static trp_port_buffer_t *port_draining(const trp_port_publisher_t *publisher)
     return &publisher->buffers[publisher->filling == publisher->buffers ? 1 : 0];
 }
 
+/* An actor that may pause does not wait long for a publishing thread. */
+static bool port_lock(trp_port_publisher_t *publisher, bool may_pause)
+{
+    return may_pause ? trp_mutex_lock_soon(&publisher->mutex)
+                     : pthread_mutex_lock(&publisher->mutex) == 0;
+}
+
 /* Works off the draining buffer. False: records are left. */
 static bool port_finish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
                                trp_port_publisher_t *publisher, bool may_pause)
 {
     trp_port_buffer_t *buffer = port_draining(publisher);
-    if (buffer->published_size == buffer->size) {
+    if (buffer->size == 0) {
         return true;
     }
+    const bool is_lost = self == NULL && buffer->published_size < buffer->size;
     port_publish_buffer(d, self, buffer, may_pause);
-    if (buffer->published_size < buffer->size) {
+    if (buffer->published_size < buffer->size || !port_lock(publisher, may_pause)) {
         return false;
     }
-    pthread_mutex_lock(&publisher->mutex);
-    publisher->done = self == NULL ? publisher->done : buffer->number;
+    buffer->size = 0;
+    publisher->done = is_lost ? publisher->done : buffer->number;
     pthread_mutex_unlock(&publisher->mutex);
     pthread_cond_broadcast(&publisher->changed);
     return true;
@@ -178,16 +189,14 @@ static bool port_finish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
 static bool port_drain(trp_dispatcher_t *d, troupe_actor_t *self, trp_port_publisher_t *publisher,
                        bool may_pause)
 {
-    if (!port_finish_buffer(d, self, publisher, may_pause)) {
+    if (!port_finish_buffer(d, self, publisher, may_pause) || !port_lock(publisher, may_pause)) {
         return false;
     }
-    pthread_mutex_lock(&publisher->mutex);
     trp_port_buffer_t *buffer = publisher->filling;
     buffer->number = publisher->begun;
     buffer->published_size = 0;
     publisher->is_flooded = buffer->weight >= TRP_PORT_FLOOD_SIZE;
     publisher->filling = port_draining(publisher);
-    publisher->filling->size = 0;
     publisher->filling->weight = 0;
     const bool must_look = publisher->look_ns != 0;
     const bool is_last = publisher->is_over;

@@ -9,9 +9,11 @@
 #include <stdatomic.h>
 #include <unistd.h>
 
+#include "actor/threads/letter_queue.h"
 #include "calc.h"
 #include "node/node_private.h"
 #include "nodes.h"
+#include "pubsub/threads/port_publisher.h"
 #include "support/check.h"
 
 #define WAIT_MS 30000
@@ -220,10 +222,34 @@ static void a_background_thread_does_no_work_of_the_node(void)
     scene_end();
 }
 
+/* The test holds each mutex, as a thread does that has lost its processor in a call. */
+static void a_thread_that_is_preempted_in_a_call_holds_up_no_dispatcher(void)
+{
+    scene_begin();
+    trp_letter_queue_t *queue = (trp_letter_queue_t *)scene.far_inbox; /* Its first member. */
+    pthread_mutex_lock(&queue->mutex);
+    step_send();
+    REQUIRE_OK(troupe_port_flush(scene.port, WAIT_MS));
+
+    trp_port_publisher_t *publisher = scene.port->publisher;
+    const uint64_t actor = trp_port_actor(publisher);
+    pthread_mutex_lock(&publisher->mutex);
+    CHECK_OK(trp_runtime_post(publisher->runtime, trp_id_dispatcher(actor), trp_port_on_records,
+                              &actor, sizeof(actor)));
+    step_ask();
+    pthread_mutex_unlock(&publisher->mutex);
+    pthread_mutex_unlock(&queue->mutex);
+
+    CHECK_OK(troupe_inbox_receive(scene.far_inbox, WAIT_MS, &letter));
+    troupe_letter_free(&letter);
+    scene_end();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_cancelled_thread_completes_its_call),
     CHECK_CASE(a_cancellation_ends_a_loop_of_calls_that_wait),
     CHECK_CASE(a_background_thread_does_no_work_of_the_node),
+    CHECK_CASE(a_thread_that_is_preempted_in_a_call_holds_up_no_dispatcher),
 };
 
 CHECK_MAIN("rpc.program_threads", cases)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/cond.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/spin_lock.h"
@@ -126,7 +127,14 @@ static void external_visit(trp_external_outboxes_t *externals, size_t index)
     trp_link_t *link = externals->link;
     trp_external_outbox_t *external = &externals->externals[index];
     external_visit_t *last = &externals->visits[index];
-    (void)pthread_mutex_lock(&external->mutex);
+    while (!trp_mutex_lock_soon(&external->mutex)) {
+        if (!atomic_load_explicit(&link->must_stop,
+                                  memory_order_relaxed)) { /* Poll it, as in a flood. */
+            link->externals.flooded_len += last->is_flooded ? 0 : 1;
+            *last = (external_visit_t){trp_clock_now(), last->given, true};
+            return;
+        }
+    }
     const uint64_t given = external->given;
     const bool is_flooded = external_is_flooded(link, last, given - last->given);
     external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_IDLE;
