@@ -17,7 +17,7 @@ if(PROJECT_IS_TOP_LEVEL)
     endif()
     if(TROUPE_SANITIZE)
         # Fast enough for the long tests, and still with whole stacks.
-        set(CMAKE_C_FLAGS_DEBUG "-O1 -g")
+        set(CMAKE_C_FLAGS_DEBUG "-O1 -g1")
     endif()
 endif()
 

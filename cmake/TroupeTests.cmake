@@ -109,14 +109,21 @@ endfunction()
 set(troupe_tool_command ${CMAKE_CROSSCOMPILING_EMULATOR} "${PROJECT_BINARY_DIR}/troupe")
 list(JOIN troupe_tool_command " " troupe_tool_command)
 
-# Hundreds of tests link the library, and gold does that in half the time.
+# Hundreds of tests link the library, and lld or gold does that in half the time. lld cannot use gcc's LTO.
 include(CheckLinkerFlag)
-if(NOT TROUPE_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+set(troupe_test_linker "")
+if(NOT CMAKE_CROSSCOMPILING)
+    check_linker_flag(C -fuse-ld=lld TROUPE_HAS_LLD)
     check_linker_flag(C -fuse-ld=gold TROUPE_HAS_GOLD)
+endif()
+if(TROUPE_HAS_LLD AND NOT TROUPE_LTO)
+    set(troupe_test_linker -fuse-ld=lld)
+elseif(TROUPE_HAS_GOLD AND NOT TROUPE_SANITIZE)
+    set(troupe_test_linker -fuse-ld=gold)
 endif()
 
 function(troupe_compile_as_test target)
-    target_link_options(${target} PRIVATE $<$<BOOL:${TROUPE_HAS_GOLD}>:-fuse-ld=gold>)
+    target_link_options(${target} PRIVATE ${troupe_test_linker})
     target_link_libraries(${target} PRIVATE troupe_test_support)
     target_compile_options(${target} PRIVATE ${troupe_test_level})
     target_compile_definitions(
