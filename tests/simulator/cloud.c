@@ -97,7 +97,7 @@ void cloud_draw_lost_majority(trp_random_t *random, plan_t *plan)
         plan->strategy == TROUPE_SPLIT_KEEP_ALL ? TROUPE_SPLIT_KEEP_MAJORITY : plan->strategy;
     uint32_t survivors = 1u << trp_plan_between(random, 0, plan->nodes - 1);
     survivors |= plan->nodes > 4 ? 1u << trp_plan_between(random, 0, plan->nodes - 1) : 0;
-    plan->faults.len = plan->faults.items[0].kind != TRP_FAULT_LOSS;
+    plan->faults.len = plan->faults.items[0].kind == TRP_FAULT_PARTITION ? 1 : 0;
     trp_fault_t *loss = cloud_add(random, plan, TRP_FAULT_LOSS);
     loss->at_ms += TRP_PLAN_FORMED_MS;
     loss->from = ((1u << plan->nodes) - 1) & ~survivors;

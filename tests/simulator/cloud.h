@@ -11,7 +11,7 @@
 
 /* Replaces the plan's faults, and the way in which its nodes find each other. */
 void cloud_draw(trp_random_t *random, plan_t *plan);
-/* The same, with one fault and the loss of most machines. The survivors then usually have to wait. */
+/* The same, with the loss of most machines, and at most a partition besides. The survivors then usually have to wait. */
 void cloud_draw_lost_majority(trp_random_t *random, plan_t *plan);
 
 /* With PLAN_NAMES_FOREIGN, the host after the last one runs a cluster of its own. */
