@@ -265,6 +265,13 @@ troupe_add_driven_program(troupe-blocker "${PROJECT_SOURCE_DIR}/tests/cli/blocke
 # A node with durable entities and their client, for tests/entities/faults.py.
 troupe_add_driven_program(troupe-ledger "${PROJECT_SOURCE_DIR}/tests/entities/ledger/ledger.c")
 
+# A node and a probe of the heap, for tests/footprint/footprint.py. The probe needs glibc.
+set(footprint_programs "${PROJECT_SOURCE_DIR}/tests/footprint/programs")
+troupe_add_driven_program(troupe-footprint "${footprint_programs}/node.c")
+troupe_contract(troupe-footprint "${footprint_programs}/files.troupe")
+add_library(troupe-heap-probe MODULE EXCLUDE_FROM_ALL "${footprint_programs}/heap_probe.c")
+target_link_libraries(troupe-heap-probe PRIVATE troupe_flags)
+
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
 
