@@ -54,7 +54,7 @@ typedef struct troupe_inbox_options {
         sizeof(troupe_inbox_options_t), 0, 0, 0                                                    \
     }
 
-/* Opens an inbox on a started node. `options` may be NULL. */
+/* Opens an inbox on a started node. `options` may be NULL. ESYSTEM: no file descriptor is left. */
 TROUPE_API troupe_err_t troupe_inbox_open(troupe_node_t *node,
                                           const troupe_inbox_options_t *options,
                                           troupe_inbox_t **ret_inbox);

@@ -248,18 +248,15 @@ static const troupe_behavior_t inbox_behavior = {
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_options_t *options)
+static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_options_t *options,
+                                 int fd)
 {
     troupe_inbox_t *inbox = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*inbox));
     if (inbox == NULL) {
         return NULL;
     }
     memset(inbox, 0, offsetof(troupe_inbox_t, spares));
-    inbox->fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-    if (inbox->fd < 0) {
-        trp_free(inbox);
-        return NULL;
-    }
+    inbox->fd = fd;
     inbox->runtime = trp_runtime_ref(runtime);
     inbox->queue.is_dropping = options->queue_len_max != 0 || options->queue_size_max != 0;
     inbox->len_max = options->queue_len_max != 0 ? options->queue_len_max : TRP_INBOX_MARK_LEN;
@@ -283,8 +280,13 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
-    troupe_inbox_t *inbox = inbox_new(runtime, options);
+    const int fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    if (fd < 0) {
+        return TROUPE_ESYSTEM;
+    }
+    troupe_inbox_t *inbox = inbox_new(runtime, options, fd);
     if (inbox == NULL) {
+        (void)close(fd);
         return TROUPE_ENOMEM;
     }
     troupe_spawn_options_t spawn = TRP_SPAWN_WITH(inbox);
