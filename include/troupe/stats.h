@@ -38,8 +38,8 @@ typedef struct troupe_stats {
     uint64_t pool_bytes; /* Message memory that counts against `limits.memory`. */
     uint64_t wakeups;    /* Eventfd writes. */
     uint32_t dispatchers;
-    /* Memory that the message pools hold, used or not, without an unassigned rest below 2 MiB. Each
-     * power-of-two size class keeps its peak until the node ends. */
+    /* Resident memory of the message pools, used or not. Bodies above 64 KiB count only while they are cached.
+     * Unused memory returns to the system within a minute. */
     uint64_t pool_kept_bytes;
     /* Requests skipped for their deadline. They are a part of TROUPE_DROP_LATE_REPLY. Since 0.3. */
     uint64_t expired;

@@ -211,6 +211,7 @@ static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
     trp_runtime_t *runtime = d->runtime;
     trp_runtime_core_t *core = trp_runtime_core(runtime);
     troupe_err_t err = TROUPE_OK;
+    trp_trim_start(d);
     if (d->index == trp_runtime_system_index(runtime)) {
         err = trp_guardians_spawn(d);
         trp_watchdog_start(d, core->watchdog, runtime->options.slow_receive_ns);
@@ -232,6 +233,7 @@ static void dispatcher_detach(trp_dispatcher_t *d)
         trp_runtime_core(runtime)->hooks[core->hooks_attached].detach(
             trp_runtime_core(runtime)->hooks[core->hooks_attached].context, d);
     }
+    trp_trim_stop(d);
 }
 
 static void *dispatcher_main(void *argument)

@@ -125,8 +125,10 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += core->spawned;
     stats->asks += core->asks.len;
-    stats->timers +=
-        trp_wheel_len(&core->wheel) - core->flow.alarms - (core->flow.is_checking_channels ? 1 : 0);
+    stats->timers += trp_wheel_len(&core->wheel) - core->flow.alarms -
+                     (core->flow.is_checking_channels ? 1 : 0) -
+                     trp_wheel_is_armed(&core->trim.depot_alarm.timer) -
+                     trp_wheel_is_armed(&core->trim.buffers_alarm.timer);
     stats->parked += core->parked;
     stats->wakeups += atomic_load_explicit(&core->channel_set.waker.wakeups, memory_order_relaxed);
 }
@@ -188,8 +190,14 @@ static void work_add_inbox(trp_work_t *work, const troupe_actor_t *cell)
     pthread_mutex_unlock(&queue->mutex);
 }
 
+void trp_dispatcher_count_unsent(trp_dispatcher_t *d, uint64_t more)
+{
+    trp_core(d)->unsent_size += more;
+}
+
 void trp_dispatcher_add_work(trp_dispatcher_t *d, trp_work_t *work)
 {
+    work->owed += trp_core(d)->unsent_size;
     const troupe_actor_t *cell = NULL;
     for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         if (cell->extra != NULL && cell->extra->queue != NULL) {

@@ -18,14 +18,22 @@ void trp_buf_init(trp_buf_t *buf, size_t limit)
 {
     TRP_ASSERT(buf != NULL);
     TRP_ASSERT(limit > 0);
-    *buf = (trp_buf_t){NULL, 0, 0, limit};
+    *buf = (trp_buf_t){.limit = limit};
 }
 
 void trp_buf_fini(trp_buf_t *buf)
 {
     TRP_ASSERT(buf != NULL);
     trp_free(buf->data);
-    *buf = (trp_buf_t){NULL, 0, 0, buf->limit};
+    *buf = (trp_buf_t){.limit = buf->limit, .owner = buf->owner};
+}
+
+void trp_buf_trim(trp_buf_t *buf, size_t keep_max)
+{
+    if (buf->size == 0 && buf->capacity > keep_max) {
+        trp_memory_release(buf->data, buf->capacity);
+        trp_buf_fini(buf);
+    }
 }
 
 /* At least `needed`, at least double, at most the limit. */
@@ -51,6 +59,10 @@ troupe_err_t trp_buf_reserve(trp_buf_t *buf, size_t extra)
         return TROUPE_ETOOBIG;
     }
     size_t capacity = buf_next_capacity(buf, buf->size + extra);
+    if (buf->owner != NULL && capacity > TRP_BUF_SMALL_MAX &&
+        !buf->owner->on_grow(buf->owner, buf)) {
+        return TROUPE_ENOMEM;
+    }
     uint8_t *data = trp_realloc(buf->data, capacity);
     if (data == NULL) {
         return TROUPE_ENOMEM;

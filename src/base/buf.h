@@ -16,12 +16,20 @@
 #include "base/attr.h"
 #include "base/view.h"
 
+#define TRP_BUF_SMALL_MAX ((size_t)256 * 1024) /* Enough for any ordinary message. */
+
 typedef struct trp_buf {
-    uint8_t *data;   /* Owned; NULL while the capacity is 0. */
-    size_t size;     /* Bytes written. */
-    size_t capacity; /* Bytes allocated, never above the limit. */
-    size_t limit;    /* Named by the owner: no buffer grows without a bound. */
+    uint8_t *data;               /* Owned; NULL while the capacity is 0. */
+    size_t size;                 /* Bytes written. */
+    size_t capacity;             /* Bytes allocated, never above the limit. */
+    size_t limit;                /* Named by the owner: no buffer grows without a bound. */
+    struct trp_buf_owner *owner; /* May be NULL. */
 } trp_buf_t;
+
+typedef struct trp_buf_owner {
+    /* Called before each growth to more than TRP_BUF_SMALL_MAX. Returns false without memory. */
+    bool (*on_grow)(struct trp_buf_owner *owner, trp_buf_t *buf);
+} trp_buf_owner_t;
 
 /* An empty buffer that allocates nothing yet. */
 void trp_buf_init(trp_buf_t *buf, size_t limit);
@@ -34,6 +42,9 @@ static inline trp_buf_t trp_buf_fixed(uint8_t *data, size_t capacity)
 
 /* Frees the memory; the buffer is then as after init. */
 void trp_buf_fini(trp_buf_t *buf);
+
+/* If the buffer is empty and has more capacity than `keep_max`, returns its memory to the system. */
+void trp_buf_trim(trp_buf_t *buf, size_t keep_max);
 
 /* Forgets the bytes and keeps the memory. */
 static inline void trp_buf_clear(trp_buf_t *buf)

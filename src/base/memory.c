@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 
@@ -215,6 +216,35 @@ void trp_free(void *block)
 {
     memory_uncount(block);
     free(block);
+}
+
+/* Applies to the whole pages within the bytes. If the system refuses, as for locked memory, the pages stay. */
+static void memory_advise(char *bytes, size_t size, int advice)
+{
+    const size_t page = (size_t)getpagesize();
+    const size_t skip = (0 - (uintptr_t)bytes) % page;
+    if (size >= skip + page) {
+        (void)madvise(bytes + skip, (size - skip) / page * page, advice);
+    }
+}
+
+void trp_memory_release(void *bytes, size_t size)
+{
+    memory_advise(bytes, size, MADV_DONTNEED);
+}
+
+void trp_memory_use_small_pages(void *block, size_t size)
+{
+    if ((uintptr_t)block % MEMORY_HUGE_PAGE == 0) {
+        memory_advise(block, size - size % MEMORY_HUGE_PAGE, MADV_NOHUGEPAGE);
+    }
+}
+
+void trp_free_large(void *block, size_t size)
+{
+    trp_memory_use_small_pages(block, size);
+    trp_memory_release(block, size);
+    trp_free(block);
 }
 
 void trp_memory_keep(size_t size)

@@ -45,6 +45,15 @@ void *trp_memdup(const void *data, size_t size) TRP_MALLOC;
 /* Frees any of the above; NULL does nothing. */
 void trp_free(void *block);
 
+/* As trp_free, but also returns the block's pages to the system. glibc would keep up to 64 MiB for each thread. */
+void trp_free_large(void *block, size_t size);
+
+/* Returns the whole pages within a part of a block to the system. The bytes stay usable, but lose their values. */
+void trp_memory_release(void *bytes, size_t size);
+
+/* Withdraws trp_alloc_large's request for huge pages, which would make released pages resident again. */
+void trp_memory_use_small_pages(void *block, size_t size);
+
 /* Makes the C library keep about twice `size` bytes that are freed instead of giving them back to the
  * kernel, from which they would have to be faulted in anew. glibc returns what is free at an arena's end
  * from 128 KiB on, and raises that bound when a larger block is freed (mallopt(3), M_TRIM_THRESHOLD): so

@@ -133,7 +133,9 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
         are_sent = producer_send_receipt(self, producer, i, receipt.seq);
     }
     trp_buf_consume(&producer->entries, producer->batch_size);
+    trp_buf_trim(&producer->entries, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_consume(&producer->senders, producer->batch_len * sizeof(troupe_ref_t));
+    trp_buf_trim(&producer->senders, TRP_BUF_SMALL_MAX);
     producer->batch_len = 0;
     producer->client.misses = 0;
     if (!are_sent) {

@@ -62,6 +62,8 @@ static troupe_err_t entities_attach(void *context, trp_dispatcher_t *d)
         (uint32_t)trp_hash_u64(d->uid + d->index); /* So that tickets of different owners differ. */
     trp_buf_init(&local->scratch, TROUPE_BULK_SIZE_MAX);
     trp_buf_init(&local->entry, TRP_TRANSACTION_SIZE_MAX);
+    trp_dispatcher_add_scratch(d, &local->scratch);
+    trp_dispatcher_add_scratch(d, &local->entry);
     trp_buf_init(&local->tags, TROUPE_TYPES_MAX * sizeof(uint64_t));
     trp_buf_init(&local->rows, TRP_TRANSACTION_SIZE_MAX);
     trp_list_init(&local->reads);

@@ -18,6 +18,7 @@
 #include "entity/state.h"
 
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
+#define TRP_TRANSACTION_KEEP_MAX ((size_t)1024 * 1024) /* A larger buffer is freed after use. */
 
 typedef struct trp_kind_lane trp_kind_lane_t;
 typedef struct trp_routes trp_routes_t;

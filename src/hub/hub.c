@@ -40,6 +40,9 @@ static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
         trp_buf_init(&shard->buffers[i], HUB_GROWTH_MAX * (hub->options.limits.message_size_max +
                                                            TRP_HUB_CAST_OVERHEAD));
+        if (i < TRP_HUB_BUFFER_TARGET) {
+            trp_dispatcher_add_scratch(d, &shard->buffers[i]);
+        }
     }
 }
 

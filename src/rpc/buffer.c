@@ -8,12 +8,18 @@
 #include "base/array.h"
 #include "base/memory.h"
 
+/* From this size on, a buffer has huge pages, and returns them to the system. */
+#define BUFFER_LARGE_MIN ((size_t)2 * 1024 * 1024)
+
 uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
 {
     if (size <= bytes->capacity && bytes->data != NULL) {
         return bytes->data;
     }
-    uint8_t *data = size <= UINT32_MAX ? trp_alloc(size) : NULL;
+    if (size > UINT32_MAX) {
+        return NULL;
+    }
+    uint8_t *data = size < BUFFER_LARGE_MIN ? trp_alloc(size) : trp_alloc_large(size);
     if (data != NULL) {
         trp_free(bytes->data);
         *bytes = (trp_rpc_buffer_t){data, 0, (uint32_t)size};
@@ -51,7 +57,7 @@ void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max)
 {
     bytes->size = 0;
     if (bytes->capacity > keep_max) {
-        trp_free(bytes->data);
+        trp_free_large(bytes->data, bytes->capacity < BUFFER_LARGE_MIN ? 0 : bytes->capacity);
         *bytes = (trp_rpc_buffer_t){NULL, 0, 0};
     }
 }

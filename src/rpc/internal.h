@@ -124,7 +124,8 @@ typedef struct trp_outer_call {
 typedef struct trp_rpc_shard {
     trp_rpc_t *rpc;
     trp_dispatcher_t *d;
-    trp_rpc_buffer_t out;   /* Scratch buffer for requests and answers. */
+    trp_rpc_buffer_t frame; /* Scratch buffer for forwarded requests and GOAWAY. */
+    trp_buf_t out;          /* Scratch buffer for answers. */
     troupe_type_t out_type; /* The message type of the answer in `out`. */
     void *request;          /* Holds the unpacked request that is being served. */
     size_t request_size;

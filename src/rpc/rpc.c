@@ -44,6 +44,8 @@ static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
      * node. */
     shard->forward_number = trp_hash_u64(d->uid ^ d->index);
     trp_table_init(&shard->session_windows, d->uid, SIZE_MAX);
+    trp_buf_init(&shard->out, UINT32_MAX);
+    trp_dispatcher_add_scratch(d, &shard->out);
     trp_dues_init(shard);
     trp_chunked_reply_init(shard);
     d->ext[TRP_EXT_RPC] = shard;
@@ -65,7 +67,8 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
     trp_actor_call_free_all(shard);
     trp_forwards_fini(shard);
     trp_session_windows_fini(shard);
-    trp_free(shard->out.data);
+    trp_buf_fini(&shard->out);
+    trp_free(shard->frame.data);
     trp_free(shard->request);
     trp_free(shard);
 }

@@ -268,5 +268,5 @@ TRP_FAKE_SUCCEEDS(getpriority);
 TRP_FAKE_SUCCEEDS(pthread_setcancelstate);
 TRP_FAKE_SUCCEEDS(pthread_testcancel);
 
-/* Huge pages would only make a short run slow. */
+/* Huge pages and released pages would only make a short run slow. */
 TRP_FAKE_SUCCEEDS(madvise);

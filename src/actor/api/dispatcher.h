@@ -10,6 +10,7 @@
 #define TROUPE_ACTOR_API_DISPATCHER_H
 
 #include "actor/api/runtime.h"
+#include "base/buf.h"
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/wheel.h"
@@ -88,8 +89,15 @@ struct trp_dispatcher {
     trp_slots_t slots;
 };
 
-/* The time from which a callback counts a delay. `now` gets stale in a long round, and the coarse clock detects that
- * much more cheaply than the exact one. */
+/* The time from which a timer or a timeout counts, so that it is never early. */
+static inline uint64_t trp_dispatcher_now_exact(trp_dispatcher_t *d)
+{
+    d->now = trp_clock_now();
+    return d->now;
+}
+
+/* The time, at most a few milliseconds ago. `now` gets stale in a long round, and the coarse clock detects that much
+ * more cheaply than the exact one. */
 static inline uint64_t trp_dispatcher_now(trp_dispatcher_t *d)
 {
     if (TRP_UNLIKELY(trp_clock_coarse() > d->now)) {
@@ -121,6 +129,14 @@ bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget
 
 /* Makes the dispatcher sleep without spinning first, because its next work will come from a socket. */
 void trp_dispatcher_skip_spin(trp_dispatcher_t *d);
+
+/* Lets the dispatcher charge the buffer while it is large, and empty or free it between callbacks. The buffer must
+ * stay in place for as long as the dispatcher runs. Any thread, before the buffer's first use. */
+void trp_dispatcher_add_scratch(trp_dispatcher_t *d, trp_buf_t *buf);
+
+/* Counts bytes that a module has accepted and will send later. A stop waits for them. To subtract, let `more` wrap
+ * around. */
+void trp_dispatcher_count_unsent(trp_dispatcher_t *d, uint64_t more);
 
 /* ---- tasks ----------------------------------------------------------------------------------- */
 

@@ -24,6 +24,9 @@ typedef struct trp_depot trp_depot_t;
 /* Charges or discharges memory that is not from the pools (large bodies). False at the ceiling. */
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system);
 void trp_depot_discharge(trp_depot_t *depot, size_t size);
+/* A charged block of more than TRP_POOL_BLOCK_MAX bytes. NULL at the ceiling or without memory. */
+void *trp_depot_take_large(trp_depot_t *depot, size_t size, bool is_system);
+void trp_depot_put_large(trp_depot_t *depot, void *block, size_t size);
 size_t trp_depot_used(const trp_depot_t *depot);
 /* The part of the used bytes that is queued for gateway clients. To subtract, let `more` wrap around. */
 size_t trp_depot_output(const trp_depot_t *depot);
@@ -178,7 +181,7 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
 /* Allocates a body of `size` bytes with one reference. NULL at the ceiling or without memory. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
 /* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.
- * `data` gets `own_size` bytes for use by `release`. */
+ * `data` gets `own_size` bytes for use by `release`. Also NULL while the node has a backlog: copy the bytes then. */
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);
 /* The same with a copy of a user message's bytes. */
 trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size);

@@ -10,8 +10,9 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 
-/* A small body comes from the depot's blocks, so that publishing allocates nothing in steady state; a
- * larger one from the system, charged to the ceiling. */
+/* The allocator keeps the pages of external bytes, so a backlog must not consist of them. */
+#define BODY_EXTERNAL_CEILING_SHARE 16u
+
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
 {
     size_t need = sizeof(trp_body_t) + size;
@@ -20,11 +21,8 @@ trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
         uint32_t class_index = trp_pool_class(need);
         body = trp_depot_take(depot, class_index, is_system);
         need = trp_pool_block_size(class_index);
-    } else if (trp_depot_charge(depot, need, is_system)) {
-        body = trp_alloc_large(need);
-        if (body == NULL) {
-            trp_depot_discharge(depot, need);
-        }
+    } else {
+        body = trp_depot_take_large(depot, need, is_system);
     }
     if (body == NULL) {
         return NULL;
@@ -41,7 +39,8 @@ trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t o
 {
     const size_t charge = sizeof(trp_body_t) + own_size + bytes.size;
     TRP_ASSERT(charge > TRP_POOL_BLOCK_MAX);
-    if (!trp_depot_charge(depot, charge, false)) {
+    if (trp_depot_used(depot) > depot->ceiling / BODY_EXTERNAL_CEILING_SHARE ||
+        !trp_depot_charge(depot, charge, false)) {
         return NULL;
     }
     trp_body_t *body = trp_calloc(1, sizeof(*body) + own_size);
@@ -108,10 +107,12 @@ static void body_free(trp_body_t *body)
     size_t charge = body->charge;
     if (charge <= TRP_POOL_BLOCK_MAX) {
         trp_depot_put(depot, trp_pool_class(charge), body);
-        return;
+    } else if (body->external == NULL) {
+        trp_depot_put_large(depot, body, charge);
+    } else {
+        trp_free(body);
+        trp_depot_discharge(depot, charge);
     }
-    trp_free(body);
-    trp_depot_discharge(depot, charge);
 }
 
 void trp_body_unref(trp_body_t *body)

@@ -6,25 +6,33 @@
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/spin_lock.h"
 
-#define SLAB_SIZE ((size_t)256 * 1024) /* Blocks of one class. */
-#define REGION_SIZE (8 * SLAB_SIZE)    /* A huge page. */
-#define SYSTEM_RESERVE_SHARE 16u       /* System messages may go 1/16 above the ceiling. */
-#define SHED_END_NUM 4u                /* Shedding ends at 4/5 of the ceiling. */
+#define SYSTEM_RESERVE_SHARE 16u /* System messages may go 1/16 above the ceiling. */
+#define SHED_END_NUM 4u          /* Shedding ends at 4/5 of the ceiling. */
 #define SHED_END_DEN 5u
 /* A shelf of the smallest class holds about as much as a core's cache, and each larger class half as many bytes.
  * Shelves are smaller under a low ceiling, or together they could keep shedding from ending. */
 #define SHELF_SIZE_MAX ((size_t)512 * 1024)
 #define SHELF_CEILING_SHARE 2048u
+/* The bounds of the depot's magazines of one class, and of the cache of large blocks. */
+#define DEPOT_CLASS_SIZE_MAX ((size_t)8 * 1024 * 1024)
+#define DEPOT_CLASS_CEILING_SHARE 128u
+#define DEPOT_CACHE_SIZE_MAX ((size_t)256 * 1024 * 1024)
 
 static uint32_t magazine_capacity(uint32_t class_index)
 {
-    size_t fit = (SLAB_SIZE / 4) / trp_pool_block_size(class_index);
+    size_t fit = (TRP_SLAB_SIZE / 4) / trp_pool_block_size(class_index);
     if (fit > TRP_MAGAZINE_LEN_MAX) {
         return TRP_MAGAZINE_LEN_MAX;
     }
     return fit < 2 ? 2 : (uint32_t)fit;
+}
+
+static size_t magazine_size(uint32_t class_index)
+{
+    return magazine_capacity(class_index) * trp_pool_block_size(class_index);
 }
 
 static void magazines_push(trp_magazine_t **first, trp_magazine_t *magazine)
@@ -56,6 +64,11 @@ troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling)
 {
     *depot = (trp_depot_t){.ceiling = ceiling};
     trp_mutex_init_brief(&depot->mutex);
+    trp_heap_init(&depot->heap);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        const size_t size = trp_min(ceiling / DEPOT_CLASS_CEILING_SHARE, DEPOT_CLASS_SIZE_MAX);
+        depot->classes[i].space = (uint32_t)trp_max(size / magazine_size(i), 1);
+    }
     for (uint32_t i = 0; i < TRP_TRAYS; i++) {
         trp_mutex_init_brief(&depot->trays[i].mutex);
     }
@@ -77,12 +90,7 @@ void trp_depot_fini(trp_depot_t *depot)
         magazines_free(depot->classes[i].full);
         magazines_free(depot->classes[i].empty);
     }
-    while (depot->regions != NULL) {
-        trp_region_t *region = depot->regions;
-        depot->regions = region->next;
-        trp_free(region->bytes);
-        trp_free(region);
-    }
+    trp_heap_fini(&depot->heap);
     for (uint32_t i = 0; i < TRP_TRAYS; i++) {
         (void)pthread_mutex_destroy(&depot->trays[i].mutex);
     }
@@ -94,6 +102,27 @@ static size_t depot_limit(const trp_depot_t *depot, bool is_system)
     return is_system ? depot->ceiling + depot->ceiling / SYSTEM_RESERVE_SHARE : depot->ceiling;
 }
 
+size_t trp_depot_release(trp_depot_t *depot)
+{
+    pthread_mutex_lock(&depot->mutex);
+    trp_large_t *large = trp_heap_evict_large(&depot->heap);
+    const size_t size = large != NULL ? large->size : trp_heap_release_pages(&depot->heap);
+    pthread_mutex_unlock(&depot->mutex);
+    if (large != NULL) {
+        trp_free_large(large, size);
+    }
+    return size;
+}
+
+/* Idle memory gives way to a charge, so that both together stay within the limit. Not with the mutex held. */
+static void depot_make_space(trp_depot_t *depot)
+{
+    while (TRP_UNLIKELY(trp_depot_used(depot) + trp_heap_idle(&depot->heap) >
+                        depot_limit(depot, true)) &&
+           trp_depot_release(depot) > 0) {
+    }
+}
+
 /* A charge is relaxed: it bounds memory, and orders nothing. */
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
 {
@@ -102,6 +131,7 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
     }
     size_t before = atomic_fetch_add_explicit(&depot->used, size, memory_order_relaxed);
     if (before + size <= depot_limit(depot, is_system)) {
+        depot_make_space(depot);
         return true;
     }
     if (!is_system && !atomic_exchange_explicit(&depot->is_shedding, true, memory_order_relaxed)) {
@@ -126,7 +156,7 @@ void trp_depot_discharge(trp_depot_t *depot, size_t size)
 size_t trp_depot_kept(trp_depot_t *depot)
 {
     pthread_mutex_lock(&depot->mutex);
-    size_t kept = depot->slab_bytes;
+    size_t kept = depot->heap.pages_size + depot->heap.cache_size;
     pthread_mutex_unlock(&depot->mutex);
     return kept;
 }
@@ -142,78 +172,79 @@ static trp_magazine_t *depot_magazine_new(uint32_t class_index)
     return magazine;
 }
 
-/* The first slabs are allocated singly, which keeps small nodes small. Later ones use huge pages, because scattered
- * messages would each cost a TLB miss. */
-static bool depot_region_new(trp_depot_t *depot)
+/* This and the next five need the mutex. */
+static void depot_push_full(trp_depot_class_t *class, trp_magazine_t *magazine)
 {
-    const size_t size = depot->slab_bytes < REGION_SIZE / 2 ? SLAB_SIZE : REGION_SIZE;
-    trp_region_t *region = trp_alloc(sizeof(*region));
-    char *bytes = region != NULL ? trp_alloc_large(size) : NULL;
-    if (bytes == NULL) {
-        trp_free(region);
-        return false;
-    }
-    *region = (trp_region_t){depot->regions, bytes, size};
-    depot->regions = region;
-    return true;
+    class->space--;
+    magazines_push(&class->full, magazine);
 }
 
-static bool depot_slab_new(trp_depot_t *depot, uint32_t class_index)
+static trp_magazine_t *depot_pop_full(trp_depot_class_t *class)
 {
-    if ((depot->regions == NULL || depot->regions->left == 0) && !depot_region_new(depot)) {
-        return false;
-    }
-    depot->regions->left -= SLAB_SIZE;
-    depot->slab_bytes += SLAB_SIZE;
-    depot->classes[class_index].cut = depot->regions->bytes + depot->regions->left;
-    depot->classes[class_index].cut_len = SLAB_SIZE / trp_pool_block_size(class_index);
-    return true;
+    class->space++;
+    return magazines_pop(&class->full);
 }
 
-/* Makes a magazine of new blocks. Called with the mutex held; false without memory. */
+/* Empties a magazine into the heap, and returns the magazine. */
+static trp_magazine_t *depot_unload(trp_depot_t *depot, uint32_t class_index,
+                                    trp_magazine_t *magazine)
+{
+    trp_heap_put(&depot->heap, class_index, magazine->items, magazine->len);
+    magazine->len = 0;
+    return magazine;
+}
+
+/* A few scattered blocks in magazines can keep many pages from being idle. */
+static void depot_flush(trp_depot_t *depot)
+{
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        trp_depot_class_t *class = &depot->classes[i];
+        while (class->full != NULL) {
+            magazines_push(&class->empty, depot_unload(depot, i, depot_pop_full(class)));
+        }
+    }
+}
+
+/* Call when resident memory grows. */
+static void depot_flush_if_short(trp_depot_t *depot, size_t more)
+{
+    if (depot->heap.pages_size + trp_depot_used(depot) + more > depot->ceiling) {
+        depot_flush(depot);
+    }
+}
+
+/* Fills a magazine from the heap. False without memory. */
 static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
-    size_t block = trp_pool_block_size(class_index);
-    if (class->cut_len == 0 && !depot_slab_new(depot, class_index)) {
-        return false;
-    }
-    trp_magazine_t *magazine = depot_magazine_new(class_index);
+    const size_t pages_size = depot->heap.pages_size;
+    trp_magazine_t *magazine =
+        class->empty != NULL ? magazines_pop(&class->empty) : depot_magazine_new(class_index);
     if (magazine == NULL) {
         return false;
     }
-    size_t len = class->cut_len < magazine->capacity ? class->cut_len : magazine->capacity;
-    for (size_t i = len; i-- > 0;) { /* Handed out from the end, so in rising addresses. */
-        magazine->items[magazine->len++] = class->cut + i * block;
+    magazine->len = trp_heap_take(&depot->heap, class_index, magazine->items, magazine->capacity);
+    if (magazine->len == 0) {
+        magazines_push(&class->empty, magazine);
+        return false;
     }
-    class->cut += len * block;
-    class->cut_len -= len;
-    magazines_push(&class->full, magazine);
+    if (depot->heap.pages_size > pages_size) {
+        depot_flush_if_short(depot, 0);
+    }
+    depot_push_full(class, magazine);
     return true;
 }
 
-/* Fills a magazine with loose blocks. Otherwise the blocks freed by threads without a pool, such as inbox readers,
- * would never return to the pools. With the mutex held. */
-static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
+static void depot_store(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
-    if (class->loose == NULL) {
-        return false;
+    pthread_mutex_lock(&depot->mutex);
+    if (class->space > 0) {
+        depot_push_full(class, magazine);
+    } else {
+        magazines_push(&class->empty, depot_unload(depot, class_index, magazine));
     }
-    trp_magazine_t *magazine = magazines_pop(&class->empty);
-    if (magazine == NULL) {
-        magazine = depot_magazine_new(class_index);
-        if (magazine == NULL) {
-            return false;
-        }
-    }
-    while (class->loose != NULL && magazine->len < magazine->capacity) {
-        void *block = class->loose;
-        class->loose = *(void **)block;
-        magazine->items[magazine->len++] = block;
-    }
-    magazines_push(&class->full, magazine);
-    return true;
+    pthread_mutex_unlock(&depot->mutex);
 }
 
 /* Takes a non-empty magazine and charges its blocks. NULL at the ceiling or without memory. */
@@ -222,24 +253,23 @@ static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index,
     trp_depot_class_t *class = &depot->classes[class_index];
     trp_magazine_t *magazine = NULL;
     pthread_mutex_lock(&depot->mutex);
-    if (class->full != NULL || depot_gather(depot, class_index) || depot_grow(depot, class_index)) {
+    if (class->full != NULL || depot_grow(depot, class_index)) {
         magazine_prefetch(class->full);
-        size_t charge = class->full->len * trp_pool_block_size(class_index);
-        if (trp_depot_charge(depot, charge, is_system)) {
-            magazine = magazines_pop(&class->full);
-        }
+        magazine = depot_pop_full(class);
     }
     pthread_mutex_unlock(&depot->mutex);
+    if (magazine != NULL &&
+        !trp_depot_charge(depot, magazine->len * trp_pool_block_size(class_index), is_system)) {
+        depot_store(depot, class_index, magazine);
+        return NULL;
+    }
     return magazine;
 }
 
 static void depot_put_full(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
 {
-    trp_depot_class_t *class = &depot->classes[class_index];
     size_t charge = magazine->len * trp_pool_block_size(class_index);
-    pthread_mutex_lock(&depot->mutex);
-    magazines_push(&class->full, magazine);
-    pthread_mutex_unlock(&depot->mutex);
+    depot_store(depot, class_index, magazine);
     trp_depot_discharge(depot, charge);
 }
 
@@ -265,6 +295,72 @@ static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazi
     pthread_mutex_unlock(&depot->mutex);
 }
 
+size_t trp_depot_take_surplus(trp_depot_t *depot)
+{
+    for (trp_tray_t *tray = depot->trays; tray < depot->trays + TRP_TRAYS; tray++) {
+        pthread_mutex_lock(&tray->mutex);
+        pthread_mutex_lock(&depot->mutex);
+        for (uint32_t i = 0; i < TRP_TRAY_CLASSES; i++) {
+            trp_heap_put(&depot->heap, i, tray->blocks[i], tray->lens[i]);
+            tray->lens[i] = 0;
+        }
+        pthread_mutex_unlock(&depot->mutex);
+        pthread_mutex_unlock(&tray->mutex);
+    }
+    pthread_mutex_lock(&depot->mutex);
+    const size_t surplus = depot->heap.idle_low;
+    depot_flush(depot);
+    depot->heap.idle_low = trp_heap_idle(&depot->heap);
+    pthread_mutex_unlock(&depot->mutex);
+    return surplus;
+}
+
+/* ---- large blocks ---------------------------------------------------------------------------- */
+
+static void depot_cache(trp_depot_t *depot, trp_large_t *large)
+{
+    pthread_mutex_lock(&depot->mutex);
+    trp_heap_put_large(&depot->heap, large);
+    while (depot->heap.cache_size > DEPOT_CACHE_SIZE_MAX) {
+        pthread_mutex_unlock(&depot->mutex);
+        (void)trp_depot_release(depot);
+        pthread_mutex_lock(&depot->mutex);
+    }
+    pthread_mutex_unlock(&depot->mutex);
+}
+
+/* The cache comes first, or the charge could release the block that fits. */
+void *trp_depot_take_large(trp_depot_t *depot, size_t size, bool is_system)
+{
+    pthread_mutex_lock(&depot->mutex);
+    trp_large_t *large = trp_heap_take_large(&depot->heap, sizeof(*large) + size);
+    if (large == NULL) {
+        depot_flush_if_short(depot, size);
+    }
+    pthread_mutex_unlock(&depot->mutex);
+    if (!trp_depot_charge(depot, size, is_system)) {
+        if (large != NULL) {
+            depot_cache(depot, large);
+        }
+        return NULL;
+    }
+    if (large == NULL) {
+        large = trp_alloc_large(sizeof(*large) + size);
+        if (large == NULL) {
+            trp_depot_discharge(depot, size);
+            return NULL;
+        }
+        *large = (trp_large_t){.size = sizeof(*large) + size};
+    }
+    return large + 1;
+}
+
+void trp_depot_put_large(trp_depot_t *depot, void *block, size_t size)
+{
+    depot_cache(depot, (trp_large_t *)block - 1);
+    trp_depot_discharge(depot, size);
+}
+
 /* ---- threads without a pool ------------------------------------------------------------------ */
 
 #define TRAY_FEW 4u /* Larger batches bypass the trays. */
@@ -276,30 +372,29 @@ static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void
     trp_depot_class_t *class = &depot->classes[class_index];
     uint32_t taken = 0;
     pthread_mutex_lock(&depot->mutex);
-    for (; taken < len && class->loose != NULL; taken++) {
-        ret_blocks[taken] = class->loose;
-        class->loose = *(void **)class->loose;
-    }
     for (; taken < len && (class->full != NULL || depot_grow(depot, class_index)); taken++) {
         ret_blocks[taken] = class->full->items[--class->full->len];
         if (class->full->len == 0) {
-            magazines_push(&class->empty, magazines_pop(&class->full));
+            magazines_push(&class->empty, depot_pop_full(class));
         }
     }
     pthread_mutex_unlock(&depot->mutex);
     return taken;
 }
 
-/* With the mutex held. Prefers a magazine, because gathering loose blocks costs a cache miss for each. */
-static void depot_put_block(trp_depot_class_t *class, void *block)
+/* With the mutex held. */
+static void depot_put_block(trp_depot_t *depot, uint32_t class_index, void *block)
 {
+    trp_depot_class_t *class = &depot->classes[class_index];
     if (class->full == NULL || class->full->len == class->full->capacity) {
-        if (class->empty == NULL) {
-            *(void **)block = class->loose;
-            class->loose = block;
+        if (class->empty != NULL && class->space > 0) {
+            depot_push_full(class, magazines_pop(&class->empty));
+        } else if (class->full != NULL) {
+            (void)depot_unload(depot, class_index, class->full);
+        } else {
+            trp_heap_put(&depot->heap, class_index, &(void *){block}, 1);
             return;
         }
-        magazines_push(&class->full, magazines_pop(&class->empty));
     }
     class->full->items[class->full->len++] = block;
 }
@@ -334,8 +429,7 @@ static void tray_put(trp_depot_t *depot, trp_tray_t *tray, trp_block_t block)
     if (*len == TRP_TRAY_LEN) {
         pthread_mutex_lock(&depot->mutex);
         while (*len > TRP_TRAY_LEN / 2) {
-            depot_put_block(&depot->classes[block.class_index],
-                            tray->blocks[block.class_index][--*len]);
+            depot_put_block(depot, block.class_index, tray->blocks[block.class_index][--*len]);
         }
         pthread_mutex_unlock(&depot->mutex);
     }
@@ -394,7 +488,7 @@ void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t le
         pthread_mutex_lock(&depot->mutex);
         for (; at < len; at++) {
             size += trp_pool_block_size(blocks[at].class_index);
-            depot_put_block(&depot->classes[blocks[at].class_index], blocks[at].memory);
+            depot_put_block(depot, blocks[at].class_index, blocks[at].memory);
         }
         pthread_mutex_unlock(&depot->mutex);
     }
@@ -423,7 +517,7 @@ static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
 {
     size_t share = depot->ceiling / SHELF_CEILING_SHARE;
     size_t size = (share < SHELF_SIZE_MAX ? share : SHELF_SIZE_MAX) >> class_index;
-    return (uint32_t)(size / (magazine_capacity(class_index) * trp_pool_block_size(class_index)));
+    return (uint32_t)(size / magazine_size(class_index));
 }
 
 /* Blocks in a pool's magazines count as used, because no other thread can take them. */
@@ -443,31 +537,39 @@ troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
     return TROUPE_OK;
 }
 
-/* Returns and discharges a magazine's blocks one by one. */
-static void pool_close_magazine(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *magazine)
+static trp_magazine_t *pool_unload(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *magazine)
 {
-    if (magazine == NULL) {
-        return;
+    const size_t charge = magazine->len * trp_pool_block_size(class_index);
+    if (charge > 0) {
+        pthread_mutex_lock(&pool->depot->mutex);
+        (void)depot_unload(pool->depot, class_index, magazine);
+        pthread_mutex_unlock(&pool->depot->mutex);
+        trp_depot_discharge(pool->depot, charge);
     }
-    while (magazine->len > 0) {
-        trp_depot_put(pool->depot, class_index, magazine->items[--magazine->len]);
+    return magazine;
+}
+
+void trp_pool_flush(trp_pool_t *pool)
+{
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES && pool->loaded[i].magazine != NULL; i++) {
+        trp_shelf_t *shelf = &pool->shelves[i];
+        cursor_load(&pool->loaded[i], pool_unload(pool, i, cursor_magazine(&pool->loaded[i])));
+        (void)pool_unload(pool, i, pool->spare[i]);
+        while (shelf->full != NULL) {
+            magazines_push(&shelf->empty, pool_unload(pool, i, magazines_pop(&shelf->full)));
+        }
     }
-    depot_put_empty(pool->depot, class_index, magazine);
 }
 
 void trp_pool_close(trp_pool_t *pool)
 {
+    trp_pool_flush(pool);
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        pool_close_magazine(pool, i, cursor_magazine(&pool->loaded[i]));
-        pool_close_magazine(pool, i, pool->spare[i]);
-        trp_shelf_t *shelf = &pool->shelves[i];
-        while (shelf->full != NULL || shelf->empty != NULL) {
-            pool_close_magazine(pool, i, magazines_pop(&shelf->full));
-            pool_close_magazine(pool, i, magazines_pop(&shelf->empty));
-        }
-        pool->loaded[i] = (trp_pool_cursor_t){0};
-        pool->spare[i] = NULL;
+        trp_free(pool->loaded[i].magazine);
+        trp_free(pool->spare[i]);
+        magazines_free(pool->shelves[i].empty);
     }
+    *pool = (trp_pool_t){.depot = pool->depot};
 }
 
 /* Exchanges an empty magazine for one with blocks. NULL at the ceiling or without memory: the caller keeps `empty`. */

@@ -28,6 +28,7 @@
 #include <troupe/error.h>
 
 #include "actor/api/memory.h"
+#include "actor/memory/heap.h"
 #include "base/attr.h"
 
 #define TRP_MAGAZINE_LEN_MAX 128u
@@ -43,17 +44,8 @@ struct trp_magazine {
 typedef struct trp_depot_class {
     trp_magazine_t *full;
     trp_magazine_t *empty;
-    void *loose; /* Single blocks given back by threads without a pool; linked through word 0. */
-    char *cut;   /* The unused rest of the newest slab. */
-    size_t cut_len;
+    uint32_t space; /* How many more magazines `full` takes. Further blocks go back to the heap. */
 } trp_depot_class_t;
-
-/* One allocation from the system, which is cut into slabs. */
-typedef struct trp_region {
-    struct trp_region *next;
-    char *bytes;
-    size_t left; /* Unused bytes at its front. */
-} trp_region_t;
 
 #define TRP_TRAYS 16u
 #define TRP_TRAY_CLASSES 3u
@@ -70,9 +62,8 @@ typedef struct trp_tray {
 struct trp_depot {
     pthread_mutex_t mutex;
     trp_depot_class_t classes[TRP_POOL_CLASSES];
-    trp_region_t *regions; /* The newest first. */
+    trp_heap_t heap;
     size_t ceiling;
-    size_t slab_bytes;         /* The total of all slabs. Under the mutex. */
     _Atomic size_t used;       /* Blocks outside the depot, plus charged bodies. */
     _Atomic bool is_shedding;  /* The ceiling was reached and use is not down to 80 % yet. */
     _Atomic uint64_t episodes; /* Times that shedding began. */
@@ -87,8 +78,12 @@ troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling);
 /* Frees every slab; all pools must have been closed. */
 void trp_depot_fini(trp_depot_t *depot);
 
-/* The bytes of all slabs, which are never returned to the system. */
+/* The resident bytes of all slabs and of cached large blocks. */
 size_t trp_depot_kept(trp_depot_t *depot);
+/* Returns the bytes that have been idle ever since the last call. */
+size_t trp_depot_take_surplus(trp_depot_t *depot);
+/* Returns one large block, or the idle pages of one slab, to the system. Returns the bytes; 0: nothing is idle. */
+size_t trp_depot_release(trp_depot_t *depot);
 
 /* One block for a thread without a pool. NULL at the ceiling or without memory. */
 void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system);
@@ -105,6 +100,9 @@ uint32_t trp_depot_take_many(trp_depot_t *depot, uint32_t class_index, void **re
 void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t len);
 
 /* ---- pools ----------------------------------------------------------------------------------- */
+
+/* Gives the pool's free blocks back, because each keeps a page resident. The pool keeps its magazines. */
+void trp_pool_flush(trp_pool_t *pool);
 
 /* The block that trp_pool_pop would return, or NULL. */
 static inline const void *trp_pool_peek(const trp_pool_t *pool, uint32_t class_index)

@@ -24,6 +24,7 @@
 #include "actor/flow/state.h"
 #include "actor/memory/cell_slab.h"
 #include "actor/memory/slot_table.h"
+#include "actor/memory/trim.h"
 #include "actor/runtime.h"
 #include "actor/scheduler/groups.h"
 #include "actor/scheduler/time_slice.h"
@@ -89,6 +90,8 @@ typedef struct trp_dispatcher_core {
      * thread can read it. */
     _Atomic uint64_t work_clock;
     troupe_err_t start_error;
+    trp_trim_t trim;
+    uint64_t unsent_size; /* See trp_dispatcher_count_unsent. */
 } trp_dispatcher_core_t;
 
 static TRP_ALWAYS_INLINE trp_dispatcher_core_t *trp_core(const trp_dispatcher_t *d)

@@ -14,7 +14,8 @@
 
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
-#define COMMIT_FAILURES_MAX 3u /* Of a batch that is in doubt. */
+#define COMMIT_KEEP_MAX (4 * COMMIT_SIZE_MAX) /* A larger queue is freed after a burst. */
+#define COMMIT_FAILURES_MAX 3u                /* Of a batch that is in doubt. */
 
 bool trp_commit_has_work(trp_writer_t *writer)
 {
@@ -30,6 +31,7 @@ static void commit_take_queue(trp_writer_t *writer)
 {
     trp_buf_t empty = writer->backlog;
     trp_buf_clear(&empty);
+    trp_buf_trim(&empty, COMMIT_KEEP_MAX);
     pthread_mutex_lock(&writer->mutex);
     writer->backlog = writer->queue;
     writer->queue = empty;

@@ -335,6 +335,7 @@ void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_message_t *message = NULL;
     trp_entity_of(cell)->has_failed = true;
     trp_buf_clear(&local->rows);
+    trp_buf_trim(&local->rows, TRP_TRANSACTION_KEEP_MAX);
     while ((message = trp_mail_queue_pop(&local->sent)) != NULL) {
         transaction_drop(d, message, TROUPE_EFAILED);
     }
@@ -378,6 +379,7 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     troupe_err_t err = local->rows.size > 0 ? transaction_commit(local, entity) : TROUPE_OK;
     trp_buf_clear(&local->rows);
+    trp_buf_trim(&local->rows, TRP_TRANSACTION_KEEP_MAX);
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
     }

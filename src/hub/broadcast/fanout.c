@@ -151,6 +151,7 @@ static uint64_t round_seal(trp_hub_shard_t *shard, bool is_last)
                            .is_last = is_last};
     delivery_run(&delivery, &target);
     trp_buf_clear(frames);
+    trp_buf_trim(frames, TRP_BUF_SMALL_MAX);
     shard->round_len = 0;
     return delivery.taken;
 }

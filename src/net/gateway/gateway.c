@@ -20,6 +20,7 @@ static troupe_err_t gateway_attach(void *context, trp_dispatcher_t *d)
         trp_slow_clients_init(&shard->slow_clients, &shard->gateway->slow_clients, d->index);
         shard->memory.size_max = shard->gateway->output_size_max;
         shard->gather_ns_max = shard->gateway->gather_ns_max;
+        trp_dispatcher_add_scratch(d, &shard->websockets.payload);
         d->ext[TRP_EXT_GATEWAY] = shard;
     }
     return err;

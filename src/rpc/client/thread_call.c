@@ -22,13 +22,14 @@ static bool thread_is_busy(void)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* The deadline for waiting for queue space. The cheap coarse clock is precise enough. */
+/* The deadline for waiting for queue space. */
 static uint64_t request_space_deadline(const trp_rpc_request_t *outgoing)
 {
     if (thread_is_busy()) {
         return 0;
     }
-    uint64_t end = trp_clock_coarse() + outgoing->proxy->dispatch_timeout_ms * TRP_NS_PER_MS;
+    const uint64_t now = outgoing->now_ns != 0 ? outgoing->now_ns : trp_clock_now();
+    uint64_t end = now + outgoing->proxy->dispatch_timeout_ms * TRP_NS_PER_MS;
     return outgoing->deadline_ns == 0 || end < outgoing->deadline_ns ? end : outgoing->deadline_ns;
 }
 

@@ -603,7 +603,7 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
 /* Without memory no goaway is sent, and the client only sees the socket close. */
 troupe_err_t trp_guest_send_goaway(trp_guest_t *guest, troupe_actor_t *self, void *state)
 {
-    trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->out;
+    trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->frame;
     uint8_t *at = trp_rpc_buffer_reserve(out, (guest->calls + 1) * sizeof(uint64_t));
     if (at == NULL) {
         return TROUPE_OK;

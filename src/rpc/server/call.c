@@ -86,18 +86,17 @@ troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troup
 }
 
 /* Writes the body after the head and headers, growing the buffer as needed. */
-static troupe_err_t answer_write_body(trp_rpc_buffer_t *out, size_t headers_end,
-                                      trp_payload_t *payload)
+static troupe_err_t answer_write_body(trp_buf_t *out, size_t headers_end, trp_payload_t *payload)
 {
     size_t wanted = headers_end + ANSWER_INITIAL_SIZE;
-    while (trp_rpc_buffer_reserve(out, wanted) != NULL) {
+    while (trp_buf_reserve(out, wanted) == TROUPE_OK) {
         trp_payload_buffer_t buffer = {out->data, headers_end, out->capacity};
         troupe_err_t err = trp_payload_write(payload, &buffer);
         if (err != TROUPE_OK) {
             return err;
         }
         if (buffer.size <= buffer.capacity) {
-            out->size = (uint32_t)buffer.size;
+            out->size = buffer.size;
             return TROUPE_OK;
         }
         wanted = buffer.size;
@@ -105,15 +104,15 @@ static troupe_err_t answer_write_body(trp_rpc_buffer_t *out, size_t headers_end,
     return TROUPE_ENOMEM;
 }
 
-static troupe_err_t answer_write_text(trp_rpc_buffer_t *out, size_t headers_end, troupe_text_t text)
+static troupe_err_t answer_write_text(trp_buf_t *out, size_t headers_end, troupe_text_t text)
 {
-    if (trp_rpc_buffer_reserve(out, headers_end + text.size) == NULL) {
+    if (trp_buf_reserve(out, headers_end + text.size) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
     if (text.size > 0) {
         memcpy(out->data + headers_end, text.data, text.size);
     }
-    out->size = (uint32_t)(headers_end + text.size);
+    out->size = headers_end + text.size;
     return TROUPE_OK;
 }
 
@@ -131,6 +130,7 @@ troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
     size_t headers_end = TRP_ANSWER_SIZE + call->out.size;
     trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL,
                              &shard->problem};
+    trp_buf_clear(&shard->out);
     troupe_err_t err = reply->layout != NULL
                            ? answer_write_body(&shard->out, headers_end, &payload)
                            : answer_write_text(&shard->out, headers_end, reply->text);

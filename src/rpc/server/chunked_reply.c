@@ -6,14 +6,11 @@
 #include <string.h>
 
 #include "actor/api/send.h"
-#include "base/memory.h"
 #include "rpc/frame.h"
 
 #define PIECE_SIZE 32768u
 #define CHUNKED_REPLY_TURN_MAX 256u /* Pieces of one answer per turn. */
 #define CHUNKED_REPLY_POLL_NS TRP_NS_PER_MS
-/* Bytes of all answers that wait on a dispatcher. */
-#define CHUNKED_REPLY_KEPT_MAX ((size_t)512 * 1024 * 1024)
 
 /* A partly sent answer. */
 typedef struct chunked_reply {
@@ -82,10 +79,12 @@ static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_re
 
 /* ---- the backlog ------------------------------------------------------------------------- */
 
-static void chunked_reply_free(chunked_reply_t *chunked_reply)
+static void chunked_reply_free(trp_dispatcher_t *d, chunked_reply_t *chunked_reply)
 {
     trp_list_remove(&chunked_reply->link);
-    trp_free(chunked_reply);
+    trp_dispatcher_count_unsent(d, (uint64_t)chunked_reply->at - chunked_reply->whole.size);
+    trp_depot_put_large(d->runtime->depot, chunked_reply,
+                        sizeof(*chunked_reply) + chunked_reply->whole.size);
 }
 
 static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -93,8 +92,11 @@ static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_rpc_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_rpc_shard_t, pieces_alarm);
     TRP_LIST_FOREACH_SAFE (link, &shard->pieces) {
         chunked_reply_t *chunked_reply = TRP_CONTAINER_OF(link, chunked_reply_t, link);
-        if (chunked_reply_go_on(d, chunked_reply)) {
-            chunked_reply_free(chunked_reply);
+        const uint64_t before = chunked_reply->at;
+        const bool is_over = chunked_reply_go_on(d, chunked_reply);
+        trp_dispatcher_count_unsent(d, before - chunked_reply->at);
+        if (is_over) {
+            chunked_reply_free(d, chunked_reply);
         }
     }
     if (!trp_list_is_empty(&shard->pieces)) {
@@ -102,22 +104,12 @@ static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-/* The answers are large, so the list is short. */
-static size_t chunked_reply_kept(const trp_rpc_shard_t *shard)
-{
-    size_t size = 0;
-    TRP_LIST_FOREACH (link, &shard->pieces) {
-        size += TRP_CONTAINER_OF(link, chunked_reply_t, link)->whole.size;
-    }
-    return size;
-}
-
-/* False without memory. */
+/* False at the ceiling or without memory. */
 static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *sent)
 {
     size_t left = sent->whole.size - sent->at;
-    bool has_space = chunked_reply_kept(shard) + sent->whole.size <= CHUNKED_REPLY_KEPT_MAX;
-    chunked_reply_t *kept = has_space ? trp_alloc(sizeof(*kept) + sent->whole.size) : NULL;
+    chunked_reply_t *kept =
+        trp_depot_take_large(shard->d->runtime->depot, sizeof(*kept) + sent->whole.size, false);
     if (kept == NULL) {
         return false;
     }
@@ -125,6 +117,7 @@ static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *se
     memcpy(data + sent->at, sent->whole.data + sent->at, left);
     *kept = *sent;
     kept->whole.data = data;
+    trp_dispatcher_count_unsent(shard->d, left);
     trp_list_push_back(&shard->pieces, &kept->link);
     trp_alarm_set(shard->d, &shard->pieces_alarm, shard->d->now + CHUNKED_REPLY_POLL_NS);
     return true;
@@ -155,6 +148,7 @@ void trp_chunked_reply_fini(trp_rpc_shard_t *shard)
 {
     trp_alarm_cancel(shard->d, &shard->pieces_alarm);
     while (!trp_list_is_empty(&shard->pieces)) {
-        chunked_reply_free(TRP_CONTAINER_OF(trp_list_first(&shard->pieces), chunked_reply_t, link));
+        chunked_reply_free(shard->d,
+                           TRP_CONTAINER_OF(trp_list_first(&shard->pieces), chunked_reply_t, link));
     }
 }

@@ -76,9 +76,9 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     if (message->type.id == front->rpc->local_request_type.id &&
         (head.flags & TRP_REQUEST_OBJECT) != 0) {
         err = trp_request_pack(trp_service_method(front->service, head.method)->request, frame,
-                               &shard->out);
+                               &shard->frame);
     } else {
-        err = trp_rpc_buffer_set(&shard->out, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
+        err = trp_rpc_buffer_set(&shard->frame, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
     }
     if (err != TROUPE_OK) {
         return err;
@@ -86,12 +86,12 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     uint64_t now = trp_clock_now();
     head.flags &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
     head.flags |= TRP_REQUEST_PASSED;
-    if (shard->out.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+    if (shard->frame.size > TRP_LINK_ORDINARY_SIZE_MAX) {
         head.left_ns = 0; /* The link does not convert it, and the caller has its own clock. */
     } else if (head.left_ns != 0) {
         head.left_ns = head.left_ns > now ? head.left_ns - now : 1;
     }
-    trp_request_put(shard->out.data, &head);
+    trp_request_put(shard->frame.data, &head);
     return TROUPE_OK;
 }
 
@@ -102,10 +102,11 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
     const troupe_message_t message = trp_message_view(d, request);
     troupe_err_t err = key_front_pack(shard, context, &message);
     const trp_incoming_t packed = {.sender = message.sender,
-                                   .data = shard->out.data,
-                                   .size = shard->out.size,
+                                   .data = shard->frame.data,
+                                   .size = shard->frame.size,
                                    .type = shard->rpc->request_type.id};
     trp_message_t *copy = err == TROUPE_OK ? trp_incoming_cell(d, &packed, false) : NULL;
+    trp_rpc_buffer_clear(&shard->frame, TRP_BUF_SMALL_MAX);
     if (copy == NULL) {
         trp_drop(d, request, TROUPE_DROP_OVERLOAD);
         return;

@@ -7,6 +7,7 @@
 
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 
 #include "base/clock.h"
 #include "base/memory.h"
@@ -261,10 +262,10 @@ static void a_flood_into_an_inbox_takes_no_more_memory(void)
             troupe_letter_free(&letter);
         }
         if (round == 20) {
-            bytes = stage.node.runtime->depot->slab_bytes;
+            bytes = trp_depot_kept(stage.node.runtime->depot);
         }
     }
-    CHECK_LE_U64(stage.node.runtime->depot->slab_bytes, bytes + (size_t)256 * 1024);
+    CHECK_LE_U64(trp_depot_kept(stage.node.runtime->depot), bytes + (size_t)256 * 1024);
     end();
 }
 
@@ -585,7 +586,21 @@ static void options_that_make_no_sense_are_refused(void)
     end();
 }
 
+static void without_descriptors_opening_is_a_system_error(void)
+{
+    struct rlimit before;
+    troupe_inbox_t *none = NULL;
+    stage_open(&stage, NULL);
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &(struct rlimit){0, before.rlim_max}) == 0);
+    const troupe_err_t err = troupe_inbox_open(&stage.node, NULL, &none);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &before) == 0);
+    CHECK_ERR(err, TROUPE_ESYSTEM);
+    stage_close(&stage);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(without_descriptors_opening_is_a_system_error),
     CHECK_CASE(letters_come_in_order_with_their_sender),
     CHECK_CASE(receiving_waits_no_longer_than_its_time),
     CHECK_CASE(the_descriptor_is_readable_while_a_letter_waits),

@@ -144,11 +144,11 @@ static void a_one_way_flow_takes_no_more_memory(void)
         REQUIRE_NOT_NULL(block);
         trp_pool_put(&other, 0, block);
         if (i == 5000) {
-            bytes = pair.depot.slab_bytes;
+            bytes = trp_depot_kept(&pair.depot);
             allocs = trp_memory_allocs();
         }
     }
-    CHECK_EQ_U64(pair.depot.slab_bytes, bytes);
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), bytes);
     CHECK_EQ_U64(trp_memory_allocs(), allocs);
     trp_pool_close(&other);
     pair_close(&pair);
@@ -165,10 +165,10 @@ static void blocks_given_back_one_by_one_are_taken_again_by_pools(void)
         REQUIRE_NOT_NULL(block);
         trp_depot_put(&pair.depot, 0, block);
         if (i == 10000) {
-            bytes = pair.depot.slab_bytes;
+            bytes = trp_depot_kept(&pair.depot);
         }
     }
-    CHECK_EQ_U64(pair.depot.slab_bytes, bytes);
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), bytes);
     pair_close(&pair);
 }
 
@@ -182,10 +182,10 @@ static void blocks_of_pools_are_taken_one_by_one_again(void)
         REQUIRE_NOT_NULL(block);
         trp_pool_put(&pair.pool, 0, block);
         if (i == 10000) {
-            bytes = pair.depot.slab_bytes;
+            bytes = trp_depot_kept(&pair.depot);
         }
     }
-    CHECK_EQ_U64(pair.depot.slab_bytes, bytes);
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), bytes);
     pair_close(&pair);
 }
 
@@ -243,26 +243,77 @@ static void threads_may_pass_blocks_to_each_other(void)
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 
-static void what_was_used_at_once_is_kept_for_each_size(void)
+/* Fills three quarters of the ceiling. Frees all but one block in `stride`, which go to `survivors`. */
+static void burst(pair_t *pair, uint32_t class_index, size_t stride, void **survivors)
 {
-    static void *blocks[64];
-    pair_t pair;
-    pair_open(&pair, BIG);
-    CHECK_EQ_U64(trp_depot_kept(&pair.depot), 0);
-    for (uint32_t class_index = 9; class_index <= 10; class_index++) { /* 32 and 64 KiB. */
-        size_t before = trp_depot_kept(&pair.depot);
-        for (uint32_t round = 0; round < 3; round++) {
-            for (size_t i = 0; i < TRP_ARRAY_LEN(blocks); i++) {
-                blocks[i] = trp_pool_take(&pair.pool, class_index, false);
-                REQUIRE(blocks[i] != NULL);
-            }
-            for (size_t i = 0; i < TRP_ARRAY_LEN(blocks); i++) {
-                trp_pool_put(&pair.pool, class_index, blocks[i]);
-            }
-        }
-        CHECK_EQ_U64(trp_depot_kept(&pair.depot) - before,
-                     TRP_ARRAY_LEN(blocks) * trp_pool_block_size(class_index));
+    static void *blocks[8 * MIB / 64];
+    const size_t len = pair->depot.ceiling / 4 * 3 / trp_pool_block_size(class_index);
+    for (size_t i = 0; i < len; i++) {
+        blocks[i] = trp_pool_take(&pair->pool, class_index, false);
+        REQUIRE(blocks[i] != NULL);
+        memset(blocks[i], 0xa5, trp_pool_block_size(class_index));
     }
+    CHECK_LE_U64(trp_depot_kept(&pair->depot), pair->depot.ceiling / 4 * 5);
+    for (size_t i = 0; i < len; i++) {
+        if (stride != 0 && i % stride == 0) {
+            survivors[i / stride] = blocks[i];
+        } else {
+            trp_pool_put(&pair->pool, class_index, blocks[i]);
+        }
+    }
+}
+
+static void bursts_of_all_sizes_share_their_memory(void)
+{
+    void *survivors[3][6 * MIB / TRP_SLAB_SIZE]; /* One in each slab. */
+    pair_t pair;
+    pair_open(&pair, 8 * MIB);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        burst(&pair, i, i < 3 ? TRP_SLAB_SIZE / trp_pool_block_size(i) : 0, survivors[i % 3]);
+    }
+    void *large = trp_depot_take_large(&pair.depot, 6 * MIB, false);
+    REQUIRE_NOT_NULL(large);
+    CHECK_LE_U64(trp_depot_kept(&pair.depot), 4 * MIB);
+    trp_depot_put_large(&pair.depot, large, 6 * MIB);
+    burst(&pair, 4, 0, NULL);
+    for (uint32_t i = 0; i < 3; i++) {
+        for (size_t j = 0; j < TRP_ARRAY_LEN(survivors[i]); j++) {
+            CHECK_EQ_U64(*(uint8_t *)survivors[i][j], 0xa5);
+            trp_pool_put(&pair.pool, i, survivors[i][j]);
+        }
+    }
+    pair_close(&pair);
+}
+
+static void only_memory_that_stayed_idle_is_surplus(void)
+{
+    pair_t pair;
+    uint64_t allocs = 0;
+    pair_open(&pair, 8 * MIB);
+    for (int period = 0; period < 3; period++) {
+        allocs = trp_memory_allocs();
+        burst(&pair, 5, 0, NULL);
+        trp_pool_flush(&pair.pool);
+        CHECK_EQ_U64(trp_depot_take_surplus(&pair.depot), 0);
+    }
+    CHECK_EQ_U64(trp_memory_allocs(), allocs);
+    CHECK_EQ_U64(trp_depot_take_surplus(&pair.depot), 6 * MIB);
+    while (trp_depot_release(&pair.depot) > 0) {
+    }
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), 0);
+    CHECK_TRUE(trp_list_is_empty(&pair.depot.heap.regions));
+    pair_close(&pair);
+}
+
+static void large_blocks_of_similar_sizes_allocate_once(void)
+{
+    pair_t pair;
+    pair_open(&pair, 8 * MIB);
+    const uint64_t allocs = trp_memory_allocs();
+    for (size_t size = 6 * MIB; size > 6 * MIB - 100000; size -= 10000) {
+        trp_depot_put_large(&pair.depot, trp_depot_take_large(&pair.depot, size, false), size);
+    }
+    CHECK_EQ_U64(trp_memory_allocs(), allocs + 1);
     pair_close(&pair);
 }
 
@@ -463,7 +514,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(blocks_given_back_one_by_one_are_taken_again_by_pools),
     CHECK_CASE(blocks_of_pools_are_taken_one_by_one_again),
     CHECK_CASE(threads_may_pass_blocks_to_each_other),
-    CHECK_CASE(what_was_used_at_once_is_kept_for_each_size),
+    CHECK_CASE(bursts_of_all_sizes_share_their_memory),
+    CHECK_CASE(only_memory_that_stayed_idle_is_surplus),
+    CHECK_CASE(large_blocks_of_similar_sizes_allocate_once),
     CHECK_CASE(the_ceiling_refuses_and_ends_at_four_fifths),
     CHECK_CASE(one_that_is_too_large_does_not_shut_out_the_others),
     CHECK_CASE(system_messages_have_a_sixteenth_more),

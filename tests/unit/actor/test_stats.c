@@ -292,11 +292,11 @@ static void steady_messages_allocate_nothing_and_take_no_more_memory(void)
         stage_tell(&stage, who, i);
         if (i == 20000) {
             STAGE_QUIET(&stage);
-            bytes = stage.node.runtime->depot->slab_bytes;
+            bytes = trp_depot_kept(stage.node.runtime->depot);
         }
     }
     STAGE_QUIET(&stage);
-    CHECK_LE_U64(stage.node.runtime->depot->slab_bytes, bytes + (size_t)1024 * 1024);
+    CHECK_LE_U64(trp_depot_kept(stage.node.runtime->depot), bytes + (size_t)1024 * 1024);
     stage_close(&stage);
 }
 

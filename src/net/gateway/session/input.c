@@ -6,21 +6,13 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/memory.h"
 
 static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool may_use_reserve)
 {
     if (capacity <= TRP_POOL_BLOCK_MAX) {
         return trp_pool_take(pool, trp_pool_class(capacity), may_use_reserve);
     }
-    if (!trp_depot_charge(pool->depot, capacity, may_use_reserve)) {
-        return NULL;
-    }
-    uint8_t *block = trp_alloc(capacity);
-    if (block == NULL) {
-        trp_depot_discharge(pool->depot, capacity);
-    }
-    return block;
+    return trp_depot_take_large(pool->depot, capacity, may_use_reserve);
 }
 
 static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
@@ -32,8 +24,7 @@ static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
         trp_pool_put(pool, trp_pool_class(capacity), block);
         return;
     }
-    trp_free(block);
-    trp_depot_discharge(pool->depot, capacity);
+    trp_depot_put_large(pool->depot, block, capacity);
 }
 
 /* Powers of two keep the amortized cost at two copies per byte. */

@@ -1,0 +1,268 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Slabs, their pages, and the cache of large blocks. */
+
+#include "actor/memory/heap.h"
+
+#include <string.h>
+
+#include "base/memory.h"
+#include "base/number.h"
+
+#define HEAP_PAGES 64u /* In a slab. */
+#define HEAP_PAGE_SIZE (TRP_SLAB_SIZE / HEAP_PAGES)
+#define HEAP_REGION_SLABS 8u /* A huge page. */
+#define HEAP_SEARCH_LEN 32u  /* Cached blocks that are tried for a fit. */
+#define HEAP_SLACK_SHARE 8u  /* A cached block may be 1/8 too large. */
+
+typedef struct heap_slab {
+    trp_node_link_t link; /* In `partial` or `empty`, unless the slab is full. */
+    trp_node_link_t idle_link;
+    struct heap_region *region;
+    char *bytes;
+    size_t used;
+    uint64_t resident; /* A bit for each page, as in the next. */
+    uint64_t idle;
+    uint64_t free[HEAP_PAGES];
+} heap_slab_t;
+
+typedef struct heap_region {
+    trp_node_link_t link;
+    char *bytes;
+    uint32_t len;
+    heap_slab_t slabs[];
+} heap_region_t;
+
+/* The lowest `len` bits, at least one and at most all. */
+static uint64_t heap_bits(size_t len)
+{
+    return len >= 64 ? UINT64_MAX : ((UINT64_C(1) << len) - 1) | 1;
+}
+
+static size_t heap_size_of(uint64_t pages)
+{
+    return (size_t)__builtin_popcountll(pages) * HEAP_PAGE_SIZE;
+}
+
+/* To subtract, let `more` wrap around. */
+static void heap_count_idle(trp_heap_t *heap, size_t more)
+{
+    const size_t idle = trp_heap_idle(heap) + more;
+    atomic_store_explicit(&heap->idle, idle, memory_order_relaxed);
+    heap->idle_low = trp_min(heap->idle_low, idle);
+}
+
+static void heap_set_idle(trp_heap_t *heap, heap_slab_t *slab, uint64_t idle)
+{
+    heap_count_idle(heap, heap_size_of(idle) - heap_size_of(slab->idle));
+    slab->idle = idle;
+    trp_list_unlink(&slab->idle_link);
+    if (idle != 0) {
+        trp_list_push_front(&heap->idle_slabs, &slab->idle_link);
+    }
+}
+
+/* ---- regions --------------------------------------------------------------------------------- */
+
+static void heap_free_region(trp_heap_t *heap, heap_region_t *region)
+{
+    for (uint32_t i = 0; i < region->len; i++) {
+        (void)trp_map_remove(&heap->slabs, (uintptr_t)region->slabs[i].bytes, NULL);
+        trp_list_unlink(&region->slabs[i].link);
+    }
+    trp_list_remove(&region->link);
+    trp_free_large(region->bytes, region->len * TRP_SLAB_SIZE);
+    trp_free(region);
+}
+
+/* The first slabs are allocated singly, which keeps small nodes small. Later ones use huge pages, because scattered
+ * messages would each cost a TLB miss. */
+static bool heap_grow(trp_heap_t *heap)
+{
+    const uint32_t len = heap->slabs.len < HEAP_REGION_SLABS / 2 ? 1 : HEAP_REGION_SLABS;
+    const size_t size = len * TRP_SLAB_SIZE;
+    heap_region_t *region = trp_calloc(1, sizeof(*region) + len * sizeof(heap_slab_t));
+    if (region == NULL) {
+        return false;
+    }
+    trp_list_push_front(&heap->regions, &region->link);
+    region->bytes = len == 1 ? trp_alloc_aligned(size, size) : trp_alloc_large(size);
+    for (; region->bytes != NULL && region->len < len; region->len++) {
+        heap_slab_t *slab = &region->slabs[region->len];
+        slab->region = region;
+        slab->bytes = region->bytes + region->len * TRP_SLAB_SIZE;
+        memset(slab->free, 0xff, sizeof(slab->free));
+        if (trp_map_put(&heap->slabs, (uintptr_t)slab->bytes, (uintptr_t)slab) != TROUPE_OK) {
+            break;
+        }
+        trp_list_push_back(&heap->empty, &slab->link);
+    }
+    if (region->len < len) {
+        heap_free_region(heap, region);
+        return false;
+    }
+    return true;
+}
+
+void trp_heap_init(trp_heap_t *heap)
+{
+    *heap = (trp_heap_t){.cache_size = 0};
+    trp_list_init(&heap->regions);
+    trp_list_init(&heap->empty);
+    trp_list_init(&heap->idle_slabs);
+    trp_list_init(&heap->cache);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        trp_list_init(&heap->partial[i]);
+    }
+}
+
+void trp_heap_fini(trp_heap_t *heap)
+{
+    TRP_LIST_FOREACH_SAFE (link, &heap->regions) {
+        heap_free_region(heap, TRP_CONTAINER_OF(link, heap_region_t, link));
+    }
+    for (trp_large_t *large = NULL; (large = trp_heap_evict_large(heap)) != NULL;) {
+        trp_free_large(large, large->size);
+    }
+    trp_map_fini(&heap->slabs);
+}
+
+/* ---- blocks ---------------------------------------------------------------------------------- */
+
+/* A block of several pages changes only the word of its first page. */
+uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks, uint32_t len)
+{
+    trp_list_t *partial = &heap->partial[class_index];
+    if (trp_list_is_empty(partial)) {
+        if (trp_list_is_empty(&heap->empty) && !heap_grow(heap)) {
+            return 0;
+        }
+        trp_list_push_front(partial, trp_list_pop_front(&heap->empty));
+    }
+    heap_slab_t *slab = TRP_CONTAINER_OF(partial->head.next, heap_slab_t, link);
+    const size_t size = trp_pool_block_size(class_index);
+    const size_t stride = trp_max(size / HEAP_PAGE_SIZE, 1);
+    const uint64_t lines = heap_bits(size >> TRP_POOL_BLOCK_MIN_BITS);
+    const uint32_t taken = (uint32_t)trp_min(len, (TRP_SLAB_SIZE - slab->used) / size);
+    uint64_t pages = 0;
+    for (size_t page = 0, left = taken; left > 0; page += stride) {
+        uint64_t word = slab->free[page];
+        pages |= word != 0 ? heap_bits(stride) << page : 0;
+        while (word != 0 && left > 0) {
+            const size_t line = (size_t)__builtin_ctzll(word);
+            word &= ~(lines << line);
+            ret_blocks[--left] =
+                slab->bytes + page * HEAP_PAGE_SIZE + (line << TRP_POOL_BLOCK_MIN_BITS);
+        }
+        slab->free[page] = word;
+    }
+    heap->pages_size += heap_size_of(pages & ~slab->resident);
+    slab->resident |= pages;
+    heap_set_idle(heap, slab, slab->idle & ~pages);
+    slab->used += taken * size;
+    if (slab->used == TRP_SLAB_SIZE) {
+        trp_list_remove(&slab->link);
+    }
+    return taken;
+}
+
+void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, uint32_t len)
+{
+    const size_t size = trp_pool_block_size(class_index);
+    const uint64_t lines = heap_bits(size >> TRP_POOL_BLOCK_MIN_BITS);
+    const uint64_t pages = heap_bits(size / HEAP_PAGE_SIZE);
+    for (uint32_t i = 0; i < len;) {
+        const uintptr_t base = (uintptr_t)blocks[i] & ~(TRP_SLAB_SIZE - 1);
+        const uint64_t *found = trp_map_find(&heap->slabs, base);
+        TRP_ASSERT(found != NULL);
+        /* NOLINTNEXTLINE(performance-no-int-to-ptr) */
+        heap_slab_t *slab = (heap_slab_t *)(uintptr_t)*found;
+        uint64_t idle = slab->idle;
+        for (size_t at = 0; i < len && (at = (uintptr_t)blocks[i] - base) < TRP_SLAB_SIZE; i++) {
+            uint64_t *word = &slab->free[at / HEAP_PAGE_SIZE];
+            const uint64_t own = lines << (at % HEAP_PAGE_SIZE >> TRP_POOL_BLOCK_MIN_BITS);
+            TRP_ASSERT((*word & own) == 0);
+            *word |= own;
+            idle |= *word == UINT64_MAX ? pages << at / HEAP_PAGE_SIZE : 0;
+            slab->used -= size;
+        }
+        if (idle != slab->idle) {
+            heap_set_idle(heap, slab, idle);
+        }
+        trp_list_unlink(&slab->link);
+        trp_list_push_front(slab->used > 0 ? &heap->partial[class_index] : &heap->empty,
+                            &slab->link);
+    }
+}
+
+size_t trp_heap_release_pages(trp_heap_t *heap)
+{
+    trp_node_link_t *oldest = trp_list_last(&heap->idle_slabs);
+    if (oldest == NULL) {
+        return 0;
+    }
+    heap_slab_t *slab = TRP_CONTAINER_OF(oldest, heap_slab_t, idle_link);
+    heap_region_t *region = slab->region;
+    const size_t size = heap_size_of(slab->idle);
+    slab->resident &= ~slab->idle;
+    heap->pages_size -= size;
+    heap_set_idle(heap, slab, 0);
+    uint64_t resident = 0;
+    for (uint32_t i = 0; i < region->len; i++) {
+        resident |= region->slabs[i].resident;
+    }
+    if (resident == 0) {
+        heap_free_region(heap, region);
+        return size;
+    }
+    trp_memory_use_small_pages(region->bytes, region->len * TRP_SLAB_SIZE);
+    /* Whole runs, because the system's pages may be larger. */
+    for (size_t first = 0, end = 0; end <= HEAP_PAGES; end++) {
+        if (end == HEAP_PAGES || (slab->resident >> end & 1) != 0) {
+            trp_memory_release(slab->bytes + first * HEAP_PAGE_SIZE,
+                               (end - first) * HEAP_PAGE_SIZE);
+            first = end + 1;
+        }
+    }
+    return size;
+}
+
+/* ---- large blocks ---------------------------------------------------------------------------- */
+
+static trp_large_t *heap_uncache(trp_heap_t *heap, trp_node_link_t *link)
+{
+    trp_large_t *large = TRP_CONTAINER_OF(link, trp_large_t, link);
+    trp_list_remove(link);
+    heap->cache_size -= large->size;
+    heap_count_idle(heap, 0 - large->size);
+    return large;
+}
+
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size)
+{
+    uint32_t tries = 0;
+    TRP_LIST_FOREACH (link, &heap->cache) {
+        const size_t own = TRP_CONTAINER_OF(link, trp_large_t, link)->size;
+        if (own >= size && own - size <= size / HEAP_SLACK_SHARE) {
+            return heap_uncache(heap, link);
+        }
+        if (++tries == HEAP_SEARCH_LEN) {
+            break;
+        }
+    }
+    return NULL;
+}
+
+void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large)
+{
+    trp_list_push_front(&heap->cache, &large->link);
+    heap->cache_size += large->size;
+    heap_count_idle(heap, large->size);
+}
+
+trp_large_t *trp_heap_evict_large(trp_heap_t *heap)
+{
+    trp_node_link_t *oldest = trp_list_last(&heap->cache);
+    return oldest != NULL ? heap_uncache(heap, oldest) : NULL;
+}

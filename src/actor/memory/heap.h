@@ -1,0 +1,64 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The depot's source of memory. It knows which pages are resident and unused, and returns them to the system.
+ *
+ *     region   [slab][slab] ...     2 MiB from the allocator; freed when no page is resident
+ *     slab     [page][page] ...     64 pages of 4 KiB, with blocks of one class; an empty slab takes any class
+ *     page     one word of `free`   a bit for each 64 bytes
+ *
+ * A page is idle if it is resident and holds no used block. Pages are released singly, so a long-lived block keeps
+ * only its own page. Larger blocks come from the allocator, and are idle while they wait in a cache.
+ *
+ * Thread rule: under the depot's mutex. Any thread may read `idle`. */
+
+#ifndef TROUPE_ACTOR_MEMORY_HEAP_H
+#define TROUPE_ACTOR_MEMORY_HEAP_H
+
+#include "actor/api/memory.h"
+#include "base/list.h"
+#include "base/map.h"
+
+#define TRP_SLAB_SIZE ((size_t)256 * 1024)
+
+/* Precedes a large block. */
+typedef struct trp_large {
+    _Alignas(TRP_CACHE_LINE) trp_node_link_t link;
+    size_t size; /* Including this header. */
+} trp_large_t;
+
+/* Each list begins with its most recently used member. */
+typedef struct trp_heap {
+    trp_map_t slabs; /* By address. */
+    trp_list_t regions;
+    trp_list_t partial[TRP_POOL_CLASSES]; /* Slabs with used and free blocks. */
+    trp_list_t empty;
+    trp_list_t idle_slabs; /* Slabs with idle pages. */
+    trp_list_t cache;      /* Idle large blocks. */
+    size_t cache_size;
+    size_t pages_size;   /* The resident bytes of all slabs. */
+    _Atomic size_t idle; /* Bytes. Relaxed: it orders nothing. */
+    size_t idle_low;     /* The lowest `idle` since the depot has reset this. */
+} trp_heap_t;
+
+void trp_heap_init(trp_heap_t *heap);
+void trp_heap_fini(trp_heap_t *heap);
+
+static inline size_t trp_heap_idle(const trp_heap_t *heap)
+{
+    return atomic_load_explicit(&heap->idle, memory_order_relaxed);
+}
+
+/* Takes up to `len` blocks of one slab, in falling addresses. Returns their number, or 0 without memory. */
+uint32_t trp_heap_take(trp_heap_t *heap, uint32_t class_index, void **ret_blocks, uint32_t len);
+void trp_heap_put(trp_heap_t *heap, uint32_t class_index, void *const *blocks, uint32_t len);
+/* Releases the idle pages of the least recently used slab. Returns their bytes, or 0 if there are none. */
+size_t trp_heap_release_pages(trp_heap_t *heap);
+
+/* Takes a cached block of at least `size` bytes, and not much more. NULL if there is none. */
+trp_large_t *trp_heap_take_large(trp_heap_t *heap, size_t size);
+void trp_heap_put_large(trp_heap_t *heap, trp_large_t *large);
+/* Takes the oldest cached block, or NULL. */
+trp_large_t *trp_heap_evict_large(trp_heap_t *heap);
+
+#endif
