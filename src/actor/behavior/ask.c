@@ -274,10 +274,11 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     return TROUPE_OK;
 }
 
-/* The asks of one round mostly share a deadline, so the timer can be linked behind the previous one. */
+/* The asks of one round mostly end in the same tick, so the timer can be linked behind the previous one. */
 static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadline_ns)
 {
     trp_ask_t *last = trp_ask_table_last(&trp_core(d)->asks);
+    deadline_ns |= (UINT64_C(1) << TRP_WHEEL_TICK_BITS) - 1;
     ask->alarm.fn = ask_timed_out;
     if (TRP_LIKELY(last != NULL && last->alarm.timer.deadline_ns == deadline_ns &&
                    trp_wheel_is_armed(&last->alarm.timer))) {
@@ -312,7 +313,7 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     ask->on_reply = on_reply;
     ask->context = context;
     ask->purpose = ask_purpose(d->message, cell, timeout_ms);
-    ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
+    ask_set_deadline(d, ask, trp_dispatcher_now_exact(d) + timeout_ms * TRP_NS_PER_MS);
     trp_ask_table_link_later(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
     *ret_id = ask->id;
     return TROUPE_OK;

@@ -179,7 +179,7 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    uint64_t now = trp_dispatcher_now(self->dispatcher);
+    uint64_t now = trp_dispatcher_now_exact(self->dispatcher);
     uint64_t due_ns = trp_clock_add(now, trp_clock_from_ms(delay_ms));
     trp_actor_timer_t spec = {.key = key, .due_ns = due_ns, .type = type, .size = size};
     return timer_start(self, spec, body);
@@ -195,12 +195,12 @@ troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t per
         return TROUPE_EINVAL;
     }
     uint64_t period_ns = trp_clock_from_ms(period_ms);
-    trp_actor_timer_t spec = {.key = key,
-                              .period_ns = period_ns,
-                              .due_ns =
-                                  trp_clock_add(trp_dispatcher_now(self->dispatcher), period_ns),
-                              .type = type,
-                              .size = size};
+    trp_actor_timer_t spec = {
+        .key = key,
+        .period_ns = period_ns,
+        .due_ns = trp_clock_add(trp_dispatcher_now_exact(self->dispatcher), period_ns),
+        .type = type,
+        .size = size};
     return timer_start(self, spec, body);
 }
 
@@ -271,7 +271,8 @@ void trp_idle_touch(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
     extra->pending &= ~(uint32_t)TRP_PENDING_IDLE;
-    trp_alarm_set(d, &extra->idle, trp_clock_add(trp_dispatcher_now(d), extra->idle_timeout_ns));
+    trp_alarm_set(d, &extra->idle,
+                  trp_clock_add(trp_dispatcher_now_exact(d), extra->idle_timeout_ns));
 }
 
 void trp_idle_expired(trp_dispatcher_t *d, troupe_actor_t *cell)

@@ -28,7 +28,7 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
 {
     uint64_t now_ms = trp_clock_wall_ms();
     uint64_t wait_ms = due_ms > now_ms ? due_ms - now_ms : 0;
-    return trp_dispatcher_now(d) +
+    return trp_dispatcher_now_exact(d) +
            trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
 }
 

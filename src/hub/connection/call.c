@@ -102,7 +102,7 @@ static troupe_err_t call_keep(trp_hub_call_t *call)
         .call = *call,
         .size = size,
         .identity = trp_hub_identity_ref(connection->identity),
-        .due_ns = trp_dispatcher_now(connection->shard->d) +
+        .due_ns = trp_dispatcher_now_exact(connection->shard->d) +
                   trp_clock_from_ms(connection->hub->options.limits.action_ms),
     };
     char *cursor = deferred->texts;

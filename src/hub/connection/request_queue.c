@@ -116,7 +116,7 @@ static troupe_err_t queue_enter(trp_hub_connection_t *connection, input_kind_t k
     }
     char *cursor = waiter->buffer;
     *waiter = (waiter_t){.kind = kind,
-                         .due_ns = trp_dispatcher_now(d) +
+                         .due_ns = trp_dispatcher_now_exact(d) +
                                    trp_clock_from_ms(connection->hub->options.limits.wait_ms)};
     waiter->text = trp_hub_text_keep(text, &cursor);
     trp_list_push_back(&connection->waiting, &waiter->link);

@@ -296,7 +296,7 @@ static troupe_err_t confirm_create(trp_pubsub_shard_t *shard, const troupe_actor
     confirm->timeout_ns = trp_clock_from_ms(timeout_ms);
     confirm->may_wait = options->wait_ms != 0;
     confirm->wait_until =
-        trp_clock_add(trp_dispatcher_now(shard->d),
+        trp_clock_add(trp_dispatcher_now_exact(shard->d),
                       trp_clock_from_ms(confirm->may_wait ? options->wait_ms : timeout_ms));
     *ret_confirm = confirm;
     return TROUPE_OK;
@@ -667,7 +667,7 @@ static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t
     confirm->version = topic->targets->version;
     confirm_words(confirm, &words);
     trp_alarm_set(shard->d, &confirm->alarm,
-                  trp_clock_add(trp_dispatcher_now(shard->d), confirm->timeout_ns));
+                  trp_clock_add(trp_dispatcher_now_exact(shard->d), confirm->timeout_ns));
     confirm->is_sending = true;
     if (!confirm->to_groups) {
         confirm->awaited.has_jobs = (topic->flags & TRP_ROUTE_CACHE_QUEUES) != 0;

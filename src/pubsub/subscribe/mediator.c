@@ -177,7 +177,8 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size)
             .token = place.token,
             .cache = place.cache,
             .version = trp_registry_version(&mediator->registry),
-            .deadline = trp_clock_add(d->now, trp_clock_from_ms(place.timeout_ms)),
+            .deadline =
+                trp_clock_add(trp_dispatcher_now_exact(d), trp_clock_from_ms(place.timeout_ms)),
             .error = err,
         };
         mediator_add_ack(mediator, &wish);

@@ -326,7 +326,7 @@ static troupe_err_t subscribe_enter(const subscribe_call_t *call)
             trp_subscription_remove(&shard->cache, subscription);
         }
     } else if (is_new && call->group != NULL) {
-        trp_alarm_set(shard->d, &op->alarm, trp_dispatcher_now(shard->d) + SUBSCRIBE_JOIN_NS);
+        trp_alarm_set(shard->d, &op->alarm, trp_dispatcher_now_exact(shard->d) + SUBSCRIBE_JOIN_NS);
     }
     return err;
 }
@@ -360,9 +360,9 @@ static troupe_err_t subscribe_drain(const subscribe_call_t *call, trp_subscripti
     op->subscription = subscription;
     subscription->op = op;
     subscribe_avoid(shard, subscription, TRP_AVOID_DRAINING, true);
-    trp_alarm_set(
-        shard->d, &op->alarm,
-        trp_clock_add(trp_dispatcher_now(shard->d), trp_clock_from_ms(subscribe_timeout_ms(call))));
+    trp_alarm_set(shard->d, &op->alarm,
+                  trp_clock_add(trp_dispatcher_now_exact(shard->d),
+                                trp_clock_from_ms(subscribe_timeout_ms(call))));
     trp_flush_begin(shard, op);
     return TROUPE_OK;
 }

@@ -66,6 +66,55 @@ static void a_timer_fires_once_and_not_before_its_time(void)
     stage_close(&stage);
 }
 
+static _Atomic uint64_t started_ns;
+static _Atomic uint64_t waited_ns;
+
+static troupe_err_t late_on_timer(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    (void)state;
+    if (message == NULL || message->type.id == TROUPE_TYPE_BYTES.id) {
+        waited_ns = trp_clock_now() - started_ns;
+        troupe_stop(self);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t late_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                  void *context)
+{
+    (void)context;
+    CHECK_ERR(reply->error, TROUPE_ETIMEOUT);
+    return late_on_timer(self, state, NULL);
+}
+
+static troupe_err_t late_init(troupe_actor_t *self, void *state, const void *asks)
+{
+    (void)state;
+    busy_ms(2);
+    started_ns = trp_clock_now();
+    return *(const bool *)asks ? troupe_ask(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0, 3,
+                                            late_on_reply, NULL)
+                               : troupe_timer_once(self, 1, 3, TROUPE_TYPE_BYTES, "", 0);
+}
+
+static void a_delay_counts_from_its_call_and_not_from_the_round(void)
+{
+    static const troupe_behavior_t late = {
+        .size = sizeof(late), .init = late_init, .receive = late_on_timer};
+    begin();
+    for (uint32_t i = 0; i < 20; i++) {
+        const bool asks = i % 2 == 0;
+        const troupe_spawn_options_t options = {
+            .size = sizeof(options), .args = &asks, .args_size = sizeof(asks)};
+        waited_ns = 0;
+        REQUIRE_OK(troupe_node_spawn(&stage.node, &late, &options, &who));
+        CHECK_EVENTUALLY(waited_ns != 0, STAGE_PATIENCE_MS);
+        CHECK_GE_U64(waited_ns, 3 * TRP_NS_PER_MS);
+    }
+    stage_close(&stage);
+}
+
 static void a_key_started_again_replaces_its_timer(void)
 {
     begin();
@@ -406,6 +455,7 @@ static void a_restart_ends_the_receive_timeout(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_timer_fires_once_and_not_before_its_time),
+    CHECK_CASE(a_delay_counts_from_its_call_and_not_from_the_round),
     CHECK_CASE(a_key_started_again_replaces_its_timer),
     CHECK_CASE(timers_that_make_no_sense_are_refused),
     CHECK_CASE(a_cancelled_or_replaced_timer_never_fires_even_when_its_firing_is_queued),

@@ -87,7 +87,7 @@ static void connector_report_failure(const connector_t *own, bool is_last, const
                 (unsigned)own->failures, text);
         return;
     }
-    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now_exact(shard->d),
                     TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.failed",
                     "address=%s attempt=%u text=%s", own->shared->config.address,
                     (unsigned)own->failures, text);
@@ -284,7 +284,7 @@ static void connector_wait(connector_t *own)
     trp_dispatcher_t *d = own->self->dispatcher;
     trp_connector_set_state(own->shared, TROUPE_CONNECTOR_WAITING);
     trp_alarm_set(d, &own->wait,
-                  trp_dispatcher_now(d) + trp_backoff_next(&own->backoff, &d->random));
+                  trp_dispatcher_now_exact(d) + trp_backoff_next(&own->backoff, &d->random));
 }
 
 /* ---- origin operations ----------------------------------------------------------------------------- */
@@ -321,7 +321,7 @@ static void source_opened(trp_session_origin_t *source, trp_gateway_session_t *s
     connector_t *own = trp_connector_of(source)->actor;
     trp_dispatcher_t *d = session->shard->d;
     own->session = session;
-    own->since_ns = trp_dispatcher_now(d);
+    own->since_ns = trp_dispatcher_now_exact(d);
     trp_connector_set_session(own->shared, trp_dispatcher_ref(d, session->cell->id));
 }
 
@@ -335,7 +335,7 @@ static bool connector_was_answered(const connector_t *own)
 /* Only a long-lived session resets the backoff, because a server may accept every client and then disconnect it. */
 static void connector_count_end(connector_t *own)
 {
-    uint64_t now = trp_dispatcher_now(own->self->dispatcher);
+    uint64_t now = trp_dispatcher_now_exact(own->self->dispatcher);
     bool has_lasted =
         own->since_ns != TRP_CLOCK_NEVER && now - own->since_ns >= own->backoff.max_ns;
     own->first =
@@ -494,7 +494,7 @@ const troupe_behavior_t trp_connector_behavior = {
 /* Stops polling, and transfers the descriptor to the caller. */
 static int connect_attempt_release(trp_connect_attempt_t *outbound)
 {
-    const uint64_t now = trp_dispatcher_now(outbound->d);
+    const uint64_t now = trp_dispatcher_now_exact(outbound->d);
     int fd = outbound->poll.fd;
     trp_dispatcher_poll_remove(outbound->d, &outbound->poll);
     trp_alarm_cancel(outbound->d, &outbound->deadline);
@@ -560,7 +560,7 @@ int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockadd
     }
     const uint64_t share_ns = is_last ? outbound->left_ns : outbound->left_ns / 2;
     outbound->left_ns -= share_ns;
-    outbound->due_ns = trp_dispatcher_now(outbound->d) + share_ns;
+    outbound->due_ns = trp_dispatcher_now_exact(outbound->d) + share_ns;
     trp_alarm_set(outbound->d, &outbound->deadline, outbound->due_ns);
     return 0;
 }

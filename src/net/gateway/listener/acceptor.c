@@ -172,7 +172,7 @@ static void peek_begin(trp_gateway_session_t *session)
     session->poll.fn = peek_on_event;
     session->deadline.fn = peek_on_deadline;
     trp_alarm_set(d, &session->deadline,
-                  trp_dispatcher_now(d) + trp_clock_from_ms(TRP_GATEWAY_PEEK_MS));
+                  trp_dispatcher_now_exact(d) + trp_clock_from_ms(TRP_GATEWAY_PEEK_MS));
     trp_gateway_handshake_wait(session);
 }
 
@@ -408,7 +408,7 @@ static void proxy_begin(trp_dispatcher_t *d, const acceptor_handoff_t *handoff)
     session->deadline.fn = proxy_on_deadline;
     if (!proxy_try(d, session)) {
         trp_alarm_set(d, &session->deadline,
-                      trp_dispatcher_now(d) + trp_clock_from_ms(source->rules.handshake_ms));
+                      trp_dispatcher_now_exact(d) + trp_clock_from_ms(source->rules.handshake_ms));
         trp_gateway_handshake_wait(session);
     }
 }

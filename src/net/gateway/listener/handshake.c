@@ -228,7 +228,8 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
     session->poll.fn = handshake_on_event;
     session->deadline.fn = handshake_on_deadline;
     trp_alarm_set(d, &session->deadline,
-                  trp_dispatcher_now(d) + trp_clock_from_ms(session->source->rules.handshake_ms));
+                  trp_dispatcher_now_exact(d) +
+                      trp_clock_from_ms(session->source->rules.handshake_ms));
     trp_gateway_handshake_wait(session);
     return TROUPE_OK;
 }

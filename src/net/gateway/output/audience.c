@@ -393,7 +393,7 @@ static void member_weigh(trp_membership_t *member)
 static void patience_set(trp_audience_part_t *part)
 {
     trp_dispatcher_t *d = part->shard->d;
-    trp_alarm_set(d, &part->patience, trp_dispatcher_now(d) + part->audience->patience);
+    trp_alarm_set(d, &part->patience, trp_dispatcher_now_exact(d) + part->audience->patience);
 }
 
 /* Stops waiting for a member that has read nothing since the last check, until it catches up. */

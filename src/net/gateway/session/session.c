@@ -96,7 +96,7 @@ static void session_set_deadline(trp_gateway_session_t *session,
 {
     trp_dispatcher_t *d = session->shard->d;
     session->deadline.fn = fn;
-    trp_alarm_set(d, &session->deadline, trp_dispatcher_now(d) + trp_clock_from_ms(after_ms));
+    trp_alarm_set(d, &session->deadline, trp_dispatcher_now_exact(d) + trp_clock_from_ms(after_ms));
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
