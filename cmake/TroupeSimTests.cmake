@@ -30,6 +30,9 @@ foreach(source IN LISTS sources)
     troupe_describe_test(simulator.${name} simulator)
 endforeach()
 
+# It looks into the link's outboxes.
+target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})
+
 # The program of scripts/sim.
 file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c" "${folder}/program/*.c")
 list(FILTER sources EXCLUDE REGEX "/test_[^/]*$")

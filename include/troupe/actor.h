@@ -29,7 +29,10 @@ TROUPE_BEGIN_DECLS
 
 typedef struct troupe_actor troupe_actor_t;
 
-/* A message as its receiver sees it; valid until the callback returns. */
+/* A message as its receiver sees it; valid until the callback returns.
+ *
+ * The bytes of a body are aligned to 8, from this node or from another. Copy a value that needs more, such as a
+ * `long double` or a vector, with memcpy. The bytes of a client's frame have no alignment. */
 typedef struct troupe_message {
     troupe_ref_t sender; /* Where replies go; none if no reply is expected. */
     const void *body;    /* The bytes, or the object of an object type. Immutable. */

@@ -48,6 +48,8 @@ typedef struct trp_external_outbox_port {
     void (*take)(struct trp_external_outboxes *externals, trp_work_item_t *item);
     /* Drains the flooded outboxes that are due. Link thread only. */
     void (*visit)(struct trp_external_outboxes *externals);
+    /* Frees the entries for a dead peer. Link thread only. */
+    void (*forget)(struct trp_external_outboxes *externals, uint64_t uid);
     uint64_t (*count_made)(const struct trp_external_outboxes *externals); /* Any thread. */
     uint32_t flooded_len; /* Outboxes that need polling. Link thread only. */
 } trp_external_outbox_port_t;

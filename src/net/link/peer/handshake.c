@@ -222,7 +222,7 @@ static troupe_err_t handshake_check_identity(trp_link_t *link, const trp_hello_t
         (void)trp_text_copy(text, size, "another incarnation of the node runs here");
         return TROUPE_ENODE;
     }
-    if (trp_link_peer_table_is_dead(&link->registry, hello->uid)) {
+    if (trp_link_peer_table_drop_reason(&link->registry, hello->uid) != TROUPE_DROP_UNKNOWN_NODE) {
         (void)trp_text_copy(text, size, "this incarnation is no member any more");
         return TROUPE_ESTOPPED;
     }

@@ -44,12 +44,15 @@ trp_peer_t *trp_link_peer_table_find(trp_link_peer_table_t *registry, uint64_t u
     return peer;
 }
 
-bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid)
+troupe_drop_t trp_link_peer_table_drop_reason(trp_link_peer_table_t *registry, uint64_t uid)
 {
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
     (void)pthread_mutex_lock(&registry->mutex);
-    bool is_dead = trp_array_has(registry->dead, registry->dead_len, uid);
+    for (uint32_t i = 0; i < registry->dead_len; i++) {
+        reason = registry->dead[i] == uid ? (troupe_drop_t)registry->dead_reasons[i] : reason;
+    }
     (void)pthread_mutex_unlock(&registry->mutex);
-    return is_dead;
+    return reason;
 }
 
 /* Unverified peers do not count against TRP_LINK_PEERS_MAX. */
@@ -165,12 +168,13 @@ bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
 
 /* ---- dead peers -------------------------------------------------------------------------------- */
 
-static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid)
+static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid, uint32_t reason)
 {
     if (trp_array_has(registry->dead, registry->dead_len, uid)) {
         return;
     }
     registry->dead[registry->dead_at] = uid;
+    registry->dead_reasons[registry->dead_at] = (uint8_t)reason;
     registry->dead_at = (registry->dead_at + 1) % TRP_LINK_DEAD_MAX;
     if (registry->dead_len < TRP_LINK_DEAD_MAX) {
         registry->dead_len++;
@@ -184,7 +188,7 @@ trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uin
     if (peer != NULL) {
         (void)trp_peer_ref(peer);
     } else {
-        registry_ban(registry, uid);
+        registry_ban(registry, uid, TROUPE_DROP_NODE_UNREACHABLE);
     }
     (void)pthread_mutex_unlock(&registry->mutex);
     return peer;
@@ -196,7 +200,7 @@ void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer)
     TRP_ASSERT(registry_find(registry, peer->uid) == peer);
     registry_unlink_unverified_peer(registry, peer);
     trp_table_remove(&registry->peers, &peer->entry);
-    registry_ban(registry, peer->uid);
+    registry_ban(registry, peer->uid, atomic_load(&peer->drop_reason));
     (void)pthread_mutex_unlock(&registry->mutex);
     trp_peer_unref(&peer);
 }

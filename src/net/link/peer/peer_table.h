@@ -13,6 +13,8 @@
 
 #include <pthread.h>
 
+#include <troupe/events.h>
+
 #include "net/link/peer/peer.h"
 #include "net/link/wire/hello.h"
 
@@ -21,7 +23,8 @@ typedef struct trp_link_peer_table {
     trp_table_t peers;     /* By uid. */
     trp_list_t unverified; /* The unverified peers, oldest HELLO first. */
     uint32_t unverified_len;
-    uint64_t dead[TRP_LINK_DEAD_MAX]; /* Ring buffer of banned uids. */
+    uint64_t dead[TRP_LINK_DEAD_MAX];        /* Ring buffer of banned uids. */
+    uint8_t dead_reasons[TRP_LINK_DEAD_MAX]; /* The troupe_drop_t for messages to each. */
     uint32_t dead_len;
     uint32_t dead_at;
 } trp_link_peer_table_t;
@@ -50,7 +53,8 @@ trp_peer_t *trp_link_peer_table_unverified(trp_link_peer_table_t *registry, uint
 /* Removes and unreferences the peer without banning it. Returns false if it is wanted or already removed. */
 bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer);
 
-bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid);
+/* Why a message for a node without a peer is dropped: TROUPE_DROP_UNKNOWN_NODE, unless the node is dead. */
+troupe_drop_t trp_link_peer_table_drop_reason(trp_link_peer_table_t *registry, uint64_t uid);
 
 /* Removes and unreferences the peer, and bans its uid. */
 void trp_link_peer_table_ban(trp_link_peer_table_t *registry, trp_peer_t *peer);

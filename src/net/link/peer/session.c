@@ -237,13 +237,16 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     trp_dial_later(link, &peer->dial);
 }
 
-/* Fails the watches and asks that involve the peer. */
+/* Fails the watches and asks that involve the peer, and frees what the outboxes keep for it. */
 static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
 {
     const trp_node_down_t down = {peer->uid, TROUPE_EUNREACHABLE};
-    const trp_task_t task = {trp_node_down_task, NULL, &down, sizeof(down)};
+    const trp_task_t task = {trp_outbox_on_node_down, NULL, &down, sizeof(down)};
     if (session_post(link, peer, &task)) {
         trp_runtime_tell_callers(link->runtime, peer->uid, TROUPE_EUNREACHABLE);
+        if (link->externals.externals != NULL) {
+            link->externals.forget(link->externals.externals, peer->uid);
+        }
     }
 }
 

@@ -162,6 +162,15 @@ static void externals_visit(trp_external_outboxes_t *externals)
     }
 }
 
+static void externals_forget(trp_external_outboxes_t *externals, uint64_t uid)
+{
+    for (size_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
+        (void)pthread_mutex_lock(&externals->externals[i].mutex);
+        trp_outbox_forget(&externals->externals[i].outbox, uid);
+        (void)pthread_mutex_unlock(&externals->externals[i].mutex);
+    }
+}
+
 static uint64_t externals_count_made(const trp_external_outboxes_t *externals)
 {
     uint64_t made = 0;
@@ -198,8 +207,8 @@ troupe_err_t trp_external_outboxes_create(trp_link_t *link, trp_external_outboxe
     }
     TRP_ASSERT(link->runtime != NULL && link->externals.externals == NULL);
     externals_init(externals, link);
-    link->externals = (trp_external_outbox_port_t){externals, externals_take, externals_visit,
-                                                   externals_count_made, 0};
+    link->externals = (trp_external_outbox_port_t){
+        externals, externals_take, externals_visit, externals_forget, externals_count_made, 0};
     *ret_externals = externals;
     return TROUPE_OK;
 }

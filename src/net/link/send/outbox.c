@@ -55,8 +55,7 @@ trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_
         trp_link_peer_table_t *registry = &outbox->link->registry;
         trp_peer_t *peer = uid != 0 ? trp_link_peer_table_find(registry, uid) : NULL;
         if (peer == NULL) {
-            *ret_reason = trp_link_peer_table_is_dead(registry, uid) ? TROUPE_DROP_NODE_UNREACHABLE
-                                                                     : TROUPE_DROP_UNKNOWN_NODE;
+            *ret_reason = trp_link_peer_table_drop_reason(registry, uid);
             return NULL;
         }
         out = outbox_add(outbox, peer);
@@ -395,6 +394,26 @@ static void outbox_drop_out(trp_outbox_t *outbox, trp_out_t *out)
     }
     outbox_detach_peer(outbox, out);
     trp_free(out);
+}
+
+void trp_outbox_forget(trp_outbox_t *outbox, uint64_t uid)
+{
+    trp_out_t *out = outbox_look_up(outbox, uid);
+    if (out == NULL || trp_peer_state(out->peer) != TRP_LINK_DEAD) {
+        return;
+    }
+    trp_outbox_seal_all(outbox, 0); /* Takes `out` off the dirty list. */
+    outbox->last = NULL;
+    (void)trp_map_remove(&outbox->outs, uid, NULL);
+    outbox_drop_out(outbox, out);
+}
+
+void trp_outbox_on_node_down(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_node_down_task(d, payload, size);
+    if (trp_outbox_of(d) != NULL) {
+        trp_outbox_forget(trp_outbox_of(d), TRP_PAYLOAD(trp_node_down_t, payload, size).uid);
+    }
 }
 
 bool trp_outbox_refresh_peer(trp_outbox_t *outbox, trp_out_t *out)

@@ -119,6 +119,11 @@ void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out);
 /* A dispatcher task: recent messages to a live node were lost, so watches must be resent. */
 void trp_outbox_on_reset(trp_dispatcher_t *d, void *uid, size_t size);
 
+/* Frees the entry for a node whose peer is dead. */
+void trp_outbox_forget(trp_outbox_t *outbox, uint64_t uid);
+/* A dispatcher task: trp_node_down_task, and then trp_outbox_forget. */
+void trp_outbox_on_node_down(trp_dispatcher_t *d, void *payload, size_t size);
+
 /* Tells dispatchers to resume the senders that are parked for `wait`. EFULL. The link thread. */
 troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
                                      const uint64_t mask[TRP_LINK_MASK_WORDS]);
