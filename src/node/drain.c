@@ -10,6 +10,7 @@
 #include "actor/api/stats.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/thread.h"
 #include "net/link/topic_hooks.h"
 #include "node/admin/admin.h"
@@ -19,7 +20,7 @@
 #include "pubsub/pubsub.h"
 
 #define DRAIN_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
-#define DRAIN_HAND_OVER_MS 20000u     /* For the phases of a leave from the hand-over on. */
+#define DRAIN_HAND_OVER_MS 20000u     /* The least time of a leave from the hand-over on. */
 
 /* How long the mail may fail to shrink: while nothing crosses a link, and otherwise. */
 #define DRAIN_PATIENCE_NS (50 * TRP_NS_PER_MS)
@@ -65,6 +66,7 @@ typedef struct drain_progress {
     uint64_t received;
     uint64_t idle_since_ns; /* Later than `at_ns` if the offloads of that time ran on. */
     bool has_read;          /* A thread has taken something from an inbox. */
+    bool has_flushed;       /* Since `at_ns`, the drain has waited for the links' queues. */
 } drain_progress_t;
 
 /* ---- looking --------------------------------------------------------------------------------- */
@@ -133,6 +135,22 @@ static troupe_err_t drain_withdraw(trp_node_t *node, uint64_t deadline_ns)
     return err;
 }
 
+/* Waits for the bytes that are in flight now, however slow their links are. ETIMEOUT: some are left, perhaps because
+ * their peer has stalled. */
+static troupe_err_t drain_bytes(trp_node_t *node, trp_link_mark_t mark, uint64_t deadline_ns)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (; err == TROUPE_OK && node->has_link_started; mark = TRP_MARK_KEEP) {
+        trp_link_marked_t left;
+        err = trp_link_count_marked(node->link, mark, deadline_ns, &left);
+        if (err == TROUPE_OK && left.moving == 0) {
+            return left.stalled == 0 ? TROUPE_OK : TROUPE_ETIMEOUT;
+        }
+        err = err == TROUPE_OK ? trp_node_rest(node, deadline_ns) : err;
+    }
+    return err;
+}
+
 /* ---- judging --------------------------------------------------------------------------------- */
 
 static bool drain_is_empty(const drain_look_t *look)
@@ -161,6 +179,7 @@ static void drain_note(drain_progress_t *progress, const drain_look_t *look, uin
     }
     if (has_progress) {
         progress->at_ns = now;
+        progress->has_flushed = false;
         progress->taken = look->taken;
         progress->received = look->received;
     }
@@ -196,6 +215,24 @@ static bool drain_is_futile(const drain_progress_t *progress, const drain_look_t
            (!look->is_running || drain_is_fed(progress, look));
 }
 
+/* Mail may wait behind a slow link for any length of time. So the drain gives up on it only after one whole queue has
+ * been sent without effect. Returns whether the drain has waited for that now. */
+static bool drain_flush(trp_node_t *node, drain_progress_t *progress, const drain_look_t *look,
+                        uint64_t deadline_ns)
+{
+    if (progress->has_flushed || look->counts[DRAIN_UNDELIVERED] == 0 ||
+        (look->parked == 0 && look->work.owed == 0)) {
+        return false;
+    }
+    const uint64_t begin_ns = trp_clock_now();
+    (void)!drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns); /* The phase "delivery" reports it. */
+    const uint64_t now = trp_clock_now();
+    progress->idle_since_ns =
+        trp_min(now, progress->idle_since_ns + (now - begin_ns) + DRAIN_PATIENCE_NS);
+    progress->has_flushed = true;
+    return true;
+}
+
 /* The dispatchers are not seen at one instant, so the node is idle only if two looks in a row find it so, and nothing
  * has moved between them. */
 static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadline_ns)
@@ -219,7 +256,8 @@ static troupe_err_t drain_run(trp_node_t *node, bool wants_work, uint64_t deadli
         now = trp_clock_now();
         drain_note(&progress, &look, now);
         if (look.work.owed_until_ns >= deadline_ns &&
-            drain_is_futile(&progress, &look, owed_patience_ns, now)) {
+            drain_is_futile(&progress, &look, owed_patience_ns, now) &&
+            !drain_flush(node, &progress, &look, deadline_ns)) {
             return drain_is_owed(&progress, &look) ? TROUPE_ETIMEOUT : TROUPE_OK;
         }
         bool looks_again = is_empty && node->link == NULL && !drain_is_empty(&last);
@@ -281,6 +319,16 @@ void troupe_node_work_end(troupe_node_t *public_node)
 static troupe_err_t drain_mail(trp_node_t *node, uint64_t deadline_ns)
 {
     return drain_run(node, false, deadline_ns);
+}
+
+static troupe_err_t drain_incoming(trp_node_t *node, uint64_t deadline_ns)
+{
+    return drain_bytes(node, TRP_MARK_INCOMING, deadline_ns);
+}
+
+static troupe_err_t drain_outgoing(trp_node_t *node, uint64_t deadline_ns)
+{
+    return drain_bytes(node, TRP_MARK_OUTGOING, deadline_ns);
 }
 
 /* The socket's subscribers have had their backlog. */
@@ -359,6 +407,7 @@ static const struct drain_phase {
     {"subscriptions", 20, IF_WAITS | IF_LEAVE, .run = drain_withdraw}, /* Ends its readiness. */
     {"services", 50, IF_STARTED, .of_modules = TRP_PHASE_FINISH_CALLS},
     {"subscriptions", 20, IF_WAITS | IF_STOP, .run = drain_withdraw},
+    {"bodies", 50, IF_WAITS | IF_MEMBER, .run = drain_incoming},
     {"work", 80, IF_WAITS, .run = drain_work},
     {"admin", 0, IF_STARTED | IF_STOP, .run = drain_close_admin},
     {"mailboxes", 50, IF_WAITS, .run = drain_mail, .closes = TRP_CLOSED_PORTS},
@@ -368,6 +417,7 @@ static const struct drain_phase {
     {"links", 50, IF_WAITS | IF_MEMBER | IF_STOP, .run = drain_mail},
     {"histories", 50, IF_MEMBER, .run = drain_hand_over_histories},
     {"links", 50, IF_WAITS | IF_LEAVE, .run = drain_mail, .closes = TRP_CLOSED_NODES},
+    {"delivery", 80, IF_WAITS | IF_MEMBER, .run = drain_outgoing},
     {"leave", 50, IF_STOP, .run = drain_leave_cluster},
     {"store", 50, IF_STARTED | IF_STOP, .of_modules = TRP_PHASE_CLOSE},
     {"system", 75, IF_STARTED | IF_STOP, .run = drain_stop_system},
@@ -411,7 +461,7 @@ static troupe_err_t drain_run_phases(trp_node_t *node, unsigned reason, uint32_t
             continue;
         }
         if (reason == IF_LEAVE && phase->of_modules == TRP_PHASE_HAND_OVER) {
-            end_ns = trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS);
+            end_ns = trp_max(end_ns, trp_clock_now() + trp_clock_from_ms(DRAIN_HAND_OVER_MS));
         }
         const troupe_err_t err = drain_run_phase(node, phase, end_ns);
         if (atomic_load(&node->is_leave_canceled)) {

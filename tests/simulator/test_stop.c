@@ -423,6 +423,83 @@ static void what_a_thread_sends_arrives_or_fails(void)
     }
 }
 
+/* ---- slow links ------------------------------------------------------------------------------ */
+
+static const char file[5000000];
+
+static troupe_type_t file_type(uint32_t index)
+{
+    const troupe_type_options_t options = {
+        .size = sizeof(options), .name = "file", .size_max = sizeof(file)};
+    troupe_type_t type;
+    REQUIRE_OK(troupe_type_register(troupe_sim_node(world.sim, index), &options, &type));
+    return type;
+}
+
+typedef struct transfer {
+    uint32_t from; /* Node 0 or 1, to the other. */
+    uint32_t len;
+    size_t size;
+    uint32_t takes_s; /* 0: the link is cut. */
+    troupe_err_t result;
+} transfer_t;
+
+/* Sends a file for each text, and counts files. Its timer keeps the node from ever being idle. */
+static troupe_err_t carrier_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    (void)state;
+    if (message->type.id != TROUPE_TYPE_TEXT.id) {
+        world.finished += message->size > 0 ? 1 : 0;
+        return troupe_timer_once(self, 1, 5, TROUPE_TYPE_BYTES, "", 0);
+    }
+    const transfer_t *transfer = message->body;
+    return troupe_tell(self, world.backend, file_type(transfer->from), file, transfer->size);
+}
+
+static void check_transfer(void (*run)(troupe_node_t *node, void *user), const transfer_t *transfer)
+{
+    static const troupe_behavior_t carrier = {.size = sizeof(carrier), .receive = carrier_receive};
+    const uint32_t from = transfer->from;
+    troupe_probe_t *probe = NULL;
+    troupe_ref_t sender;
+    troupe_ref_t ticker;
+    start(OFFLOADS, 0);
+    (void)file_type(1 - from);
+    REQUIRE_OK(troupe_sim_probe(world.sim, from, &probe));
+    REQUIRE_OK(
+        troupe_node_spawn(troupe_sim_node(world.sim, 1 - from), &carrier, NULL, &world.backend));
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, from), &carrier, NULL, &sender));
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(world.sim, from), &carrier, NULL, &ticker));
+    CHECK_OK(troupe_probe_tell(probe, ticker, TROUPE_TYPE_BYTES, "", 0));
+    CHECK_OK(transfer->takes_s == 0
+                 ? troupe_sim_cut(world.sim, from, 1 - from, true)
+                 : troupe_sim_bandwidth(world.sim, from, 1 - from,
+                                        transfer->len * transfer->size / transfer->takes_s));
+    for (uint32_t i = 0; i < transfer->len; i++) {
+        CHECK_OK(troupe_probe_tell(probe, sender, TROUPE_TYPE_TEXT, transfer, sizeof(*transfer)));
+    }
+    troupe_sim_sleep(world.sim, 50);
+    end_by(run);
+    CHECK_ERR(world.result, transfer->result);
+    CHECK_EQ_U64(world.finished, transfer->result == TROUPE_OK ? transfer->len : 0);
+    troupe_sim_destroy(&world.sim);
+}
+
+static void bytes_on_a_slow_link_arrive_or_the_result_says_so(void)
+{
+    static const transfer_t transfers[] = {
+        {1, 1, sizeof(file), 25, TROUPE_OK}, {1, 4, sizeof(file), 20, TROUPE_OK},
+        {1, 20, 60000, 15, TROUPE_OK},       {1, 120, 60000, 20, TROUPE_OK},
+        {0, 1, sizeof(file), 10, TROUPE_OK}, {1, 1, sizeof(file) / 2, 60, TROUPE_ETIMEOUT},
+        {1, 1, 100, 0, TROUPE_ETIMEOUT},
+    };
+    for (size_t i = 0; i < sizeof(transfers) / sizeof(transfers[0]); i++) {
+        check_transfer(run_stop, &transfers[i]);
+        check_transfer(run_leave, &transfers[i]);
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_stop_finishes_accepted_work),
     CHECK_CASE(a_leave_finishes_accepted_work),
@@ -433,6 +510,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_leave_waits_little_for_work_without_end),
     CHECK_CASE(what_a_stop_callback_sends_arrives_or_fails),
     CHECK_CASE(what_a_thread_sends_arrives_or_fails),
+    CHECK_CASE(bytes_on_a_slow_link_arrive_or_the_result_says_so),
 };
 
 CHECK_MAIN("simulator.stop", cases)

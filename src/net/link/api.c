@@ -119,21 +119,32 @@ troupe_err_t trp_link_set_keys(trp_link_t *link, const trp_link_key_t *public_ke
 /* ---- in flight ------------------------------------------------------------------------------- */
 
 /* Only the link thread may walk the queues, so it does the counting. */
-static troupe_err_t api_count(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
-                              uint64_t *ret_system)
+static troupe_err_t api_count(trp_link_t *link, trp_link_mark_t mark, uint64_t deadline_ns,
+                              trp_command_t *ret_counts)
 {
     trp_command_t *command = trp_calloc(1, sizeof(*command));
     if (command == NULL) {
         return TROUPE_ENOMEM;
     }
     command->kind = TRP_COMMAND_COUNT;
+    command->mark = mark;
     if (!api_await(link, command, deadline_ns)) {
         return TROUPE_ETIMEOUT;
     }
-    *ret_user = command->user;
-    *ret_system = command->system;
+    *ret_counts = *command;
     trp_free(command);
     return TROUPE_OK;
+}
+
+troupe_err_t trp_link_count_marked(trp_link_t *link, trp_link_mark_t mark, uint64_t deadline_ns,
+                                   trp_link_marked_t *ret_marked)
+{
+    trp_command_t counts;
+    const troupe_err_t err = api_count(link, mark, deadline_ns, &counts);
+    if (err == TROUPE_OK) {
+        *ret_marked = counts.marked;
+    }
+    return err;
 }
 
 troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
@@ -142,7 +153,11 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
     *ret_user = 0;
     *ret_system = 0;
     if (atomic_load(&link->is_running)) {
-        return api_count(link, deadline_ns, ret_user, ret_system);
+        trp_command_t counts = {.user = 0};
+        const troupe_err_t err = api_count(link, TRP_MARK_KEEP, deadline_ns, &counts);
+        *ret_user = counts.user;
+        *ret_system = counts.system;
+        return err;
     }
     trp_thread_lock_begin(&link->thread_lock); /* Dispatchers may still try to send directly. */
     (void)trp_loop_take(link);

@@ -193,6 +193,8 @@ typedef struct trp_command {
     troupe_err_t result;
     uint64_t user; /* Result of COUNT. */
     uint64_t system;
+    trp_link_mark_t mark; /* For COUNT, as is the next. */
+    trp_link_marked_t marked;
     bool is_done;      /* Under the link's wait_mutex. */
     bool is_abandoned; /* The caller timed out, so the link thread frees the command. */
 } trp_command_t;

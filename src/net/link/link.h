@@ -82,6 +82,23 @@ void trp_link_destroy(trp_link_t **link_p);
  * address; ESYSTEM; ENOMEM. With a runtime: after its dispatchers have started. */
 troupe_err_t trp_link_start(trp_link_t *link);
 
+typedef enum trp_link_mark {
+    TRP_MARK_KEEP,     /* The marks stay as they are. */
+    TRP_MARK_OUTGOING, /* The user messages that peers have not confirmed. */
+    TRP_MARK_INCOMING, /* The large bodies that have begun to arrive. */
+} trp_link_mark_t;
+
+/* Marked bytes that are still in flight. */
+typedef struct trp_link_marked {
+    uint64_t moving;
+    uint64_t stalled; /* For peers that take nothing, or cannot be reached. */
+} trp_link_marked_t;
+
+/* Replaces the marks, and counts the marked bytes. A stop waits for these, and not for what is sent later. While the
+ * link runs; not on a dispatcher. ETIMEOUT, ENOMEM. */
+troupe_err_t trp_link_count_marked(trp_link_t *link, trp_link_mark_t mark, uint64_t deadline_ns,
+                                   trp_link_marked_t *ret_marked);
+
 /* Hands out what is queued (bounded in time), says good-bye and joins the thread. While the
  * dispatchers still run; sending afterwards drops as "node unreachable". Any thread but a dispatcher's. */
 void trp_link_stop(trp_link_t *link);

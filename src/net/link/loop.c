@@ -41,6 +41,49 @@ static void loop_fire(trp_wheel_t *wheel, trp_wheel_timer_t *at, void *user)
     timer->fire(user, timer->owner);
 }
 
+/* ---- the bytes that a stop waits for --------------------------------------------------------- */
+
+static uint64_t loop_marked_frames(const trp_retransmit_t *stream, trp_link_mark_t mark)
+{
+    uint64_t size = 0;
+    for (trp_frame_t *frame = stream->first; frame != NULL; frame = frame->next) {
+        if (mark != TRP_MARK_KEEP) {
+            frame->is_marked = mark == TRP_MARK_OUTGOING && frame->user_len > 0;
+        }
+        size += frame->is_marked ? frame->size : 0;
+    }
+    return size;
+}
+
+static uint64_t loop_marked_bodies(trp_peer_t *peer, trp_link_mark_t mark)
+{
+    uint64_t size = 0;
+    if (mark != TRP_MARK_KEEP) {
+        peer->bulk_out.marked_end = mark == TRP_MARK_OUTGOING ? atomic_load(&peer->bulk_next) : 0;
+    }
+    for (const trp_bulk_out_t *out = peer->bulk_out.first; out != NULL; out = out->next) {
+        size += out->id < peer->bulk_out.marked_end ? out->body->size : 0;
+    }
+    TRP_TABLE_FOREACH (entry, &peer->bulk_in.table) {
+        trp_bulk_in_t *in = TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry);
+        in->is_marked = mark == TRP_MARK_KEEP ? in->is_marked : mark == TRP_MARK_INCOMING;
+        size += in->is_marked && in->state == TRP_BULK_OPEN ? in->size : 0;
+    }
+    return size;
+}
+
+/* A peer that has said BYE has stopped, and wants nothing more. */
+static void loop_count_marked(trp_peer_t *peer, void *context)
+{
+    trp_command_t *command = context;
+    if (!peer->session.is_closing) {
+        *(trp_credit_is_stalled(peer) ? &command->marked.stalled : &command->marked.moving) +=
+            loop_marked_frames(&peer->ordinary, command->mark) +
+            loop_marked_frames(&peer->control, command->mark) +
+            loop_marked_bodies(peer, command->mark);
+    }
+}
+
 /* ---- the work queue ----------------------------------------------------------------- */
 
 /* Wakes the caller that waits for the command. */
@@ -154,6 +197,7 @@ bool trp_loop_take(trp_link_t *link)
         link->counts = item->next;
         trp_command_t *command = TRP_CONTAINER_OF(item, trp_command_t, item);
         trp_in_flight_count(link, &command->user, &command->system);
+        trp_link_peer_table_visit(&link->registry, loop_count_marked, command);
         loop_answer(link, command);
     }
     return has_done;
@@ -214,6 +258,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
     for (int i = 0; i < len; i++) {
         loop_watch(link, events[i].data.ptr);
     }
+    trp_frame_pool_trim(&link->frames, link->now);
 }
 
 /* ---- sleeping -------------------------------------------------------------------------------- */

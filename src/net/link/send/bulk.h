@@ -41,7 +41,8 @@ typedef struct trp_bulk_queue {
     trp_bulk_out_t *last;
     trp_bulk_out_t *turn; /* The body that sent last; NULL: start with the first. */
     uint32_t len;
-    uint32_t round_len; /* Chunks sent in this round-robin pass. */
+    uint64_t marked_end; /* Bodies with lower ids are marked: see trp_link_count_marked. */
+    uint32_t round_len;  /* Chunks sent in this round-robin pass. */
 } trp_bulk_queue_t;
 
 void trp_bulk_queue_init(trp_bulk_queue_t *queue);
@@ -74,6 +75,7 @@ typedef struct trp_bulk_in {
     uint64_t have;    /* Bytes received. */
     trp_body_t *body; /* Reference. NULL before the first chunk and once posted. */
     trp_bulk_state_t state;
+    bool is_marked;                     /* See trp_link_count_marked. */
     bool has_standin;                   /* Its envelope has been seen. */
     uint64_t scan_id;                   /* The last scan that found its stand-in; 0: none. */
     uint16_t type;                      /* From the stand-in. */

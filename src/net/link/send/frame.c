@@ -6,14 +6,17 @@
 #include "net/link/send/frame.h"
 
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/tsan.h"
+
+#define FRAME_TRIM_NS (10 * TRP_NS_PER_S)
+#define FRAME_SPARE_LEN 16u /* Unneeded frames that stay, for the swings of steady traffic. */
 
 void trp_frame_pool_init(trp_frame_pool_t *pool)
 {
-    pool->cached = NULL;
-    pool->cached_len = 0;
-    pool->out_len = 0;
+    *pool = (trp_frame_pool_t){.cached = NULL};
     (void)pthread_mutex_init(&pool->mutex, NULL);
 }
 
@@ -28,6 +31,22 @@ void trp_frame_pool_fini(trp_frame_pool_t *pool)
     (void)pthread_mutex_destroy(&pool->mutex);
 }
 
+void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now)
+{
+    if (now < pool->trim_ns) {
+        return;
+    }
+    pool->trim_ns = now + FRAME_TRIM_NS;
+    (void)pthread_mutex_lock(&pool->mutex);
+    for (; pool->cached_low > FRAME_SPARE_LEN; pool->cached_low--, pool->cached_len--) {
+        trp_frame_t *frame = pool->cached;
+        pool->cached = frame->next;
+        trp_free_large(frame, sizeof(*frame));
+    }
+    pool->cached_low = pool->cached_len;
+    (void)pthread_mutex_unlock(&pool->mutex);
+}
+
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
 {
     (void)pthread_mutex_lock(&pool->mutex);
@@ -35,6 +54,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     if (frame != NULL) {
         pool->cached = frame->next;
         pool->cached_len--;
+        pool->cached_low = (uint32_t)trp_min(pool->cached_low, pool->cached_len);
     }
     pool->out_len++;
     (void)pthread_mutex_unlock(&pool->mutex);
@@ -59,6 +79,7 @@ trp_frame_t *trp_frame_take(trp_frame_pool_t *pool)
     frame->epoch = 0;
     frame->lane = TRP_LANE_ORDINARY;
     frame->has_sequence = false;
+    frame->is_marked = false;
     return frame;
 }
 

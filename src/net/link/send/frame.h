@@ -33,7 +33,9 @@ typedef struct trp_frame_pool {
     pthread_mutex_t mutex;
     trp_frame_t *cached; /* LIFO, for cache locality. */
     uint32_t cached_len;
-    uint32_t out_len; /* Taken and not yet given back. */
+    uint32_t cached_low; /* The lowest `cached_len` since the last trim. */
+    uint64_t trim_ns;    /* When the next trim is due. The link thread's. */
+    uint32_t out_len;    /* Taken and not yet given back. */
 } trp_frame_pool_t;
 
 struct trp_frame {
@@ -49,12 +51,16 @@ struct trp_frame {
     uint32_t epoch; /* The epoch of the definitions that it uses. */
     uint8_t lane;
     bool has_sequence;
+    bool is_marked; /* See trp_link_count_marked. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[TRP_LINK_FRAME_SIZE_MAX];
 };
 
 void trp_frame_pool_init(trp_frame_pool_t *pool);
 /* All frames must have been returned. */
 void trp_frame_pool_fini(trp_frame_pool_t *pool);
+
+/* Every 10 s, frees the frames that were not needed meanwhile. The link thread. */
+void trp_frame_pool_trim(trp_frame_pool_t *pool, uint64_t now);
 
 /* An empty frame with one reference and space for the header. NULL without memory. Any thread. */
 trp_frame_t *trp_frame_take(trp_frame_pool_t *pool);
