@@ -119,6 +119,9 @@ void trp_heap_init(trp_heap_t *heap)
 
 void trp_heap_fini(trp_heap_t *heap)
 {
+    if (!trp_list_is_linked(&heap->regions.head)) {
+        return; /* It is only zeroed. */
+    }
     TRP_LIST_FOREACH_SAFE (link, &heap->regions) {
         heap_free_region(heap, TRP_CONTAINER_OF(link, heap_region_t, link));
     }
