@@ -11,7 +11,6 @@ import functools
 import json
 import os
 import re
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -30,6 +29,7 @@ DISPATCHERS = 8
 BASE = (32 + 2 * DISPATCHERS + 8) * MIB  # As docs/operate/tuning.md states it, with one peer.
 SIZES = [8, 70, 190, 440, 900, 1900, 4000, 8000, 16000, 32000, 65000, 100_000, 900_000, 3 * MIB, 20 * MIB, 900]
 WARM_ROUNDS, ROUNDS = 3, 9
+MAGAZINES = MIB  # The free blocks of threads count as used, and their number swings.
 
 
 class Node:
@@ -61,7 +61,7 @@ async def started(seed=None):
     with tempfile.TemporaryDirectory() as folder:
         process = await asyncio.create_subprocess_exec(
             BUILD / "tests" / "troupe-footprint", "--node.bind=127.0.0.1:0", f"--admin.socket={folder}/admin",
-            f"--dispatchers.threads={DISPATCHERS}", f"--limits.memory={LIMIT}", "--pubsub.tombstone_ms=1000",
+            f"--dispatchers.threads={DISPATCHERS}", f"--limits.memory={LIMIT}",
             "--log.level=error", *([f"--cluster.seeds={seed.address}"] if seed else []),
             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         try:
@@ -75,16 +75,19 @@ async def started(seed=None):
 # ---- Churn ----
 
 async def stays_flat(nodes, churn, count, size_max):
-    """Judges the median round, because a leak grows in every round, and a bounded cache or table only in a few."""
+    """Judges the round with the third least growth: a leak grows in every round, and a bounded cache only in some."""
     samples = []
     for _ in range(WARM_ROUNDS + ROUNDS):
         await churn(count)
         await asyncio.sleep(3)
-        samples.append([size for node in nodes for size in node.in_use()])
-    growths = [statistics.median(after - before for before, after in zip(row[WARM_ROUNDS - 1:], row[WARM_ROUNDS:]))
-               for row in zip(*samples)]
-    figure = f"{max(growths) / count:.0f} bytes stay for each (at most {size_max})"
-    assert max(growths) <= count * size_max, f"{figure}: {list(zip(*samples))}"
+        samples.append([node.in_use() for node in nodes])
+    growth = 0
+    for own in zip(*samples[WARM_ROUNDS - 1:]):
+        heaps, pools = zip(*own)
+        growth = max(growth, sorted(after - before for before, after in zip(heaps, heaps[1:]))[2])
+        assert min(pools[-3:]) <= max(pools[:3]) + MAGAZINES, f"message memory grows: {pools}"
+    figure = f"{growth / count:.0f} bytes stay for each (at most {size_max})"
+    assert growth <= count * size_max, f"{figure}: {samples}"
     return figure
 
 
@@ -106,17 +109,21 @@ async def churn_nodes():
 
     async with started() as node:
         await node.run("serve")
-        return await stays_flat([node], visits, 8, 256)
+        return await stays_flat([node], visits, 8, 512)  # The last 4,096 members keep a tombstone each.
 
 
 async def churn_clients(edge):
+    async def visit():
+        client = await cluster.connect("ann")
+        client.watch()
+        assert await client.call("add", 1) == "CN=ann 1"
+        client.send("wait", LONG_MS if edge != "gateway" else 1)  # A gateway's session ends after its call.
+        await asyncio.sleep(0.1)  # A cancellation that overtakes its call is remembered until the call's deadline.
+        client.close()
+
     async def visits(count):
-        for _ in range(count):
-            client = await cluster.connect("ann")
-            client.watch()
-            assert await client.call("add", 1) == "CN=ann 1"
-            client.send("wait", LONG_MS if edge != "gateway" else 1)  # A gateway's session ends after its call.
-            client.close()
+        for _ in range(count // 10):
+            await asyncio.gather(*(visit() for _ in range(10)))
 
     with certificates() as keys:
         async with running(BUILD, keys, edge) as cluster:
@@ -186,7 +193,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         # glibc counts the blocks in its threads' caches as used.
         os.environ.update(TROUPE_HEAP_DIR=folder, LD_PRELOAD=str(BUILD / "libtroupe-heap-probe.so"),
-                          GLIBC_TUNABLES="glibc.malloc.tcache_count=0")
+                          GLIBC_TUNABLES="glibc.malloc.tcache_count=0", TROUPE_PUBSUB_TOMBSTONE_MS="1000")
         for name in names:
             check, *arguments = CHECKS[name]
             try:
