@@ -20,6 +20,7 @@
 #include "actor/api/actor.h"
 #include "actor/api/balance.h"
 #include "actor/delivery/channel_set.h"
+#include "actor/flow/state.h"
 #include "actor/flow/throttle.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
@@ -54,6 +55,7 @@ typedef struct trp_runtime_core {
     trp_depot_t depot;
     trp_names_t names;
     trp_throttles_t throttles;
+    trp_budget_t budget;
     trp_link_wait_t link_wait;
     trp_poll_t *_Atomic shared_poll; /* See trp_dispatcher_share_poll. */
     trp_event_hub_t *events;

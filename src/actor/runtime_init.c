@@ -101,6 +101,7 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     troupe_err_t err = trp_random_system(&seed, sizeof(seed));
     if (err == TROUPE_OK) {
         err = trp_depot_init(runtime->depot, runtime->options.ceiling);
+        runtime->depot->throttled = trp_budget_is_on(runtime) ? &runtime->throttled : NULL;
     }
     if (err == TROUPE_OK) {
         err = trp_names_init(&core->names, seed);

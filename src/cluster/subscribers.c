@@ -50,7 +50,7 @@ static void subscribers_send(const trp_cluster_t *cluster, trp_dispatcher_t *d,
     }
     trp_letter_spec_t spec = {
         .to = subscriber->ref, .type = cluster->event_type, .body = event, .size = sizeof(*event)};
-    (void)!trp_send(d, &spec); /* The runtime counts a failure as a drop. */
+    trp_send_state_change(d, &spec);
 }
 
 void trp_subscribers_tell(trp_cluster_t *cluster, trp_dispatcher_t *d,

@@ -67,6 +67,7 @@ static void pubsub_detach(void *context, trp_dispatcher_t *d)
     trp_subscriptions_fini(&shard->cache);
     trp_route_cache_fini(&shard->cache);
     trp_map_fini(&shard->rotations);
+    trp_map_fini(&shard->relayed);
     trp_free(shard->scratch);
     trp_free(shard->used_once);
     trp_free(shard);

@@ -117,8 +117,9 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     if (err != TROUPE_OK) {
         return err;
     }
-    if (trp_publish_is_closed(shard, topic)) {
-        return TROUPE_ESTOPPED;
+    const troupe_err_t refusal = trp_publish_admit(shard, topic, send->body.size);
+    if (refusal != TROUPE_OK) {
+        return refusal;
     }
     trp_publication_t what = {self->id,      0, send->body.data, NULL, (uint32_t)send->body.size,
                               send->type.id, 0};

@@ -73,7 +73,9 @@ struct trp_pubsub_shard {
     uint64_t next_token;
     uint64_t next_confirm;
     trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */
-    uint64_t *scratch;   /* For a publish to many groups. */
+    /* Pattern id << 32 | topic id -> `next_subscription` at the last publish << 32 | publishes in the relay. */
+    trp_map_t relayed;
+    uint64_t *scratch; /* For a publish to many groups. */
     uint32_t scratch_len;
     uint16_t *used_once; /* Fingerprints of names that were published without an id; or NULL. */
     /* Set around a call for a plain thread: the ask that gets the call's acknowledgement, instead of the actor. */

@@ -74,6 +74,7 @@ typedef struct trp_outgoing {
     uint16_t type;      /* User's type, or trp_system_kind when `is_system`. */
     bool is_system;
     bool is_urgent; /* A system message that overtakes user mail (kill, suspend, resume). */
+    bool is_lossy;  /* Its sender is never parked, so a full queue drops it. */
     trp_deadline_t deadline;
 } trp_outgoing_t;
 

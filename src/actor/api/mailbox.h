@@ -15,6 +15,9 @@
 
 #define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default bound, in messages. */
 #define TRP_MAILBOX_SIZE_MAX ((size_t)64 * 1024 * 1024) /* Default bound, in bytes of bodies. */
+/* Under a low ceiling, the default bounds are these fractions of it. */
+#define TRP_MAILBOX_LEN_SHARE 512u
+#define TRP_MAILBOX_SIZE_SHARE 4u
 #define TRP_INBOX_MARK_LEN 65536u /* An inbox applies back-pressure from here on. */
 #define TRP_INBOX_MARK_SIZE ((size_t)64 * 1024 * 1024)
 

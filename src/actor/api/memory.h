@@ -21,6 +21,9 @@
 
 typedef struct trp_depot trp_depot_t;
 
+/* The depot sets this bit of the runtime's `throttled` above half of its ceiling (send.h). */
+#define TRP_THROTTLED_MEMORY (UINT64_C(1) << 63)
+
 /* Charges or discharges memory that is not from the pools (large bodies). False at the ceiling. */
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system);
 void trp_depot_discharge(trp_depot_t *depot, size_t size);

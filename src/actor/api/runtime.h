@@ -101,7 +101,7 @@ static inline bool trp_runtime_is_inherited(const trp_runtime_t *runtime)
                         trp_fork_depth);
 }
 
-/* Whether a congested receiver limits any destination. Relaxed: a limit that is seen late only lets
+/* Whether memory is short, or a receiver limits any destination. Relaxed: a limit that is seen late only lets
  * a few more messages pass. */
 static TRP_ALWAYS_INLINE bool trp_is_throttled(const trp_runtime_t *runtime)
 {

@@ -11,6 +11,7 @@
 #include <troupe/ask.h>
 
 #include "actor/api/mailbox.h"
+#include "actor/api/runtime.h"
 #include "base/copy.h"
 
 /* A message to be made and sent. */
@@ -24,6 +25,10 @@ typedef struct trp_letter_spec {
 
 /* Makes the message and sends it to this or another node. Errors as troupe_tell. */
 troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
+/* Sends a small message that is never repeated, without a sender, to this node. It may use the reserve of system
+ * messages, and exceed the bound of a mailbox. */
+void trp_send_state_change(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
+
 /* Counts a message that does not fit its type as dropped, and returns the error. */
 troupe_err_t trp_send_invalid(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
 /* Sends a shared body. The caller keeps its reference. */
@@ -60,6 +65,93 @@ static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *mess
 /* Charges a message to the running actor, which may be paused after its callback. Tells and forwards
  * do this themselves. Call it only if trp_is_throttled. */
 void trp_pace(trp_dispatcher_t *d, const trp_destination_t *to, uint64_t sender);
+
+/* ---- the memory budget ----------------------------------------------------------------------- */
+
+/* Each queue slows its own senders, but a crowd of senders or receivers can overdraw it. The excess
+ * is kept and counts as message memory, which slows whoever would add to it:
+ *
+ *     0 ........ 1/4 ........... 1/2 ............ 3/4 ......... 7/8 ............ the ceiling
+ *                wide fan-outs   producers wait   intake waits  publishes fail   all sends fail
+ *                use the relay
+ *
+ * Intake stops later than producers, so two nodes whose memory is queued for each other still drain. If use does not
+ * fall for `stall_ms`, the waits end until it is below half again.
+ *
+ * Thread rule: the given dispatcher, or else any thread. */
+
+/* Under a lower ceiling, the pools' free blocks alone could reach the marks. */
+#define TRP_BUDGET_CEILING_MIN ((size_t)32 * 1024 * 1024)
+
+typedef enum trp_budget_mark {
+    TRP_BUDGET_PRODUCERS, /* Threads, and actors that send more than their mailboxes hold. */
+    TRP_BUDGET_BULK,      /* Producers of so much that their mark never rises. */
+    TRP_BUDGET_INTAKE,    /* Accepted messages that wait in a link's frames or a port's buffer. */
+    TRP_BUDGET_MARKS,
+} trp_budget_mark_t;
+
+static inline bool trp_budget_is_on(const trp_runtime_t *runtime)
+{
+    return runtime->options.ceiling >= TRP_BUDGET_CEILING_MIN;
+}
+
+/* Lowers a queue's mark or bound to 1/divisor of the ceiling. */
+static inline size_t trp_budget_share(const trp_runtime_t *runtime, size_t size, uint32_t divisor)
+{
+    const size_t share = runtime->options.ceiling / divisor;
+    return trp_budget_is_on(runtime) && share < size ? share : size;
+}
+
+/* The message memory without the output for outside clients, who must not slow the node. */
+size_t trp_budget_used(const trp_runtime_t *runtime);
+
+static inline bool trp_budget_is_above(const trp_runtime_t *runtime, uint32_t eighths)
+{
+    return trp_budget_is_on(runtime) &&
+           trp_budget_used(runtime) > runtime->options.ceiling / 8 * eighths;
+}
+
+bool trp_budget_must_wait(trp_runtime_t *runtime, trp_budget_mark_t mark);
+
+/* Lets a thread wait before it allocates a message of that size. EFULL. */
+troupe_err_t trp_budget_wait(trp_runtime_t *runtime, size_t size, uint64_t deadline_ns);
+
+/* Charges a send to the running actor, which may be parked after its callback. Call it only if trp_is_throttled. */
+void trp_budget_spend(trp_dispatcher_t *d, size_t size);
+/* The same for a send whose memory is allocated after it has returned OK. EOVERLOAD, which is counted as a drop. */
+troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish);
+
+/* Parks the running actor for a moment, after which it checks again. */
+void trp_budget_retry_later(trp_dispatcher_t *d);
+
+/* Changes whenever a working dispatcher leaves a link's frames waiting. */
+uint32_t trp_budget_deferrals(const trp_runtime_t *runtime);
+
+/* ---- the relay ------------------------------------------------------------------------------- */
+
+/* A publish to many subscribers can wait, unexpanded, in the mailbox of its dispatcher's relay. That is an actor, so
+ * flow control limits the topic, and a stop waits for it. The subscribers get TRP_CELL_RELAYED, and their later mail from
+ * the same sender waits behind the publish. */
+
+/* Takes over a new message, and counts it. In its turn, the task runs with it as `d->message`. Without memory, frees
+ * the message and returns false. */
+bool trp_relay_put(trp_dispatcher_t *d, trp_message_t *message, const trp_arrival_t *arrival,
+                   const trp_task_t *task);
+/* In that task: runs it again after a moment. */
+void trp_relay_retry(trp_dispatcher_t *d);
+
+/* Whether messages wait in the relay, and the caller is not one of its tasks. */
+bool trp_relay_is_ahead(const trp_dispatcher_t *d);
+/* If the relay is ahead, runs the task behind its messages. Otherwise, or without memory, returns false. */
+bool trp_relay_post(trp_dispatcher_t *d, const trp_task_t *task);
+
+static inline void trp_relay_add_receiver(trp_dispatcher_t *d, uint64_t id)
+{
+    troupe_actor_t *cell = trp_cell_find(d, id);
+    if (cell != NULL) {
+        cell->flags |= TRP_CELL_RELAYED;
+    }
+}
 
 /* ---- short messages -------------------------------------------------------------------------- */
 

@@ -29,7 +29,8 @@ typedef struct trp_type {
     troupe_weigh_fn weigh;         /* May be NULL. */
     const troupe_layout_t *layout; /* NULL unless the type is a contract's message. */
     uint16_t id;
-    bool is_local; /* Cannot be looked up by name. */
+    _Atomic bool is_state_change; /* See trp_send_state_change. */
+    bool is_local;                /* Cannot be looked up by name. */
 } trp_type_t;
 
 /* The valid body sizes, readable in one load: `len` sizes starting at size_min. */
@@ -63,6 +64,12 @@ static inline const trp_type_t *trp_types_at(trp_types_t *types, uint16_t id)
 {
     /* Acquire: pairs with the release at registration. */
     return id < atomic_load_explicit(&types->len, memory_order_acquire) ? types->types[id] : NULL;
+}
+
+static inline bool trp_types_is_state_change(trp_types_t *types, uint16_t id)
+{
+    const trp_type_t *type = trp_types_at(types, id);
+    return type != NULL && atomic_load(&type->is_state_change);
 }
 
 /* The bytes that an object counts for. */

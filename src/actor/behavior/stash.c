@@ -4,6 +4,7 @@
 #include "actor/behavior/stash.h"
 
 #include "actor/delivery/mailbox.h"
+#include "actor/flow/congestion.h"
 
 void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
 {
@@ -19,11 +20,13 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
     }
     extra->stash_tail = message;
     extra->bounds.stash_len++;
+    extra->put_back++;
     extra->stash_size += message->size;
     if ((message->flags & TRP_MESSAGE_FRAME) != 0) {
         extra->bounds.stashed_frames++;
         extra->bounds.stashed_frames_size += message->size;
     }
+    trp_congestion_stashed(cell->dispatcher, cell);
 }
 
 trp_message_t *trp_stash_pop(troupe_actor_t *cell)
@@ -74,7 +77,8 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
     bool is_bounded = (self->flags & TRP_CELL_BOUNDED) != 0;
     uint32_t len_max = is_bounded ? extra->bounds.len_max : TRP_MAILBOX_LEN_MAX;
     size_t size_max = is_bounded ? extra->bounds.size_max : TRP_MAILBOX_SIZE_MAX;
-    if (extra->bounds.stash_len >= len_max || extra->stash_size >= size_max) {
+    if ((extra->bounds.stash_len >= len_max || extra->stash_size >= size_max) &&
+        !trp_congestion_may_overdraw(d, self)) {
         return TROUPE_EFULL;
     }
     d->fate = TRP_FATE_STASH;

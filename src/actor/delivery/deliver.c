@@ -222,8 +222,11 @@ static TRP_NOINLINE bool route_take_stalled(trp_dispatcher_t *d, uint32_t index,
         return false;
     }
     if ((message->flags & TRP_MESSAGE_SYSTEM) != 0 ||
-        (channel->outbox_len < TRP_MAILBOX_LEN_MAX &&
-         channel->stalled_size < TRP_MAILBOX_SIZE_MAX)) {
+        (message->sender == 0 && trp_types_is_state_change(d->types, message->type)) ||
+        (channel->outbox_len <
+             trp_budget_share(d->runtime, TRP_MAILBOX_LEN_MAX, TRP_MAILBOX_LEN_SHARE) &&
+         channel->stalled_size <
+             trp_budget_share(d->runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE))) {
         channel->stalled_size += message->size;
         (void)trp_channel_set_put(&trp_core(d)->channel_set, index, message);
         return true;

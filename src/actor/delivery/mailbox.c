@@ -69,6 +69,11 @@ void trp_mailbox_append_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
     trp_schedule(d, cell);
 }
 
+static bool mailbox_is_relayed(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    return TRP_UNLIKELY((cell->flags & TRP_CELL_RELAYED) != 0) && trp_relay_keeps(d, cell, message);
+}
+
 /* These wait for their turn among the mail, also while the actor holds. */
 static bool system_keeps_place(uint16_t type)
 {
@@ -92,6 +97,9 @@ void trp_mailbox_append_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
         trp_mailbox_append_urgent(d, cell, message);
         return;
     }
+    if (mailbox_is_relayed(d, cell, message)) {
+        return;
+    }
     trp_mailbox_push(d, cell, message);
     trp_mailbox_kick(d, cell);
 }
@@ -100,6 +108,9 @@ void trp_mailbox_append_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
 {
     if ((cell->flags & TRP_CELL_HELD) != 0) {
         trp_mailbox_append_urgent(d, cell, message);
+        return;
+    }
+    if (mailbox_is_relayed(d, cell, message)) {
         return;
     }
     trp_mailbox_push(d, cell, message);
@@ -153,8 +164,6 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* ---- bounds ---------------------------------------------------------------------------------- */
 
 #define FULL_END_DIVISOR 2u /* An episode of being full ends at half the bound. */
-/* Messages that throttled senders had in flight may fill a default mailbox to this multiple of its bound. */
-#define HEADROOM_FACTOR 4u
 
 /* Rounds up, so that an empty mailbox never reaches the result. */
 static size_t bound_part(size_t max, uint32_t divisor)
@@ -168,8 +177,9 @@ static bool mailbox_has_reached(const troupe_actor_t *cell, uint32_t divisor)
     const trp_backlog_t backlog = trp_mailbox_backlog(cell);
     uint32_t len = backlog.len;
     size_t size = backlog.size;
-    uint32_t len_max = TRP_MAILBOX_LEN_MAX;
-    size_t size_max = TRP_MAILBOX_SIZE_MAX;
+    const trp_runtime_t *runtime = cell->dispatcher->runtime;
+    size_t len_max = trp_budget_share(runtime, TRP_MAILBOX_LEN_MAX, TRP_MAILBOX_LEN_SHARE);
+    size_t size_max = trp_budget_share(runtime, TRP_MAILBOX_SIZE_MAX, TRP_MAILBOX_SIZE_SHARE);
     if (cell->extra != NULL) {
         len += cell->extra->bounds.stash_len;
         size += cell->extra->stash_size;
@@ -192,11 +202,10 @@ bool trp_mailbox_is_half_full(const troupe_actor_t *cell)
     return mailbox_has_reached(cell, 2);
 }
 
-static bool mailbox_has_headroom(const troupe_actor_t *cell)
+/* Only the node itself sends a change of state, and without a sender. */
+static bool mailbox_is_state_change(const trp_dispatcher_t *d, const trp_message_t *message)
 {
-    return (cell->flags & TRP_CELL_BOUNDED) == 0 &&
-           cell->mail_len < HEADROOM_FACTOR * TRP_MAILBOX_LEN_MAX &&
-           cell->mail_size < HEADROOM_FACTOR * TRP_MAILBOX_SIZE_MAX;
+    return message->sender == 0 && trp_types_is_state_change(d->types, message->type);
 }
 
 trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
@@ -227,9 +236,8 @@ trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell
 /* A timer's firing stays: its timer waits for it to be taken. */
 static bool mailbox_may_drop(trp_message_t *message, const void *context)
 {
-    (void)context;
     return (message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) == 0 &&
-           !trp_id_is_ask(message->target);
+           !trp_id_is_ask(message->target) && !mailbox_is_state_change(context, message);
 }
 
 /* Drops old messages if that is the policy. Returns true if the new message fits. */
@@ -243,7 +251,7 @@ static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
                      cell->extra->overflow == TROUPE_OVERFLOW_DROP_OLDEST;
     trp_message_t *victim = NULL;
     while (is_oldest && mailbox_has_reached(cell, 1) &&
-           (victim = trp_mailbox_take_oldest(d, cell, mailbox_may_drop, NULL)) != NULL) {
+           (victim = trp_mailbox_take_oldest(d, cell, mailbox_may_drop, d)) != NULL) {
         trp_drop(d, victim, TROUPE_DROP_MAILBOX_FULL);
     }
     return is_oldest && !mailbox_has_reached(cell, 1);
@@ -256,18 +264,22 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
         return TROUPE_DROP_STOPPED;
     }
     if ((cell->flags & (TRP_CELL_PARKED | TRP_CELL_CLIENT)) == TRP_CELL_PARKED &&
-        d->current != NULL && d->current != cell) {
+        !trp_budget_note_mail(d, cell, message->size) && d->current != NULL && d->current != cell) {
         /* A sender to a parked actor waits for the same thing. */
         trp_parking_enter(d, cell->parking);
     }
-    bool is_limited = trp_congestion_offer(d, cell, message, arrival);
+    const bool may_overdraw = trp_congestion_offer(d, cell, message, arrival);
     if (mailbox_has_reached(cell, 1)) {
-        if (!(is_limited && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
+        if (!may_overdraw && !(d->source_node == 0 && mailbox_is_state_change(d, message)) &&
+            !mailbox_overflow(d, cell)) {
             trp_mailbox_note_drop(cell);
             return TROUPE_DROP_MAILBOX_FULL;
         }
     } else if ((cell->flags & TRP_CELL_FULL) != 0 && !mailbox_has_reached(cell, FULL_END_DIVISOR)) {
         cell->flags &= ~(uint32_t)TRP_CELL_FULL;
+    }
+    if (mailbox_is_relayed(d, cell, message)) {
+        return TROUPE_DROP_LEN;
     }
     trp_mailbox_push(d, cell, message);
     if ((cell->flags & TRP_CELL_GAUGED) != 0) {

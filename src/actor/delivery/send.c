@@ -24,6 +24,13 @@ static TRP_ALWAYS_INLINE void send_pace(trp_dispatcher_t *d, troupe_ref_t to, ui
     }
 }
 
+static TRP_ALWAYS_INLINE void send_spend(trp_dispatcher_t *d, size_t size)
+{
+    if (trp_is_throttled(d->runtime)) {
+        trp_budget_spend(d, size);
+    }
+}
+
 /* ---- to other nodes -------------------------------------------------------------------------- */
 
 /* The message is counted already. */
@@ -49,8 +56,14 @@ static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
     if (trp_send_is_closed(d)) {
         return TROUPE_ESTOPPED;
     }
+    if (trp_is_throttled(d->runtime)) {
+        if (trp_budget_admit(d, out->shared != NULL ? trp_body_weight(out->shared) : out->size,
+                             false) != TROUPE_OK) {
+            return TROUPE_EOVERLOAD;
+        }
+        send_pace(d, out->to, out->sender.id);
+    }
     trp_balance_enter(d, TRP_USER, TRP_MADE);
-    send_pace(d, out->to, out->sender.id);
     return send_to_link(d, out);
 }
 
@@ -73,6 +86,7 @@ static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
 static troupe_err_t send_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
     send_pace(d, out->to, out->sender.id);
+    send_spend(d, out->size);
     return d->runtime->entities.defer(d, out) == TROUPE_OK ? TROUPE_OK : send_refused(d);
 }
 
@@ -135,7 +149,10 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     message->sender = spec->sender;
     message->type = spec->type.id;
     trp_copy(message + 1, spec->body, spec->size);
-    send_pace(d, spec->to, spec->sender);
+    if (trp_is_throttled(d->runtime)) {
+        trp_budget_spend(d, spec->size);
+        send_pace(d, spec->to, spec->sender);
+    }
     trp_route(d, message);
     return TROUPE_OK;
 }
@@ -167,9 +184,30 @@ TRP_NOINLINE troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_lette
     if (message == NULL) {
         return send_refused(d);
     }
+    send_spend(d, spec->size);
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_route(d, message);
     return TROUPE_OK;
+}
+
+void trp_send_state_change(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+{
+    TRP_ASSERT(spec->to.node == d->uid && spec->sender == 0 && spec->size <= TRP_INLINE_SIZE_MAX);
+    trp_message_t *message = trp_message_take(&d->pool, 0, spec->size, true);
+    if (message == NULL) {
+        (void)send_refused(d);
+        return;
+    }
+    if (!trp_types_is_state_change(d->types, spec->type.id)) {
+        atomic_store(&d->types->types[spec->type.id]->is_state_change, true);
+    }
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    message->target = spec->to.id;
+    message->sender = 0;
+    message->type = spec->type.id;
+    message->flags = 0;
+    memcpy(trp_message_payload(message), spec->body, spec->size);
+    trp_route(d, message);
 }
 
 /* The message counts as made and dropped, so the loss shows even if the sender ignores the error. */
@@ -208,6 +246,7 @@ TRP_NOINLINE troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, 
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     message->target = to.id;
     message->sender = sender;
+    send_spend(d, message->size);
     send_pace(d, to, sender);
     trp_route(d, message);
     return TROUPE_OK;

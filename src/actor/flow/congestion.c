@@ -15,6 +15,7 @@
 /* Weights. The congested mailboxes of a dispatcher share one limit, down to the minimum. */
 #define CONGESTION_HIGH TRP_BACKLOG_HIGH
 #define CONGESTION_MIN (TRP_BACKLOG_HIGH / 16)
+#define CONGESTION_CEILING_SHARE 16u /* No limit in bytes is above this part of the ceiling. */
 /* Once the pace is known, the limit falls to this much work, but not below the length of a burst. */
 #define CONGESTION_WORK_NS TRP_NS_PER_S
 #define CONGESTION_QUICK_NS (25 * TRP_NS_PER_MS) /* Less work sets no limit. */
@@ -91,6 +92,25 @@ static bool congestion_is_inbox(const troupe_actor_t *cell)
     return cell->extra != NULL && cell->extra->queue != NULL;
 }
 
+/* A stash is backlog, and stashing is no progress. */
+static trp_backlog_t congestion_backlog(const troupe_actor_t *cell)
+{
+    trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    if (cell->extra != NULL) {
+        backlog.len += cell->extra->bounds.stash_len;
+        backlog.size += cell->extra->stash_size;
+        backlog.taken -= cell->extra->put_back;
+    }
+    return backlog;
+}
+
+/* The weight from which a mailbox may limit its senders. Many short backlogs can make memory short. */
+static size_t congestion_min(const trp_dispatcher_t *d)
+{
+    return trp_is_throttled(d->runtime) && trp_budget_is_above(d->runtime, 4) ? CONGESTION_MIN / 16
+                                                                              : CONGESTION_MIN;
+}
+
 static void congestion_exclude(trp_dispatcher_t *d, trp_congestion_t *congestion, size_t weight)
 {
     trp_core(d)->flow.excluded += weight - congestion->excluded;
@@ -127,7 +147,7 @@ static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *co
     const congestion_pace_t *pace = &congestion->pace;
     const bool is_bounded = (congestion->cell->flags & TRP_CELL_BOUNDED) != 0;
     const uint64_t sharers = is_bounded ? 1 : trp_max(trp_core(d)->flow.congested_len, 1);
-    uint64_t size = trp_max(CONGESTION_HIGH / sharers, CONGESTION_MIN);
+    uint64_t size = trp_max(CONGESTION_HIGH / sharers, congestion_min(d));
     const bool may_be_quick = pace->ns == 0 && (congestion->cell->flags & TRP_CELL_BLOCKED) == 0;
     uint64_t len = (may_be_quick ? CONGESTION_HIGH : size) / TRP_MESSAGE_WEIGHT;
     if (congestion_is_inbox(congestion->cell)) {
@@ -139,7 +159,9 @@ static void congestion_set_limit(const trp_dispatcher_t *d, trp_congestion_t *co
         len = trp_min(len, trp_max(work, CONGESTION_BURST_LEN));
     }
     congestion->len_max = trp_max(len, trp_min(quick, TRP_MAILBOX_LEN_MAX / 4));
-    congestion->size_max = trp_max(size, trp_min(quick * congestion->mean_size, CONGESTION_HIGH));
+    size = trp_max(size, trp_min(quick * congestion->mean_size, CONGESTION_HIGH));
+    congestion->size_max =
+        is_bounded ? size : trp_budget_share(d->runtime, size, CONGESTION_CEILING_SHARE);
 }
 
 static bool congestion_has_reached(const trp_congestion_t *congestion, trp_backlog_t backlog,
@@ -155,9 +177,10 @@ static bool congestion_is_half_full(const troupe_actor_t *cell)
     if (!congestion_is_inbox(cell)) {
         return trp_mailbox_is_half_full(cell);
     }
-    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
-    return backlog.len >= TRP_INBOX_MARK_LEN + TRP_MAILBOX_LEN_MAX / 2 ||
-           backlog.size >= TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX / 2;
+    const trp_backlog_t backlog = congestion_backlog(cell);
+    const trp_mailbox_bounds_t *bounds = &cell->extra->bounds;
+    return backlog.len >= bounds->len_max / 2 + TRP_INBOX_MARK_LEN / 2 ||
+           backlog.size >= bounds->size_max / 4 * 3;
 }
 
 /* Grants half of the space below the limit, or else three quarters of the work that was done for the
@@ -216,7 +239,8 @@ static void congestion_check_overrun(trp_dispatcher_t *d, const troupe_actor_t *
 {
     const trp_runtime_t *runtime = d->runtime;
     if (((cell->flags & TRP_CELL_BOUNDED) == 0 && trp_mailbox_is_full(cell)) ||
-        (is_high && trp_depot_used(runtime->depot) > runtime->options.ceiling / 4 * 3)) {
+        (is_high && (trp_budget_is_above(runtime, 4) ||
+                     trp_depot_used(runtime->depot) > runtime->options.ceiling / 4 * 3))) {
         runtime->attach.overrun(trp_cell_attachment(cell));
     }
 }
@@ -334,7 +358,7 @@ static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
     if (topics->shed != NULL && congestion->has_had_jobs) {
         topics->shed(topics->context, d, congestion->cell);
     }
-    congestion->sample.len = trp_mailbox_backlog(congestion->cell).len;
+    congestion->sample.len = congestion_backlog(congestion->cell).len;
     if (congestion->sample.len < before) {
         congestion->stuck_until = d->now + CONGESTION_PACE_NS;
         congestion_arm(d, congestion, CONGESTION_TICK_NS); /* Shed more soon. */
@@ -344,7 +368,7 @@ static void congestion_shed(trp_dispatcher_t *d, trp_congestion_t *congestion)
 static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_congestion_t *congestion = TRP_CONTAINER_OF(alarm, trp_congestion_t, alarm);
-    const trp_backlog_t backlog = trp_mailbox_backlog(congestion->cell);
+    const trp_backlog_t backlog = congestion_backlog(congestion->cell);
     const uint64_t taken = (uint32_t)(backlog.taken - congestion->sample.taken);
     const uint64_t ns = trp_dispatcher_now(d) - congestion->sampled_at;
     congestion->mean_size = backlog.len > 0 ? backlog.size / backlog.len : congestion->mean_size;
@@ -406,8 +430,9 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
         congestion->is_measured = true;
         trp_client_pacing_recover(&congestion->client,
                                   trp_dispatcher_now(d) - congestion->sampled_at);
-        congestion->sample = trp_mailbox_backlog(cell);
+        congestion->sample = congestion_backlog(cell);
         congestion->sampled_at = trp_dispatcher_now(d);
+        congestion->progress_at = d->now;
         congestion->pace = (congestion_pace_t){0};
         trp_core(d)->flow.alarms++;
         congestion_set_limit(d, congestion, 0);
@@ -418,7 +443,7 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
 
 /* ---- what the core reports ------------------------------------------------------------------- */
 
-static void congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
+void trp_congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_congestion_t *congestion = congestion_measure(d, cell);
     if (congestion != NULL) {
@@ -427,12 +452,32 @@ static void congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+void trp_congestion_stashed(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if ((cell->flags & TRP_CELL_CONGESTED) == 0 &&
+        cell->extra->bounds.stash_len * (size_t)TRP_MESSAGE_WEIGHT + cell->extra->stash_size >=
+            congestion_min(d)) {
+        trp_congestion_begin(d, cell);
+    }
+}
+
+bool trp_congestion_may_overdraw(trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    const trp_congestion_t *congestion = congestion_of(cell);
+    return (cell->flags & TRP_CELL_BOUNDED) == 0 && congestion != NULL && !congestion->is_stalled &&
+           !congestion_is_left_behind(d, congestion) &&
+           congestion->sampled_at <
+               congestion->progress_at + trp_clock_from_ms(d->runtime->options.stall_ms);
+}
+
+/* Returns whether credit limits the message's source. */
 static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
                             trp_message_t *message, const trp_arrival_t *arrival, bool is_high)
 {
     troupe_actor_t *cell = congestion->cell;
     const trp_arrival_t tell = {.by = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, cell->id)}};
-    const bool is_first = trp_sources_is_empty(&congestion->sources);
+    const size_t sources_len = congestion->sources.by_key.len;
+    const bool is_first = sources_len == 0;
     if (is_first) {
         congestion_fill_notice(d, congestion, CONGESTION_WORK_NS);
     }
@@ -451,7 +496,7 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
         congestion_set_busy(d, congestion, true);
         congestion_arm(d, congestion, 0);
     }
-    return is_limited;
+    return !is_free && (is_limited || congestion->sources.by_key.len > sources_len);
 }
 
 /* The message that makes an actor congested limits nobody, since its topic may not be known. */
@@ -463,30 +508,31 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     const bool is_lossy = (arrival != NULL && arrival->is_lossy) ||
                           (congestion_is_inbox(cell) && cell->extra->queue->is_dropping);
     if ((cell->flags & TRP_CELL_CONGESTED) == 0) {
-        if (weight >= CONGESTION_MIN && (is_blocked || trp_mailbox_is_full(cell))) {
-            congestion_begin(d, cell);
+        if (weight >= congestion_min(d) && (is_blocked || trp_mailbox_is_full(cell))) {
+            trp_congestion_begin(d, cell);
         } else if ((cell->flags & TRP_CELL_HELD) != 0 &&
                    cell->mail_len >= CONGESTION_MEASURED_LEN) {
             (void)congestion_measure(d, cell);
         }
-        return false;
+        return !is_lossy && (cell->flags & TRP_CELL_BOUNDED) == 0;
     }
     trp_congestion_t *congestion = congestion_of(cell);
-    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const trp_backlog_t backlog = congestion_backlog(cell);
     const bool is_high = congestion_has_reached(congestion, backlog, 1);
     congestion->is_stalled = congestion->is_stalled && backlog.taken == congestion->sample.taken;
     const bool may_limit = !is_lossy && !congestion_is_left_behind(d, congestion);
     if (!is_lossy && !may_limit) {
         congestion_check_overrun(d, cell, is_high);
     }
-    /* The mail of an actor that cannot run is no reason to stop draining. */
+    const bool is_limited = !congestion->is_stalled && may_limit &&
+                            (is_high || !trp_sources_is_empty(&congestion->sources)) &&
+                            congestion_note(d, congestion, message, arrival, is_high);
+    /* Neither the mail of an actor that cannot run nor mail that credit limits is a reason to stop draining. */
     congestion->is_counted =
         !is_blocked && may_limit && !congestion_is_inbox(cell) &&
-        (congestion->is_counted || (is_high && trp_mailbox_is_half_full(cell)));
+        (congestion->is_counted || (is_high && !is_limited && trp_mailbox_is_half_full(cell)));
     congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    return !congestion->is_stalled && may_limit &&
-           (is_high || !trp_sources_is_empty(&congestion->sources)) &&
-           congestion_note(d, congestion, message, arrival, is_high);
+    return !is_lossy && trp_congestion_may_overdraw(d, cell);
 }
 
 bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
@@ -504,7 +550,7 @@ bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_m
 
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    const trp_backlog_t backlog = trp_mailbox_backlog(cell);
+    const trp_backlog_t backlog = congestion_backlog(cell);
     trp_congestion_t *congestion =
         backlog.len >= CONGESTION_MEASURED_LEN || backlog.size >= CONGESTION_MIN
             ? congestion_measure(d, cell)
@@ -549,7 +595,7 @@ void trp_congestion_lap(trp_dispatcher_t *d, size_t before)
     }
     for (troupe_actor_t *cell = d->run_first; cell != NULL; cell = cell->run_next) {
         if ((cell->flags & TRP_CELL_CONGESTED) == 0 && congestion_weight(cell) >= CONGESTION_MIN) {
-            congestion_begin(d, cell);
+            trp_congestion_begin(d, cell);
         }
     }
 }
@@ -573,7 +619,7 @@ bool trp_mailbox_is_behind(const troupe_actor_t *cell, uint32_t divisor)
     const trp_congestion_t *congestion = congestion_of(cell);
     return trp_mailbox_is_full(cell) ||
            (congestion != NULL && congestion->is_measured &&
-            congestion_has_reached(congestion, trp_mailbox_backlog(cell), divisor));
+            congestion_has_reached(congestion, congestion_backlog(cell), divisor));
 }
 
 void trp_mailbox_expect_job(trp_dispatcher_t *d, troupe_actor_t *cell)

@@ -10,7 +10,7 @@
  * backlog, so the channels and links go on draining for everybody else.
  *
  * Some messages use no credit: asks, replies, timers, those of the system's actors, and those of
- * nodes of release 0.1.0. If a mailbox reaches half of its bound, its mail counts in the backlog
+ * nodes of release 0.1.0. If they fill half of a mailbox, its mail counts in the backlog
  * again.
  *
  * Thread rule: owner dispatcher. */
@@ -22,9 +22,16 @@
 #include "actor/scheduler/dispatcher.h"
 
 /* A user message is offered to a mailbox that is not plain. `arrival` is NULL for a tell. True if
- * its source is limited, so that the message had credit or was already in flight. */
+ * it may exceed the bound. */
 bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message,
                           const trp_arrival_t *arrival);
+
+/* Whether the actor has a default mailbox and has not stalled. The memory budget then bounds its mail. */
+bool trp_congestion_may_overdraw(trp_dispatcher_t *d, const troupe_actor_t *cell);
+
+/* Makes the actor congested until its backlog is gone. */
+void trp_congestion_begin(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_congestion_stashed(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* A shortcut for a mailbox whose only special flag is TRP_CELL_CONGESTED. True: it is far from its
  * bound and limits nobody, so the caller just appends the message. */

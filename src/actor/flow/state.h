@@ -13,6 +13,8 @@
 #include <stdint.h>
 
 #include "actor/api/dispatcher.h"
+#include "actor/api/send.h"
+
 #include "base/list.h"
 #include "base/map.h"
 
@@ -26,6 +28,75 @@ typedef struct trp_pause {
     uint64_t sent_at;     /* The time of its last send without credit. */
     uint64_t short_key;   /* The key of the throttle that lacked it. */
 } trp_pause_t;
+
+/* ---- the memory budget (budget.c) ------------------------------------------------------------ */
+
+#define TRP_BUDGET_CROWDS 8u
+
+/* Any thread. The fields order nothing. A race only moves a deadline a little. */
+typedef struct trp_budget {
+    _Atomic uint64_t waiting_since[TRP_BUDGET_MARKS]; /* 0: use is below that mark. */
+    _Atomic uint64_t progress_at;
+    _Atomic size_t lowest;      /* The use at that time. */
+    _Atomic size_t raised_mark; /* Not 0: replaces the mark for producers. */
+    _Atomic uint32_t deferrals;
+    _Atomic bool is_stalled;
+    _Atomic bool has_refused;
+} trp_budget_t;
+
+/* An actor can be parked only after it has sent. Other actors of its behavior are expected to send as much, and are
+ * parked before they run. */
+typedef struct trp_crowd {
+    const troupe_behavior_t *behavior;
+    size_t sent;
+} trp_crowd_t;
+
+/* One dispatcher's part. */
+typedef struct trp_budget_waiters {
+    trp_parking_t producers;
+    trp_parking_t retries; /* Resumed at every poll. */
+    trp_alarm_t poll;
+    bool is_polling;
+    bool is_intake_paused;
+    bool has_consumer; /* A parked producer has got enough mail to run. */
+    uint32_t crowds_added;
+    trp_crowd_t crowds[TRP_BUDGET_CROWDS];
+    uint64_t callback; /* Identifies the callback that has sent `sent` bytes. */
+    size_t sent;
+} trp_budget_waiters_t;
+
+/* Whether to leave the link's channel alone until the next poll. Call it only if trp_is_throttled. */
+bool trp_budget_pauses_intake(trp_dispatcher_t *d);
+/* Notes it for trp_budget_deferrals if the link's frames wait. */
+void trp_budget_note_deferral(trp_dispatcher_t *d);
+
+/* Parks an actor whose turn begins, if it belongs to a crowd that must wait. */
+bool trp_budget_parks(trp_dispatcher_t *d, const troupe_actor_t *cell);
+/* A parked actor gets a message. Returns whether it waits for the budget. */
+bool trp_budget_note_mail(trp_dispatcher_t *d, const troupe_actor_t *cell, size_t size);
+
+/* ---- the relay (relay.c) --------------------------------------------------------------------- */
+
+/* Each message in the relay's mailbox has a task, and other tasks lie between those:
+ *
+ *     mailbox:  publish 1                       publish 2
+ *     tasks:    expand 1 -> deliver a tell  ->  expand 2 -> deliver a poison */
+typedef struct trp_fanout_relay {
+    uint64_t actor;       /* Spawned on first use. */
+    trp_message_t *first; /* Tasks. The `target` of each is the address of its message, or 0. */
+    trp_message_t *last;
+    uint64_t senders; /* A Bloom filter of the dispatchers whose messages wait. */
+    uint64_t kept[2]; /* The user and system messages that tasks will deliver. */
+    trp_parking_t turn_end;
+} trp_fanout_relay_t;
+
+/* For an actor with TRP_CELL_RELAYED. Takes the message over if it must wait behind a publish. */
+bool trp_relay_keeps(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+
+/* Drops the waiting mail, before the dispatcher ends its actors. */
+void trp_relay_fini(trp_dispatcher_t *d);
+
+/* ---- all of a dispatcher --------------------------------------------------------------------- */
 
 typedef struct trp_flow_control {
     size_t excluded; /* The part of the backlog that lies in congested mailboxes. */
@@ -44,6 +115,9 @@ typedef struct trp_flow_control {
     /* channel_stall.c */
     trp_alarm_t channel_check;
     bool is_checking_channels;
+
+    trp_budget_waiters_t budget;
+    trp_fanout_relay_t relay;
 } trp_flow_control_t;
 
 #endif

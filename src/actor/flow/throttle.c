@@ -61,7 +61,7 @@ static uint64_t throttle_sender_key(uint64_t sender)
 
 static uint64_t throttle_bit(uint64_t key)
 {
-    return UINT64_C(2) << key % 63;
+    return UINT64_C(2) << key % 62;
 }
 
 bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_t *to,
@@ -202,7 +202,7 @@ bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d)
         throttle_unsettle(throttles, throttle);
         bits |= throttle_bits(throttle);
     }
-    atomic_store(&throttles->runtime->throttled, bits);
+    atomic_fetch_and(&throttles->runtime->throttled, bits | TRP_THROTTLED_MEMORY);
     throttles->is_swept = bits != 0;
     if (bits == 0) {
         throttles->prefix_sizes = 0;

@@ -92,6 +92,8 @@ struct trp_extra {
     trp_message_t *stash_head;
     trp_message_t *stash_tail;
     size_t stash_size;
+    uint32_t
+        put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
     trp_alarm_t hold;
     /* behavior/actor.c */

@@ -130,6 +130,11 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
         return false;
     }
     size_t before = atomic_fetch_add_explicit(&depot->used, size, memory_order_relaxed);
+    if (before + size > depot->ceiling / 2 && depot->throttled != NULL &&
+        before + size > depot->ceiling / 2 + trp_depot_output(depot) &&
+        (atomic_load(depot->throttled) & TRP_THROTTLED_MEMORY) == 0) {
+        atomic_fetch_or(depot->throttled, TRP_THROTTLED_MEMORY);
+    }
     if (before + size <= depot_limit(depot, is_system)) {
         depot_make_space(depot);
         return true;

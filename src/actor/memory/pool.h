@@ -64,9 +64,11 @@ struct trp_depot {
     trp_depot_class_t classes[TRP_POOL_CLASSES];
     trp_heap_t heap;
     size_t ceiling;
-    _Atomic size_t used;       /* Blocks outside the depot, plus charged bodies. */
-    _Atomic bool is_shedding;  /* The ceiling was reached and use is not down to 80 % yet. */
-    _Atomic uint64_t episodes; /* Times that shedding began. */
+    _Atomic uint64_t *throttled; /* For TRP_THROTTLED_MEMORY, or NULL. */
+    _Atomic size_t used;         /* Blocks outside the depot, plus charged bodies. */
+    _Atomic bool is_shedding;    /* The ceiling was reached and use is not down to 80 % yet. */
+    _Atomic uint64_t episodes;   /* Times that shedding began. */
+
     /* The part of `used` that waits for gateway clients. The gateways bound it. */
     _Atomic size_t output;
     trp_tray_t trays[TRP_TRAYS];

@@ -416,6 +416,10 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
     }
     bool goes_on = (cell->flags & TRP_CELL_ENTITY) != 0 ? activation_prepare_entity(d, cell)
                                                         : activation_take_urgent(d, cell, true);
+    if (TRP_UNLIKELY(trp_core(d)->flow.budget.crowds_added > 0) && goes_on &&
+        trp_budget_parks(d, cell)) {
+        return 0;
+    }
     return goes_on ? check_len : 0;
 }
 
@@ -449,8 +453,7 @@ void trp_activation_run(trp_dispatcher_t *d)
     }
     activation_enter(d, cell);
     uint32_t check_len = CHECK_LEN;
-    if (TRP_UNLIKELY(cell->urgent != NULL ||
-                     (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED | TRP_CELL_ENTITY)) != 0)) {
+    if (TRP_UNLIKELY(cell->urgent != NULL || (cell->flags & trp_core(d)->prepared_flags) != 0)) {
         check_len = activation_prepare(d, cell);
     }
     if (TRP_LIKELY(check_len > 0)) {

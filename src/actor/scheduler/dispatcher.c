@@ -70,7 +70,7 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
 {
     troupe_actor_t *cell = parking->first;
     trp_core(d)->parked -= parking->len;
-    trp_parking_init(parking);
+    *parking = (trp_parking_t){.node = parking->node};
     if (d->park_on == parking) { /* The current actor no longer needs to be parked. */
         d->park_on = NULL;
     }

@@ -42,8 +42,9 @@
 typedef struct trp_dispatcher_core {
     trp_dispatcher_t api;
     trp_channel_set_t channel_set;
-    uint32_t prefetched; /* Actors in the run queue whose mail is prefetched. */
-    bool is_ending;      /* The callback is `stop`: it can't spawn. */
+    uint32_t prefetched;     /* Actors in the run queue whose mail is prefetched. */
+    uint32_t prepared_flags; /* TRP_CELL_SLOW_BEGIN; with TRP_CELL_RUNNING while a crowd waits. */
+    bool is_ending;          /* The callback is `stop`: it can't spawn. */
     troupe_ref_t forward_to;
     size_t backlog_before;     /* The backlog when the present lap began. */
     size_t debt;               /* Backlog to work off before more may come in. */

@@ -76,6 +76,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     d->uid = runtime->uid;
     d->index = index;
     d->throughput = runtime->options.throughput;
+    trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;
     d->types = &runtime->types;
     core->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};
     d->now = trp_clock_now();

@@ -202,11 +202,17 @@ static TRP_NOINLINE uint32_t channel_prefetch_entities(trp_dispatcher_t *d, trp_
     return first + len;
 }
 
+/* A link's frames wait in their channel while memory is short. The peer then gets no credit for more. */
+static bool channel_is_paused(trp_dispatcher_t *d, uint32_t from)
+{
+    return trp_is_throttled(d->runtime) && from >= d->runtime->len && trp_budget_pauses_intake(d);
+}
+
 static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
                           uint32_t len_max)
 {
     uint32_t ready = trp_channel_poll(channel);
-    if (TRP_LIKELY(ready == 0)) {
+    if (TRP_LIKELY(ready == 0) || channel_is_paused(d, from)) {
         return false;
     }
     trp_tsan_take(channel);
@@ -238,6 +244,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
                 prefetched = channel_prefetch_entities(d, channel, i, len);
             }
             trp_deliver_other(d, message);
+            len = channel_is_paused(d, from) ? i + 1 : len;
         } else {
             const bool is_row = message->target == last && last != refused;
             last = message->target;
@@ -320,6 +327,7 @@ static void round_begin_lap(trp_dispatcher_t *d)
 static bool round_behind(trp_dispatcher_t *d)
 {
     trp_dispatcher_core_t *core = trp_core(d);
+    trp_budget_note_deferral(d);
     if ((core->lap->flags & TRP_CELL_SCHEDULED) != 0) {
         return false;
     }
@@ -454,6 +462,7 @@ static bool dispatcher_has_work(trp_dispatcher_t *d)
     }
     uint32_t len =
         atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
+    len = core->flow.budget.is_intake_paused ? runtime->len : len;
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
             __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
@@ -623,7 +632,8 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     trp_dispatcher_core_t *core = trp_core(d);
     trp_channel_t *channel =
         __atomic_load_n(&trp_runtime_core(d->runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
-    while (core->task_first == NULL && !dispatcher_is_behind(d) && trp_channel_poll(channel) > 0) {
+    while (core->task_first == NULL && !dispatcher_is_behind(d) && trp_channel_poll(channel) > 0 &&
+           !channel_is_paused(d, from)) {
         trp_message_t *message = trp_channel_peek(channel, 0);
         if (message == NULL || (message->flags & TRP_MESSAGE_SYSTEM) == 0 ||
             message->type != TRP_SYSTEM_TASK ||

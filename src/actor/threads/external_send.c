@@ -189,7 +189,8 @@ void trp_external_charge_reply(trp_runtime_t *runtime, troupe_ref_t asker)
 
 bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender)
 {
-    return trp_throttle_is_open(&trp_runtime_core(runtime)->throttles, to, sender);
+    return !trp_budget_must_wait(runtime, TRP_BUDGET_PRODUCERS) &&
+           trp_throttle_is_open(&trp_runtime_core(runtime)->throttles, to, sender);
 }
 
 static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
@@ -213,8 +214,11 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = TROUPE_OK;
-    if (trp_is_throttled(runtime) && !is_reply && !trp_id_is_ask(letter->from.id)) {
+    troupe_err_t err = trp_is_throttled(runtime)
+                           ? trp_budget_wait(runtime, letter->size, letter->deadline_ns)
+                           : TROUPE_OK;
+    if (trp_is_throttled(runtime) && err == TROUPE_OK && !is_reply &&
+        !trp_id_is_ask(letter->from.id)) {
         const trp_destination_t to = {TRP_FLOW_ACTOR, .ref = letter->to};
         err = trp_external_pace(runtime, &to, letter->from.id, letter->deadline_ns);
     }

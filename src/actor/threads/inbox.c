@@ -27,11 +27,11 @@
 #include "base/number.h"
 #include "base/sized.h"
 
-/* Without bounds of its own, an inbox applies back-pressure from its marks on. Messages that flow control does not
- * limit are dropped at the bound. Those that throttled senders had in flight are dropped at a multiple of it. */
+/* Without bounds of its own, an inbox applies back-pressure from its marks on. Its bounds apply once
+ * its readers have stalled. */
 #define INBOX_BOUND_LEN (TRP_INBOX_MARK_LEN + TRP_MAILBOX_LEN_MAX)
 #define INBOX_BOUND_SIZE (TRP_INBOX_MARK_SIZE + TRP_MAILBOX_SIZE_MAX)
-#define INBOX_BOUND_FACTOR 3u
+
 #define INBOX_MOVE_MAX 1024u                  /* Messages moved under one lock. */
 #define INBOX_BATCH_NS (20 * TRP_NS_PER_MS)   /* A slower batch would free its messages too late. */
 #define INBOX_CLOSE_NS (1000 * TRP_NS_PER_MS) /* How long a close waits for the actor's end. */
@@ -186,8 +186,14 @@ static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *ar
     }
     trp_cell_never_pause(self);
     extra->queue = &inbox->queue;
-    extra->bounds.len_max = inbox->queue.is_dropping ? inbox->len_max : INBOX_BOUND_LEN;
-    extra->bounds.size_max = inbox->queue.is_dropping ? inbox->size_max : INBOX_BOUND_SIZE;
+    extra->bounds.len_max =
+        inbox->queue.is_dropping
+            ? inbox->len_max
+            : (uint32_t)trp_budget_share(inbox->runtime, INBOX_BOUND_LEN, TRP_MAILBOX_LEN_SHARE);
+    extra->bounds.size_max =
+        inbox->queue.is_dropping
+            ? inbox->size_max
+            : trp_budget_share(inbox->runtime, INBOX_BOUND_SIZE, TRP_MAILBOX_SIZE_SHARE);
     pthread_mutex_lock(&inbox->queue.mutex);
     inbox->users++;
     pthread_mutex_unlock(&inbox->queue.mutex);
@@ -262,8 +268,8 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_opti
     inbox->len_max = options->queue_len_max != 0 ? options->queue_len_max : TRP_INBOX_MARK_LEN;
     inbox->size_max = options->queue_size_max != 0 ? options->queue_size_max : TRP_INBOX_MARK_SIZE;
     if (!inbox->queue.is_dropping) {
-        inbox->len_max = INBOX_BOUND_FACTOR * INBOX_BOUND_LEN;
-        inbox->size_max = INBOX_BOUND_FACTOR * INBOX_BOUND_SIZE;
+        inbox->len_max = INT32_MAX;
+        inbox->size_max = SIZE_MAX;
     }
     inbox->users = 1;
     trp_handle_init(&inbox->handle, inbox_destroy);

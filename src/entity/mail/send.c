@@ -94,6 +94,7 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     if (trp_is_throttled(d->runtime)) {
         const trp_destination_t destination = trp_entity_destination(to);
         trp_pace(d, &destination, sender);
+        trp_budget_spend(d, message->size);
     }
     if (is_deferred) {
         trp_transaction_send(local, message,

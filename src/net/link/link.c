@@ -10,10 +10,12 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/thread.h"
 #include "base/tsan.h"
@@ -81,6 +83,10 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
         link->runtime != NULL ? TRP_LINK_QUEUES_SHARE(link->runtime->options.ceiling) : UINT64_MAX;
     link->park_mark = LINK_PARK_SHARE * link->window;
     link->park_low = LINK_LOW_SHARE * link->window;
+    link->bulk_mark = trp_max(TRP_LINK_BULK_QUEUE_MARK, link->park_mark);
+    if (link->runtime != NULL) {
+        link->bulk_mark = trp_budget_share(link->runtime, link->bulk_mark, 8);
+    }
     uint32_t stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_LINK_STALL_MS;
     link->stall_ns = trp_clock_from_ms(stall_ms);
     link->silent_ns =

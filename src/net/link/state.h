@@ -159,6 +159,9 @@ struct trp_link {
     trp_list_t transmit; /* Peers with something to send. */
     trp_received_t *received_free;
     uint32_t received_out; /* Frames that dispatchers hold. */
+    uint64_t
+        bulk_mark; /* Queued bytes of large bodies at which senders to a distant peer are parked. */
+    uint64_t chunk_ns; /* When a chunk of any peer was last taken. */
     trp_bulk_budget_t budget;
     trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
     trp_timer_t connection_slots_timer, reserve_timer, intake_timer;

@@ -181,7 +181,7 @@
     X("link.window", SIZE, node.link_window, "4MiB", 65536, 1073741824, "",                        \
       "Bytes that may be under way to one peer before it must have taken some.")                   \
     X("link.queue_size", SIZE, node.link_queue_size_max, "16MiB", 65536, 4294967295, "",           \
-      "Bytes that may wait for one peer; what is beyond is dropped and counted. At least four "    \
+      "Bytes that may wait for a stalled peer; more is dropped and counted. At least four "        \
       "times `link.window`.")                                                                      \
     X("link.connections_max", U32, node.link_connections_max, "0", 0, 65536, "",                   \
       "Connections from other nodes at a time; 0: as many as the descriptor limit allows.")        \

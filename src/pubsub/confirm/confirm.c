@@ -91,8 +91,7 @@ static void confirm_finish(trp_confirm_t *confirm, bool is_late)
     if (trp_cell_find(d, actor) != NULL) {
         trp_letter_spec_t spec = {trp_dispatcher_ref(d, reply_to), 0, TROUPE_TYPE_PUBLISHED,
                                   &report, size};
-        troupe_err_t err = trp_send(d, &spec);
-        (void)err; /* At the ceiling it is counted as shed. */
+        trp_send_state_change(d, &spec);
     }
 }
 
@@ -329,8 +328,8 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
     }
-    if (err == TROUPE_OK && trp_publish_is_closed(shard, topic)) {
-        err = TROUPE_ESTOPPED;
+    if (err == TROUPE_OK) {
+        err = trp_publish_admit(shard, topic, trp_body_weight(body));
     }
     if (err == TROUPE_OK) {
         err = confirm_create(shard, self, used, &confirm);

@@ -146,6 +146,7 @@ static TRP_NOINLINE bool fanout_sink(trp_pubsub_shard_t *shard,
 {
     troupe_actor_t *cell = trp_cell_find(shard->d, subscription->actor);
     if (cell == NULL || !trp_inline_is_possible(cell) ||
+        (TRP_UNLIKELY((cell->flags & TRP_CELL_RELAYED) != 0) && trp_relay_is_ahead(shard->d)) ||
         subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
         trp_fanout_is_echo(shard, subscription, what) ||
         !subscription->sink->take(subscription->sink, cell, trp_atom_view(topic->name), what)) {
@@ -157,10 +158,10 @@ static TRP_NOINLINE bool fanout_sink(trp_pubsub_shard_t *shard,
     return true;
 }
 
-static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
-                                          const trp_route_cache_topic_t *topic,
-                                          const trp_subscriber_t *subscriber,
-                                          const trp_publication_t *what)
+static TRP_ALWAYS_INLINE fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
+                                                     const trp_route_cache_topic_t *topic,
+                                                     const trp_subscriber_t *subscriber,
+                                                     const trp_publication_t *what)
 {
     if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
         const trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
@@ -206,16 +207,162 @@ static trp_publish_reach_t fanout_list(trp_pubsub_shard_t *shard,
     return reach;
 }
 
+/* The subscribers of a pattern, or with 0 those of the topic itself. NULL: there are none. */
+static inline trp_subscribers_t *fanout_list_of(trp_pubsub_shard_t *shard,
+                                                trp_route_cache_topic_t *topic, uint32_t pattern)
+{
+    if (pattern == 0) {
+        return &topic->subscribers;
+    }
+    const uint64_t *value = trp_map_find(&shard->cache.patterns, pattern);
+    return value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
+}
+
+/* ---- many subscribers ------------------------------------------------------------------------ */
+
+#define FANOUT_WIDE_LEN 8u
+#define FANOUT_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
+#define FANOUT_COPIES_SHARE                                                                        \
+    1024u /* The part of the ceiling that the copies of one body may take. */
+
+/* A publish that waits in the relay, for one list of subscribers. */
+typedef struct fanout_relayed {
+    troupe_topic_t topic; /* Kept open, or a topic that only patterns want could be evicted. */
+    uint32_t pattern;     /* 0: the topic's own list. */
+    uint32_t next_subscription; /* Later subscriptions do not get it. */
+} fanout_relayed_t;
+
+/* Waiting for memory helps only if the subscribers have mail to free. */
+static bool fanout_must_wait(trp_dispatcher_t *d, trp_subscribers_t *list)
+{
+    uint32_t behind = 0;
+    if (!trp_budget_must_wait(d->runtime, TRP_BUDGET_PRODUCERS)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < list->len && behind < FANOUT_WIDE_LEN / 2; i++) {
+        const troupe_actor_t *cell = trp_cell_find(d, trp_subscribers_items(list)[i].actor);
+        behind += cell != NULL && trp_mailbox_backlog(cell).len > 0 ? 1 : 0;
+    }
+    return behind == FANOUT_WIDE_LEN / 2 || trp_budget_is_above(d->runtime, 7);
+}
+
+static void fanout_release(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const fanout_relayed_t relayed = TRP_PAYLOAD(fanout_relayed_t, payload, size);
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const uint64_t key = (uint64_t)relayed.pattern << 32 | relayed.topic.id;
+    uint64_t *state = trp_map_find(&shard->relayed, key);
+    if ((uint32_t)-- * state == 0) {
+        (void)trp_map_remove(&shard->relayed, key, NULL);
+        (void)!trp_directory_close(&shard->pubsub->directory, relayed.topic);
+    }
+}
+
+static void fanout_on_relayed(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    const fanout_relayed_t relayed = TRP_PAYLOAD(fanout_relayed_t, payload, size);
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic = NULL;
+    (void)!trp_route_cache_resolve_any(&shard->cache, relayed.topic.id, &topic);
+    trp_subscribers_t *list = topic != NULL ? fanout_list_of(shard, topic, relayed.pattern) : NULL;
+    if (list != NULL && fanout_must_wait(d, list)) {
+        trp_relay_retry(d);
+        return;
+    }
+    trp_publication_t what;
+    trp_routing_words_t words;
+    trp_publication_of(d->message, &what, &words);
+    const uint32_t later = shard->cache.next_subscription - relayed.next_subscription;
+    bool is_found = false;
+    for (uint32_t i = 0; list != NULL && i < list->len; i++) {
+        const trp_subscriber_t *subscriber = &trp_subscribers_items(list)[i];
+        if (later == 0 ||
+            trp_subscriber_subscription(subscriber)->number - relayed.next_subscription >= later) {
+            is_found = fanout_one(shard, topic, subscriber, &what) != FANOUT_ABSENT || is_found;
+        }
+    }
+    if (!is_found) {
+        trp_drop_new(d, TRP_MADE, TROUPE_DROP_NO_SUBSCRIBER, troupe_ref_none(),
+                     trp_publication_sender(shard, &what), what.type);
+    }
+    fanout_release(d, payload, size);
+}
+
+/* Puts the publish into the relay if memory fills up, or if earlier ones wait there. */
+static bool fanout_relay(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                         uint32_t pattern, const trp_publication_t *what)
+{
+    trp_dispatcher_t *d = shard->d;
+    fanout_relayed_t relayed = {trp_route_cache_handle(topic->name), pattern,
+                                shard->cache.next_subscription};
+    const uint64_t key = (uint64_t)pattern << 32 | topic->id;
+    const uint64_t *found = trp_map_find(&shard->relayed, key);
+    const uint64_t state = found != NULL ? *found : 0;
+    if (trp_topic_is_priority(topic) || trp_map_reserve(&shard->relayed) != TROUPE_OK ||
+        (state == 0 &&
+         (!trp_budget_is_above(d->runtime, 2) ||
+          trp_directory_open(&shard->pubsub->directory, (trp_space_t)topic->name->space,
+                             trp_atom_view(topic->name), NULL,
+                             &(troupe_topic_t){0}) != TROUPE_OK))) {
+        return false;
+    }
+    (void)!trp_map_put(&shard->relayed, key,
+                       (uint64_t)relayed.next_subscription << 32 | ((uint32_t)state + 1));
+    if (state == 0 || state >> 32 != relayed.next_subscription) {
+        trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
+        for (uint32_t i = 0; i < list->len; i++) {
+            trp_relay_add_receiver(d, trp_subscribers_items(list)[i].actor);
+        }
+    }
+    const trp_arrival_t arrival = {.by = trp_topic_destination(topic, TROUPE_TO_SUBSCRIBERS)};
+    const trp_task_t task = {fanout_on_relayed, fanout_release, &relayed, sizeof(relayed)};
+    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
+    if (message == NULL || !trp_relay_put(d, message, &arrival, &task)) {
+        fanout_release(d, &relayed, sizeof(relayed));
+        return false;
+    }
+    return true;
+}
+
+/* Shares a body whose copies would be large. A request or a confirmed publish does not wait in the relay, because its
+ * sender waits for the outcome. */
+static TRP_NOINLINE trp_publish_reach_t fanout_wide(trp_pubsub_shard_t *shard,
+                                                    trp_route_cache_topic_t *topic,
+                                                    uint32_t pattern, const trp_publication_t *what,
+                                                    bool may_wait)
+{
+    const trp_runtime_t *runtime = shard->d->runtime;
+    trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
+    trp_publish_reach_t reach = {list->len, list->len};
+    trp_publication_t shared = *what;
+    trp_body_t *body = NULL;
+    if (what->size > FANOUT_COPY_SIZE_MAX && what->shared == NULL &&
+        (size_t)what->size * list->len > runtime->options.ceiling / FANOUT_COPIES_SHARE) {
+        shared.shared = body = trp_body_copy(runtime->depot, what->type, what->data, what->size);
+    }
+    if ((shard->relayed.len == 0 &&
+         trp_depot_used(runtime->depot) <= runtime->options.ceiling / 4) ||
+        !may_wait || what->deadline != 0 || !fanout_relay(shard, topic, pattern, &shared)) {
+        reach = fanout_list(shard, topic, list, &shared);
+    }
+    trp_body_unref(body);
+    return reach;
+}
+
+/* ---- all lists ------------------------------------------------------------------------------- */
+
 static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
-                                                        const trp_route_cache_topic_t *topic,
+                                                        trp_route_cache_topic_t *topic,
                                                         const trp_publication_t *what,
-                                                        trp_publish_reach_t reach)
+                                                        trp_publish_reach_t reach, bool may_wait)
 {
     for (uint32_t i = 0; i < topic->targets->pattern_len; i++) {
-        const uint64_t *value = trp_map_find(&shard->cache.patterns, topic->targets->patterns[i]);
-        if (value != NULL) {
-            trp_publish_reach_t more =
-                fanout_list(shard, topic, (trp_subscribers_t *)(uintptr_t)*value, what);
+        const uint32_t pattern = topic->targets->patterns[i];
+        trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
+        if (list != NULL) {
+            const trp_publish_reach_t more =
+                list->len < FANOUT_WIDE_LEN ? fanout_list(shard, topic, list, what)
+                                            : fanout_wide(shard, topic, pattern, what, may_wait);
             reach.found += more.found;
             reach.taken += more.taken;
         }
@@ -223,14 +370,24 @@ static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shar
     return reach;
 }
 
+static TRP_ALWAYS_INLINE trp_publish_reach_t fanout_all(trp_pubsub_shard_t *shard,
+                                                        trp_route_cache_topic_t *topic,
+                                                        const trp_publication_t *what,
+                                                        bool may_wait)
+{
+    const trp_publish_reach_t reach = topic->subscribers.len < FANOUT_WIDE_LEN
+                                          ? fanout_list(shard, topic, &topic->subscribers, what)
+                                          : fanout_wide(shard, topic, 0, what, may_wait);
+    if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
+        return fanout_patterns(shard, topic, what, reach, may_wait);
+    }
+    return reach;
+}
+
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                      const trp_publication_t *what)
 {
-    trp_publish_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
-    if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
-        return fanout_patterns(shard, topic, what, reach);
-    }
-    return reach;
+    return fanout_all(shard, topic, what, true);
 }
 
 trp_publish_reach_t trp_fanout_routed(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
@@ -239,15 +396,11 @@ trp_publish_reach_t trp_fanout_routed(trp_pubsub_shard_t *shard, trp_route_cache
 {
     trp_publish_reach_t reach = {0, 0};
     if (!words->never_wait) {
-        return trp_fanout_plain(shard, topic, what);
+        return fanout_all(shard, topic, what, words->route == TRP_ROUTE_PLAIN);
     }
     for (uint32_t index = 0; index <= topic->targets->pattern_len; index++) {
-        trp_subscribers_t *list = &topic->subscribers;
-        if (index > 0) {
-            const uint64_t *value =
-                trp_map_find(&shard->cache.patterns, topic->targets->patterns[index - 1]);
-            list = value != NULL ? (trp_subscribers_t *)(uintptr_t)*value : NULL;
-        }
+        trp_subscribers_t *list =
+            fanout_list_of(shard, topic, index > 0 ? topic->targets->patterns[index - 1] : 0);
         for (uint32_t i = 0; list != NULL && i < list->len; i++) {
             fanout_outcome_t outcome =
                 fanout_special(shard, topic, &trp_subscribers_items(list)[i], what, words);

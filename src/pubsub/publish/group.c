@@ -664,8 +664,9 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
     if (err != TROUPE_OK) {
         return err;
     }
-    if (trp_publish_is_closed(shard, topic)) {
-        return TROUPE_ESTOPPED;
+    const troupe_err_t refusal = trp_publish_admit(shard, topic, trp_body_weight(body));
+    if (refusal != TROUPE_OK) {
+        return refusal;
     }
     trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type, 0};
     trp_choice_t choice = {.routing = routing, .key = key};

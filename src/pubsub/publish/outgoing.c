@@ -14,11 +14,26 @@
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
-void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what)
+trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
+                                   uint32_t words, size_t spare)
 {
+    const size_t ceiling = d->runtime->options.ceiling;
+    const size_t size = (what->shared != NULL ? sizeof(what->shared) : what->size) + spare +
+                        trp_deadline_size(what->deadline);
+    /* The other half of the reserve stays free for system messages. */
+    trp_message_t *message =
+        trp_budget_must_wait(d->runtime, TRP_BUDGET_INTAKE) &&
+                trp_depot_used(d->runtime->depot) < ceiling + ceiling / 32
+            ? trp_message_take(&d->pool, words + (what->sender_node != 0 ? 1 : 0), size, true)
+            : NULL;
+    if (message != NULL) {
+        message->flags = 0;
+        return message;
+    }
     trp_events_overload(d);
     trp_drop_new(d, TRP_MADE, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(),
                  what->type);
+    return NULL;
 }
 
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
@@ -245,6 +260,8 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     publish.body.size = what->size;
     publish.body.type = what->type;
     publish.body.deadline = what->deadline;
+    publish.body.is_lossy = (words != NULL && words->never_wait) ||
+                            trp_snapshot_slow_node(topic->targets) != TROUPE_SLOW_NODE_PARK;
     if (TRP_UNLIKELY(keys.size + trp_publish_headers_of(what->shared).size > 0) && link != NULL &&
         (publish.route & TRP_ROUTE_CONFIRM) == 0 && trp_link_takes_trailers(shard->d, node)) {
         extended = outgoing_with_trailer(shard->d, what, keys);

@@ -173,8 +173,19 @@ static inline bool trp_publish_is_closed(const trp_pubsub_shard_t *shard,
     return is_remote;
 }
 
-/* Counts and reports a cell that the ceiling refused. */
-void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;
+/* Decides whether the running actor's publish is accepted. ESTOPPED, EOVERLOAD. */
+static inline troupe_err_t trp_publish_admit(const trp_pubsub_shard_t *shard,
+                                             const trp_route_cache_topic_t *topic, size_t size)
+{
+    if (trp_publish_is_closed(shard, topic)) {
+        return TROUPE_ESTOPPED;
+    }
+    return trp_is_throttled(shard->d->runtime) ? trp_budget_admit(shard->d, size, true) : TROUPE_OK;
+}
+
+/* The ceiling has refused a cell for an accepted publish. Takes it from the reserve, or counts a drop. */
+trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what,
+                                   uint32_t words, size_t spare) TRP_COLD;
 
 /* A cell with the publication's body, `words` extension words behind the sender's, and `spare` bytes behind
  * the body; target not set. NULL at the ceiling, which is counted as a drop. The caller counts it as made, unless it is
@@ -189,8 +200,8 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     trp_message_t *message =
         trp_message_take(&d->pool, words + (is_foreign ? 1 : 0),
                          room + spare + trp_deadline_size(what->deadline), false);
-    if (TRP_UNLIKELY(message == NULL)) {
-        trp_publish_refused(d, what);
+    if (TRP_UNLIKELY(message == NULL) &&
+        (message = trp_publish_refused(d, what, words, spare)) == NULL) {
         return NULL;
     }
     message->sender = what->sender;

@@ -112,8 +112,9 @@ static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe
                      (body.data == NULL && body.size > 0))) {
         return publish_misfit(shard, self, type, body.size);
     }
-    if (trp_publish_is_closed(shard, topic)) {
-        return TROUPE_ESTOPPED;
+    const troupe_err_t refusal = trp_publish_admit(shard, topic, body.size);
+    if (refusal != TROUPE_OK) {
+        return refusal;
     }
     trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id, 0};
     if (TRP_UNLIKELY(body.size > TRP_PUBLISH_INLINE_MAX)) {
@@ -278,8 +279,8 @@ troupe_err_t troupe_publish_shared(troupe_actor_t *self, troupe_topic_t handle, 
     if (err == TROUPE_OK) {
         err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
     }
-    if (err == TROUPE_OK && trp_publish_is_closed(shard, topic)) {
-        err = TROUPE_ESTOPPED;
+    if (err == TROUPE_OK) {
+        err = trp_publish_admit(shard, topic, trp_body_weight(body));
     }
     if (err == TROUPE_OK) {
         trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type, 0};

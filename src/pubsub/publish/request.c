@@ -61,8 +61,9 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
         (spec->body == NULL && spec->size > 0)) {
         return trp_send_invalid(d, spec);
     }
-    if (trp_publish_is_closed(shard, topic)) {
-        return TROUPE_ESTOPPED;
+    const troupe_err_t refusal = trp_publish_admit(shard, topic, spec->size);
+    if (refusal != TROUPE_OK) {
+        return refusal;
     }
     const trp_choice_t choice = {options->routing, options->never_wait, options->key};
     trp_publication_t what = {spec->sender,  0, spec->body, NULL, (uint32_t)spec->size,

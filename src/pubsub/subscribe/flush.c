@@ -26,7 +26,7 @@ static void flush_count(trp_dispatcher_t *d, void *payload, size_t size)
 {
     const flush_marker_t marker = TRP_PAYLOAD(flush_marker_t, payload, size);
     trp_op_t *op = trp_pubsub_shard_op(trp_pubsub_shard_of(d), marker.token);
-    if (op == NULL) {
+    if (op == NULL || trp_relay_post(d, &(trp_task_t){flush_count, NULL, payload, size})) {
         return;
     }
     op->flush.nodes += marker.due.nodes;

@@ -79,8 +79,7 @@ static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
     memcpy(ack.missing, acked->missing, sizeof(ack.missing));
     trp_letter_spec_t spec = {trp_dispatcher_ref(shard->d, op->reply_to), 0, TROUPE_TYPE_PUBSUB_ACK,
                               &ack, sizeof(ack)};
-    troupe_err_t err = trp_send(shard->d, &spec);
-    (void)err; /* At the ceiling it is counted as shed. */
+    trp_send_state_change(shard->d, &spec);
 }
 
 /* ---- ops ------------------------------------------------------------------------------------- */

@@ -201,6 +201,13 @@ static inline troupe_err_t port_send(troupe_port_t *port, port_publish_t *publis
     return err;
 }
 
+/* A trp_attempt_fn. A shared body takes memory before the buffer has accepted it. */
+static troupe_err_t port_await_memory(void *context, uint64_t deadline_ns)
+{
+    const port_publish_t *publish = context;
+    return trp_budget_wait(publish->publisher->runtime, publish->body.size, deadline_ns);
+}
+
 /* A publish with options or a large body, or a request if that has an inbox. */
 static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publish_t publish,
                                                  const troupe_publish_options_t *options,
@@ -220,6 +227,15 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
                               *request};
     troupe_err_t err = TROUPE_OK;
     if (options->headers_len > 0 || publish.body.size > TRP_PORT_INLINE_MAX) {
+        if (trp_is_throttled(runtime) && !options->never_wait) {
+            const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+            err = trp_handle_try(&port->handle, timeout_ms, port_await_memory, &publish);
+            timeout_ms = timeout_ms > 0 ? trp_clock_left_ms(deadline_ns) : 0;
+        }
+        if (err != TROUPE_OK) {
+            (void)!port_pace(&publish, 0, true);
+            return err;
+        }
         err = trp_publish_headers_body_new(runtime->depot, publish.type.id, publish.body,
                                            options->headers, options->headers_len, &extra.shared);
     }

@@ -232,6 +232,10 @@ static bool port_remind(troupe_actor_t *cell)
 static void port_drain_some(troupe_actor_t *self, void *context)
 {
     (void)context;
+    if (trp_is_throttled(self->dispatcher->runtime) &&
+        trp_budget_must_wait(self->dispatcher->runtime, TRP_BUDGET_INTAKE)) {
+        trp_budget_retry_later(self->dispatcher);
+    }
     if (!port_drain(self->dispatcher, self, port_of(self->state), true) && !port_remind(self)) {
         trp_port_drain_all(self);
     }

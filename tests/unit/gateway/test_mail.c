@@ -10,7 +10,7 @@
 #include "tls_client.h"
 
 #define FILL_SIZE 65536u  /* Bodies of others, */
-#define FILL_LEN 4096u    /* of which a mailbox takes so many while their sender is being paused. */
+#define FILL_LEN 4096u    /* of which so many are four times a mailbox's bound. */
 #define ANSWER_SIZE 8192u /* To a frame, where there are answers. */
 
 /* ---- a session that takes numbers, and what others say --------------------------------------- */
@@ -156,7 +156,6 @@ static uint64_t full_drops(void)
     return stage_stats(&lobby.stage).user.dropped[TROUPE_DROP_MAILBOX_FULL];
 }
 
-/* One more than there is room for. */
 static troupe_err_t other_fill(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     static const uint8_t data[FILL_SIZE];
@@ -164,7 +163,7 @@ static troupe_err_t other_fill(troupe_actor_t *self, probe_t *probe, void *argum
     (void)probe;
     (void)argument;
     CHECK_OK(troupe_body_create(self, TROUPE_TYPE_BYTES, data, sizeof(data), &body));
-    for (uint32_t i = 0; i <= FILL_LEN; i++) {
+    for (uint32_t i = 0; i < FILL_LEN; i++) {
         CHECK_OK(troupe_tell_shared(self, latest_ref(&record.who), body));
     }
     troupe_body_unref(&body);
@@ -175,7 +174,7 @@ static troupe_err_t other_fill(troupe_actor_t *self, probe_t *probe, void *argum
 static void fill_mailbox(void)
 {
     CHECK_OK(stage_do(&lobby.stage, other, other_fill, NULL));
-    CHECK_EVENTUALLY(full_drops() == 1, STAGE_PATIENCE_MS);
+    CHECK_EVENTUALLY(stage_stats(&lobby.stage).user.in_flight >= FILL_LEN, STAGE_PATIENCE_MS);
 }
 
 /* Numbers as frames of `size` bytes of body each; to be freed. */
@@ -225,7 +224,7 @@ static void check_no_hole(write_fn write_to, void *client)
     CHECK_EVENTUALLY(atomic_load(&record.numbers) == len, STAGE_PATIENCE_MS);
     CHECK_EQ_U64(atomic_load(&record.unordered), 0);
     CHECK_EQ_U64(atomic_load(&record.told), FILL_LEN);
-    CHECK_EQ_U64(full_drops(), 1);
+    CHECK_EQ_U64(full_drops(), 0);
     free(numbers);
 }
 
@@ -321,7 +320,7 @@ static void nor_do_windows_that_close_meanwhile(void)
         REQUIRE(client_receive(client, body, sizeof(body)) == (ssize_t)sizeof(body));
     }
     CHECK_EQ_U64(atomic_load(&record.unordered), 0);
-    CHECK_EQ_U64(full_drops(), 1);
+    CHECK_EQ_U64(full_drops(), 0);
     free(numbers);
     (void)close(client);
     finish();

@@ -6,6 +6,7 @@
 #include "net/link/peer/credit.h"
 
 #include "actor/api/memory.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/number.h"
@@ -18,6 +19,8 @@
 
 /* An ack is sent at once when 1/N of the window has been released. */
 #define CREDIT_SHARE 4u
+/* Mail behind large bodies gets credit until it takes 1/N of its bound. */
+#define CREDIT_HELD_SHARE 8u
 /* Checks per stall timeout for a peer that gives no credit. */
 #define CREDIT_STALL_CHECKS 4u
 /* A lower mark would leave too few frames in flight. */
@@ -36,14 +39,18 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
-    trp_link_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
-                          session->chunk_bytes, peer->late.kept > 0};
+    session->frame_bytes_acked = trp_max(session->frame_bytes_acked, session->frame_bytes);
+    session->chunk_bytes_acked = trp_max(session->chunk_bytes_acked, session->chunk_bytes);
+    trp_link_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes_acked,
+                          session->chunk_bytes_acked, peer->late.kept + peer->waiting.size > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
-    session->frame_bytes_acked = session->frame_bytes;
-    session->chunk_bytes_acked = session->chunk_bytes;
     session->frames_owed = 0;
     credit_send(peer, frame, sizeof(frame));
+    if (session->frame_received > session->frame_bytes + atomic_load(&peer->due) ||
+        ack.keeps_bulk) {
+        trp_credit_owe(link, peer);
+    }
 }
 
 static void credit_on_gather_timer(trp_link_t *link, void *owner)
@@ -51,13 +58,38 @@ static void credit_on_gather_timer(trp_link_t *link, void *owner)
     trp_transmit_add(link, owner);
 }
 
-static void credit_on_ack_timer(trp_link_t *link, void *owner)
+/* Mail that waits behind a large body gets no credit while that body is arriving. */
+static bool credit_keeps_frames(const trp_link_t *link, trp_peer_t *peer)
 {
-    credit_ack(link, owner);
+    return link->now - peer->session.chunk_ns < link->stall_ns &&
+           atomic_load(&peer->held_size) > 0 &&
+           atomic_load(&link->held_size) > link->budget.size_max / CREDIT_HELD_SHARE;
 }
 
-/* Schedules an ack within TRP_LINK_ACK_MS. */
-static void credit_owe(trp_link_t *link, trp_peer_t *peer)
+/* A node that delays credit on purpose advances one byte with each ack. The peer then knows that it has not stalled. */
+static void credit_on_ack_timer(trp_link_t *link, void *owner)
+{
+    trp_peer_t *peer = owner;
+    trp_session_t *session = &peer->session;
+    const uint32_t deferrals = link->runtime != NULL ? trp_budget_deferrals(link->runtime) : 0;
+    const bool is_working = deferrals != session->deferrals;
+    session->deferrals = deferrals;
+    if (!credit_keeps_frames(link, peer)) {
+        session->frame_bytes += session->frames_kept;
+        session->frames_kept = 0;
+    }
+    if ((is_working || session->frames_kept > 0) &&
+        session->frame_bytes_acked < session->frame_received) {
+        session->frame_bytes_acked++;
+    }
+    if ((is_working || peer->waiting.size > 0) &&
+        session->chunk_bytes_acked < session->chunk_bytes + peer->late.kept + peer->waiting.size) {
+        session->chunk_bytes_acked++;
+    }
+    credit_ack(link, peer);
+}
+
+void trp_credit_owe(trp_link_t *link, trp_peer_t *peer)
 {
     if (peer->session.is_up && !trp_timer_is_set(&peer->ack_timer)) {
         trp_timer_set(link, &peer->ack_timer, trp_clock_from_ms(TRP_LINK_ACK_MS));
@@ -69,7 +101,7 @@ void trp_credit_took(trp_link_t *link, trp_peer_t *peer)
     if (++peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
         credit_ack(link, peer);
     } else {
-        credit_owe(link, peer);
+        trp_credit_owe(link, peer);
     }
 }
 
@@ -79,11 +111,11 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
     if (!session->is_up || session->id != session_id) {
         return;
     }
-    session->frame_bytes += size;
-    if (session->frame_bytes - session->frame_bytes_acked >= link->window / CREDIT_SHARE) {
+    *(credit_keeps_frames(link, peer) ? &session->frames_kept : &session->frame_bytes) += size;
+    if (session->frame_bytes >= session->frame_bytes_acked + link->window / CREDIT_SHARE) {
         credit_ack(link, peer);
     } else {
-        credit_owe(link, peer);
+        trp_credit_owe(link, peer);
     }
 }
 
@@ -116,10 +148,10 @@ static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
         session->chunk_bytes += peer->late.kept;
         peer->late.kept = 0;
     }
-    if (session->chunk_bytes - session->chunk_bytes_acked >= TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
+    if (session->chunk_bytes >= session->chunk_bytes_acked + TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
         credit_ack(link, peer);
     } else {
-        credit_owe(link, peer);
+        trp_credit_owe(link, peer);
     }
 }
 
@@ -127,11 +159,7 @@ troupe_err_t trp_credit_on_chunk(trp_link_t *link, trp_peer_t *peer, uint32_t si
 {
     peer->late.kept += size;
     credit_release_chunks(link, peer);
-    /* The last chunk may go beyond the window. */
-    return peer->late.kept <=
-                   TRP_LINK_LARGE_BULK_WINDOW(TRP_LINK_LARGE_CHUNK_SIZE) + TRP_LINK_LARGE_CHUNK_SIZE
-               ? TROUPE_OK
-               : TROUPE_EPROTOCOL;
+    return trp_credit_fits_chunks(link, peer) ? TROUPE_OK : TROUPE_EPROTOCOL;
 }
 
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
@@ -165,7 +193,8 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
     const bool is_dead = trp_peer_state(peer) == TRP_LINK_DEAD;
     const bool is_unreachable = !peer->session.is_up && peer->dial.failing_ns != 0 &&
                                 link->now - peer->dial.failing_ns >= link->stall_ns;
-    const uint64_t size = is_dead ? 0 : atomic_load(&peer->outstanding);
+    const uint64_t outstanding = is_dead ? 0 : atomic_load(&peer->outstanding);
+    const uint64_t size = outstanding - trp_min(outstanding, atomic_load(&peer->charged_size));
     const uint64_t bulk_size =
         is_unreachable && !is_dead ? atomic_load(&peer->bulk_outstanding) : 0;
     atomic_store_explicit(&peer->is_unreachable, is_unreachable, memory_order_relaxed);
@@ -179,7 +208,9 @@ void trp_credit_count_queue(trp_link_t *link, trp_peer_t *peer)
                               memory_order_relaxed);
     peer->queued_size = size;
     peer->queued_bulk_size = bulk_size;
-    const uint64_t due = trp_min(link->frames_size, link->queued_max);
+    const uint64_t due =
+        trp_min(link->frames_size, trp_budget_is_on(link->runtime) ? link->runtime->options.ceiling
+                                                                   : link->queued_max);
     if (due < link->charged_size) {
         trp_depot_discharge(link->budget.depot, link->charged_size - due);
     } else if (!trp_depot_charge(link->budget.depot, due - link->charged_size, true)) {

@@ -8,6 +8,7 @@
 #ifndef TROUPE_LINK_PEER_CREDIT_H
 #define TROUPE_LINK_PEER_CREDIT_H
 
+#include "base/number.h"
 #include "net/link/state.h"
 
 void trp_credit_prepare(trp_peer_t *peer);
@@ -80,6 +81,17 @@ void trp_credit_took(trp_link_t *link, trp_peer_t *peer);
 /* Accounts for a received chunk. If dispatchers have a backlog of bodies, the credit is withheld to slow the peer
  * down. EPROTOCOL: the peer ignores its window. */
 troupe_err_t trp_credit_on_chunk(trp_link_t *link, trp_peer_t *peer, uint32_t size);
+/* Whether the chunks that have got no credit yet fit the window. The last chunk may go beyond it. */
+static inline bool trp_credit_fits_chunks(const trp_link_t *link, const trp_peer_t *peer)
+{
+    return peer->late.kept + peer->waiting.size <=
+           trp_max(link->window, TRP_LINK_LARGE_BULK_WINDOW(TRP_LINK_LARGE_CHUNK_SIZE)) +
+               TRP_LINK_LARGE_CHUNK_SIZE;
+}
+
+/* Schedules an ack within TRP_LINK_ACK_MS. */
+void trp_credit_owe(trp_link_t *link, trp_peer_t *peer);
+
 /* Accounts for a complete body that is posted to dispatchers. */
 static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
 {
@@ -132,7 +144,7 @@ static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *p
 static inline uint64_t trp_credit_bulk_mark(trp_peer_t *peer)
 {
     return atomic_load(&peer->near_mark) != 0 ? TRP_LINK_NEAR_BULK_QUEUE_MARK
-                                              : TRP_LINK_BULK_QUEUE_MARK;
+                                              : peer->link->bulk_mark;
 }
 
 /* Whether senders of this kind of data must be parked. Any thread. */

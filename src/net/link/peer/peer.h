@@ -86,8 +86,11 @@ typedef struct trp_session {
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
     uint64_t frame_received;                       /* Bytes received on the ordinary lane. */
-    uint32_t frames_owed;                          /* Taken since the last ack. */
-    uint32_t answered; /* Frames answered since the peer last answered a ping. */
+    uint64_t frames_kept; /* Released, but the credit waits for a large body. */
+    uint64_t chunk_ns;    /* When a chunk was last taken, or waited for memory. */
+    uint32_t deferrals;   /* trp_budget_deferrals at the last timed ack. */
+    uint32_t frames_owed; /* Taken since the last ack. */
+    uint32_t answered;    /* Frames answered since the peer last answered a ping. */
 } trp_session_t;
 
 struct trp_peer {
@@ -129,8 +132,10 @@ struct trp_peer {
     _Atomic uint64_t bytes_in, frames_in, messages_in;
     _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
     _Atomic uint64_t credit;
-    _Atomic bool is_blocked;     /* A lane stays silent, although it has a new connection. */
-    _Atomic uint64_t queue_full; /* Dispatchers write too. */
+    _Atomic bool is_blocked;       /* A lane stays silent, although it has a new connection. */
+    _Atomic uint64_t overdraft;    /* `outstanding` when user messages last exceeded the bound. */
+    _Atomic uint64_t charged_size; /* The part of `outstanding` in frames with `is_charged`. */
+    _Atomic uint64_t queue_full;   /* Dispatchers write too. */
     /* In bytes: service data sent, and seen by the peer; received data held without credit, and behind bulk bodies. */
     _Atomic uint64_t service_sent, service_seen, control_held, held_size;
     /* Bytes from plain threads that have not reached an outbox yet. */
@@ -147,6 +152,7 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
+    bool has_bulk_window;      /* TRP_LINK_CAP_BULK_WINDOW. */
     bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
     uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
@@ -163,10 +169,11 @@ struct trp_peer {
     trp_ids_in_t numbers;                 /* Maps the peer's type and topic numbers to local ids. */
     trp_bulk_queue_t bulk_out;
     trp_bulk_set_t bulk_in;
+    trp_bulk_waiting_t waiting;
     uint64_t ping_ns;         /* Send time of the last ping; the pong echoes it. */
     uint64_t ping_service;    /* service_sent at that time. */
     trp_node_link_t transmit; /* In the link's list of peers with something to send. */
-    trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer;
+    trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer, memory_timer;
 };
 
 /* ---- references ------------------------------------------------------------------------------ */
@@ -198,6 +205,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
 /* Stores the capabilities from the peer's HELLO; see wire/hello.h. */
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
+    peer->has_bulk_window = (capabilities & TRP_LINK_CAP_BULK_WINDOW) != 0;
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
     atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);

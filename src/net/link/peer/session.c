@@ -210,7 +210,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     (void)trp_retransmit_rewind(&peer->control);
     TRP_ASSERT(unreleased >= again);
     atomic_fetch_sub(&peer->outstanding, unreleased - again);
-    trp_bulk_queue_rewind(&peer->bulk_out);
+    trp_bulk_lane_end_session(link, peer);
     peer->generation = session->generation + 1;
     trp_inbound_drop_session(link, session->id);
     session->is_up = false;

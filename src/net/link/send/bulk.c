@@ -13,6 +13,8 @@
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
+#define BULK_EXTRA_SIZE ((uint64_t)TRP_LINK_LARGE_CHUNK_SIZE)
+
 void trp_bulk_queue_init(trp_bulk_queue_t *queue)
 {
     *queue = (trp_bulk_queue_t){0};
@@ -31,23 +33,32 @@ void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out)
     queue->len++;
 }
 
-/* Picks the next body with unsent bytes, round robin among the first TRP_BULK_TURNS_MAX. */
+/* Picks the next body with unsent bytes, round robin among the first TRP_BULK_TURNS_MAX of those. A receiver can wait
+ * for memory only while no body is unfinished, so the bodies that begin beside an unfinished one are limited. */
 static trp_bulk_out_t *bulk_queue_turn(trp_bulk_queue_t *queue)
 {
+    trp_bulk_out_t *open = queue->first;
+    while (open != NULL && (open->offset == 0 || open->offset == open->body->size)) {
+        open = open->next;
+    }
+    queue->extra_size = open != NULL ? queue->extra_size : 0;
+    const uint64_t extra_max = open != NULL ? BULK_EXTRA_SIZE + open->body->size / 4 : UINT64_MAX;
     trp_bulk_out_t *found = NULL;
-    bool is_after = queue->turn == NULL;
+    bool is_after = queue->turn == NULL || open == NULL;
     uint32_t turns = 0;
     for (trp_bulk_out_t *out = queue->first; out != NULL && turns < TRP_BULK_TURNS_MAX;
-         out = out->next, turns++) {
-        bool has_bytes = out->offset < out->body->size;
-        if (has_bytes && is_after) {
-            return out;
+         out = out->next) {
+        const bool may_send = out->offset > 0 ? out->offset < out->body->size
+                                              : queue->extra_size + out->body->size <= extra_max;
+        found = may_send && (is_after || found == NULL) ? out : found;
+        if (may_send && is_after) {
+            break;
         }
-        if (has_bytes && found == NULL) {
-            found = out; /* Used if the search wraps around. */
-        }
+        turns += out->offset < out->body->size ? 1 : 0;
         is_after = is_after || out == queue->turn;
     }
+    queue->extra_size +=
+        open != NULL && found != NULL && found->offset == 0 ? found->body->size : 0;
     return found;
 }
 

@@ -43,6 +43,7 @@ typedef struct trp_bulk_queue {
     uint32_t len;
     uint64_t marked_end; /* Bodies with lower ids are marked: see trp_link_count_marked. */
     uint32_t round_len;  /* Chunks sent in this round-robin pass. */
+    uint64_t extra_size; /* Bodies that began beside unfinished ones, since none was unfinished. */
 } trp_bulk_queue_t;
 
 void trp_bulk_queue_init(trp_bulk_queue_t *queue);
@@ -97,6 +98,17 @@ typedef struct trp_bulk_late {
     bool is_asked;            /* `wants_space` was set, and `space` is pending. Link thread only. */
     uint64_t kept;            /* Chunk bytes whose credit is withheld. Link thread only. */
 } trp_bulk_late_t;
+
+/* A peer's chunks that wait for memory, oldest first. They have got no credit, so its window bounds them. */
+typedef struct trp_bulk_waiting {
+    struct trp_waiting_chunk *first;
+    struct trp_waiting_chunk *last;
+    uint64_t size;
+    uint32_t len;
+    uint64_t since_ns; /* When memory became too short for the peer's bodies, or 0. */
+    uint64_t progress_ns;
+    size_t lowest; /* The node's use at that time. */
+} trp_bulk_waiting_t;
 
 /* The reassembly memory, which all peers share fairly (base/fair_share.h). */
 typedef struct trp_bulk_budget {

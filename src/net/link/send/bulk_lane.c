@@ -5,7 +5,9 @@
 
 #include "net/link/send/bulk_lane.h"
 
+#include "actor/api/send.h"
 #include "base/assert.h"
+#include "base/fair_share.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
@@ -15,6 +17,7 @@
 
 /* Chunks per call, for fairness to other peers and lanes. */
 #define BULK_LANE_TURNS 16u
+#define BULK_LANE_POLL_NS (2 * TRP_NS_PER_MS)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -54,7 +57,10 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
     const uint32_t large =
         atomic_load(&peer->takes_runs) ? TRP_LINK_LARGE_CHUNK_SIZE : TRP_LINK_OLD_LARGE_CHUNK_SIZE;
     const uint32_t size_max = is_large ? large : TRP_LINK_CHUNK_SIZE;
-    const uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW(large) : TRP_LINK_BULK_WINDOW;
+    uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW(large) : TRP_LINK_BULK_WINDOW;
+    if (peer->has_bulk_window && atomic_load(&peer->near_mark) == 0) {
+        window = trp_max(window, session->window);
+    }
     for (uint32_t turns = 0; session->bulk_sent - session->bulk_released < window; turns++) {
         if (turns == BULK_LANE_TURNS) {
             trp_transmit_add(link, peer);
@@ -159,18 +165,15 @@ static trp_body_t *bulk_lane_adopt(trp_link_t *link, zmq_msg_t *message)
     return body;
 }
 
-troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
-                                    zmq_msg_t *message)
+static troupe_err_t bulk_lane_take(trp_link_t *link, trp_peer_t *peer, trp_chunk_t chunk,
+                                   zmq_msg_t *message)
 {
     const trp_view_t bytes = trp_view_make(zmq_msg_data(message), zmq_msg_size(message));
-    trp_chunk_t chunk;
-    troupe_err_t err = trp_wire_get_chunk(frame, &chunk);
-    if (err != TROUPE_OK || link->budget.depot == NULL) {
-        return TROUPE_EPROTOCOL;
-    }
+    link->chunk_ns = peer->session.chunk_ns = link->now;
     trp_bulk_in_t *bulk = NULL;
     trp_body_t *whole = bytes.size == chunk.size ? bulk_lane_adopt(link, message) : NULL;
-    err = trp_bulk_set_chunk(&peer->bulk_in, &link->budget, &chunk, bytes, whole, &bulk);
+    troupe_err_t err =
+        trp_bulk_set_chunk(&peer->bulk_in, &link->budget, &chunk, bytes, whole, &bulk);
     trp_body_unref(whole);
     if (err != TROUPE_OK) {
         return err;
@@ -190,6 +193,117 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
         bulk_lane_finish(link, peer, bulk);
     }
     return err;
+}
+
+typedef struct trp_waiting_chunk {
+    struct trp_waiting_chunk *next;
+    trp_chunk_t chunk;
+    zmq_msg_t message;
+} trp_waiting_chunk_t;
+
+static trp_waiting_chunk_t *bulk_lane_pop_waiting(trp_bulk_waiting_t *waiting)
+{
+    trp_waiting_chunk_t *first = waiting->first;
+    waiting->first = first->next;
+    waiting->size -= zmq_msg_size(&first->message);
+    waiting->len--;
+    return first;
+}
+
+/* Whether a new body must wait for memory. It may go above the mark of the intake only alone and after a while, as when
+ * two nodes are full of bodies for each other. If nothing moves for `stall_ms`, the body is tried, and may be lost. */
+static bool bulk_lane_must_wait(trp_link_t *link, trp_peer_t *peer, const trp_chunk_t *chunk)
+{
+    const trp_runtime_t *runtime = link->runtime;
+    const trp_bulk_budget_t *budget = &link->budget;
+    trp_bulk_waiting_t *waiting = &peer->waiting;
+    if (chunk->offset > 0 || peer->bulk_in.size > peer->bulk_in.whole ||
+        !trp_budget_is_on(runtime) || !trp_fair_share_allows(0, 0, budget->size_max, chunk->size)) {
+        return false;
+    }
+    const size_t used = trp_budget_used(runtime);
+    const uint64_t stall_ns = trp_clock_from_ms(runtime->options.stall_ms);
+    if (used + chunk->size <= runtime->options.ceiling / 4 * 3 &&
+        trp_fair_share_allows(peer->bulk_in.size, budget->used, budget->size_max,
+                              chunk->size + chunk->size / 4 + TRP_LINK_LARGE_CHUNK_SIZE)) {
+        waiting->since_ns = 0;
+        return false;
+    }
+    if (waiting->since_ns == 0 || used < waiting->lowest ||
+        (budget->used > 0 && link->now - link->chunk_ns < link->stall_ns)) {
+        waiting->since_ns = waiting->since_ns != 0 ? waiting->since_ns : link->now;
+        waiting->progress_ns = link->now;
+        waiting->lowest = used;
+    }
+    if (link->now - waiting->since_ns >= stall_ns / 16 && budget->used == 0 &&
+        atomic_load(&peer->late.size) == 0 &&
+        used + chunk->size <= runtime->options.ceiling / 16 * 15) {
+        waiting->lowest = SIZE_MAX;
+        return false;
+    }
+    return link->now - waiting->progress_ns < stall_ns;
+}
+
+static void bulk_lane_on_memory_timer(trp_link_t *link, void *owner)
+{
+    trp_peer_t *peer = owner;
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && peer->waiting.first != NULL &&
+           !bulk_lane_must_wait(link, peer, &peer->waiting.first->chunk)) {
+        trp_waiting_chunk_t *first = bulk_lane_pop_waiting(&peer->waiting);
+        err = bulk_lane_take(link, peer, first->chunk, &first->message);
+        (void)zmq_msg_close(&first->message);
+        trp_free(first);
+    }
+    if (err != TROUPE_OK) {
+        trp_session_end(link, peer, err, "a chunk could not be taken");
+    } else if (peer->waiting.first != NULL) {
+        peer->session.chunk_ns = link->now;
+        trp_timer_set(link, &peer->memory_timer, BULK_LANE_POLL_NS);
+    }
+}
+
+troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
+                                    zmq_msg_t *message)
+{
+    trp_bulk_waiting_t *waiting = &peer->waiting;
+    trp_chunk_t chunk;
+    if (trp_wire_get_chunk(frame, &chunk) != TROUPE_OK || link->budget.depot == NULL) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (waiting->first == NULL && !bulk_lane_must_wait(link, peer, &chunk)) {
+        return bulk_lane_take(link, peer, chunk, message);
+    }
+    trp_waiting_chunk_t *last = trp_calloc(1, sizeof(*last));
+    if (last == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (waiting->first == NULL) {
+        trp_timer_init(&peer->memory_timer, bulk_lane_on_memory_timer, peer);
+        trp_timer_set(link, &peer->memory_timer, BULK_LANE_POLL_NS);
+        trp_credit_owe(link, peer);
+    }
+    last->chunk = chunk;
+    (void)zmq_msg_init(&last->message);
+    (void)zmq_msg_copy(&last->message, message);
+    *(waiting->first == NULL ? &waiting->first : &waiting->last->next) = last;
+    waiting->last = last;
+    waiting->size += zmq_msg_size(message);
+    /* Only the last chunk of a body is short. */
+    const bool is_dense =
+        ++waiting->len <= 2 * (TRP_BULK_TURNS_MAX + waiting->size / TRP_LINK_CHUNK_SIZE);
+    return is_dense && trp_credit_fits_chunks(link, peer) ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+void trp_bulk_lane_end_session(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_bulk_queue_rewind(&peer->bulk_out);
+    while (peer->waiting.first != NULL) {
+        trp_waiting_chunk_t *first = bulk_lane_pop_waiting(&peer->waiting);
+        trp_timer_cancel(link, &peer->memory_timer);
+        (void)zmq_msg_close(&first->message);
+        trp_free(first);
+    }
 }
 
 troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,

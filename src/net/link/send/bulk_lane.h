@@ -25,6 +25,7 @@ void trp_bulk_lane_clear(trp_link_t *link, trp_peer_t *peer);
 /* After an error the session must end. */
 troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
                                     zmq_msg_t *message);
+
 /* Registers a stand-in whose frame was posted to the dispatchers in the mask. */
 troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
                                       const trp_standin_t *standin, uint16_t type,
@@ -33,5 +34,8 @@ troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer);
 /* The same for a peer that has forgotten this node and starts over. */
 void trp_bulk_lane_renew(trp_link_t *link, trp_peer_t *peer);
+
+/* Both sides send their unconfirmed bodies again on the next session, so waiting chunks are freed. */
+void trp_bulk_lane_end_session(trp_link_t *link, trp_peer_t *peer);
 
 #endif

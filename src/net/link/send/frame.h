@@ -48,7 +48,8 @@ struct trp_frame {
     uint32_t size;     /* Bytes written, with the header. */
     uint32_t user_len; /* Numbered envelopes by kind. */
     uint32_t system_len;
-    uint32_t epoch; /* The epoch of the definitions that it uses. */
+    bool is_charged; /* To the ceiling, until the link thread has it. */
+    uint32_t epoch;  /* The epoch of the definitions that it uses. */
     uint8_t lane;
     bool has_sequence;
     bool is_marked; /* See trp_link_count_marked. */

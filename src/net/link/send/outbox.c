@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
@@ -18,6 +19,9 @@ _Static_assert(TRP_WIRE_FRAME_SIZE + TRP_LINK_BATCH_SIZE + TRP_LINK_ORDINARY_SIZ
                    TRP_LINK_FRAME_SIZE_MAX,
                "an open frame always has room for the largest envelope and its definitions");
 _Static_assert(TRP_DISPATCHERS_MAX <= 64u * TRP_LINK_MASK_WORDS, "a bit for each dispatcher");
+
+/* A queue below this part of the ceiling is counted only once a second. */
+#define OUTBOX_UNCHARGED_SHARE 128u
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
@@ -105,7 +109,15 @@ trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out)
 TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame)
 {
     frame->peer = trp_peer_ref(out->peer);
-    atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed);
+    /* A crowd can fill the memory before the link thread runs and counts the queue. */
+    frame->is_charged =
+        atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed) >
+            outbox->link->runtime->options.ceiling / OUTBOX_UNCHARGED_SHARE &&
+        trp_budget_is_on(outbox->link->runtime) &&
+        trp_depot_charge(outbox->link->budget.depot, frame->size, true);
+    if (frame->is_charged) {
+        atomic_fetch_add(&out->peer->charged_size, frame->size);
+    }
     trp_work_queue_push(&outbox->link->work_queue, &frame->item);
 }
 

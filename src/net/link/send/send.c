@@ -3,6 +3,7 @@
 
 /* Writing envelopes: messages, system messages and publishes, with the definitions they need. */
 
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
@@ -91,10 +92,27 @@ static bool send_is_final_notice(const trp_outgoing_t *what)
 
 /* The queue size at which this message is dropped. The peer's open watches and asks already bound final notices.
  * Their limit, about ten million, only stops a peer that keeps asking and never reads. */
-static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *what)
+static uint64_t send_queue_max(const trp_link_t *link, trp_peer_t *peer, const trp_outgoing_t *what)
 {
-    uint64_t max = what->is_system ? SEND_SYSTEM_SHARE * link->queue_max : link->queue_max;
+    uint64_t max = what->is_system
+                       ? SEND_SYSTEM_SHARE * link->queue_max + atomic_load(&peer->overdraft)
+                       : link->queue_max;
     return send_is_final_notice(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
+}
+
+/* Senders are parked only after they have sent, so a crowd overdraws the queue. Unless the peer has stalled, the memory
+ * budget bounds that. Large bodies must also fit the peer's table. */
+static bool send_overdraws(const trp_link_t *link, trp_peer_t *peer, const trp_outgoing_t *what)
+{
+    const uint64_t bulk_max =
+        (uint64_t)TRP_LINK_BULK_QUEUE_MAX * (trp_peer_state(peer) == TRP_LINK_UP ? 3 : 1);
+    if (what->is_system || what->is_lossy || trp_credit_is_stalled(peer) ||
+        !trp_budget_is_on(link->runtime) || trp_budget_is_above(link->runtime, 8) ||
+        atomic_load(&peer->bulk_outstanding) >= bulk_max) {
+        return false;
+    }
+    atomic_store(&peer->overdraft, atomic_load(&peer->outstanding));
+    return true;
 }
 
 /* Admission when the peer is not up or has no space. False drops the message. */
@@ -111,7 +129,9 @@ static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
     trp_peer_t *peer = out->peer;
     bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
                         send_is_bulk(outbox, what);
-    if (is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, what) ||
+    const bool is_full =
+        is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, peer, what);
+    if ((is_full && !send_overdraws(outbox->link, peer, what)) ||
         (!what->is_system && trp_credit_is_over_share(outbox->link, peer))) {
         atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
         *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);

@@ -243,6 +243,11 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
     trp_peer_t *peer = frame->peer; /* The frame's reference is now ours. */
     frame->peer = NULL;
     TRP_ASSERT(peer != NULL);
+    const size_t charge = frame->is_charged ? frame->size : 0;
+    if (charge > 0) {
+        atomic_fetch_sub(&peer->charged_size, charge);
+        trp_depot_discharge(link->budget.depot, charge);
+    }
     trp_session_prepare(link, peer);
     if (trp_peer_state(peer) == TRP_LINK_DEAD) {
         transmit_drop(link, peer, frame, (troupe_drop_t)atomic_load(&peer->drop_reason));
@@ -251,7 +256,7 @@ void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
         trp_credit_unpark(link, peer); /* No ack will come for it. */
     } else {
         transmit_queue(peer, frame);
-        if (!peer->session.is_up || !trp_credit_has(&peer->session)) {
+        if (charge > 0 || !peer->session.is_up || !trp_credit_has(&peer->session)) {
             trp_credit_count_queue(link, peer);
         }
         trp_transmit_add(link, peer);

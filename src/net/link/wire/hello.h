@@ -25,24 +25,25 @@
 #define TRP_LINK_CAP_BULK UINT64_C(1)
 #define TRP_LINK_CAP_TOPICS UINT64_C(2)
 #define TRP_LINK_CAP_TRACE UINT64_C(4)
-#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8)   /* Descriptions in type definitions. */
-#define TRP_LINK_CAP_COPIES UINT64_C(16)        /* The number of copies of a request. */
-#define TRP_LINK_CAP_NOTICES UINT64_C(32)       /* Flow control notices. */
-#define TRP_LINK_CAP_TRAILERS UINT64_C(64)      /* Publishes with trailers. */
-#define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128) /* Large chunks and their window. */
-#define TRP_LINK_CAP_ENTITIES UINT64_C(256)     /* Entity placement. */
-#define TRP_LINK_CAP_CREDITS UINT64_C(512)      /* Credit, and publishes that never wait. */
-#define TRP_LINK_CAP_REQUESTS UINT64_C(1024)    /* Deadlines, headers, and requests to leave. */
-#define TRP_LINK_CAP_DRAIN UINT64_C(2048)       /* FLUSH, and declined confirmations. */
-#define TRP_LINK_CAP_MEMBER UINT64_C(4096)      /* The notice that the dialled node is a member. */
-#define TRP_LINK_CAP_REOPEN UINT64_C(8192)      /* A new connection for a data lane. */
-#define TRP_LINK_CAP_RUNS UINT64_C(16384)       /* Runs, and chunks of 1 MiB. */
+#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8)    /* Descriptions in type definitions. */
+#define TRP_LINK_CAP_COPIES UINT64_C(16)         /* The number of copies of a request. */
+#define TRP_LINK_CAP_NOTICES UINT64_C(32)        /* Flow control notices. */
+#define TRP_LINK_CAP_TRAILERS UINT64_C(64)       /* Publishes with trailers. */
+#define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128)  /* Large chunks and their window. */
+#define TRP_LINK_CAP_ENTITIES UINT64_C(256)      /* Entity placement. */
+#define TRP_LINK_CAP_CREDITS UINT64_C(512)       /* Credit, and publishes that never wait. */
+#define TRP_LINK_CAP_REQUESTS UINT64_C(1024)     /* Deadlines, headers, and requests to leave. */
+#define TRP_LINK_CAP_DRAIN UINT64_C(2048)        /* FLUSH, and declined confirmations. */
+#define TRP_LINK_CAP_MEMBER UINT64_C(4096)       /* The notice that the dialled node is a member. */
+#define TRP_LINK_CAP_REOPEN UINT64_C(8192)       /* A new connection for a data lane. */
+#define TRP_LINK_CAP_RUNS UINT64_C(16384)        /* Runs, and chunks of 1 MiB. */
+#define TRP_LINK_CAP_BULK_WINDOW UINT64_C(32768) /* The window applies to chunks too. */
 #define TRP_LINK_CAPS                                                                              \
     (TRP_LINK_CAP_REQUESTS | TRP_LINK_CAP_DRAIN | TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS |        \
      TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS | TRP_LINK_CAP_TRAILERS |                      \
      TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES | TRP_LINK_CAP_LARGE_CHUNKS |                      \
      TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS | TRP_LINK_CAP_MEMBER | TRP_LINK_CAP_REOPEN |    \
-     TRP_LINK_CAP_RUNS)
+     TRP_LINK_CAP_RUNS | TRP_LINK_CAP_BULK_WINDOW)
 
 typedef struct trp_hello_section {
     trp_view_t name;
