@@ -387,6 +387,59 @@ static void mail_behind_a_large_body_waits_at_its_sender(void)
     (void)finish();
 }
 
+static void appender_thread(troupe_node_t *node, void *user)
+{
+    troupe_port_t *port = NULL;
+    (void)user;
+    REQUIRE_OK(troupe_port_open(node, &port));
+    for (uint32_t i = 0; i < load.len; i++) {
+        CHECK_OK(troupe_port_history_append(port, "log",
+                                            &(troupe_history_retention_t){.len_max = 2}, news, body,
+                                            load.size, PATIENCE_MS));
+    }
+    troupe_port_close(&port);
+}
+
+static void appends_of_threads_wait_for_a_slow_link(void)
+{
+    begin((load_t){.nodes = 2, .len = 800, .size = 60000});
+    troupe_sim_sleep(sim, 3000);
+    REQUIRE_OK(troupe_sim_bandwidth(sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, 10 * MIB));
+    REQUIRE_OK(troupe_sim_thread(sim, 0, appender_thread, NULL));
+    REQUIRE_OK(troupe_sim_thread(sim, 1, appender_thread, NULL));
+    troupe_sim_sleep(sim, 30000);
+    for (uint32_t node = 0; node < 2; node++) {
+        troupe_history_stats_t stats = {.size = sizeof(stats)};
+        REQUIRE_OK(troupe_history_stats(troupe_sim_node(sim, node), &stats));
+        received += stats.appended;
+    }
+    CHECK_EQ_U64(received, 2 * (uint64_t)load.len);
+    troupe_sim_destroy(&sim);
+}
+
+/* The node also stops while the fan-out waits. */
+static void another_topic_passes_a_waiting_fan_out(void)
+{
+    troupe_inbox_t *inbox = NULL;
+    troupe_port_t *port = NULL;
+    troupe_letter_t *letter = NULL;
+    begin((load_t){
+        .nodes = 2, .len = 2000, .batch = 2000, .size = 8, .hold_ms = 1000, .also_tells = true});
+    REQUIRE_OK(troupe_inbox_open(troupe_sim_node(sim, 1), NULL, &inbox));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "other", NULL));
+    REQUIRE_OK(troupe_port_open(troupe_sim_node(sim, 0), &port));
+    spawn_crowd((crowd_t){&receiver, 500, 1});
+    troupe_sim_sleep(sim, 3000);
+    spawn_crowd((crowd_t){&sender, 1, 0});
+    troupe_sim_sleep(sim, 3000);
+    REQUIRE_OK(troupe_port_publish(port, "other", news, body, 1000, 0));
+    CHECK_OK(troupe_inbox_receive(inbox, 100, &letter));
+    troupe_letter_free(&letter);
+    troupe_port_close(&port);
+    troupe_inbox_close(&inbox);
+    troupe_sim_destroy(&sim);
+}
+
 /* Sends to an inbox that nobody reads, until the node is at its ceiling. */
 static void fill_memory(troupe_inbox_t *inbox)
 {
@@ -454,6 +507,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_stash_slows_its_senders),
     CHECK_CASE(large_bodies_fill_the_window_of_a_distant_node),
     CHECK_CASE(mail_behind_a_large_body_waits_at_its_sender),
+    CHECK_CASE(appends_of_threads_wait_for_a_slow_link),
+    CHECK_CASE(another_topic_passes_a_waiting_fan_out),
     CHECK_CASE(membership_events_pass_the_ceiling_and_a_full_mailbox),
 };
 

@@ -423,7 +423,8 @@ static troupe_err_t port_confirm_start(troupe_actor_t *self, uint64_t ask_id, vo
 
 static troupe_err_t port_pace_confirmed(void *publish, uint64_t deadline_ns)
 {
-    return port_pace(publish, deadline_ns, false);
+    const troupe_err_t err = port_await_memory(publish, deadline_ns);
+    return err == TROUPE_OK ? port_pace(publish, deadline_ns, false) : err;
 }
 
 troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t topic,
@@ -433,7 +434,7 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
 {
     TRP_CANCEL_ON_ENTRY();
     options = TRP_SIZED_READ_OPTIONAL(options);
-    port_publish_t publish = {.handle = topic};
+    port_publish_t publish = {.handle = topic, .body = {body, size}};
     troupe_publish_report_t report = {0};
     const size_t answer_size =
         options != NULL && options->wants_report != 0 ? sizeof(report) : sizeof(report.published);
@@ -489,5 +490,12 @@ troupe_err_t troupe_port_history_append(troupe_port_t *port, const char *topic,
                         .body = {body, size}};
     trp_thread_ask_t ask = {.start = port_append_start, .context = &call};
     ask.deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
-    return topic != NULL && timeout_ms != 0 ? trp_port_ask(port, &ask) : TROUPE_EINVAL;
+    port_publish_t publish = {.body = call.body};
+    troupe_err_t err =
+        topic != NULL && timeout_ms != 0 ? trp_port_get(port, &publish.publisher) : TROUPE_EINVAL;
+    if (err == TROUPE_OK) {
+        err = trp_handle_try(&port->handle, timeout_ms, port_await_memory, &publish);
+        err = err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+    }
+    return err == TROUPE_OK ? trp_port_ask(port, &ask) : err;
 }

@@ -53,6 +53,8 @@ typedef struct member {
 } member_t;
 
 static crowd_t crowds[TRP_PLAN_FAULTS_MAX];
+/* By all crowds. A sender may wait for seconds in the run queue behind another crowd. */
+static uint64_t crowds_seen;
 
 static uint32_t crowd_route(const crowd_t *crowd)
 {
@@ -120,6 +122,7 @@ static void reader_see(member_t *reader, const crowd_head_t *head)
     ++*next;
     reader->len++;
     crowd->seen++;
+    crowds_seen++;
     record.outcome->messages++;
 }
 
@@ -290,9 +293,9 @@ void crowd_run(step_t *step, troupe_node_t *node)
         }
     }
     for (uint64_t before = UINT64_MAX;
-         before != crowd->seen &&
+         before != crowds_seen &&
          (crowd->senders_ended < crowd->senders || crowd->seen < crowd->owed);) {
-        before = crowd->seen;
+        before = crowds_seen;
         troupe_sim_sleep(record.sim, PROGRAM_STALL_MS / 2);
     }
     EXPECT("crowd-no-loss", crowd->seen == crowd->owed,
