@@ -190,6 +190,7 @@ static void a_large_body_leaves_a_node_with_little_memory_some_of_it(void)
 
 typedef struct held_bench {
     trp_link_t link;
+    trp_depot_t depot;
     trp_peer_t peers[2];
     trp_held_t *held[HELD_LEN_MAX];
     uint32_t len;
@@ -200,6 +201,8 @@ static held_bench_t bench;
 static void bench_begin(void)
 {
     memset(&bench, 0, sizeof(bench));
+    REQUIRE_OK(trp_depot_init(&bench.depot, 64 * MIB));
+    bench.link.budget.depot = &bench.depot;
     bench.link.budget.size_max = MIB;
     for (uint32_t i = 0; i < 2; i++) {
         bench.peers[i].link = &bench.link;
@@ -224,11 +227,13 @@ static void mail_that_one_has_held_back_leaves_room_for_that_of_others(void)
     while (bench_hold(0, &envelope, TRP_LINK_ORDINARY_SIZE_MAX) == TROUPE_OK) {
     }
     CHECK_EQ_U64(bench.len, 10); /* Two thirds. */
+    CHECK_EQ_U64(trp_depot_used(&bench.depot), atomic_load(&bench.link.held_size));
     CHECK_ERR(bench_hold(0, &envelope, TRP_LINK_ORDINARY_SIZE_MAX), TROUPE_EFULL);
     CHECK_OK(bench_hold(1, &envelope, TRP_LINK_ORDINARY_SIZE_MAX));
     while (bench.len > 0) {
         trp_held_free(bench.held[--bench.len]);
     }
+    CHECK_EQ_U64(trp_depot_used(&bench.depot), 0);
     CHECK_EQ_U64(atomic_load(&bench.link.held_size), 0);
     CHECK_EQ_U64(atomic_load(&bench.peers[0].held_size), 0);
     CHECK_EQ_U64(atomic_load(&bench.peers[0].refs), 1);

@@ -146,8 +146,14 @@ troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_
     if (!held_charge(peer, size)) {
         return TROUPE_EFULL;
     }
+    /* The reserve, because the message was accepted already. */
+    if (!trp_depot_charge(peer->link->budget.depot, size, true)) {
+        held_discharge(peer, size);
+        return TROUPE_EFULL;
+    }
     trp_held_t *held = trp_alloc(size);
     if (held == NULL) {
+        trp_depot_discharge(peer->link->budget.depot, size);
         held_discharge(peer, size);
         return TROUPE_ENOMEM;
     }
@@ -202,6 +208,7 @@ trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold)
 
 void trp_held_free(trp_held_t *held)
 {
+    trp_depot_discharge(held->peer->link->budget.depot, sizeof(*held) + held->size);
     held_discharge(held->peer, sizeof(*held) + held->size);
     trp_list_unlink(&held->standin);
     if (held->bulk != NULL) {
