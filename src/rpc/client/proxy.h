@@ -90,8 +90,8 @@ typedef struct trp_rpc_request {
     uint32_t turn; /* The balancer's sequence number when `choice` was made. */
     bool is_local; /* See trp_proxy_is_local. */
     size_t size;
-    uint8_t *data;  /* Points to `buffer` or `block`. */
-    uint8_t *block; /* Allocated; NULL: none. */
+    uint8_t *data;          /* Points to `buffer` or `block`. */
+    trp_rpc_buffer_t block; /* For a request that outgrows `buffer`. */
     TRP_ALIGNED(8) uint8_t buffer[TRP_RPC_REQUEST_INLINE_SIZE];
 } trp_rpc_request_t;
 

@@ -353,12 +353,11 @@ static troupe_err_t rpc_request_write_body(trp_rpc_request_t *outgoing, const vo
     }
     troupe_err_t err = trp_payload_write(&payload, &buffer);
     if (err == TROUPE_OK && buffer.size > buffer.capacity) {
-        outgoing->block = trp_alloc(buffer.size);
-        if (outgoing->block == NULL) {
+        if (trp_rpc_buffer_reserve(&outgoing->block, buffer.size) == NULL) {
             return TROUPE_ENOMEM;
         }
-        memcpy(outgoing->block, outgoing->data, outgoing->size);
-        outgoing->data = outgoing->block;
+        memcpy(outgoing->block.data, outgoing->data, outgoing->size);
+        outgoing->data = outgoing->block.data;
         buffer = (trp_payload_buffer_t){outgoing->data, outgoing->size, buffer.size};
         err = trp_payload_write(&payload, &buffer);
     }
@@ -372,7 +371,7 @@ troupe_err_t trp_rpc_request_write(trp_rpc_request_t *outgoing, const troupe_req
 {
     outgoing->proxy = request->proxy;
     outgoing->method = request->method;
-    outgoing->block = NULL;
+    outgoing->block = (trp_rpc_buffer_t){NULL, 0, 0};
     outgoing->data = outgoing->buffer;
     outgoing->now_ns = 0;
     troupe_request_t complete = *request;
@@ -436,8 +435,7 @@ trp_attempt_t trp_rpc_request_attempt(const trp_rpc_request_t *outgoing)
 
 void trp_rpc_request_end(trp_rpc_request_t *outgoing)
 {
-    trp_free(outgoing->block);
-    outgoing->block = NULL;
+    trp_rpc_buffer_clear(&outgoing->block, 0);
 }
 
 void trp_request_set_target(const troupe_proxy_t *proxy, uint8_t *frame,
