@@ -19,6 +19,7 @@
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/watch.h"
+#include "actor/memory/trim.h"
 #include "actor/scheduler/groups.h"
 #include "actor/scheduler/watchdog.h"
 #include "actor/threads/offload.h"

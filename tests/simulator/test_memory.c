@@ -81,7 +81,7 @@ static void a_large_scratch_buffer_is_charged_until_it_is_freed(void)
     troupe_sim_sleep(sim, 20000);
     CHECK_EQ_U64(scratch.capacity, 0);
     CHECK_LT_U64(stats_of(node).pool_bytes, MIB);
-    scratch_size = 130 * MIB; /* More than an eighth of the limit. */
+    scratch_size = 65 * MIB; /* More than 1/16 of the limit. */
     run_on(node, 0, use_scratch);
     CHECK_EQ_U64(scratch.capacity, 0);
     troupe_sim_destroy(&sim);

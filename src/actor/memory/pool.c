@@ -177,7 +177,7 @@ static trp_magazine_t *depot_magazine_new(uint32_t class_index)
     return magazine;
 }
 
-/* This and the next five need the mutex. */
+/* This and the next six need the mutex. */
 static void depot_push_full(trp_depot_class_t *class, trp_magazine_t *magazine)
 {
     class->space--;
@@ -188,6 +188,11 @@ static trp_magazine_t *depot_pop_full(trp_depot_class_t *class)
 {
     class->space++;
     return magazines_pop(&class->full);
+}
+
+static trp_magazine_t *depot_pop_empty(trp_depot_class_t *class, uint32_t class_index)
+{
+    return class->empty != NULL ? magazines_pop(&class->empty) : depot_magazine_new(class_index);
 }
 
 /* Empties a magazine into the heap, and returns the magazine. */
@@ -223,8 +228,7 @@ static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
     const size_t pages_size = depot->heap.pages_size;
-    trp_magazine_t *magazine =
-        class->empty != NULL ? magazines_pop(&class->empty) : depot_magazine_new(class_index);
+    trp_magazine_t *magazine = depot_pop_empty(class, class_index);
     if (magazine == NULL) {
         return false;
     }
@@ -387,21 +391,29 @@ static uint32_t depot_take_blocks(trp_depot_t *depot, uint32_t class_index, void
     return taken;
 }
 
-/* With the mutex held. */
-static void depot_put_block(trp_depot_t *depot, uint32_t class_index, void *block)
+/* Makes the first of the class's `full` magazines an empty one. False without memory. With the mutex held. */
+static TRP_NOINLINE bool depot_begin_magazine(trp_depot_t *depot, uint32_t class_index)
 {
     trp_depot_class_t *class = &depot->classes[class_index];
-    if (class->full == NULL || class->full->len == class->full->capacity) {
-        if (class->empty != NULL && class->space > 0) {
-            depot_push_full(class, magazines_pop(&class->empty));
-        } else if (class->full != NULL) {
-            (void)depot_unload(depot, class_index, class->full);
-        } else {
-            trp_heap_put(&depot->heap, class_index, &(void *){block}, 1);
-            return;
-        }
+    trp_magazine_t *magazine = class->space > 0
+                                   ? depot_pop_empty(class, class_index)
+                                   : depot_unload(depot, class_index, depot_pop_full(class));
+    if (magazine != NULL) {
+        depot_push_full(class, magazine);
     }
-    class->full->items[class->full->len++] = block;
+    return magazine != NULL;
+}
+
+/* With the mutex held. */
+static inline void depot_put_block(trp_depot_t *depot, uint32_t class_index, void *block)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    if (TRP_LIKELY(class->full != NULL && class->full->len < class->full->capacity) ||
+        depot_begin_magazine(depot, class_index)) {
+        class->full->items[class->full->len++] = block;
+    } else {
+        trp_heap_put(&depot->heap, class_index, &(void *){block}, 1);
+    }
 }
 
 static trp_tray_t *tray_lock(trp_depot_t *depot)

@@ -15,7 +15,7 @@
 #define TRIM_KEEP_SIZE ((size_t)4 * 1024 * 1024)
 /* A release pauses after each step, because the system dispatcher also runs the membership. */
 #define TRIM_STEP_SIZE ((size_t)4 * 1024 * 1024)
-#define TRIM_BUFFERS_CEILING_SHARE 8u /* With more memory in use, no large buffer is kept. */
+#define TRIM_BUFFERS_CEILING_SHARE 16u /* With more memory in use, no large buffer is kept. */
 
 /* ---- the depot ------------------------------------------------------------------------------- */
 

@@ -24,7 +24,6 @@
 #include "actor/flow/state.h"
 #include "actor/memory/cell_slab.h"
 #include "actor/memory/slot_table.h"
-#include "actor/memory/trim.h"
 #include "actor/runtime.h"
 #include "actor/scheduler/groups.h"
 #include "actor/scheduler/time_slice.h"
@@ -38,6 +37,21 @@
 
 /* The backlog at which a dispatcher is behind: 4,096 small messages, or 16 MiB of bodies. */
 #define TRP_BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
+
+/* See memory/trim.h. */
+typedef struct trp_trim {
+    trp_buf_owner_t owner;
+    trp_alarm_t buffers_alarm;
+    trp_buf_t **buffers; /* Scratch buffers above TRP_BUF_SMALL_MAX. */
+    uint32_t buffers_len;
+    uint32_t buffers_capacity;
+    bool has_grown; /* One of them, since the last alarm. */
+    size_t charged; /* For these buffers. */
+    /* The system dispatcher's: */
+    trp_alarm_t depot_alarm;
+    size_t surplus; /* Bytes that are still to be released in this period. */
+    size_t used;    /* The depot's, one period ago. */
+} trp_trim_t;
 
 typedef struct trp_dispatcher_core {
     trp_dispatcher_t api;
