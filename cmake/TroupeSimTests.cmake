@@ -43,6 +43,17 @@ troupe_contract(troupe-sim "${folder}/load.troupe")
 # The program of `scripts/bench instructions`.
 troupe_add_sim_program(troupe-bench-paths "${PROJECT_SOURCE_DIR}/bench/instructions/paths.c")
 
+# The programs of `scripts/bench growth`.
+set(growth "${PROJECT_SOURCE_DIR}/bench/instructions/growth")
+foreach(kind nodes edges)
+    add_executable(troupe-growth-${kind} EXCLUDE_FROM_ALL "${growth}.c" "${growth}_${kind}.c")
+    set_target_properties(troupe-growth-${kind} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+    troupe_contract(troupe-growth-${kind} "${folder}/load.troupe")
+endforeach()
+target_link_libraries(troupe-growth-nodes PRIVATE troupe_flags troupe_sim)
+target_link_libraries(troupe-growth-edges PRIVATE troupe_flags troupe_static ${troupe_dependencies})
+target_include_directories(troupe-growth-edges PRIVATE "${PROJECT_SOURCE_DIR}/src")
+
 file(GLOB scripts CONFIGURE_DEPENDS "${folder}/test_*.sh")
 foreach(script IN LISTS scripts)
     if(NOT CMAKE_CROSSCOMPILING OR script MATCHES "symbols")

@@ -13,6 +13,7 @@ import concurrent.futures
 import dataclasses
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -43,9 +44,11 @@ def output_of(*command: object) -> str:
     return subprocess.run([str(word) for word in command], check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
-def library_functions(build: pathlib.Path) -> set[str]:
-    rows = (line.split() for line in output_of("nm", "--defined-only", build / "libtroupe.a").splitlines())
-    return {row[2] for row in rows if len(row) == 3 and row[1] in "tT"}
+def library_functions(build: pathlib.Path, without_files: tuple[str, ...] = ()) -> set[str]:
+    symbols = output_of("nm", "-A", "--defined-only", build / "libtroupe.a")
+    rows = (line.rsplit(None, 2) for line in symbols.splitlines())
+    return {row[2] for row in rows
+            if len(row) == 3 and row[1] in "tT" and row[0].split(":")[-2].removesuffix(".c.o") not in without_files}
 
 
 def toolchain(program: pathlib.Path) -> str:
@@ -54,8 +57,11 @@ def toolchain(program: pathlib.Path) -> str:
     return " ".join([os.uname().machine, *sorted(compiler.split(")")[-1].strip() for compiler in compilers)])
 
 
-def read_profile(text: str, functions: set[str], messages: int) -> Count:
-    """In callgrind's format, the cost after a line `calls=` is the callee's, and is listed there again."""
+def read_profile(text: str, functions: set[str], messages: int, callees: re.Pattern[str] | None = None) -> Count:
+    """In callgrind's format, the cost after a line `calls=` is the callee's, and is listed there again.
+
+    Calls that leave the library count for their caller if they match `callees`.
+    """
     instructions: collections.Counter[str] = collections.Counter()
     allocations = 0
     function = callee = ""
@@ -73,18 +79,27 @@ def read_profile(text: str, functions: set[str], messages: int) -> Count:
         elif line[:1].isdigit():
             if not is_call and function in functions:
                 instructions[function] += int(line.split()[1])
+            elif function in functions and callees and callee not in functions and callees.match(callee):
+                instructions[function] += int(line.split()[1])
             elif is_call and callee == DIGEST and function not in functions:
                 instructions[callee] -= int(line.split()[1])
             is_call = False
     return Count({name: count / messages for name, count in instructions.items()}, allocations / messages)
 
 
-def count_path(program: pathlib.Path, functions: set[str], path: str) -> Count:
+def profiles_of(*command: object) -> tuple[str, list[str]]:
+    """The program's output, and a profile from each of its calls of count_begin to the next of count_end."""
     with tempfile.TemporaryDirectory() as folder:
-        messages = output_of("valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
-                             "--compress-strings=no", "--compress-pos=no", "--zero-before=paths_begin",
-                             "--dump-before=paths_end", program, path)
-        return read_profile(pathlib.Path(folder, "out.1").read_text(), functions, int(messages))
+        output = output_of("valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={folder}/out",
+                           "--compress-strings=no", "--compress-pos=no", "--zero-before=count_begin",
+                           "--dump-before=count_end", *command)
+        files = sorted(pathlib.Path(folder).glob("out.*"), key=lambda file: int(file.suffix[1:]))
+        return output, [file.read_text() for file in files]
+
+
+def count_path(program: pathlib.Path, functions: set[str], path: str) -> Count:
+    messages, profiles = profiles_of(program, path)
+    return read_profile(profiles[0], functions, int(messages))
 
 
 def report(counts: dict[str, Count], recorded: dict[str, str], is_comparable: bool) -> bool:

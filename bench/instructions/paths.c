@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Sends messages along one hot path, for callgrind to count. The nodes run in the simulator, so that every run takes
- * the same steps. count.py counts between the calls of paths_begin and paths_end. */
+ * the same steps. count.py counts between the calls of count_begin and count_end. */
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -227,15 +227,15 @@ static void paths_send(uint32_t bursts)
     }
 }
 
-void paths_begin(void);
-void paths_end(void);
+void count_begin(void);
+void count_end(void);
 
-__attribute__((noinline)) void paths_begin(void)
+__attribute__((noinline)) void count_begin(void)
 {
     run.received = 0;
 }
 
-__attribute__((noinline)) void paths_end(void)
+__attribute__((noinline)) void count_end(void)
 {
     (void)printf("%llu\n", (unsigned long long)run.received);
 }
@@ -255,9 +255,9 @@ int main(int argc, char **argv)
     }
     paths_set_up();
     paths_send(PATHS_WARM_BURSTS);
-    paths_begin();
+    count_begin();
     paths_send(PATHS_BURSTS);
-    paths_end();
+    count_end();
     troupe_inbox_close(&run.inbox);
     troupe_port_close(&run.port);
     troupe_sim_destroy(&run.sim);
