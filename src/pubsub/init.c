@@ -47,9 +47,8 @@ static troupe_err_t pubsub_attach(void *context, trp_dispatcher_t *d)
 
 static void shard_drop_held(trp_pubsub_shard_t *shard)
 {
-    trp_route_cache_topic_t *topic = NULL;
-    for (uint32_t id = 0; (topic = trp_route_cache_next_waiting(&shard->cache, &id)) != NULL;) {
-        trp_confirm_reply_drop_held(shard, topic);
+    TRP_LIST_FOREACH_SAFE (link, &shard->cache.waiting) {
+        trp_confirm_reply_drop_held(shard, TRP_CONTAINER_OF(link, trp_waiting_t, link)->topic);
     }
 }
 

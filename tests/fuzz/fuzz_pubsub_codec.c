@@ -84,6 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         trp_registry_add_node(&registry, OTHER, 1) == TROUPE_OK) {
         feed(trp_view_make(data, size));
         trp_registry_remove_node(&registry, PEER);
+        (void)trp_registry_drop_departed(&registry, &(int64_t){INT64_MAX});
         TRP_ASSERT(registry.entry_len == 0);
     }
     trp_registry_fini(&registry);

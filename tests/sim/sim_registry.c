@@ -188,6 +188,7 @@ static void node_stop(world_t *world, uint32_t index)
     for (uint32_t i = 0; i < world->node_len; i++) {
         if (world->nodes[i].is_up) {
             trp_registry_remove_node(&world->nodes[i].registry, uid);
+            (void)trp_registry_drop_departed(&world->nodes[i].registry, &(int64_t){INT64_MAX});
             CHECK_ERR(trp_registry_add_node(&world->nodes[i].registry, uid, world->now),
                       TROUPE_EREFUSED);
         }

@@ -463,7 +463,7 @@ static void confirm_pause(trp_confirm_t *confirm)
 /* Puts it among those that wait. TROUPE_ENOMEM; TROUPE_EFULL. */
 static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
-    trp_waiting_t *waiting = trp_waiting_get(topic);
+    trp_waiting_t *waiting = trp_waiting_get(confirm->shard, topic);
     if (waiting == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -485,7 +485,7 @@ static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t
 /* Puts it among those that are in flight and may come back. TROUPE_ENOMEM. */
 static troupe_err_t confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
-    trp_waiting_t *waiting = trp_waiting_get(topic);
+    trp_waiting_t *waiting = trp_waiting_get(confirm->shard, topic);
     if (waiting == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -603,11 +603,7 @@ static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *a
     trp_routing_words_t words;
     confirm_words(confirm, &words);
     words.route |= TRP_ROUTE_GROUP;
-    for (uint32_t i = 0; i < len; i++) {
-        words.group = topic->targets->groups[i].key == answer->declined
-                          ? topic->targets->groups[i].id
-                          : words.group;
-    }
+    words.group = trp_snapshot_group_id(topic->targets, answer->declined);
     const trp_target_member_t *member = trp_group_choose_other(shard, topic, &words, answer->node);
     if (member != NULL && trp_pending_acks_grow(&confirm->awaited) == TROUPE_OK) {
         confirm_send_member(confirm, topic, member, &what, &words);

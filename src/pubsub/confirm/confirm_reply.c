@@ -79,7 +79,7 @@ void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_word
 
 /* ---- waiting ---------------------------------------------------------------------------------- */
 
-trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic)
+trp_waiting_t *trp_waiting_get(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic)
 {
     if (topic->waiting == NULL) {
         trp_waiting_t *waiting = trp_calloc(1, sizeof(*waiting));
@@ -89,6 +89,8 @@ trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic)
         trp_list_init(&waiting->confirms);
         trp_list_init(&waiting->sent);
         topic->waiting = waiting;
+        waiting->topic = topic;
+        trp_list_push_back(&shard->cache.waiting, &waiting->link);
     }
     return topic->waiting;
 }
@@ -98,6 +100,7 @@ void trp_waiting_put(trp_route_cache_topic_t *topic)
     trp_waiting_t *waiting = topic->waiting;
     if (waiting != NULL && waiting->len == 0 && waiting->held_len == 0 &&
         trp_list_is_empty(&waiting->sent)) {
+        trp_list_remove(&waiting->link);
         trp_free(waiting);
         topic->waiting = NULL;
     }
@@ -108,7 +111,7 @@ bool trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
 {
     const uint32_t len_max =
         (words->route & TRP_ROUTE_GROUP) != 0 ? TRP_MAILBOX_LEN_MAX : TRP_WAITING_MAX;
-    trp_waiting_t *waiting = trp_waiting_get(topic);
+    trp_waiting_t *waiting = trp_waiting_get(shard, topic);
     if (waiting == NULL || waiting->held_len >= len_max ||
         waiting->held_size >= TRP_MAILBOX_SIZE_MAX) {
         return false;

@@ -32,6 +32,8 @@ void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_word
 
 /* What waits at a topic; made on first use, freed when nothing does. */
 typedef struct trp_waiting {
+    trp_node_link_t link; /* In the route cache's `waiting`. */
+    trp_route_cache_topic_t *topic;
     trp_list_t confirms; /* See confirm_state.h. */
     uint32_t len;
     trp_list_t sent; /* Under way, and may come back to wait. */
@@ -41,7 +43,7 @@ typedef struct trp_waiting {
     size_t held_size;
 } trp_waiting_t;
 
-trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic);
+trp_waiting_t *trp_waiting_get(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
 /* Frees it when nothing waits any more. */
 void trp_waiting_put(trp_route_cache_topic_t *topic);
 

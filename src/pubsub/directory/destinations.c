@@ -10,13 +10,41 @@
 #include "base/memory.h"
 #include "pubsub/directory/directory.h"
 
+#define DESTINATIONS_SMALL_LEN 64u
+
 /* ---- vectors --------------------------------------------------------------------------------- */
+
+uint32_t trp_places_from(const trp_places_t *places, uint32_t group_id)
+{
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, places->len, trp_place_group(&places->items[at]) < group_id);
+    return (uint32_t)at;
+}
+
+const trp_atom_t *trp_topic_next_group(const trp_topic_t *topic, uint32_t after)
+{
+    const trp_atom_t *next = NULL;
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        const uint32_t at = trp_places_from(places, after + 1);
+        if (at < places->len && (next == NULL || trp_place_group(&places->items[at]) < next->id)) {
+            next = places->items[at].group;
+        }
+    }
+    return next;
+}
+
+static uint32_t destinations_group(const trp_placing_t *placing)
+{
+    return placing->group != NULL ? placing->group->id : 0;
+}
 
 static trp_place_t *destinations_find(const trp_places_t *places, const trp_placing_t *placing)
 {
-    for (uint32_t i = 0; i < places->len; i++) {
+    for (uint32_t i = trp_places_from(places, destinations_group(placing));
+         i < places->len && places->items[i].group == placing->group; i++) {
         trp_place_t *place = &places->items[i];
-        if (place->node == placing->node && place->group == placing->group &&
+        if (place->node == placing->node &&
             (placing->node != 0 || place->cache == placing->cache)) {
             return place;
         }
@@ -39,7 +67,9 @@ static troupe_err_t destinations_add(trp_places_t *places, trp_intern_t *names,
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_place_t *place = &places->items[places->len++];
+    const uint32_t at = trp_places_from(places, destinations_group(placing) + 1);
+    trp_place_t *place = &places->items[at];
+    memmove(place + 1, place, (places->len++ - at) * sizeof(*place));
     place->group = placing->group != NULL ? trp_intern_ref(names, placing->group) : NULL;
     place->node = placing->node;
     place->cache = placing->cache;
@@ -52,7 +82,7 @@ static void destinations_remove(trp_places_t *places, trp_intern_t *names, trp_p
 {
     trp_intern_unref(names, &place->group);
     places->len--;
-    *place = places->items[places->len];
+    memmove(place, place + 1, (size_t)(places->items + places->len - place) * sizeof(*place));
     if (places->len == 0) {
         trp_free(places->items);
         places->items = NULL;
@@ -99,24 +129,13 @@ troupe_err_t trp_topic_add_pattern(trp_topic_t *topic, trp_pattern_t *pattern)
     return TROUPE_OK;
 }
 
-static void topic_remove_pattern(trp_topic_t *topic, const trp_pattern_t *pattern)
-{
-    for (uint32_t i = 0; i < topic->pattern_len; i++) {
-        if (topic->patterns[i] == pattern) {
-            topic->pattern_len--;
-            topic->patterns[i] = topic->patterns[topic->pattern_len];
-            return;
-        }
-    }
-}
-
 /* ---- masks ----------------------------------------------------------------------------------- */
 
 static void destinations_mask(const trp_places_t *places, uint64_t *mask)
 {
-    for (uint32_t i = 0; i < places->len; i++) {
+    for (uint32_t i = 0; i < places->len && places->items[i].group == NULL; i++) {
         const trp_place_t *place = &places->items[i];
-        if (place->node == 0 && place->group == NULL) {
+        if (place->node == 0) {
             mask[place->cache / 64] |= UINT64_C(1) << (place->cache % 64);
         }
     }
@@ -139,10 +158,30 @@ void trp_topic_mask(trp_directory_t *directory, const trp_topic_t *topic)
 
 /* ---- changes --------------------------------------------------------------------------------- */
 
-/* The snapshot is out of date: builds a new one when somebody uses the topic, else leaves it to the
- * next resolve. ret_change->targets is NULL when nobody must hear of it. */
-static troupe_err_t destinations_changed(trp_directory_t *directory, trp_topic_t *topic,
-                                         trp_topic_change_t *ret_change)
+static void destinations_queue(trp_directory_t *directory, trp_pattern_t *update)
+{
+    if (!trp_list_is_linked(&update->update_link)) {
+        trp_list_push_back(&directory->updates, &update->update_link);
+        directory->updates_queued++;
+    }
+}
+
+/* Lets a burst of changes to a topic with many places share one snapshot. False: the caller must build it. */
+static bool destinations_defer(trp_directory_t *directory, trp_topic_t *topic)
+{
+    trp_pattern_t *update = !topic->has_update && trp_topic_size(topic) > DESTINATIONS_SMALL_LEN
+                                ? trp_calloc(1, sizeof(*update))
+                                : NULL;
+    if (update != NULL) {
+        update->name = trp_intern_ref(directory->names, topic->name);
+        topic->has_update = true;
+        destinations_queue(directory, update);
+    }
+    return topic->has_update;
+}
+
+troupe_err_t trp_topic_changed(trp_directory_t *directory, trp_topic_t *topic,
+                               trp_topic_change_t *ret_change)
 {
     memset(ret_change, 0, sizeof(*ret_change));
     trp_topic_mask(directory, topic);
@@ -181,10 +220,11 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
         return err;
     }
     err = destinations_set(&topic->places, directory->names, placing, &old);
-    if (err != TROUPE_OK || !destinations_matters(placing, &old)) {
+    if (err != TROUPE_OK || !destinations_matters(placing, &old) ||
+        destinations_defer(directory, topic)) {
         return err;
     }
-    err = destinations_changed(directory, topic, ret_change);
+    err = trp_topic_changed(directory, topic, ret_change);
     if (err != TROUPE_OK && placing->weight > old.weight) {
         const trp_placing_t undo = old;
         troupe_err_t undone = destinations_set(&topic->places, directory->names, &undo, &old);
@@ -223,9 +263,10 @@ void trp_directory_sum(trp_directory_t *directory, trp_placing_t *sum)
         const trp_topic_t *topic = trp_directory_find_topic(directory, name->id, name->generation);
         places = topic != NULL ? &topic->places : NULL;
     }
-    for (uint32_t i = 0; places != NULL && i < places->len; i++) {
+    for (uint32_t i = places != NULL ? trp_places_from(places, destinations_group(sum)) : 0;
+         places != NULL && i < places->len && places->items[i].group == sum->group; i++) {
         const trp_place_t *place = &places->items[i];
-        if (place->node == sum->node && place->group == sum->group) {
+        if (place->node == sum->node) {
             sum->weight += place->weight;
             has_free = has_free || !place->is_busy;
         }
@@ -235,65 +276,6 @@ void trp_directory_sum(trp_directory_t *directory, trp_placing_t *sum)
 }
 
 /* ---- patterns -------------------------------------------------------------------------------- */
-
-/* Calls `touch` for each topic, with the lock taken for each, and reports those it says changed. */
-typedef troupe_err_t (*destinations_touch_fn)(trp_topic_t *topic, void *context, bool *ret_changed);
-
-static troupe_err_t destinations_touch_all(trp_directory_t *directory, destinations_touch_fn touch,
-                                           void *touch_context, trp_change_fn on_change,
-                                           void *context)
-{
-    troupe_err_t result = TROUPE_OK;
-    bool is_more = true;
-    for (uint32_t id = 1; is_more; id++) {
-        trp_topic_change_t change = {0, 0, NULL, {0}};
-        pthread_mutex_lock(&directory->lock);
-        is_more = id < directory->topic_capacity;
-        trp_topic_t *topic = is_more ? directory->topics[id] : NULL;
-        if (topic != NULL) {
-            bool is_changed = false;
-            troupe_err_t err = touch(topic, touch_context, &is_changed);
-            result = err != TROUPE_OK ? err : result;
-            if (is_changed && destinations_changed(directory, topic, &change) != TROUPE_OK) {
-                result = TROUPE_ENOMEM;
-            }
-        }
-        pthread_mutex_unlock(&directory->lock);
-        if (change.targets != NULL) {
-            on_change(context, &change);
-        }
-    }
-    return result;
-}
-
-static troupe_err_t destinations_touch_new(trp_topic_t *topic, void *context, bool *ret_changed)
-{
-    trp_pattern_t *pattern = context;
-    if (topic->name->space != TRP_SPACE_TOPIC ||
-        !trp_pattern_matches(trp_atom_view(pattern->name), trp_atom_view(topic->name))) {
-        return TROUPE_OK;
-    }
-    topic_remove_pattern(topic, pattern);
-    troupe_err_t err = trp_topic_add_pattern(topic, pattern);
-    *ret_changed = err == TROUPE_OK;
-    return err;
-}
-
-static troupe_err_t destinations_touch_gone(trp_topic_t *topic, void *context, bool *ret_changed)
-{
-    uint32_t len = topic->pattern_len;
-    topic_remove_pattern(topic, context);
-    *ret_changed = topic->pattern_len != len;
-    return TROUPE_OK;
-}
-
-static troupe_err_t destinations_touch_matched(trp_topic_t *topic, void *context, bool *ret_changed)
-{
-    for (uint32_t i = 0; i < topic->pattern_len; i++) {
-        *ret_changed = *ret_changed || topic->patterns[i] == context;
-    }
-    return TROUPE_OK;
-}
 
 static troupe_err_t destinations_make_pattern(trp_directory_t *directory, const trp_atom_t *name,
                                               trp_pattern_t **ret_pattern)
@@ -313,11 +295,8 @@ static troupe_err_t destinations_make_pattern(trp_directory_t *directory, const 
     return TROUPE_OK;
 }
 
-/* Sets the pattern's place under the lock. What the topics must be told then goes to ret_touch. */
 static troupe_err_t destinations_locked_pattern(trp_directory_t *directory,
-                                                const trp_placing_t *placing,
-                                                trp_pattern_t **ret_pattern,
-                                                destinations_touch_fn *ret_touch)
+                                                const trp_placing_t *placing)
 {
     trp_pattern_t *pattern = trp_trie_find(&directory->trie, trp_atom_view(placing->name));
     bool is_new = pattern == NULL;
@@ -332,55 +311,28 @@ static troupe_err_t destinations_locked_pattern(trp_directory_t *directory,
         }
     }
     troupe_err_t err = destinations_set(&pattern->places, directory->names, placing, &old);
-    *ret_pattern = pattern;
     if (pattern->places.len == 0) {
         (void)trp_trie_remove(&directory->trie, trp_atom_view(pattern->name));
-        *ret_touch = destinations_touch_gone;
-    } else if (is_new) {
-        *ret_touch = destinations_touch_new;
-    } else if (destinations_matters(placing, &old)) {
-        *ret_touch = destinations_touch_matched;
+    }
+    if (destinations_matters(placing, &old)) {
+        destinations_queue(directory, pattern);
     }
     return err;
 }
 
-troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_placing_t *placing,
-                                         trp_change_fn on_change, void *context)
+troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_placing_t *placing)
 {
     TRP_ASSERT(placing->name->space == TRP_SPACE_PATTERN);
-    trp_pattern_t *pattern = NULL;
-    destinations_touch_fn touch = NULL;
     pthread_mutex_lock(&directory->lock);
-    troupe_err_t err = destinations_locked_pattern(directory, placing, &pattern, &touch);
+    troupe_err_t err = destinations_locked_pattern(directory, placing);
     pthread_mutex_unlock(&directory->lock);
-    if (touch == NULL) {
-        return err;
-    }
-    troupe_err_t touched = destinations_touch_all(directory, touch, pattern, on_change, context);
-    if (pattern->places.len == 0) {
-        trp_intern_unref(directory->names, &pattern->name);
-        trp_destinations_fini(&pattern->places, directory->names);
-        trp_free(pattern);
-    }
-    return err != TROUPE_OK ? err : touched;
+    return err;
 }
 
 /* ---- reachability ---------------------------------------------------------------------------- */
 
-static troupe_err_t destinations_touch_node(trp_topic_t *topic, void *context, bool *ret_changed)
-{
-    const uint64_t *node = context;
-    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
-        const trp_places_t *places = trp_topic_places(topic, i);
-        for (uint32_t j = 0; j < places->len && !*ret_changed; j++) {
-            *ret_changed = places->items[j].node == *node;
-        }
-    }
-    return TROUPE_OK;
-}
-
 troupe_err_t trp_directory_set_reachable(trp_directory_t *directory, uint64_t node,
-                                         bool is_reachable, trp_change_fn on_change, void *context)
+                                         bool is_reachable)
 {
     TRP_ASSERT(node != 0);
     troupe_err_t err = TROUPE_OK;
@@ -395,5 +347,18 @@ troupe_err_t trp_directory_set_reachable(trp_directory_t *directory, uint64_t no
     if (err != TROUPE_OK || was_reachable == is_reachable) {
         return err;
     }
-    return destinations_touch_all(directory, destinations_touch_node, &node, on_change, context);
+    trp_node_link_t *last = trp_list_last(&directory->updates);
+    trp_pattern_t *update =
+        last != NULL ? TRP_CONTAINER_OF(last, trp_pattern_t, update_link) : NULL;
+    if (update != NULL && update->name == NULL) {
+        update->node = 0;
+        return TROUPE_OK;
+    }
+    update = trp_calloc(1, sizeof(*update));
+    if (update == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    update->node = node;
+    destinations_queue(directory, update);
+    return TROUPE_OK;
 }

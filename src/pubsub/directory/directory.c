@@ -30,6 +30,8 @@ troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names,
     directory->names = names;
     trp_map_init(&directory->unreachable);
     trp_list_init(&directory->unused);
+    trp_list_init(&directory->unindexed);
+    trp_list_init(&directory->updates);
     return TROUPE_OK;
 }
 
@@ -52,6 +54,7 @@ void trp_directory_fini(trp_directory_t *directory)
             trp_directory_drop_topic(directory, directory->topics[id]);
         }
     }
+    trp_updates_fini(directory);
     trp_trie_visit(&directory->trie, directory_free_pattern, directory);
     trp_trie_fini(&directory->trie);
     trp_map_fini(&directory->unreachable);
@@ -92,6 +95,7 @@ static void directory_matched(void *context, void *value)
 
 static void directory_free_topic(trp_directory_t *directory, trp_topic_t *topic)
 {
+    trp_updates_forget(directory, topic);
     trp_destinations_fini(&topic->places, directory->names);
     trp_snapshot_unref(&topic->targets);
     trp_intern_unref(directory->names, &topic->name);
@@ -121,6 +125,7 @@ troupe_err_t trp_directory_topic(trp_directory_t *directory, const trp_atom_t *n
     topic->name = trp_intern_ref(directory->names, name);
     directory_match_t match = {topic, TROUPE_OK};
     if (name->space == TRP_SPACE_TOPIC) {
+        trp_list_push_back(&directory->unindexed, &topic->unindexed_link);
         trp_trie_match(&directory->trie, trp_atom_view(name), directory_matched, &match);
     }
     if (match.err != TROUPE_OK) {
@@ -384,8 +389,8 @@ void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle
 
 /* ---- questions ------------------------------------------------------------------------------- */
 
-/* Whether a place before `place` has the same node, or the same group. */
-static bool directory_is_counted(const trp_topic_t *topic, const trp_place_t *place, bool by_group)
+/* Whether a place before `place` has the same node. */
+static bool directory_is_counted(const trp_topic_t *topic, const trp_place_t *place)
 {
     for (uint32_t i = 0; i <= topic->pattern_len; i++) {
         const trp_places_t *places = trp_topic_places(topic, i);
@@ -394,7 +399,7 @@ static bool directory_is_counted(const trp_topic_t *topic, const trp_place_t *pl
             if (other == place) {
                 return false;
             }
-            if (by_group ? other->group == place->group : other->node == place->node) {
+            if (other->node == place->node) {
                 return true;
             }
         }
@@ -411,10 +416,12 @@ void trp_directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
             const trp_place_t *place = &places->items[j];
             *(place->node == 0 ? &ret_info->subscribers_here : &ret_info->subscribers_others) +=
                 place->weight;
-            ret_info->nodes += directory_is_counted(topic, place, false) ? 0 : 1;
-            ret_info->groups +=
-                place->group == NULL || directory_is_counted(topic, place, true) ? 0 : 1;
+            ret_info->nodes += directory_is_counted(topic, place) ? 0 : 1;
         }
+    }
+    for (const trp_atom_t *group = trp_topic_next_group(topic, 0); group != NULL;
+         group = trp_topic_next_group(topic, group->id)) {
+        ret_info->groups++;
     }
 }
 

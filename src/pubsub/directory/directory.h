@@ -73,12 +73,20 @@ troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t
                                  trp_topic_change_t *ret_change);
 /* Sets `weight` and `is_busy` from all places with that name, group and node. */
 void trp_directory_sum(trp_directory_t *directory, trp_placing_t *sum);
-/* As trp_directory_place, for a pattern; every topic that it touches is reported. */
-troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_placing_t *placing,
-                                         trp_change_fn on_change, void *context);
-/* A member can or can't be reached: groups and paths avoid those that can't. */
+/* As trp_directory_place, for a pattern. Queues an update, as a change of a topic with many places does. */
+troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_placing_t *placing);
+/* Groups and paths avoid members that cannot be reached. Queues an update. */
 troupe_err_t trp_directory_set_reachable(trp_directory_t *directory, uint64_t node,
-                                         bool is_reachable, trp_change_fn on_change, void *context);
+                                         bool is_reachable);
+/* Carries out queued updates in order, while `*budget` is positive. Each visited topic and place costs one. */
+void trp_directory_update(trp_directory_t *directory, int64_t *budget, trp_change_fn on_change,
+                          void *context);
+
+static inline bool trp_directory_has_updates(const trp_directory_t *directory)
+{
+    return directory->updates_done < directory->updates_queued;
+}
+
 /* Some route cache could not be told of a change: the sweep tells all of them again. */
 void trp_directory_retry(trp_directory_t *directory, uint32_t id, uint32_t generation);
 /* Looks at the next `budget` topics: retries what ran out of memory, and drops the records that nobody

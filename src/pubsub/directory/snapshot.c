@@ -13,7 +13,7 @@
 #include "base/tsan.h"
 
 /* Copies an array behind `*at` and moves `*at` on. Arrays come in order of falling alignment. */
-static const void *snapshot_place(uint8_t **at, const void *array, size_t size)
+static void *snapshot_place(uint8_t **at, const void *array, size_t size)
 {
     uint8_t *placed = *at;
     if (size > 0) {
@@ -41,7 +41,13 @@ troupe_err_t trp_snapshot_create(const trp_snapshot_parts_t *parts, trp_snapshot
     targets->version = parts->version;
     targets->nodes = snapshot_place(&at, parts->nodes, node_size);
     targets->members = snapshot_place(&at, parts->members, member_size);
-    targets->groups = snapshot_place(&at, parts->groups, group_size);
+    trp_target_group_t *groups = snapshot_place(&at, parts->groups, group_size);
+    for (uint32_t i = 0; i < parts->group_len; i++) {
+        uint32_t *first = &groups[groups[i].key % parts->group_len].chain_first;
+        groups[i].chain_next = *first;
+        *first = i + 1;
+    }
+    targets->groups = groups;
     targets->patterns = snapshot_place(&at, parts->patterns, pattern_size);
     targets->caches = snapshot_place(&at, parts->caches, cache_size);
     targets->node_len = parts->node_len;
@@ -67,12 +73,20 @@ void trp_snapshot_unref(trp_snapshot_t **targets_p)
 
 const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint32_t group_id)
 {
-    for (uint32_t i = 0; i < targets->group_len; i++) {
-        if (targets->groups[i].id == group_id) {
-            return &targets->groups[i];
-        }
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, targets->group_len, targets->groups[at].id < group_id);
+    return at < targets->group_len && targets->groups[at].id == group_id ? &targets->groups[at]
+                                                                         : NULL;
+}
+
+uint32_t trp_snapshot_group_id(const trp_snapshot_t *targets, uint64_t key)
+{
+    const trp_target_group_t *groups = targets->groups;
+    uint32_t at = targets->group_len > 0 ? groups[key % targets->group_len].chain_first : 0;
+    while (at != 0 && groups[at - 1].key != key) {
+        at = groups[at - 1].chain_next;
     }
-    return NULL;
+    return at != 0 ? groups[at - 1].id : 0;
 }
 
 const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,

@@ -48,6 +48,8 @@ typedef struct trp_target_group {
     uint32_t local_weight; /* Their subscribers. */
     uint32_t weight;       /* All. */
     bool is_queue;         /* See TROUPE_QUEUE_GROUP. */
+    /* Hash chains by key, as indexes + 1. Element i has the head of the keys that are i modulo the length. */
+    uint32_t chain_first, chain_next;
 } trp_target_group_t;
 
 typedef struct trp_snapshot {
@@ -102,6 +104,9 @@ void trp_snapshot_unref(trp_snapshot_t **targets_p);
 
 /* The group of that name's id, or NULL. */
 const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint32_t group_id);
+
+/* The id of the group with that key, or 0. */
+uint32_t trp_snapshot_group_id(const trp_snapshot_t *targets, uint64_t key);
 
 /* The member of the group that the number `at`, below the group's weight, falls on. With `is_free`, busy members
  * weigh nothing. */

@@ -75,16 +75,9 @@ static void snapshot_builder_add_route_cache(trp_builder_t *builder, uint8_t cac
     }
 }
 
-static void snapshot_builder_add_node(trp_builder_t *builder, uint64_t node)
-{
-    trp_snapshot_parts_t *parts = &builder->parts;
-    if (!trp_array_has(builder->nodes, parts->node_len, node)) {
-        builder->nodes[parts->node_len++] = node;
-    }
-}
-
 static void snapshot_builder_add_plain(trp_builder_t *builder, const trp_places_t *places)
 {
+    const uint32_t earlier_len = builder->parts.node_len; /* One list has no node twice. */
     for (uint32_t i = 0; i < places->len; i++) {
         const trp_place_t *place = &places->items[i];
         if (place->group != NULL) {
@@ -92,8 +85,8 @@ static void snapshot_builder_add_plain(trp_builder_t *builder, const trp_places_
         }
         if (place->node == 0) {
             snapshot_builder_add_route_cache(builder, place->cache);
-        } else {
-            snapshot_builder_add_node(builder, place->node);
+        } else if (!trp_array_has(builder->nodes, earlier_len, place->node)) {
+            builder->nodes[builder->parts.node_len++] = place->node;
         }
     }
 }
@@ -183,10 +176,10 @@ static void snapshot_builder_add_members(trp_builder_t *builder, const trp_direc
     uint32_t group_id = builder->groups[builder->parts.group_len].id;
     for (uint32_t i = 0; i <= topic->pattern_len; i++) {
         const trp_places_t *places = trp_topic_places(topic, i);
-        for (uint32_t j = 0; j < places->len; j++) {
+        for (uint32_t j = trp_places_from(places, group_id);
+             j < places->len && trp_place_group(&places->items[j]) == group_id; j++) {
             const trp_place_t *place = &places->items[j];
-            if (place->group != NULL && place->group->id == group_id &&
-                snapshot_builder_class(directory, place) == pick) {
+            if (snapshot_builder_class(directory, place) == pick) {
                 snapshot_builder_add_member(builder, place, i > 0);
             }
         }
@@ -221,33 +214,9 @@ static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directo
     builder->parts.group_len++;
 }
 
-static bool snapshot_builder_has_group(const trp_builder_t *builder, uint32_t group_id)
-{
-    for (uint32_t i = 0; i < builder->parts.group_len; i++) {
-        if (builder->groups[i].id == group_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void snapshot_builder_add_groups(trp_builder_t *builder, const trp_directory_t *directory,
-                                        const trp_topic_t *topic)
-{
-    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
-        const trp_places_t *places = trp_topic_places(topic, i);
-        for (uint32_t j = 0; j < places->len; j++) {
-            const trp_atom_t *group = places->items[j].group;
-            if (group != NULL && !snapshot_builder_has_group(builder, group->id)) {
-                snapshot_builder_add_group(builder, directory, topic, group);
-            }
-        }
-    }
-}
-
 /* ---- all ------------------------------------------------------------------------------------- */
 
-static uint32_t snapshot_builder_bound(const trp_topic_t *topic)
+uint32_t trp_topic_size(const trp_topic_t *topic)
 {
     uint32_t bound = topic->places.len + topic->pattern_len;
     for (uint32_t i = 0; i < topic->pattern_len; i++) {
@@ -259,7 +228,7 @@ static uint32_t snapshot_builder_bound(const trp_topic_t *topic)
 troupe_err_t trp_snapshot_builder_build(trp_directory_t *directory, trp_topic_t *topic)
 {
     trp_builder_t *builder = directory->builder;
-    troupe_err_t err = snapshot_builder_reserve(builder, snapshot_builder_bound(topic));
+    troupe_err_t err = snapshot_builder_reserve(builder, trp_topic_size(topic));
     if (err != TROUPE_OK) {
         return err;
     }
@@ -267,7 +236,10 @@ troupe_err_t trp_snapshot_builder_build(trp_directory_t *directory, trp_topic_t 
     snapshot_builder_add_plain(builder, &topic->places);
     snapshot_builder_add_patterns(builder, topic);
     snapshot_builder_sort_nodes(builder, directory);
-    snapshot_builder_add_groups(builder, directory, topic);
+    for (const trp_atom_t *group = trp_topic_next_group(topic, 0); group != NULL;
+         group = trp_topic_next_group(topic, group->id)) {
+        snapshot_builder_add_group(builder, directory, topic, group);
+    }
     builder->parts.version = directory->version + 1;
     builder->parts.nodes = builder->nodes;
     builder->parts.members = builder->members;

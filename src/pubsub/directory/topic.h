@@ -18,6 +18,7 @@
 
 #include "base/list.h"
 #include "base/map.h"
+#include "base/multimap.h"
 #include "pubsub/directory/intern.h"
 #include "pubsub/directory/snapshot.h"
 #include "pubsub/subscribe/pattern.h"
@@ -25,6 +26,20 @@
 typedef struct trp_topic trp_topic_t;
 typedef struct trp_pattern trp_pattern_t;
 typedef struct trp_snapshot_builder trp_builder_t;
+
+/* A topic under one of its keys (trp_pattern_keys). */
+typedef struct trp_topic_key {
+    trp_multimap_link_t link;
+    trp_topic_t *topic;
+} trp_topic_key_t;
+
+/* The topics that the running update has yet to visit. */
+typedef struct trp_topic_walk {
+    trp_pattern_t *update;     /* NULL: none runs. */
+    uint32_t to_index;         /* So many steps come before the first visit. */
+    trp_multimap_link_t *next; /* It follows a key's ring backwards; */
+    uint32_t ids;              /* or it visits the ids below this. */
+} trp_topic_walk_t;
 
 typedef struct trp_directory {
     pthread_mutex_t lock;
@@ -38,6 +53,12 @@ typedef struct trp_directory {
     trp_map_t unreachable;        /* Uids of members that can't be reached now. */
     trp_builder_t *builder;       /* Scratch memory, reused. */
     trp_dispatcher_masks_t masks; /* For the link thread; see there. */
+    /* updates.c */
+    trp_multimap_t by_key;
+    trp_list_t unindexed; /* Topics enter `by_key` only when a pattern changes. */
+    trp_list_t updates;   /* Only the mediator uses this and the counts. */
+    uint64_t updates_queued, updates_done;
+    trp_topic_walk_t walk;
     /* unused.c */
     trp_list_t
         unused; /* Oldest first. A record that is in use again is skipped when its turn comes. */
@@ -79,15 +100,20 @@ typedef struct trp_place {
     bool is_busy;
 } trp_place_t;
 
+/* Sorted by the id of the group, so the plain ones come first. */
 typedef struct trp_places {
     trp_place_t *items;
     uint32_t len;
     uint32_t capacity;
 } trp_places_t;
 
+/* A pattern is also its own entry in the queue of updates. The other entries have no places, and are named after one
+ * topic, or have no name if they are for a node's reachability. */
 struct trp_pattern {
     const trp_atom_t *name; /* Referenced. */
     trp_places_t places;
+    trp_node_link_t update_link;
+    uint64_t node; /* Without a name; 0: several nodes. */
 };
 
 struct trp_topic {
@@ -103,6 +129,12 @@ struct trp_topic {
     bool is_dirty; /* A change could not be built for want of memory; the sweep tries again. */
     bool is_kept;  /* Never evicted; only the sweep drops it. */
     bool is_evicting;
+    bool has_update; /* An update with its name is queued. */
+    uint8_t key_len;
+    union {
+        trp_node_link_t unindexed_link; /* While `key_len` is 0. */
+        trp_topic_key_t *keys;
+    };
     trp_node_link_t unused_link;
     uint64_t interest[TRP_ROUTE_CACHE_WORDS];
     uint64_t unused_since; /* 0: in use when last looked at. */
@@ -113,6 +145,27 @@ static inline const trp_places_t *trp_topic_places(const trp_topic_t *topic, uin
 {
     return index == 0 ? &topic->places : &topic->patterns[index - 1]->places;
 }
+
+static inline uint32_t trp_place_group(const trp_place_t *place)
+{
+    return place->group != NULL ? place->group->id : 0;
+}
+
+/* The index of the first place whose group has at least that id. */
+uint32_t trp_places_from(const trp_places_t *places, uint32_t group_id);
+/* The group with the lowest id above `after`, among the places of the topic and its patterns; or NULL. */
+const trp_atom_t *trp_topic_next_group(const trp_topic_t *topic, uint32_t after);
+/* The number of these places and patterns. */
+uint32_t trp_topic_size(const trp_topic_t *topic);
+
+/* Renews the topic's masks. Builds a snapshot if a route cache uses the topic, and else leaves that to the next resolve
+ * and sets ret_change->targets to NULL. */
+troupe_err_t trp_topic_changed(trp_directory_t *directory, trp_topic_t *topic,
+                               trp_topic_change_t *ret_change);
+
+/* Takes a topic out of the index. */
+void trp_updates_forget(trp_directory_t *directory, trp_topic_t *topic);
+void trp_updates_fini(trp_directory_t *directory);
 
 void trp_destinations_fini(trp_places_t *places, trp_intern_t *names);
 

@@ -556,14 +556,8 @@ void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
 {
     const trp_snapshot_t *targets = topic->targets;
     uint64_t key = 0;
-    uint32_t at = 0; /* Both nodes mostly list the groups in the same order. */
     while (trp_view_take_u64(&keys, &key) == TROUPE_OK) {
-        uint32_t tried = 0;
-        while (tried < targets->group_len && targets->groups[at].key != key) {
-            at = (at + 1) % targets->group_len;
-            tried++;
-        }
-        words->group = tried < targets->group_len ? targets->groups[at].id : 0;
+        words->group = trp_snapshot_group_id(targets, key);
         trp_group_here(shard, topic, what, words);
     }
 }

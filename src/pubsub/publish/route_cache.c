@@ -20,6 +20,7 @@ void trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory, 
     trp_map_init(&cache->patterns);
     trp_map_init(&cache->groups);
     trp_map_init(&cache->actors);
+    trp_list_init(&cache->waiting);
 }
 
 static void cache_drop(trp_route_cache_t *cache, trp_route_cache_topic_t *topic)
@@ -66,17 +67,6 @@ trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uin
     }
     trp_route_cache_topic_t *topic = &cache->chunks[chunk][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
     return topic->name != NULL ? topic : NULL;
-}
-
-trp_route_cache_topic_t *trp_route_cache_next_waiting(const trp_route_cache_t *cache, uint32_t *id)
-{
-    while (*id >> TRP_ROUTE_CACHE_CHUNK_BITS < cache->chunk_len) {
-        trp_route_cache_topic_t *topic = trp_route_cache_any(cache, (*id)++);
-        if (topic != NULL && topic->waiting != NULL) {
-            return topic;
-        }
-    }
-    return NULL;
 }
 
 static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)

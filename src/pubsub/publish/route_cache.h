@@ -108,6 +108,7 @@ typedef struct trp_route_cache {
     trp_map_t patterns; /* Pattern id -> trp_subscribers_t, its subscribers here. */
     trp_map_t groups;   /* Topic id << 32 | group id -> trp_route_cache_group_t */
     trp_map_t actors;   /* Actor id -> first trp_subscription_t of its chain. */
+    trp_list_t waiting; /* The trp_waiting_t of its topics. */
     uint64_t subscription_len;
     uint32_t next_subscription; /* Its number. */
 } trp_route_cache_t;
@@ -132,9 +133,6 @@ static inline trp_route_cache_topic_t *trp_route_cache_at(const trp_route_cache_
 
 /* Whatever topic has that id now. */
 trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uint32_t id);
-
-/* The first topic from `*id` on at which something waits, or NULL. Moves `*id` behind it. */
-trp_route_cache_topic_t *trp_route_cache_next_waiting(const trp_route_cache_t *cache, uint32_t *id);
 
 /* The line of that name; NULL when it was not resolved. */
 trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, trp_space_t space,

@@ -12,6 +12,7 @@
 #include "base/memory.h"
 
 #define NODE_ENTRIES_LOG_MIN 64u
+#define NODE_ENTRIES_PRUNE_MAX 16384u
 
 void trp_node_entries_init(trp_node_entries_t *bucket, trp_intern_t *names)
 {
@@ -19,6 +20,8 @@ void trp_node_entries_init(trp_node_entries_t *bucket, trp_intern_t *names)
     bucket->names = names;
     trp_map_init(&bucket->map);
     trp_list_init(&bucket->tombs);
+    trp_list_init(&bucket->told);
+    trp_list_init(&bucket->stale);
 }
 
 static void node_entries_free_entry(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
@@ -153,10 +156,11 @@ troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t
     return TROUPE_OK;
 }
 
-void trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
+bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
                             uint64_t ttl_ns, size_t tomb_max)
 {
-    while (!trp_list_is_empty(&bucket->tombs)) {
+    uint32_t left = NODE_ENTRIES_PRUNE_MAX;
+    for (; left > 0 && !trp_list_is_empty(&bucket->tombs); left--) {
         trp_registry_entry_t *entry =
             TRP_CONTAINER_OF(trp_list_first(&bucket->tombs), trp_registry_entry_t, tomb);
         if (entry->version > version && now - entry->removed_at < ttl_ns &&
@@ -170,6 +174,7 @@ void trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64
         node_entries_log_clear(bucket, entry);
         node_entries_forget(bucket, entry);
     }
+    return left == 0;
 }
 
 /* ---- copies ---------------------------------------------------------------------------------- */
@@ -191,10 +196,12 @@ troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t 
             return err;
         }
         bucket->live_len++;
+    } else {
+        trp_list_remove(&entry->tomb);
     }
     entry->weight = weight;
     entry->version = version;
-    entry->is_stale = false;
+    trp_list_push_back(&bucket->told, &entry->tomb);
     return TROUPE_OK;
 }
 
@@ -202,5 +209,6 @@ void trp_node_entries_drop(trp_node_entries_t *bucket, trp_registry_entry_t *ent
 {
     TRP_ASSERT(bucket->log == NULL);
     bucket->live_len--;
+    trp_list_remove(&entry->tomb);
     node_entries_forget(bucket, entry);
 }

@@ -32,9 +32,8 @@ typedef struct trp_registry_entry {
     const trp_atom_t *group; /* Referenced; NULL: plain. */
     uint64_t version;
     uint64_t removed_at;  /* Of a tombstone. */
-    trp_node_link_t tomb; /* In the tombstones, oldest first. */
+    trp_node_link_t tomb; /* In the tombstones, oldest first; in a copy, in `told` or `stale`. */
     uint32_t weight;      /* 0: a tombstone. */
-    bool is_stale;        /* Of a copy: not yet told again by a full transfer. */
     size_t log_at;
 } trp_registry_entry_t;
 
@@ -51,6 +50,8 @@ typedef struct trp_node_entries {
     size_t live_len;
     size_t tomb_len;
     trp_list_t tombs;
+    trp_list_t told,
+        stale;           /* Of a copy. Stale entries go, unless a full transfer tells them again. */
     trp_log_item_t *log; /* NULL in a copy. */
     size_t log_len;
     size_t log_capacity;
@@ -72,8 +73,8 @@ troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t
 size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version);
 
 /* Drops the tombstones that are not newer than `version`, or older than `ttl_ns`, or more than
- * `tomb_max`. */
-void trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
+ * `tomb_max`. Returns true if it has left some for the next call. */
+bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
                             uint64_t ttl_ns, size_t tomb_max);
 
 /* A copy takes one element over; weight 0 takes the entry out. Neither the bucket's version nor a log

@@ -48,10 +48,19 @@ troupe_err_t trp_registry_init(trp_registry_t *registry, const trp_registry_opti
     trp_random_seed(&registry->random, options->seed);
     trp_node_entries_init(&registry->own, names);
     trp_map_init(&registry->peer_map);
+    trp_list_init(&registry->departed);
     trp_buf_init(&registry->out, TRP_GOSSIP_SIZE_MAX);
     registry->gossip_at = now + registry->options.gossip_interval_ns;
     /* All of it at once: from then on no message fails for want of memory. */
     return trp_buf_reserve(&registry->out, TRP_GOSSIP_SIZE_MAX);
+}
+
+static void registry_free_departed(trp_node_link_t *link)
+{
+    trp_registry_peer_t *peer = TRP_CONTAINER_OF(link, trp_registry_peer_t, departed_link);
+    trp_list_remove(link);
+    trp_node_entries_fini(&peer->bucket);
+    trp_free(peer);
 }
 
 void trp_registry_fini(trp_registry_t *registry)
@@ -64,6 +73,9 @@ void trp_registry_fini(trp_registry_t *registry)
     trp_map_fini(&registry->peer_map);
     if (registry->names != NULL) {
         trp_node_entries_fini(&registry->own);
+        TRP_LIST_FOREACH_SAFE (link, &registry->departed) {
+            registry_free_departed(link);
+        }
     }
     trp_buf_fini(&registry->out);
     memset(registry, 0, sizeof(*registry));
@@ -160,12 +172,6 @@ void trp_registry_remove_node(trp_registry_t *registry, uint64_t uid)
     if (peer == NULL) {
         return;
     }
-    TRP_MAP_FOREACH(item, &peer->bucket.map)
-    {
-        const trp_registry_entry_t *entry = trp_node_entries_entry(item);
-        registry->sink.entry(registry->sink.context, uid, entry->name, entry->group, 0);
-    }
-    registry->entry_len -= peer->bucket.live_len;
     (void)trp_map_remove(&registry->peer_map, uid, NULL);
     for (uint32_t i = 0; i < registry->peer_len; i++) {
         if (registry->peers[i] == peer) {
@@ -174,11 +180,24 @@ void trp_registry_remove_node(trp_registry_t *registry, uint64_t uid)
             break;
         }
     }
-    trp_node_entries_fini(&peer->bucket);
-    trp_free(peer);
+    trp_list_append(&peer->bucket.stale, &peer->bucket.told);
+    trp_list_push_back(&registry->departed, &peer->departed_link);
     registry->gone[registry->gone_at] = uid;
     registry->gone_at = (registry->gone_at + 1) % TRP_REGISTRY_GONE_MAX;
     registry->sink.acked(registry->sink.context);
+}
+
+uint64_t trp_registry_drop_departed(trp_registry_t *registry, int64_t *budget)
+{
+    trp_node_link_t *link = trp_list_first(&registry->departed);
+    trp_registry_peer_t *peer =
+        link != NULL ? TRP_CONTAINER_OF(link, trp_registry_peer_t, departed_link) : NULL;
+    if (peer == NULL || !trp_registry_sweep(registry, peer, budget)) {
+        return 0;
+    }
+    const uint64_t uid = peer->uid;
+    registry_free_departed(link);
+    return uid;
 }
 
 void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_reachable,
@@ -200,7 +219,7 @@ void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_
 /* Whether the copy of its bucket is known to miss something. */
 static bool registry_misses(const trp_registry_peer_t *peer)
 {
-    return peer->bucket.version < peer->head || !peer->is_synced;
+    return peer->bucket.version < peer->head || !peer->is_synced || peer->is_sweeping;
 }
 
 void trp_registry_on_session(trp_registry_t *registry, uint64_t uid, uint64_t now)
@@ -380,9 +399,10 @@ uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now)
         uint64_t peer_next = registry_tick_peer(registry, registry->peers[i], now);
         next = peer_next < next ? peer_next : next;
     }
-    trp_node_entries_prune(&registry->own, registry_acked_by_all(registry), now,
-                           registry->options.tombstone_ns, registry->options.tombstones_max);
-    return next;
+    return trp_node_entries_prune(&registry->own, registry_acked_by_all(registry), now,
+                                  registry->options.tombstone_ns, registry->options.tombstones_max)
+               ? now
+               : next;
 }
 
 /* ---- version vectors ------------------------------------------------------------------------- */
@@ -549,13 +569,16 @@ static void registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *pe
     }
 }
 
-/* A removed entry stays in the map as a tombstone, so the map can be walked meanwhile. */
-void trp_registry_withdraw(trp_registry_t *registry, uint64_t now)
+void trp_registry_withdraw(trp_registry_t *registry, uint64_t *after, uint64_t last,
+                           int64_t *budget, uint64_t now)
 {
-    TRP_MAP_FOREACH(item, &registry->own.map)
-    {
-        const trp_registry_entry_t *entry = trp_node_entries_entry(item);
-        if (entry->name->space != TRP_SPACE_PATH || trp_joined_name_is(entry->name)) {
+    const trp_node_entries_t *own = &registry->own;
+    while (*after < last && (*budget)-- > 0) {
+        const size_t at = trp_node_entries_after(own, *after);
+        const trp_registry_entry_t *entry = at < own->log_len ? own->log[at].entry : NULL;
+        *after = at < own->log_len ? own->log[at].version : last;
+        if (entry != NULL &&
+            (entry->name->space != TRP_SPACE_PATH || trp_joined_name_is(entry->name))) {
             (void)!trp_registry_set(registry, entry->name, entry->group, 0, now);
         }
     }

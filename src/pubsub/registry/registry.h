@@ -45,8 +45,10 @@ void trp_registry_fini(trp_registry_t *registry);
 /* Sets the weight of an entry of this node; spread by the next flush. TROUPE_ENOMEM. */
 troupe_err_t trp_registry_set(trp_registry_t *registry, const trp_atom_t *name,
                               const trp_atom_t *group, uint32_t weight, uint64_t now);
-/* Removes every entry of this node but its paths. */
-void trp_registry_withdraw(trp_registry_t *registry, uint64_t now);
+/* Removes the entries of this node but its paths, from version `*after` on, each for one of `*budget`. Advances
+ * `*after` to `last` in the end. */
+void trp_registry_withdraw(trp_registry_t *registry, uint64_t *after, uint64_t last,
+                           int64_t *budget, uint64_t now);
 /* The version that the changes made so far have. */
 static inline uint64_t trp_registry_version(const trp_registry_t *registry)
 {
@@ -61,8 +63,10 @@ uint32_t trp_registry_acked(const trp_registry_t *registry, uint64_t version, ui
 
 /* TROUPE_EEXIST; TROUPE_EREFUSED for a uid that was removed; TROUPE_EFULL; TROUPE_ENOMEM. */
 troupe_err_t trp_registry_add_node(trp_registry_t *registry, uint64_t uid, uint64_t now);
-/* The node is gone for good, and its bucket with it. */
+/* The node is gone for good, but its entries stay until trp_registry_drop_departed. */
 void trp_registry_remove_node(trp_registry_t *registry, uint64_t uid);
+/* Drops entries of the first removed node, each for one of `*budget`. Returns its uid after the last, or else 0. */
+uint64_t trp_registry_drop_departed(trp_registry_t *registry, int64_t *budget);
 void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_reachable,
                                 uint64_t now);
 /* A session with the node has begun: what either has said before may have been lost, and is not waited for. */

@@ -146,41 +146,24 @@ void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint
 
 static void delta_begin_full(trp_registry_peer_t *peer, const trp_gossip_t *delta)
 {
-    TRP_MAP_FOREACH(item, &peer->bucket.map)
-    {
-        trp_node_entries_entry(item)->is_stale = true;
-    }
+    trp_list_append(&peer->bucket.stale, &peer->bucket.told);
     peer->bucket.version = 0;
     peer->bucket.floor = delta->floor;
     peer->is_sweeping = true;
 }
 
-/* One walk over the map, dropping stale entries. Backwards, since closing a hole moves later entries
- * forward; one that wraps round the end may be missed, so the caller walks until nothing is found. */
-static size_t delta_sweep(trp_registry_t *registry, trp_registry_peer_t *peer)
+bool trp_registry_sweep(trp_registry_t *registry, trp_registry_peer_t *peer, int64_t *budget)
 {
-    size_t dropped = 0;
-    size_t at = trp_hash_table_capacity(&peer->bucket.map);
-    while (at-- > 0) {
-        const trp_map_entry_t *item = trp_hash_table_at(&peer->bucket.map, &trp_map_kind, at);
-        if (item->key == 0 || !trp_node_entries_entry(item)->is_stale) {
-            continue;
+    TRP_LIST_FOREACH_SAFE (link, &peer->bucket.stale) {
+        if ((*budget)-- <= 0) {
+            return false;
         }
-        trp_registry_entry_t *stale = trp_node_entries_entry(item);
+        trp_registry_entry_t *stale = TRP_CONTAINER_OF(link, trp_registry_entry_t, tomb);
         registry->sink.entry(registry->sink.context, peer->uid, stale->name, stale->group, 0);
         trp_node_entries_drop(&peer->bucket, stale);
         registry->entry_len--;
-        dropped++;
     }
-    return dropped;
-}
-
-/* Drops what the full transfer did not tell again. */
-static void delta_end_full(trp_registry_t *registry, trp_registry_peer_t *peer)
-{
-    while (delta_sweep(registry, peer) > 0) {
-    }
-    peer->is_sweeping = false;
+    return true;
 }
 
 static troupe_err_t delta_intern(trp_registry_t *registry, const trp_gossip_element_t *element,
@@ -267,12 +250,14 @@ static void delta_taken(trp_registry_t *registry, trp_registry_peer_t *peer,
                         const trp_gossip_t *delta, uint64_t now)
 {
     if (peer->is_sweeping && delta->to == delta->head) {
-        delta_end_full(registry, peer);
+        int64_t budget = registry->options.delta_len_max; /* The next answer continues the sweep. */
+        peer->is_sweeping = !trp_registry_sweep(registry, peer, &budget);
     }
-    if (peer->bucket.version < peer->head) {
+    if (peer->bucket.version < peer->head || peer->is_sweeping) {
         trp_registry_want(registry, peer, now);
-    } else {
+    } else if (!peer->is_synced) {
         peer->is_synced = true;
+        peer->synced_version = peer->bucket.version;
     }
     if (!peer->is_sweeping) {
         registry->sink.received(registry->sink.context, peer->uid, peer->bucket.version);

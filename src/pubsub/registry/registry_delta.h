@@ -22,6 +22,9 @@ void trp_registry_want_again(trp_registry_t *registry, trp_registry_peer_t *peer
 /* Sends the newest version without elements, which the peer acknowledges or finds a gap before. */
 void trp_registry_probe(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);
 
+/* Drops stale entries of a copy, each for one of `*budget`. Returns true if none is left. */
+bool trp_registry_sweep(trp_registry_t *registry, trp_registry_peer_t *peer, int64_t *budget);
+
 void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer,
                           const trp_gossip_t *want);
 troupe_err_t trp_registry_on_delta(trp_registry_t *registry, trp_registry_peer_t *peer,

@@ -54,7 +54,9 @@ typedef struct trp_registry_peer {
     uint64_t acked;            /* Of ours, in effect there. */
     uint64_t probe_at;         /* When to ask for an acknowledgement that is missing. */
     uint64_t want_until;       /* An answer to our want is awaited until then; 0: none is. */
+    uint64_t synced_version;   /* Of the copy, when `is_synced` was set. */
     uint32_t want_nonce;
+    trp_node_link_t departed_link;
     bool is_reachable;
     bool is_sweeping; /* A full transfer is running: stale entries go at its end. */
     bool is_heard;    /* Something of it has come: it knows this node. */
@@ -86,7 +88,8 @@ typedef struct trp_registry {
     trp_registry_peer_t **peers;
     uint32_t peer_len;
     uint32_t peer_capacity;
-    trp_map_t peer_map; /* uid -> trp_registry_peer_t */
+    trp_map_t peer_map;  /* uid -> trp_registry_peer_t */
+    trp_list_t departed; /* Removed members whose entries are still being dropped. */
     uint32_t next_nonce;
     size_t entry_len; /* Of all copies. */
     trp_buf_t out;    /* Scratch for encoding. */

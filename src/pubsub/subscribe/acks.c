@@ -20,6 +20,7 @@ void trp_acks_init(trp_acks_t *acks, const trp_acks_sink_t *sink)
 {
     memset(acks, 0, sizeof(*acks));
     acks->sink = *sink;
+    trp_list_init(&acks->held);
     trp_list_init(&acks->near);
     trp_list_init(&acks->cluster);
 }
@@ -39,6 +40,7 @@ static void acks_free_all(trp_list_t *list)
 
 void trp_acks_fini(trp_acks_t *acks)
 {
+    acks_free_all(&acks->held);
     acks_free_all(&acks->near);
     acks_free_all(&acks->cluster);
     acks->len = 0;
@@ -133,19 +135,41 @@ void trp_acks_add(trp_acks_t *acks, const trp_ack_wish_t *wish)
     trp_list_link_init(&entry->link);
     entry->sequence = acks->sequence;
     entry->wish = *wish;
-    trp_list_push_back(&acks->near, &entry->link);
+    const bool is_held = wish->updates > acks->updates || !trp_list_is_empty(&acks->held);
+    trp_list_push_back(is_held ? &acks->held : &acks->near, &entry->link);
     acks->len++;
     acks_settle(acks);
 }
 
+void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget)
+{
+    acks->updates = updates;
+    TRP_LIST_FOREACH_SAFE (link, &acks->held) {
+        if (acks_entry(link)->wish.updates > updates || (*budget)-- <= 0) {
+            break;
+        }
+        trp_list_remove(link);
+        acks_entry(link)->sequence = acks->sequence;
+        trp_list_push_back(&acks->near, link);
+    }
+    acks_settle(acks);
+}
+
+/* Versions grow along the list, so behind a wish that waits, only a deadline can end one. */
 void trp_acks_check(trp_acks_t *acks, uint64_t now)
 {
+    bool is_behind = false;
     TRP_LIST_FOREACH_SAFE (link, &acks->cluster) {
         acks_entry_t *entry = acks_entry(link);
-        if (acks_try_cluster(acks, &entry->wish, now)) {
+        if ((!is_behind || now >= entry->wish.deadline) &&
+            acks_try_cluster(acks, &entry->wish, now)) {
             trp_list_remove(&entry->link);
             acks->len--;
             trp_free(entry);
+        } else if (now == 0) {
+            return;
+        } else {
+            is_behind = true;
         }
     }
 }

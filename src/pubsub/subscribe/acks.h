@@ -38,6 +38,7 @@ typedef struct trp_ack_wish {
     uint64_t version;   /* Of the registry that members must have. */
     uint64_t deadline;  /* Of CLUSTER. */
     troupe_err_t error; /* Not OK: fulfilled at once with that. */
+    uint64_t updates;   /* So many of the directory's updates must be done first. */
 } trp_ack_wish_t;
 
 /* What a wish has come to. */
@@ -63,6 +64,8 @@ typedef struct trp_acks {
     uint64_t told[TRP_ROUTE_CACHES_MAX];
     uint64_t owed[TRP_ROUTE_CACHES_MAX]; /* The number that it began to owe with. */
     uint64_t applied[TRP_ROUTE_CACHES_MAX];
+    uint64_t updates;   /* That are done. */
+    trp_list_t held;    /* Wait for updates, oldest first. */
     trp_list_t near;    /* Wait for dispatchers, oldest first. */
     trp_list_t cluster; /* Wait for members. */
     size_t len;
@@ -95,7 +98,10 @@ void trp_acks_applied(trp_acks_t *acks, uint32_t cache, uint64_t sequence);
  * TROUPE_ENOMEM (one of a peer is dropped: the peer asks again). */
 void trp_acks_add(trp_acks_t *acks, const trp_ack_wish_t *wish);
 
-/* Members or the time have changed. */
+/* So many of the directory's updates are done. Each wish that has waited for them costs one of `*budget`. */
+void trp_acks_updated(trp_acks_t *acks, uint64_t updates, int64_t *budget);
+
+/* Members or the time have changed. With `now` 0, no deadline is checked. */
 void trp_acks_check(trp_acks_t *acks, uint64_t now);
 
 #endif

@@ -19,6 +19,8 @@
 #define MEDIATOR_SWEEP_NS (250 * TRP_NS_PER_MS)
 #define MEDIATOR_SWEEP_LEN 4096u /* Topics looked at in one sweep: all of a million in a minute. */
 #define MEDIATOR_STATS_NS TRP_NS_PER_S
+#define MEDIATOR_SLICE_LEN                                                                         \
+    8192 /* Topics, places and entries that one round of the dispatcher works on. */
 
 struct trp_mediator {
     trp_pubsub_t *pubsub;
@@ -31,9 +33,16 @@ struct trp_mediator {
     uint64_t flushed_at;
     uint64_t sweep_at;
     uint64_t stats_at;
-    uint64_t withdrawn_version; /* Of the registry; 0: there was nothing to withdraw. */
+    uint64_t withdrawn_version;             /* Of the registry; 0: there was nothing to withdraw. */
+    uint64_t withdraw_after, withdraw_last; /* The versions that are yet to be withdrawn. */
+    trp_alarm_t resume;                     /* Continues the work that a slice has left. */
+    uint64_t slice_at;
+    int64_t budget; /* What is left of that slice. */
     trp_log_limit_t refused_limit;
 };
+
+static void mediator_work(trp_mediator_t *mediator);
+static void mediator_relinked(trp_mediator_t *mediator, uint64_t uid, uint64_t version);
 
 /* ---- telling dispatchers ---------------------------------------------------------------------- */
 
@@ -65,7 +74,7 @@ static troupe_err_t mediator_directory(trp_mediator_t *mediator, const trp_placi
     trp_directory_t *directory = &mediator->pubsub->directory;
     trp_topic_change_t change;
     if (placing->name->space == TRP_SPACE_PATTERN) {
-        return trp_directory_place_pattern(directory, placing, mediator_on_change, mediator);
+        return trp_directory_place_pattern(directory, placing);
     }
     troupe_err_t err = trp_directory_place(directory, placing, &change);
     if (change.targets != NULL) {
@@ -75,8 +84,9 @@ static troupe_err_t mediator_directory(trp_mediator_t *mediator, const trp_placi
 }
 
 /* The tick checks the deadlines of acknowledgements, so it must not rest while one is waiting. */
-static void mediator_add_ack(trp_mediator_t *mediator, const trp_ack_wish_t *wish)
+static void mediator_add_ack(trp_mediator_t *mediator, trp_ack_wish_t *wish)
 {
+    wish->updates = mediator->pubsub->directory.updates_queued;
     trp_dispatcher_t *d = mediator->d;
     trp_acks_add(&mediator->acks, wish);
     if (d != NULL && mediator->acks.len > 0 &&
@@ -185,6 +195,7 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size)
     }
     trp_intern_unref(&shard->pubsub->names, &place.name);
     trp_intern_unref(&shard->pubsub->names, &place.group);
+    mediator_work(mediator);
 }
 
 void trp_mediator_applied(trp_dispatcher_t *d, void *payload, size_t size)
@@ -204,6 +215,7 @@ static void mediator_on_ack(void *context, const trp_subscribe_ack_t *ack)
     trp_mediator_t *mediator = context;
     if (ack->wish.kind == TRP_ACK_PEER) {
         trp_registry_ack(&mediator->registry, ack->wish.token, ack->wish.version);
+        mediator_relinked(mediator, ack->wish.token, ack->wish.version);
         return;
     }
     trp_acked_message_t acked = {.token = ack->wish.token, .error = (uint32_t)ack->wish.error};
@@ -287,14 +299,16 @@ static void mediator_received(void *context, uint64_t owner, uint64_t version)
 static void mediator_acked(void *context)
 {
     trp_mediator_t *mediator = context;
-    trp_acks_check(&mediator->acks, mediator->d != NULL ? mediator->d->now : 0);
+    trp_acks_check(&mediator->acks, 0);
 }
 
 /* ---- members and messages ----------------------------------------------------------------------- */
 
 static void mediator_synced(trp_mediator_t *mediator)
 {
-    atomic_store_explicit(&mediator->pubsub->is_synced, trp_registry_is_synced(&mediator->registry),
+    atomic_store_explicit(&mediator->pubsub->is_synced,
+                          trp_registry_is_synced(&mediator->registry) &&
+                              !trp_directory_has_updates(&mediator->pubsub->directory),
                           memory_order_release);
 }
 
@@ -311,8 +325,7 @@ static void mediator_up(trp_mediator_t *mediator, uint64_t uid)
 static void mediator_reachable(trp_mediator_t *mediator, uint64_t uid, bool is_reachable)
 {
     trp_registry_set_reachable(&mediator->registry, uid, is_reachable, mediator->d->now);
-    troupe_err_t err = trp_directory_set_reachable(&mediator->pubsub->directory, uid, is_reachable,
-                                                   mediator_on_change, mediator);
+    troupe_err_t err = trp_directory_set_reachable(&mediator->pubsub->directory, uid, is_reachable);
     (void)err; /* Groups may then still choose it; what is sent to it is counted. */
 }
 
@@ -322,6 +335,58 @@ static void mediator_missing(trp_mediator_t *mediator, uint64_t uid, trp_missing
     TRP_LOG(err != TROUPE_OK ? mediator->pubsub->options.log : NULL, TROUPE_LOG_PUBSUB,
             TROUPE_LOG_ERROR, "pubsub.node_lost", "node=%llx error=%s", (unsigned long long)uid,
             troupe_err_name(err));
+}
+
+/* That version of a member's subscriptions is in effect. */
+static void mediator_relinked(trp_mediator_t *mediator, uint64_t uid, uint64_t version)
+{
+    trp_registry_peer_t *peer = trp_registry_peer(&mediator->registry, uid);
+    if (peer != NULL && peer->is_relinked && peer->is_synced && version >= peer->synced_version) {
+        peer->is_relinked = false;
+        mediator_missing(mediator, uid, TRP_MISSING_NONE);
+    }
+}
+
+static void mediator_gone(trp_mediator_t *mediator, uint64_t uid)
+{
+    mediator_reachable(mediator, uid, true);
+    mediator_missing(mediator, uid, TRP_MISSING_NONE);
+}
+
+/* Does a slice of the work that grows with the number of topics, because membership shares this thread. */
+static void mediator_work(trp_mediator_t *mediator)
+{
+    trp_directory_t *directory = &mediator->pubsub->directory;
+    trp_registry_t *registry = &mediator->registry;
+    const uint64_t now = mediator->d->now;
+    int64_t *budget = &mediator->budget;
+    *budget = mediator->slice_at != now ? MEDIATOR_SLICE_LEN : *budget;
+    mediator->slice_at = now;
+    if (mediator->withdraw_after < mediator->withdraw_last) {
+        trp_registry_withdraw(registry, &mediator->withdraw_after, mediator->withdraw_last, budget,
+                              now);
+        const uint64_t version = trp_registry_version(registry);
+        mediator->withdrawn_version = version != mediator->withdraw_last ? version : 0;
+        mediator_flush(mediator);
+    }
+    for (uint64_t uid = 0; (uid = trp_registry_drop_departed(registry, budget)) != 0;) {
+        mediator_gone(mediator, uid);
+    }
+    /* Also before the updates, which may use up every slice. */
+    trp_acks_updated(&mediator->acks, directory->updates_done, budget);
+    trp_directory_update(directory, budget, mediator_on_change, mediator);
+    trp_acks_updated(&mediator->acks, directory->updates_done, budget);
+    if (*budget <= 0) {
+        trp_alarm_set(mediator->d, &mediator->resume, now + 1);
+    }
+}
+
+static void mediator_resume(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_mediator_t *mediator = TRP_CONTAINER_OF(alarm, trp_mediator_t, resume);
+    mediator_work(mediator);
+    mediator_synced(mediator);
 }
 
 static void mediator_link(trp_mediator_t *mediator, uint64_t uid, trp_node_change_t change)
@@ -353,9 +418,10 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size)
         mediator_up(mediator, message.uid);
         break;
     case TRP_NODE_GONE:
+        if (trp_registry_peer(&mediator->registry, message.uid) == NULL) {
+            mediator_gone(mediator, message.uid);
+        }
         trp_registry_remove_node(&mediator->registry, message.uid);
-        mediator_reachable(mediator, message.uid, true);
-        mediator_missing(mediator, message.uid, TRP_MISSING_NONE);
         break;
     case TRP_NODE_LINKED:
     case TRP_NODE_UNLINKED:
@@ -367,7 +433,7 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size)
         mediator_reachable(mediator, message.uid, message.what == TRP_NODE_REACHABLE);
         break;
     }
-    mediator_synced(mediator);
+    mediator_resume(d, &mediator->resume);
 }
 
 void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t bytes)
@@ -377,20 +443,15 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
         return;
     }
     /* While somebody joins, others may know of it a moment sooner than it of them: they say it again. */
-    trp_registry_peer_t *peer = trp_registry_peer(&mediator->registry, uid);
-    const bool is_known = peer != NULL;
+    const bool is_known = trp_registry_peer(&mediator->registry, uid) != NULL;
     troupe_err_t err = trp_registry_receive(&mediator->registry, uid, bytes, d->now);
-    if (is_known && peer->is_relinked && peer->is_synced) {
-        peer->is_relinked = false;
-        mediator_missing(mediator, uid, TRP_MISSING_NONE);
-    }
     if (err != TROUPE_OK) {
         TRP_LOG_LIMITED(mediator->pubsub->options.log, &mediator->refused_limit, d->now,
                         TROUPE_LOG_PUBSUB, is_known ? TROUPE_LOG_WARN : TROUPE_LOG_DEBUG,
                         "registry.refused", "node=%llx error=%s", (unsigned long long)uid,
                         troupe_err_name(err));
     }
-    mediator_synced(mediator);
+    mediator_resume(d, &mediator->resume);
 }
 
 void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid)
@@ -422,14 +483,12 @@ bool trp_mediator_withdraw(trp_mediator_t *mediator)
         return true;
     }
     if (!atomic_exchange(&mediator->pubsub->is_withdrawn, true)) {
-        uint64_t before = trp_registry_version(registry);
-        trp_registry_withdraw(registry, mediator->d->now);
-        mediator->withdrawn_version =
-            trp_registry_version(registry) != before ? trp_registry_version(registry) : 0;
-        mediator_flush(mediator);
+        mediator->withdraw_last = trp_registry_version(registry);
+        mediator_work(mediator);
     }
     (void)trp_registry_acked(registry, mediator->withdrawn_version, &missing, 1, &missing_len);
-    return missing_len == 0 || mediator->withdrawn_version == 0;
+    return mediator->withdraw_after >= mediator->withdraw_last &&
+           (missing_len == 0 || mediator->withdrawn_version == 0);
 }
 
 /* ---- time --------------------------------------------------------------------------------------- */
@@ -500,6 +559,7 @@ troupe_err_t trp_mediator_create(trp_pubsub_t *pubsub, trp_mediator_t **ret_medi
     trp_acks_sink_t acks = {mediator, mediator_on_ack, mediator_count_acked};
     mediator->pubsub = pubsub;
     mediator->tick.fn = mediator_tick;
+    mediator->resume.fn = mediator_resume;
     mediator->flush.fn = mediator_flush_alarm;
     trp_acks_init(&mediator->acks, &acks);
     if (err == TROUPE_OK) {
@@ -534,5 +594,6 @@ void trp_mediator_detach(trp_mediator_t *mediator)
 {
     trp_alarm_cancel(mediator->d, &mediator->tick);
     trp_alarm_cancel(mediator->d, &mediator->flush);
+    trp_alarm_cancel(mediator->d, &mediator->resume);
     mediator->d = NULL;
 }

@@ -113,6 +113,25 @@ bool trp_pattern_matches(trp_view_t pattern, trp_view_t name)
     return name_done;
 }
 
+uint32_t trp_pattern_keys(trp_view_t name, bool is_pattern, uint64_t seed,
+                          uint64_t ret_keys[TRP_PATTERN_KEYS_MAX])
+{
+    uint32_t len = 0;
+    uint32_t depth = 0;
+    bool is_done = false;
+    for (trp_view_t token; depth < TRP_PATTERN_DEPTH_MAX && pattern_next(&name, &is_done, &token);
+         depth++) {
+        if (is_pattern && pattern_is(token, PATTERN_REST)) {
+            return len;
+        }
+        if (!pattern_is(token, PATTERN_ONE)) {
+            ret_keys[len++] = trp_hash_bytes(token.data, token.size, seed) + depth;
+        }
+    }
+    ret_keys[len] = depth;
+    return len + 1;
+}
+
 /* ---- nodes ----------------------------------------------------------------------------------- */
 
 static uint64_t trie_slot_hash(const void *slot, const void *context)

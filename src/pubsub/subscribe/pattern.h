@@ -45,6 +45,12 @@ troupe_err_t trp_pattern_check(trp_view_t pattern);
 /* Whether a well-formed pattern matches a name. */
 bool trp_pattern_matches(trp_view_t pattern, trp_view_t name);
 
+/* Hashes each token but wildcards with its position, and the number of tokens. A name has all keys of each pattern that
+ * matches it. Returns the number of keys. */
+#define TRP_PATTERN_KEYS_MAX (TRP_PATTERN_DEPTH_MAX + 1)
+uint32_t trp_pattern_keys(trp_view_t name, bool is_pattern, uint64_t seed,
+                          uint64_t ret_keys[TRP_PATTERN_KEYS_MAX]);
+
 troupe_err_t trp_trie_init(trp_trie_t *trie, uint64_t seed);
 void trp_trie_fini(trp_trie_t *trie);
 

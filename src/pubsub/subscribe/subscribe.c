@@ -11,6 +11,7 @@
 #include "base/memory.h"
 #include "base/sized.h"
 #include "pubsub/confirm/confirm.h"
+#include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/slow_subscriber.h"
 #include "pubsub/registry/joined_name.h"
 #include "pubsub/subscribe/flush.h"
@@ -152,8 +153,8 @@ static void subscribe_wake(trp_pubsub_shard_t *shard, const trp_atom_t *name, bo
     if (topic != NULL) {
         trp_confirm_wake(shard, topic);
     } else if (has_group) {
-        for (uint32_t id = 0; (topic = trp_route_cache_next_waiting(&shard->cache, &id)) != NULL;) {
-            trp_confirm_wake(shard, topic);
+        TRP_LIST_FOREACH_SAFE (link, &shard->cache.waiting) {
+            trp_confirm_wake(shard, TRP_CONTAINER_OF(link, trp_waiting_t, link)->topic);
         }
     }
 }

@@ -124,6 +124,7 @@ static void a_delta_is_taken_from_its_owner(void)
     CHECK_OK(receive(PEER)); /* Once more changes nothing, but is acknowledged again. */
     CHECK_EQ_U64(entries, 5);
     trp_registry_remove_node(&registry, PEER);
+    (void)trp_registry_drop_departed(&registry, &(int64_t){INT64_MAX});
     CHECK_EQ_U64(entries, 0);
     CHECK_EQ_U64(registry.entry_len, 0);
     finish();
@@ -148,6 +149,7 @@ static void a_removed_node_is_heard_no_more(void)
 {
     start();
     trp_registry_remove_node(&registry, PEER);
+    (void)trp_registry_drop_departed(&registry, &(int64_t){INT64_MAX});
     make_delta(PEER, 0, 5, 5, 0);
     CHECK_ERR(receive(PEER), TROUPE_EREFUSED);
     CHECK_ERR(trp_registry_add_node(&registry, PEER, 3), TROUPE_EREFUSED);

@@ -73,6 +73,11 @@ static void on_change(void *context, const trp_topic_change_t *change)
     trp_snapshot_unref(&targets);
 }
 
+static void update(void)
+{
+    trp_directory_update(&world.directory, &(int64_t){(int64_t)UINT32_MAX * 2}, on_change, NULL);
+}
+
 static troupe_err_t place(trp_space_t space, const char *name, const char *group, uint64_t node,
                           uint32_t weight)
 {
@@ -90,7 +95,8 @@ static troupe_err_t place(trp_space_t space, const char *name, const char *group
         placing.node = node < 2 ? 0 : node;
         placing.cache = node < 2 ? (uint8_t)node : 0;
         if (space == TRP_SPACE_PATTERN) {
-            err = trp_directory_place_pattern(&world.directory, &placing, on_change, NULL);
+            err = trp_directory_place_pattern(&world.directory, &placing);
+            update();
         } else {
             err = trp_directory_place(&world.directory, &placing, &change);
         }
@@ -198,12 +204,14 @@ static void groups_leave_out_members_that_cannot_be_reached(void)
     CHECK_EQ_U64(hits[0], 2);
     CHECK_EQ_U64(hits[1], 3);
     CHECK_EQ_U64(hits[2], 5);
-    CHECK_OK(trp_directory_set_reachable(&world.directory, NODE_C, false, on_change, NULL));
+    CHECK_OK(trp_directory_set_reachable(&world.directory, NODE_C, false));
+    update();
     CHECK_EQ_U64(topic->targets->groups[0].weight, 5);
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", 1, 0));
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", NODE_B, 0));
     CHECK_EQ_U64(topic->targets->groups[0].weight, 5); /* There is nobody else. */
-    CHECK_OK(trp_directory_set_reachable(&world.directory, NODE_C, true, on_change, NULL));
+    CHECK_OK(trp_directory_set_reachable(&world.directory, NODE_C, true));
+    update();
     CHECK_EQ_U64(topic->targets->groups[0].weight, 5);
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", NODE_C, 0));
     CHECK_EQ_U64(topic->targets->group_len, 0);
