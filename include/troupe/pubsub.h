@@ -146,10 +146,10 @@ typedef struct troupe_published {
 typedef enum troupe_slow {
     TROUPE_SLOW_MAILBOX = 0,     /* Its mailbox's own bounds and policy decide. */
     TROUPE_SLOW_DROP_NEWEST = 1, /* The message that comes is dropped. */
-    /* Drops the oldest queued message of this subscription and topic. This scans the mailbox, so
-     * use a dedicated actor if other traffic is heavy. */
+    /* Drops the oldest queued message of this subscription and topic. If a pattern has none of
+     * that topic queued, its oldest message of any topic is dropped. */
     TROUPE_SLOW_DROP_OLDEST = 2,
-    TROUPE_SLOW_KEEP_LATEST = 3, /* DROP_OLDEST with a queue of 1; scans at each publish. */
+    TROUPE_SLOW_KEEP_LATEST = 3, /* Keeps only the newest message of each topic. */
 } troupe_slow_t;
 
 typedef struct troupe_subscribe_options {

@@ -15,8 +15,8 @@ typedef enum troupe_route {
     TROUPE_ROUTE_RANDOM,
     TROUPE_ROUTE_BROADCAST,
     TROUPE_ROUTE_CONSISTENT_HASH, /* By `hash_key`; rendezvous hashing (Thaler, Ravishankar 1998). */
-    /* The local routee with the fewest messages in flight or queued. Remote routees get their turn
-     * as in round robin. */
+    /* The local routee with the fewest messages in flight or queued, among the next 64. Remote
+     * routees get their turn as in round robin. */
     TROUPE_ROUTE_SMALLEST_MAILBOX,
 } troupe_route_t;
 

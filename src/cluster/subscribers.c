@@ -9,6 +9,7 @@
 #include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/ref_map.h"
 #include "cluster/driver_state.h"
 
 #define SUBSCRIBERS_MAX 1024
@@ -21,22 +22,22 @@ typedef struct subscriber {
 typedef struct subscribers {
     trp_cluster_t *cluster;
     subscriber_t *items;
+    trp_ref_map_t places; /* Their indexes + 1. */
     size_t len;
 } subscribers_t;
 
 static size_t subscribers_find(const subscribers_t *list, troupe_ref_t ref)
 {
-    size_t at = 0;
-    while (at < list->len && !troupe_ref_equal(list->items[at].ref, ref)) {
-        at++;
-    }
-    return at;
+    const size_t place = trp_ref_map_get(&list->places, ref);
+    return place != 0 ? place - 1 : list->len;
 }
 
 static void subscribers_remove(subscribers_t *list, size_t at)
 {
     TRP_ASSERT(at < list->len);
     list->len--;
+    (void)trp_ref_map_set(&list->places, list->items[list->len].ref, at + 1);
+    (void)trp_ref_map_set(&list->places, list->items[at].ref, 0);
     list->items[at] = list->items[list->len];
 }
 
@@ -163,6 +164,9 @@ static troupe_err_t subscribers_add(troupe_actor_t *self, subscribers_t *list,
     if (err != TROUPE_OK) {
         return err;
     }
+    if (!trp_ref_map_set(&list->places, subscriber->ref, at + 1)) {
+        return TROUPE_ENOMEM;
+    }
     list->len = at == list->len ? at + 1 : list->len;
     list->items[at] = *subscriber;
     return subscribers_tell_all(list, self->dispatcher, subscriber);
@@ -212,6 +216,7 @@ static void subscribers_stop(troupe_actor_t *self, void *state, troupe_err_t rea
     (void)self;
     (void)reason;
     list->cluster->subscribers = NULL;
+    trp_hash_table_fini(&list->places);
     trp_free(list->items);
     list->items = NULL;
 }

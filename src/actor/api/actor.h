@@ -45,6 +45,7 @@ enum {
     TRP_CELL_UNPAUSABLE = 1 << 23, /* See trp_cell_never_pause. */
     TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
     TRP_CELL_ATTACHED = 1 << 25,   /* See trp_cell_attach. */
+    TRP_CELL_INDEXED = 1 << 30,    /* Must report each message that leaves its mailbox. */
     TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
     TRP_CELL_CLIENT = 1 << 27,     /* See trp_cell_set_client. */
     TRP_CELL_RELAYED = 1 << 28,    /* Publishes for it may wait in the relay (send.h). */
@@ -83,8 +84,8 @@ struct troupe_actor {
     trp_name_t *name; /* Its own, or its parent's if it is unnamed. NULL is the root. */
     uint64_t parent;  /* Id; 0 for guardians. */
     uint32_t child_index;
-    uint32_t cell_size; /* Bytes of the whole cell. */
-    troupe_actor_t *park_next;
+    uint32_t cell_size;            /* Bytes of the whole cell. */
+    uint32_t park_prev, park_next; /* Slots; 0: none. */
     unsigned char state[];
 };
 

@@ -16,10 +16,12 @@
 #include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/ref_map.h"
 #include "base/sized.h"
 
 #define ROUTER_COMMAND_NAME "troupe.router.order"
 #define ROUTER_COMMAND_VERSION 1u
+#define ROUTER_LOOKS_MAX 64u /* Mailboxes that are compared for one message. */
 
 typedef struct router_command {
     troupe_ref_t routee;
@@ -45,21 +47,13 @@ typedef struct router {
     troupe_hash_key_fn hash_key;
     troupe_type_t command_type;
     routee_t *routees;
+    trp_ref_map_t places; /* Their indexes + 1. */
     size_t len;
     size_t capacity;
     size_t next;
 } router_t;
 
 /* ---- routees --------------------------------------------------------------------------------- */
-
-static size_t router_find(const router_t *router, troupe_ref_t routee)
-{
-    size_t at = 0;
-    while (at < router->len && !troupe_ref_equal(router->routees[at].ref, routee)) {
-        at++;
-    }
-    return at;
-}
 
 /* Whether the routee lives on another dispatcher of this node. */
 static bool routee_uses_channel(const trp_dispatcher_t *d, troupe_ref_t routee)
@@ -74,11 +68,13 @@ static troupe_err_t router_put(troupe_actor_t *self, router_t *router, troupe_re
     if (router->len >= TROUPE_ROUTEES_MAX) {
         return TROUPE_EFULL;
     }
-    if (TRP_ARRAY_RESERVE(router->routees, router->capacity, router->len + 1, 8) != TROUPE_OK) {
+    if (TRP_ARRAY_RESERVE(router->routees, router->capacity, router->len + 1, 8) != TROUPE_OK ||
+        !trp_ref_map_set(&router->places, routee, router->len + 1)) {
         return TROUPE_ENOMEM;
     }
     troupe_err_t err = troupe_watch(self, routee);
     if (err != TROUPE_OK) {
+        (void)trp_ref_map_set(&router->places, routee, 0);
         return err;
     }
     router->routees[router->len++] = (routee_t){.ref = routee};
@@ -91,21 +87,30 @@ static troupe_err_t router_put(troupe_actor_t *self, router_t *router, troupe_re
 
 static troupe_err_t router_enter(troupe_actor_t *self, router_t *router, troupe_ref_t routee)
 {
-    bool is_there = router_find(router, routee) < router->len;
+    bool is_there = trp_ref_map_get(&router->places, routee) != 0;
     return is_there ? TROUPE_OK : router_put(self, router, routee);
 }
 
-/* Keeps the order of the others, so that the round robin skips none. */
+/* Fills the gap with another routee, and returns the new gap. */
+static size_t router_fill_gap(router_t *router, size_t gap, size_t from)
+{
+    if (from != gap) {
+        router->routees[gap] = router->routees[from];
+        (void)trp_ref_map_set(&router->places, router->routees[gap].ref, gap + 1);
+    }
+    return from;
+}
+
+/* The routees that have had their turn stay before `next`, so that the round robin skips none. */
 static void router_leave(router_t *router, troupe_ref_t routee)
 {
-    size_t at = router_find(router, routee);
-    if (at == router->len) {
+    size_t gap = trp_ref_map_get(&router->places, routee);
+    if (gap-- == 0) {
         return;
     }
-    router->len--;
-    memmove(&router->routees[at], &router->routees[at + 1],
-            (router->len - at) * sizeof(router->routees[0]));
-    router->next = router->next > at ? router->next - 1 : router->next;
+    (void)trp_ref_map_set(&router->places, routee, 0);
+    gap = gap < router->next ? router_fill_gap(router, gap, --router->next) : gap;
+    (void)router_fill_gap(router, gap, --router->len);
 }
 
 /* ---- choosing -------------------------------------------------------------------------------- */
@@ -154,7 +159,8 @@ static size_t choose_smallest(trp_dispatcher_t *d, router_t *router)
         return best;
     }
     uint64_t best_len = routee_len(d, &router->routees[best]);
-    for (size_t i = 1, at = best + 1; i < router->len && best_len > 0; i++, at++) {
+    for (size_t i = 1, at = best + 1; i < router->len && i < ROUTER_LOOKS_MAX && best_len > 0;
+         i++, at++) {
         at = at < router->len ? at : 0;
         if (router->routees[at].ref.node == d->uid) {
             uint64_t len = routee_len(d, &router->routees[at]);
@@ -223,6 +229,7 @@ static void router_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)self;
     (void)reason;
     router_t *router = state;
+    trp_hash_table_fini(&router->places);
     trp_free(router->routees);
     router->routees = NULL;
 }

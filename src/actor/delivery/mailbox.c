@@ -3,6 +3,7 @@
 
 #include "actor/delivery/mailbox.h"
 
+#include "actor/delivery/mail_index.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -120,6 +121,7 @@ void trp_mailbox_append_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
 void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first,
                          trp_message_t *last)
 {
+    trp_mail_index_drop(cell);
     for (trp_message_t *at = first;; at = at->next) {
         cell->mail_len++;
         cell->mail_size += at->size;
@@ -145,20 +147,16 @@ static bool message_passes_hold(const trp_message_t *message)
 
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    trp_message_t *message = cell->head;
-    cell->head = NULL;
-    d->backlog -= cell->mail_len * (size_t)TRP_MESSAGE_WEIGHT + cell->mail_size;
-    cell->mail_len = 0;
-    cell->mail_size = 0;
-    while (message != NULL) {
-        trp_message_t *next = message->next;
-        if (message_passes_hold(message)) {
-            urgent_push(d, cell, message);
+    trp_extra_t *extra = cell->extra;
+    for (trp_message_t *next;
+         (next = extra->searched != NULL ? extra->searched->next : cell->head) != NULL;) {
+        if (message_passes_hold(next)) {
+            urgent_push(d, cell, trp_mailbox_unlink(cell, extra->searched));
         } else {
-            trp_mailbox_push(d, cell, message);
+            extra->searched = next;
         }
-        message = next;
     }
+    cell->flags |= TRP_CELL_INDEXED;
 }
 
 /* ---- bounds ---------------------------------------------------------------------------------- */
@@ -211,26 +209,8 @@ static bool mailbox_is_state_change(const trp_dispatcher_t *d, const trp_message
 trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
                                        trp_message_match_fn matches, const void *context)
 {
-    trp_letter_queue_t *queue = cell->extra != NULL ? cell->extra->queue : NULL;
-    trp_message_t *message =
-        queue != NULL ? trp_letter_queue_remove(queue, matches, context) : NULL;
-    if (message != NULL) {
-        return message;
-    }
-    trp_message_t *before = NULL;
-    for (message = cell->head; message != NULL && !matches(message, context);
-         message = message->next) {
-        before = message;
-    }
-    if (message == NULL) {
-        return NULL;
-    }
-    *(before == NULL ? &cell->head : &before->next) = message->next;
-    cell->tail = cell->tail == message ? before : cell->tail;
-    cell->mail_len--;
-    cell->mail_size -= message->size;
-    d->backlog -= trp_message_weight(message);
-    return message;
+    (void)d;
+    return trp_mailbox_take_early(cell, matches, context, UINT32_MAX);
 }
 
 /* A timer's firing stays: its timer waits for it to be taken. */

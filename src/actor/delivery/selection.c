@@ -126,7 +126,12 @@ void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t
     if (trp_names_component(&rest, name, &size) == TROUPE_OK && cell->extra != NULL) {
         uint32_t index = 0;
         uint64_t child = 0;
-        while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {
+        const bool is_literal = name[0] != '$' && strpbrk(name, "*?") == NULL;
+        if (is_literal && trp_names_find(&trp_runtime_core(d->runtime)->names, cell->id, name, size,
+                                         &child) == TROUPE_OK) {
+            selection_branch(d, &selection, child, (size_t)(rest - pattern));
+        }
+        while (!is_literal && (child = trp_children_next(&cell->extra->children, &index)) != 0) {
             if (child_matches(d, cell, child, component)) {
                 selection_branch(d, &selection, child, (size_t)(rest - pattern));
             }

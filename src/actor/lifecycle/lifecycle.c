@@ -9,6 +9,7 @@
 #include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
+#include "actor/delivery/mail_index.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"
@@ -36,7 +37,8 @@ static void lifecycle_end_extra(troupe_actor_t *cell)
     trp_alarm_cancel(d, &extra->backoff);
     trp_children_fini(&extra->children, &trp_core(d)->cells);
     trp_supervise_fini(extra);
-    trp_free(extra->watchers.refs);
+    trp_hash_table_fini(&extra->watchers.others);
+    trp_mail_index_drop(cell);
     trp_free(extra->becomes);
     trp_cell_slab_put(&trp_core(d)->cells, extra, sizeof(*extra));
     cell->extra = NULL;
@@ -186,18 +188,17 @@ static void end_tell(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t rea
 static void cell_unpark(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_parking_t *parking = cell->parking;
-    troupe_actor_t *before = NULL;
-    for (troupe_actor_t *at = parking->first; at != cell; at = at->park_next) {
-        TRP_ASSERT(at != NULL);
-        before = at;
-    }
+    troupe_actor_t *before = trp_parking_cell(d, cell->park_prev);
+    troupe_actor_t *after = trp_parking_cell(d, cell->park_next);
     if (before == NULL) {
-        parking->first = cell->park_next;
+        parking->first = after;
     } else {
         before->park_next = cell->park_next;
     }
-    if (parking->last == cell) {
+    if (after == NULL) {
         parking->last = before;
+    } else {
+        after->park_prev = cell->park_prev;
     }
     parking->len--;
     trp_core(d)->parked--;

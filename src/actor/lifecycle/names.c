@@ -236,8 +236,8 @@ static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, c
     return TROUPE_OK;
 }
 
-static troupe_err_t names_find(trp_names_t *names, uint64_t parent_id, const char *text,
-                               size_t size, uint64_t *ret_id)
+troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size,
+                            uint64_t *ret_id)
 {
     if (text[0] == UNNAMED_MARK) {
         return unnamed_find(names, parent_id, text + 1, ret_id);
@@ -267,7 +267,7 @@ troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *r
         troupe_err_t err =
             depth == TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL : trp_names_component(&path, text, &size);
         if (err == TROUPE_OK) {
-            err = names_find(names, id, text, size, &id);
+            err = trp_names_find(names, id, text, size, &id);
         }
         if (err != TROUPE_OK) {
             return err;

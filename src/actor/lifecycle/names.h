@@ -60,6 +60,10 @@ void trp_names_close(trp_names_t *names);
 /* Writes the name of that child (TROUPE_NAME_SIZE_MAX + 1 bytes); false when it has none. */
 bool trp_names_child_text(trp_names_t *names, uint64_t parent_id, uint64_t id, char *ret_text);
 
+/* Looks up one child. ENOENT. */
+troupe_err_t trp_names_find(trp_names_t *names, uint64_t parent_id, const char *text, size_t size,
+                            uint64_t *ret_id);
+
 /* Looks up an absolute path. ENOENT, EINVAL. */
 troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *ret_id);
 

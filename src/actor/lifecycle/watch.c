@@ -7,7 +7,6 @@
 #include "actor/delivery/system_message.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/remote_watch.h"
-#include "base/array.h"
 #include "base/memory.h"
 
 #define WATCHING_MAX (1u << 22) /* Per actor. */
@@ -39,26 +38,20 @@ static void tell_terminated(trp_dispatcher_t *d, troupe_ref_t watcher, troupe_re
 void trp_watchers_add(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t watcher)
 {
     trp_extra_t *extra = trp_extra_get(cell);
-    if (extra == NULL || extra->watchers.len == TRP_WATCHERS_MAX ||
-        TRP_ARRAY_RESERVE(extra->watchers.refs, extra->watchers.capacity, extra->watchers.len + 1,
-                          4) != TROUPE_OK) {
+    if (extra != NULL && extra->watchers.first.id == 0) {
+        extra->watchers.first = watcher;
+    } else if (extra == NULL || extra->watchers.others.len + 1 >= TRP_WATCHERS_MAX ||
+               !trp_ref_map_set(&extra->watchers.others, watcher, 1)) {
         tell_terminated(d, watcher, trp_dispatcher_ref(d, cell->id), TROUPE_ENOMEM);
-        return;
     }
-    extra->watchers.refs[extra->watchers.len++] = watcher;
 }
 
 void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
 {
-    if (cell->extra == NULL) {
-        return;
-    }
-    trp_watchers_t *watchers = &cell->extra->watchers;
-    for (uint32_t i = 0; i < watchers->len; i++) {
-        if (troupe_ref_equal(watchers->refs[i], watcher)) {
-            watchers->refs[i] = watchers->refs[--watchers->len];
-            return;
-        }
+    if (cell->extra != NULL && troupe_ref_equal(cell->extra->watchers.first, watcher)) {
+        cell->extra->watchers.first.id = 0;
+    } else if (cell->extra != NULL) {
+        (void)trp_ref_map_set(&cell->extra->watchers.others, watcher, 0);
     }
 }
 
@@ -291,10 +284,15 @@ void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reaso
         return;
     }
     troupe_ref_t self = trp_dispatcher_ref(d, cell->id);
-    for (uint32_t i = 0; i < extra->watchers.len; i++) {
-        tell_terminated(d, extra->watchers.refs[i], self, reason);
+    const trp_ref_map_slot_t *others = extra->watchers.others.slots;
+    if (extra->watchers.first.id != 0) {
+        tell_terminated(d, extra->watchers.first, self, reason);
     }
-    extra->watchers.len = 0;
+    for (size_t i = 0; i < trp_hash_table_capacity(&extra->watchers.others); i++) {
+        if (others[i].value != 0) {
+            tell_terminated(d, others[i].ref, self, reason);
+        }
+    }
     TRP_TABLE_FOREACH (entry, &extra->watching) {
         trp_watching_t *watching = watching_of(entry);
         watching_end(d, cell->id, watching->who);
@@ -309,11 +307,12 @@ static void cell_node_down(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t n
                            troupe_err_t reason)
 {
     trp_watchers_t *watchers = &cell->extra->watchers;
-    for (uint32_t i = 0; i < watchers->len;) {
-        if (watchers->refs[i].node == node) {
-            watchers->refs[i] = watchers->refs[--watchers->len];
-        } else {
-            i++;
+    const trp_ref_map_slot_t *others = watchers->others.slots;
+    watchers->first.id = watchers->first.node == node ? 0 : watchers->first.id;
+    for (size_t i = 0; i < trp_hash_table_capacity(&watchers->others); i++) {
+        while (others[i].value != 0 &&
+               others[i].ref.node == node) { /* A removal may refill the slot. */
+            (void)trp_ref_map_set(&watchers->others, others[i].ref, 0);
         }
     }
     TRP_TABLE_FOREACH (entry, &cell->extra->watching) {

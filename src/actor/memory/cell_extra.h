@@ -17,6 +17,7 @@
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
+#include "base/ref_map.h"
 #include "base/table.h"
 
 /* lifecycle/children.c: ids by index; a free entry holds the next free index + 1. */
@@ -39,9 +40,8 @@ typedef struct trp_verdict {
 
 /* lifecycle/watch.c: the actors that watch this one. */
 typedef struct trp_watchers {
-    troupe_ref_t *refs;
-    uint32_t len;
-    uint32_t capacity;
+    troupe_ref_t first; /* Most actors need no table. Its id is 0 if it is free. */
+    trp_ref_map_t others;
 } trp_watchers_t;
 
 /* behavior/actor.c */
@@ -96,6 +96,9 @@ struct trp_extra {
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
     trp_alarm_t hold;
+    /* delivery/mail_index.c */
+    trp_message_t *searched; /* No message of the mailbox up to this one passes a hold. */
+    struct trp_mail_index *index;
     /* behavior/actor.c */
     trp_becomes_t *becomes;
     /* threads/offload.c */

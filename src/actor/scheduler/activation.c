@@ -38,11 +38,12 @@ static void cell_park(trp_dispatcher_t *d, troupe_actor_t *cell, trp_parking_t *
 {
     cell->flags |= TRP_CELL_PARKED;
     cell->parking = parking;
-    cell->park_next = NULL;
+    cell->park_prev = parking->first != NULL ? trp_id_slot(parking->last->id) : 0;
+    cell->park_next = 0;
     if (parking->first == NULL) {
         parking->first = cell;
     } else {
-        parking->last->park_next = cell;
+        parking->last->park_next = trp_id_slot(cell->id);
     }
     parking->last = cell;
     parking->len++;

@@ -75,7 +75,7 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
         d->park_on = NULL;
     }
     while (cell != NULL) {
-        troupe_actor_t *next = cell->park_next;
+        troupe_actor_t *next = trp_parking_cell(d, cell->park_next);
         cell->flags &= ~(uint32_t)TRP_CELL_PARKED;
         cell->parking = NULL;
         if (TRP_UNLIKELY((cell->flags & TRP_CELL_ENTITY) != 0) && cell->extra != NULL) {

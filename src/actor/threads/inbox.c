@@ -13,6 +13,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "actor/delivery/mail_index.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -170,7 +171,8 @@ static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
 
 void trp_inbox_refill(troupe_actor_t *cell)
 {
-    if (cell->extra != NULL && cell->extra->queue != NULL && cell->extra->queue->was_emptied) {
+    if (cell->extra != NULL && cell->extra->queue != NULL &&
+        (cell->extra->queue->was_emptied || cell->extra->index != NULL)) {
         pthread_mutex_lock(&cell->extra->queue->mutex);
         (void)inbox_move(cell, NULL);
     }
@@ -237,6 +239,7 @@ static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     trp_balance_take_many(self->dispatcher, trp_letter_queue_count(queue, left.taken));
     trp_balance_add_shared(&trp_runtime_core(inbox->runtime)->external, TRP_USER,
                            TRP_SHARED_IN_FLIGHT, left.len);
+    trp_mail_index_drop(self);
     self->extra->queue = NULL;
     inbox->is_stopped = true;
     pthread_cond_broadcast(&inbox->stopped);
@@ -489,6 +492,9 @@ static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters,
                 trp_letter_prefetch(trp_letter_queue_at(queue, at + INBOX_PREFETCH)->message);
             }
             trp_message_t *message = trp_letter_queue_at(queue, at)->message;
+            if (TRP_UNLIKELY(message == NULL)) {
+                continue;
+            }
             if (trp_message_deadline(message) != 0 && inbox_skips(inbox, message, left > 1)) {
                 message->next = *skipped;
                 *skipped = message;
@@ -582,13 +588,18 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
     queue->reader = pthread_self();
     pthread_mutex_unlock(&queue->mutex);
     bool goes_on = true;
-    while (goes_on && batch.taken < copied && !inbox_is_closed(inbox) &&
-           trp_letter_queue_claim(queue, first + batch.taken, 1)) {
+    for (uint32_t at = 0; goes_on && at < copied && !inbox_is_closed(inbox) &&
+                          trp_letter_queue_claim(queue, first + at, 1);
+         at++) {
         troupe_letter_t letter;
-        if (batch.taken + INBOX_PREFETCH < copied) {
-            trp_letter_prefetch(batch.messages[batch.taken + INBOX_PREFETCH]);
+        if (at + INBOX_PREFETCH < copied) {
+            trp_letter_prefetch(batch.messages[at + INBOX_PREFETCH]);
         }
-        trp_message_t *message = batch.messages[batch.taken++];
+        trp_message_t *message = batch.messages[at];
+        if (TRP_UNLIKELY(message == NULL)) {
+            continue;
+        }
+        batch.messages[batch.taken++] = message;
         if (trp_message_deadline(message) != 0) {
             pthread_mutex_lock(&queue->mutex);
             const bool is_skipped = inbox_skips(inbox, message, false);

@@ -6,6 +6,7 @@
 #include "base/memory.h"
 
 #define QUEUE_CAPACITY_MIN 64u
+#define QUEUE_HOLES_SHARE 3u /* The most holes for each message. */
 
 uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64_t *ret_position)
 {
@@ -18,14 +19,33 @@ uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64
     return len;
 }
 
-trp_backlog_t trp_letter_queue_backlog(const trp_letter_queue_t *queue)
+static uint64_t queue_size_before(const trp_letter_queue_t *queue, uint64_t at)
+{
+    return at < queue->tail ? trp_letter_queue_at(queue, at)->size_before : queue->size_total;
+}
+
+static TRP_NOINLINE void queue_pass_holes(trp_letter_queue_t *queue, uint64_t head)
+{
+    for (uint64_t at = queue->holes_from; queue->holes_len > 0 && at < head; at++) {
+        if (trp_letter_queue_at(queue, at)->message == NULL) {
+            queue->holes_len--;
+            queue->holes_size -= queue_size_before(queue, at + 1) - queue_size_before(queue, at);
+            queue->removed++;
+        }
+    }
+    queue->holes_from = head;
+}
+
+trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue)
 {
     const uint64_t head = trp_letter_queue_head(queue);
-    const uint64_t size =
-        head < queue->tail ? queue->size_total - trp_letter_queue_at(queue, head)->size_before : 0;
-    return (trp_backlog_t){.len = (uint32_t)(queue->tail - head),
+    if (TRP_UNLIKELY(queue->holes_len > 0)) {
+        queue_pass_holes(queue, head);
+    }
+    return (trp_backlog_t){.len = (uint32_t)(queue->tail - head - queue->holes_len),
                            .taken = (uint32_t)(head - queue->removed),
-                           .size = size};
+                           .size = queue->size_total - queue_size_before(queue, head) -
+                                   queue->holes_size};
 }
 
 static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
@@ -35,7 +55,8 @@ static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
     if (slots == NULL) {
         return false;
     }
-    for (uint64_t at = trp_letter_queue_head(queue); at < queue->tail; at++) {
+    for (uint64_t at = queue->holes_len > 0 ? queue->holes_from : trp_letter_queue_head(queue);
+         at < queue->tail; at++) {
         slots[at & (capacity - 1)] = *trp_letter_queue_at(queue, at);
     }
     trp_free(queue->slots);
@@ -46,7 +67,7 @@ static TRP_NOINLINE bool queue_grow(trp_letter_queue_t *queue)
 
 bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_t *message)
 {
-    if (TRP_UNLIKELY(len >= queue->capacity) && !queue_grow(queue)) {
+    if (TRP_UNLIKELY(len + queue->holes_len >= queue->capacity) && !queue_grow(queue)) {
         return false;
     }
     *trp_letter_queue_at(queue, queue->tail++) = (trp_letter_slot_t){message, queue->size_total};
@@ -55,34 +76,57 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
     return true;
 }
 
-/* Claiming the first message keeps the readers from all the others. The older messages then move up by one place. */
-trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, trp_message_match_fn matches,
-                                       const void *context)
+/* Advances all positions by one turn of the ring, so that each message keeps its slot. Returns the new head. */
+static uint64_t queue_turn(trp_letter_queue_t *queue)
 {
-    uint64_t first = 0;
-    trp_message_t *found = NULL;
-    if (trp_letter_queue_head(queue) == queue->tail) {
+    const uint64_t head =
+        atomic_fetch_add_explicit(&queue->head, queue->capacity, memory_order_relaxed);
+    queue_pass_holes(queue, head);
+    queue->tail += queue->capacity;
+    queue->removed += queue->capacity;
+    return queue->holes_from += queue->capacity;
+}
+
+uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue)
+{
+    pthread_mutex_lock(&queue->mutex);
+    queue->skew += queue->capacity;
+    return queue_turn(queue);
+}
+
+static void queue_close_holes(trp_letter_queue_t *queue)
+{
+    const uint64_t head = queue_turn(queue);
+    const uint64_t end = queue->tail;
+    queue->tail = head;
+    queue->holes_len = queue->holes_size = 0;
+    for (uint64_t at = head; at < end; at++) {
+        trp_message_t *message = trp_letter_queue_at(queue, at)->message;
+        if (message != NULL) {
+            (void)trp_letter_queue_push(queue, 0, message);
+        }
+    }
+}
+
+trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t position)
+{
+    trp_message_t *found = trp_letter_queue_at(queue, position)->message;
+    uint64_t head = trp_letter_queue_head(queue);
+    if (found == NULL) {
         return NULL;
     }
-    pthread_mutex_lock(&queue->mutex);
-    (void)trp_letter_queue_take(queue, 1, &first);
-    uint64_t at = first;
-    while (at < queue->tail && !matches(trp_letter_queue_at(queue, at)->message, context)) {
-        at++;
+    trp_letter_queue_at(queue, position)->message = NULL;
+    queue->holes_len++;
+    queue->holes_size += found->size;
+    while (head < queue->tail && trp_letter_queue_at(queue, head)->message == NULL) {
+        head++;
     }
-    if (at == queue->tail) {
-        atomic_store_explicit(&queue->head, first, memory_order_release);
-    } else {
-        found = trp_letter_queue_at(queue, at)->message;
-        for (; at > first; at--) {
-            const trp_letter_slot_t older = *trp_letter_queue_at(queue, at - 1);
-            *trp_letter_queue_at(queue, at) =
-                (trp_letter_slot_t){older.message, older.size_before + found->size};
-        }
-        queue->removed++;
-        queue->was_emptied = first + 1 == queue->tail;
+    atomic_store_explicit(&queue->head, head, memory_order_relaxed);
+    const uint32_t len = trp_letter_queue_backlog(queue).len;
+    if (queue->holes_len > QUEUE_HOLES_SHARE * (uint64_t)len) {
+        queue_close_holes(queue);
     }
-    pthread_mutex_unlock(&queue->mutex);
+    queue->was_emptied = len == 0;
     return found;
 }
 
@@ -90,6 +134,7 @@ uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **
                                      trp_message_t **ret_last)
 {
     uint64_t first = 0;
+    queue_close_holes(queue);
     const uint32_t len = trp_letter_queue_take(queue, SIZE_MAX, &first);
     *ret_first = NULL;
     *ret_last = len > 0 ? trp_letter_queue_at(queue, queue->tail - 1)->message : NULL;

@@ -9,6 +9,8 @@
  * A message belongs to whoever moves `head` past it. A reader may copy some slots under the mutex, and then claim them
  * one by one without it. If anybody else moves `head` meanwhile, the next claim fails, and the copy is void.
  *
+ * A removal from the middle leaves a hole, which is a slot without a message. Readers take holes too, and skip them.
+ *
  * Thread rule: under the mutex, unless a function says otherwise. Only the inbox's dispatcher writes slots and `tail`,
  * so it reads them without the mutex. */
 
@@ -35,19 +37,21 @@ typedef struct trp_letter_queue {
     uint64_t tail;
     uint64_t size_total; /* The sum of `size` over all pushed messages. */
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
-    uint64_t counted;    /* Taken messages that the balance knows of. */
-    pthread_t reader;    /* The thread that has taken a message last. */
-    uint32_t batches;    /* Batches that troupe_inbox_run is handling. */
+    uint64_t skew; /* A message's position minus this stays the same, until the holes are closed. */
+    uint64_t holes_from; /* The holes from this position on are not in `removed` yet. */
+    uint64_t holes_len, holes_size;
+    uint64_t counted; /* Taken messages that the balance knows of. */
+    pthread_t reader; /* The thread that has taken a message last. */
+    uint32_t batches; /* Batches that troupe_inbox_run is handling. */
     _Atomic uint64_t dropped;
-    /* The mutex passes the messages, and this decides who owns one. A removal that finds no match releases the messages
-     * that it has read, and the next claim acquires them. */
+    /* The mutex passes the messages, and this decides who owns one. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t head;
 } trp_letter_queue_t;
 
 static inline void trp_letter_prefetch(const trp_message_t *message)
 {
     trp_prefetch_write(message);
-    __builtin_prefetch((const char *)message + TRP_CACHE_LINE);
+    __builtin_prefetch((const void *)((uintptr_t)message + TRP_CACHE_LINE));
 }
 
 static inline trp_letter_slot_t *trp_letter_queue_at(const trp_letter_queue_t *queue,
@@ -72,7 +76,8 @@ static inline bool trp_letter_queue_claim(trp_letter_queue_t *queue, uint64_t po
 /* Takes up to `len_max` messages. Returns their number, and the position of the first. */
 uint32_t trp_letter_queue_take(trp_letter_queue_t *queue, size_t len_max, uint64_t *ret_position);
 
-trp_backlog_t trp_letter_queue_backlog(const trp_letter_queue_t *queue);
+/* Only for the dispatcher while the actor lives, and then without the mutex. */
+trp_backlog_t trp_letter_queue_backlog(trp_letter_queue_t *queue);
 /* How many messages readers have taken since the last call. `taken` is from the backlog. */
 static inline uint32_t trp_letter_queue_count(trp_letter_queue_t *queue, uint32_t taken)
 {
@@ -84,9 +89,10 @@ static inline uint32_t trp_letter_queue_count(trp_letter_queue_t *queue, uint32_
 /* `len` is an upper bound of the queue's length. Returns false without memory. */
 bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_t *message);
 
-/* Takes out the oldest message that matches, or returns NULL. On the dispatcher; takes the mutex itself. */
-trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, trp_message_match_fn matches,
-                                       const void *context);
+/* On the dispatcher. Takes the mutex and voids the readers' copies, so the queue stands still. Returns the head. */
+uint64_t trp_letter_queue_lock(trp_letter_queue_t *queue);
+/* After trp_letter_queue_lock. Returns NULL for a hole. Otherwise, the other messages may get new positions. */
+trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t position);
 /* Takes out all messages, as a list from `*ret_first` to `*ret_last`. Returns their number. */
 uint32_t trp_letter_queue_remove_all(trp_letter_queue_t *queue, trp_message_t **ret_first,
                                      trp_message_t **ret_last);

@@ -490,8 +490,7 @@ typedef struct group_search {
 static bool group_peek(trp_message_t *message, const void *context)
 {
     group_search_t *search = *(group_search_t *const *)context;
-    if (!search->is_found && search->looks++ < GROUP_SHED_LOOKS_MAX &&
-        group_job_words(message).member == search->job.member) {
+    if (!search->is_found && group_job_words(message).member == search->job.member) {
         search->job = group_job_words(message);
         search->is_found = true;
     }
@@ -529,17 +528,17 @@ void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
     group_search_t state = {.job.member = ~cell->id};
     group_search_t *search = &state;
     if (shard != NULL) {
-        (void)trp_mailbox_take_oldest(d, cell, group_peek, &search);
+        (void)trp_mailbox_take_early(cell, group_peek, &search, GROUP_SHED_LOOKS_MAX);
     }
     if (!state.is_found || !group_has_free(shard, &state.job)) {
         return;
     }
     uint32_t left = (trp_mailbox_backlog(cell).len + 1) / 2;
     trp_message_t *message = NULL;
-    state.looks = 0;
     for (size_t size = 0;
          left-- > 0 && size < GROUP_SHED_SIZE_MAX && state.looks < GROUP_SHED_LOOKS_MAX &&
-         (message = trp_mailbox_take_oldest(d, cell, group_is_like, &search)) != NULL;) {
+         (message = trp_mailbox_take_early(cell, group_is_like, &search, GROUP_SHED_LOOKS_MAX)) !=
+             NULL;) {
         size += message->size;
         if (!trp_group_unread_fn(context, d, cell->id, message)) {
             trp_drop(d, message, TROUPE_DROP_NO_SUBSCRIBER);

@@ -53,6 +53,7 @@ void trp_route_cache_fini(trp_route_cache_t *cache)
     trp_hash_table_fini(&cache->index);
     trp_map_fini(&cache->patterns);
     trp_map_fini(&cache->groups);
+    trp_hash_table_fini(&cache->subscriptions);
     trp_map_fini(&cache->actors);
     memset(cache, 0, sizeof(*cache));
 }

@@ -105,10 +105,11 @@ typedef struct trp_route_cache {
     uint32_t len;           /* Topics resolved. */
     trp_hash_table_t index; /* Their ids, by name. */
     uint8_t number;
-    trp_map_t patterns; /* Pattern id -> trp_subscribers_t, its subscribers here. */
-    trp_map_t groups;   /* Topic id << 32 | group id -> trp_route_cache_group_t */
-    trp_map_t actors;   /* Actor id -> first trp_subscription_t of its chain. */
-    trp_list_t waiting; /* The trp_waiting_t of its topics. */
+    trp_map_t patterns;             /* Pattern id -> trp_subscribers_t, its subscribers here. */
+    trp_map_t groups;               /* Topic id << 32 | group id -> trp_route_cache_group_t */
+    trp_map_t actors;               /* Actor id -> first trp_subscription_t of its chain. */
+    trp_hash_table_t subscriptions; /* By actor, name, group and id. */
+    trp_list_t waiting;             /* The trp_waiting_t of its topics. */
     uint64_t subscription_len;
     uint32_t next_subscription; /* Its number. */
 } trp_route_cache_t;

@@ -58,20 +58,17 @@ void trp_slow_subscriber_over(trp_pubsub_shard_t *shard, trp_subscription_t *sub
 
 /* ---- whose a message is ---------------------------------------------------------------------- */
 
-/* The last words of a message for a subscription with a policy. */
-typedef struct slow_subscriber_mark {
-    uint64_t subscription; /* The dispatcher, too: a message may be forwarded to another one. */
-    uint64_t topic;
-} slow_subscriber_mark_t;
-
-#define SLOW_SUBSCRIBER_MARK_WORDS (sizeof(slow_subscriber_mark_t) / sizeof(uint64_t))
-
-static slow_subscriber_mark_t slow_subscriber_mark_of(const trp_dispatcher_t *d,
-                                                      const trp_route_cache_topic_t *topic,
-                                                      const trp_subscription_t *subscription)
+/* It names the dispatcher too, because a message may be forwarded to another one. */
+static uint64_t slow_subscriber_key(const trp_dispatcher_t *d,
+                                    const trp_subscription_t *subscription)
 {
-    return (slow_subscriber_mark_t){(uint64_t)d->index << 32 | subscription->number,
-                                    (uint64_t)topic->generation << 32 | topic->id};
+    return TRP_MAIL_KEY | (uint64_t)d->index << 32 | subscription->number;
+}
+
+/* By the hash of the name, because an unused topic may get another id while its message waits. */
+static uint64_t slow_subscriber_topic_key(uint64_t key, uint64_t name_hash)
+{
+    return TRP_MAIL_KEY | (key + name_hash);
 }
 
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
@@ -82,32 +79,47 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
     trp_published_mark(message, (uint64_t)topic->generation << 32 | topic->id, topic->name->space,
                        trp_atom_view(topic->name), subscription->id);
     if (is_lossy) {
-        end[-2] = slow_subscriber_mark_of(shard->d, topic, subscription).subscription;
+        end[-2] = slow_subscriber_key(shard->d, subscription);
     }
 }
 
-static bool slow_subscriber_is_marked(trp_message_t *message, const void *context)
+static bool slow_subscriber_keys_of(trp_dispatcher_t *d, trp_message_t *message,
+                                    uint64_t ret_keys[2])
 {
-    const slow_subscriber_mark_t *mark = context;
-    uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
-    const uint64_t *end = trp_message_payload(message);
-    return (message->flags & TRP_MESSAGE_PUBLISHED) != 0 &&
-           (trp_message_words(message) - first) % SLOW_SUBSCRIBER_MARK_WORDS == 0 &&
-           end[-1] == mark->topic && end[-2] == mark->subscription;
+    const uint32_t first = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
+    if ((message->flags & TRP_MESSAGE_PUBLISHED) == 0 ||
+        (trp_message_words(message) - first) % trp_slow_subscriber_words(true) != 0) {
+        return false;
+    }
+    trp_space_t space = TRP_SPACE_TOPIC;
+    const trp_view_t name = trp_published_name(message, &space);
+    ret_keys[0] = ((const uint64_t *)trp_message_payload(message))[-2];
+    ret_keys[1] = slow_subscriber_topic_key(
+        ret_keys[0], trp_intern_hash(&trp_pubsub_shard_of(d)->pubsub->names, space, name));
+    return (ret_keys[0] & TRP_MAIL_KEY) != 0;
 }
 
 /* ---- making room ----------------------------------------------------------------------------- */
 
-/* Whether a message of the topic that the subscription has had before was there to be dropped. */
+/* Drops the subscription's oldest message of the topic. If there is none, a pattern's oldest message of any topic goes,
+ * unless each topic keeps its latest. Returns whether a message was dropped. */
 static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cache_topic_t *topic,
                                         trp_subscription_t *subscription, troupe_actor_t *cell)
 {
-    const slow_subscriber_mark_t mark = slow_subscriber_mark_of(d, topic, subscription);
-    trp_message_t *victim = trp_mailbox_take_oldest(d, cell, slow_subscriber_is_marked, &mark);
+    const uint64_t key = slow_subscriber_key(d, subscription);
+    const trp_atom_t *name = topic->name;
+    trp_message_t *victim = trp_mailbox_take_keyed(cell, slow_subscriber_keys_of,
+                                                   slow_subscriber_topic_key(key, name->hash));
+    if (victim == NULL && subscription->name != name &&
+        (subscription->slow == TROUPE_SLOW_DROP_OLDEST ||
+         (subscription->slow == TROUPE_SLOW_MAILBOX && trp_mailbox_is_full(cell)))) {
+        name = subscription->name;
+        victim = trp_mailbox_take_keyed(cell, slow_subscriber_keys_of, key);
+    }
     if (victim == NULL) {
         return false;
     }
-    const slow_subscriber_loss_t loss = {topic->name, trp_message_sender(d, victim), victim->type};
+    const slow_subscriber_loss_t loss = {name, trp_message_sender(d, victim), victim->type};
     slow_subscriber_dropped(d, subscription, &loss);
     trp_message_free(&d->pool, victim);
     return true;

@@ -161,24 +161,39 @@ static void subscription_unchain(trp_route_cache_t *cache, trp_subscription_t *s
     }
 }
 
-/* Walks the topic's list and the actor's chain in step, so that the shorter of them bounds the cost. */
+static uint64_t subscription_hash(const void *slot, const void *context)
+{
+    (void)context;
+    const trp_subscription_t *own = *(trp_subscription_t *const *)slot;
+    return trp_hash_u64(own->actor + own->id) ^ own->name->hash ^
+           (own->group != NULL ? own->group->hash : 0);
+}
+
+static bool subscription_matches(const void *slot, const void *key)
+{
+    const trp_subscription_t *own = *(trp_subscription_t *const *)slot;
+    const trp_subscription_t *other = key;
+    return own->actor == other->actor && own->name == other->name && own->group == other->group &&
+           own->id == other->id;
+}
+
+static const trp_hash_kind_t subscription_kind = {sizeof(void *), sizeof(void *), subscription_hash,
+                                                  false};
+
+static trp_subscription_t **subscription_slot(const trp_route_cache_t *cache,
+                                              trp_subscription_t *key)
+{
+    return trp_hash_table_find(&cache->subscriptions, &subscription_kind,
+                               subscription_hash(&key, NULL), subscription_matches, key);
+}
+
 trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64_t actor,
                                           const trp_atom_t *name, const trp_atom_t *group,
                                           uint32_t id)
 {
-    trp_subscribers_t *list = trp_subscription_list(cache, name, group);
-    trp_subscription_t *own = trp_subscription_first(cache, actor);
-    for (uint32_t i = 0; list != NULL && i < list->len && own != NULL; i++) {
-        const trp_subscriber_t *subscriber = &trp_subscribers_items(list)[i];
-        if (subscriber->actor == actor && trp_subscriber_subscription(subscriber)->id == id) {
-            return trp_subscriber_subscription(subscriber);
-        }
-        if (own->name == name && own->group == group && own->id == id) {
-            return own;
-        }
-        own = own->actor_next;
-    }
-    return NULL;
+    trp_subscription_t **slot = subscription_slot(
+        cache, &(trp_subscription_t){.actor = actor, .name = name, .group = group, .id = id});
+    return slot != NULL ? *slot : NULL;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -187,11 +202,16 @@ static troupe_err_t subscription_enter(trp_route_cache_t *cache, trp_subscribers
                                        trp_subscription_t *subscription)
 {
     trp_subscriber_t subscriber = {subscription->actor, (uintptr_t)subscription};
-    troupe_err_t err = subscribers_reserve(list);
+    troupe_err_t err = trp_hash_table_reserve(&cache->subscriptions, &subscription_kind,
+                                              cache->subscriptions.len + 1, NULL);
+    err = err == TROUPE_OK ? subscribers_reserve(list) : err;
     if (err == TROUPE_OK) {
         err = subscription_chain(cache, subscription);
     }
     if (err == TROUPE_OK) {
+        *(trp_subscription_t **)trp_hash_table_add(&cache->subscriptions, &subscription_kind,
+                                                   subscription_hash(&subscription, NULL)) =
+            subscription;
         subscription->at = subscribers_push(list, subscriber);
         subscription->number = cache->next_subscription++;
         cache->subscription_len++;
@@ -310,6 +330,9 @@ void trp_subscription_remove(trp_route_cache_t *cache, trp_subscription_t *subsc
     subscribers_remove(list, subscription->at);
     subscription_drop_list(cache, subscription->name, subscription->group, list);
     subscription_unchain(cache, subscription);
+    trp_subscription_t **slot = subscription_slot(cache, subscription);
+    TRP_ASSERT(slot != NULL);
+    trp_hash_table_remove(&cache->subscriptions, &subscription_kind, slot, NULL);
     cache->subscription_len--;
     subscription_free(cache->directory->names, subscription);
 }

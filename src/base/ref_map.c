@@ -1,0 +1,52 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "base/ref_map.h"
+
+#include "base/hash.h"
+
+static uint64_t ref_map_hash(const void *slot, const void *context)
+{
+    (void)context;
+    const troupe_ref_t ref = ((const trp_ref_map_slot_t *)slot)->ref;
+    return trp_hash_u64(ref.node ^ ref.id);
+}
+
+static bool ref_map_matches(const void *slot, const void *key)
+{
+    return troupe_ref_equal(((const trp_ref_map_slot_t *)slot)->ref, *(const troupe_ref_t *)key);
+}
+
+static const trp_hash_kind_t ref_map_kind = {sizeof(trp_ref_map_slot_t), sizeof(size_t),
+                                             ref_map_hash, false};
+
+static trp_ref_map_slot_t *ref_map_find(const trp_ref_map_t *map, troupe_ref_t ref)
+{
+    return trp_hash_table_find(map, &ref_map_kind,
+                               ref_map_hash(&(trp_ref_map_slot_t){0, ref}, NULL), ref_map_matches,
+                               &ref);
+}
+
+size_t trp_ref_map_get(const trp_ref_map_t *map, troupe_ref_t ref)
+{
+    const trp_ref_map_slot_t *slot = ref_map_find(map, ref);
+    return slot != NULL ? slot->value : 0;
+}
+
+bool trp_ref_map_set(trp_ref_map_t *map, troupe_ref_t ref, size_t value)
+{
+    const trp_ref_map_slot_t entry = {value, ref};
+    trp_ref_map_slot_t *slot = ref_map_find(map, ref);
+    if (slot == NULL && value != 0) {
+        if (trp_hash_table_reserve(map, &ref_map_kind, map->len + 1, NULL) != TROUPE_OK) {
+            return false;
+        }
+        slot = trp_hash_table_add(map, &ref_map_kind, ref_map_hash(&entry, NULL));
+    }
+    if (value != 0) {
+        *slot = entry;
+    } else if (slot != NULL) {
+        trp_hash_table_remove(map, &ref_map_kind, slot, NULL);
+    }
+    return true;
+}
