@@ -3,18 +3,27 @@
 
 #include "entity/kind.h"
 
+#include "base/hash.h"
 #include "base/memory.h"
 
 #define KIND_OFFERS_MAX 8192u /* Twice as many as there can be members. */
 
-troupe_kind_t *trp_kind_find(trp_entities_t *entities, uint64_t id)
+/* The kind with that id, or else NULL and its free slot. */
+static troupe_kind_t *kind_probe(trp_entities_t *entities, uint64_t id, _Atomic uint16_t **ret_slot)
 {
-    TRP_KINDS_FOREACH (kind, entities) {
-        if (kind->id == id) {
-            return kind;
+    for (uint64_t at = trp_hash_u64(id);; at++) {
+        *ret_slot = &entities->kinds_by_id[at % TRP_ARRAY_LEN(entities->kinds_by_id)];
+        const uint16_t number = atomic_load(*ret_slot);
+        if (number == 0 || entities->kinds[number - 1]->id == id) {
+            return number != 0 ? entities->kinds[number - 1] : NULL;
         }
     }
-    return NULL;
+}
+
+troupe_kind_t *trp_kind_find(trp_entities_t *entities, uint64_t id)
+{
+    _Atomic uint16_t *slot = NULL;
+    return kind_probe(entities, id, &slot);
 }
 
 /* Locked. */
@@ -36,6 +45,9 @@ static troupe_err_t kind_add(trp_entities_t *entities, trp_view_t name, troupe_k
     trp_buf_init(&kind->claim.grants, KIND_OFFERS_MAX * 4 * sizeof(trp_shard_set_t));
     entities->kinds[index] = kind;
     atomic_store(&entities->kinds_len, index + 1);
+    _Atomic uint16_t *slot = NULL;
+    (void)kind_probe(entities, kind->id, &slot);
+    atomic_store(slot, (uint16_t)(index + 1));
     *ret_kind = kind;
     return TROUPE_OK;
 }

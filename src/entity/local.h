@@ -97,8 +97,9 @@ static inline trp_shard_t *trp_lane_shard(trp_kind_lane_t *lane, uint32_t number
 /* What only some entities need. */
 typedef struct trp_entity_extra {
     struct trp_entity *entity;
-    trp_buf_t saved;   /* Without a store: its state, as a row. */
-    trp_list_t timers; /* Durable ones, the earliest first. */
+    trp_buf_t saved;                 /* Without a store: its state, as a row. */
+    struct entity_timer **timers[2]; /* Durable ones, sorted by time and by key. */
+    uint32_t timers_capacity[2];
     uint32_t timers_len;
     uint8_t guard; /* trp_guard_state_t */
     /* What a newer program has stored, and this one cannot read (stored.h). */

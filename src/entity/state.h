@@ -185,6 +185,7 @@ struct trp_entities {
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */
     _Atomic uint64_t gone[TRP_ENTITIES_GONE_LEN]; /* The last members that went down; a ring. */
     troupe_kind_t *kinds[TRP_KINDS_MAX];
+    _Atomic uint16_t kinds_by_id[4 * TRP_KINDS_MAX]; /* Indexes + 1, with linear probing. */
     pthread_mutex_t relay_mutex;
 
     pthread_mutex_t mutex;

@@ -8,6 +8,7 @@
 #include <troupe/durable.h>
 
 #include "base/memory.h"
+#include "base/multimap.h"
 #include "base/text.h"
 #include "contract/value.h"
 #include "nats/state.h"
@@ -40,6 +41,8 @@ typedef struct trp_nats_targets {
     reserved_target_t items[RESERVED_TARGETS_MAX];
     uint32_t next; /* The one to be replaced. */
     trp_list_t pending;
+    trp_multimap_t by_reply; /* The same, by the hash of the reply subject. */
+    uint64_t seed;
     uint32_t pending_len;
     size_t pending_size;
     uint32_t stream_len; /* Among the pending ones. */
@@ -49,6 +52,7 @@ typedef struct trp_nats_targets {
 
 /* A call or an append. */
 typedef struct reserved_pending {
+    trp_multimap_link_t by_reply;
     trp_node_link_t link;
     reserved_target_t *target;
     const troupe_method_t *method;
@@ -118,13 +122,17 @@ static troupe_err_t reserved_no_room(const reserved_targets_t *targets)
 static reserved_pending_t *reserved_begin(reserved_targets_t *targets, reserved_target_t *target,
                                           const trp_nats_message_t *message)
 {
-    reserved_pending_t *pending = trp_alloc(sizeof(*pending) + message->reply.size);
+    reserved_pending_t *pending = trp_multimap_reserve(&targets->by_reply, 1)
+                                      ? trp_alloc(sizeof(*pending) + message->reply.size)
+                                      : NULL;
     if (pending != NULL) {
         *pending = (reserved_pending_t){.target = target,
                                         .body_size = message->body.size,
                                         .reply = {pending->bytes, message->reply.size}};
         (void)trp_nats_put(pending->bytes, message->reply);
         trp_list_push_back(&targets->pending, &pending->link);
+        trp_multimap_add(&targets->by_reply, &pending->by_reply,
+                         trp_hash_bytes(pending->bytes, pending->reply.size, targets->seed));
         targets->pending_len++;
         targets->pending_size += pending->body_size;
         target->pending_len++;
@@ -138,6 +146,7 @@ static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
     client->targets->stream_len -= pending->is_stream;
     client->targets->pending_size -= pending->body_size;
     pending->target->pending_len--;
+    trp_multimap_remove(&client->targets->by_reply, &pending->by_reply);
     trp_list_remove(&pending->link);
     trp_free(pending);
     if (client->is_waiting || client->is_ended) {
@@ -150,19 +159,36 @@ bool trp_nats_targets_are_busy(const trp_nats_client_t *client)
     return client->targets != NULL && client->targets->pending_len > 0;
 }
 
+static void reserved_cancel_unheard(trp_nats_client_t *client, reserved_pending_t *pending,
+                                    const trp_nats_subscription_t *ended)
+{
+    if (pending->call != NULL &&
+        (ended == NULL || (trp_nats_subject_covers(ended->subject, pending->reply) &&
+                           trp_nats_subscription_for(client, pending->reply) == NULL))) {
+        trp_actor_call_cancel(client->self->dispatcher, pending->call);
+        reserved_end(client, pending);
+    }
+}
+
 void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscription_t *ended)
 {
     if (client->targets == NULL) {
         return;
     }
-    TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
-        reserved_pending_t *pending = TRP_CONTAINER_OF(link, reserved_pending_t, link);
-        if (pending->call != NULL &&
-            (ended == NULL || (trp_nats_subject_covers(ended->subject, pending->reply) &&
-                               trp_nats_subscription_for(client, pending->reply) == NULL))) {
-            trp_actor_call_cancel(client->self->dispatcher, pending->call);
-            reserved_end(client, pending);
+    if (ended != NULL && !ended->is_pattern) {
+        trp_multimap_ring_t ring = trp_multimap_find(
+            &client->targets->by_reply,
+            trp_hash_bytes(ended->subject.data, ended->subject.size, client->targets->seed));
+        for (; ring.len > 0; ring.len--) {
+            reserved_pending_t *pending =
+                TRP_CONTAINER_OF(ring.first, reserved_pending_t, by_reply);
+            ring.first = ring.first->next;
+            reserved_cancel_unheard(client, pending, ended);
         }
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
+        reserved_cancel_unheard(client, TRP_CONTAINER_OF(link, reserved_pending_t, link), ended);
     }
 }
 
@@ -198,6 +224,7 @@ void trp_nats_targets_fini(trp_nats_client_t *client)
     TRP_LIST_FOREACH_SAFE (link, &client->targets->pending) {
         trp_free(TRP_CONTAINER_OF(link, reserved_pending_t, link));
     }
+    trp_hash_table_fini(&client->targets->by_reply);
     trp_free(client->targets);
 }
 
@@ -495,6 +522,7 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
         if (client->targets == NULL) {
             return TROUPE_ENOMEM;
         }
+        client->targets->seed = client->nats->seed;
         trp_list_init(&client->targets->pending);
     }
     const reserved_targets_t *targets = client->targets;

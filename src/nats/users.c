@@ -13,6 +13,7 @@
 #include <strings.h>
 
 #include "base/arena.h"
+#include "base/map.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/random.h"
@@ -26,6 +27,7 @@
 #define USERS_WORD_SIZE_MAX 255u
 #define USERS_HASH_SIZE_MIN 43u /* Behind the last $, of any accepted method. */
 #define USERS_DIGESTS_LEN 1024u
+#define USERS_NAME UINT64_MAX
 #define USERS_BLANKS " \t"
 
 struct trp_nats_users {
@@ -33,6 +35,7 @@ struct trp_nats_users {
     uint32_t len;
     trp_arena_t arena;
     trp_nats_user_t *first; /* The last of the file. */
+    trp_map_t index;        /* By the digests of names and credentials. */
     uint8_t key[TRP_NATS_KEY_SIZE];
     _Atomic uint64_t digests[USERS_DIGESTS_LEN]; /* Accepted passwords, by their user's name. */
 };
@@ -74,25 +77,6 @@ static bool users_is_secret(const char *secret, const char *guess)
     return difference == 0;
 }
 
-static const trp_nats_user_t *users_find_name(const trp_nats_users_t *users, const char *name)
-{
-    const trp_nats_user_t *user = users->first;
-    while (user != NULL && strcmp(user->name, name) != 0) {
-        user = user->next;
-    }
-    return user;
-}
-
-const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
-                                           trp_nats_credential_t kind, const char *credential)
-{
-    const trp_nats_user_t *user = users->first;
-    while (user != NULL && (user->kind != kind || !users_is_secret(user->credential, credential))) {
-        user = user->next;
-    }
-    return user;
-}
-
 /* Continues a keyed digest with the text and its zero. */
 static uint64_t users_digest(const trp_nats_users_t *users, uint64_t digest, const char *text)
 {
@@ -103,6 +87,38 @@ static uint64_t users_digest(const trp_nats_users_t *users, uint64_t digest, con
         digest = trp_nats_siphash(users->key, digest, word);
     }
     return digest;
+}
+
+/* `kind` is that of a credential, or USERS_NAME. The digest is keyed, so the time of a lookup tells nothing. */
+static const trp_nats_user_t *users_look_up(const trp_nats_users_t *users, uint64_t kind,
+                                            const char *text)
+{
+    const uint64_t *user = trp_map_find(&users->index, users_digest(users, kind, text) | 1);
+    return user != NULL ? (const trp_nats_user_t *)(uintptr_t)*user : NULL;
+}
+
+/* Enters the newest user. Returns a problem, or NULL. */
+static const char *users_index(trp_nats_users_t *users, uint64_t kind, const char *text)
+{
+    return trp_map_put(&users->index, users_digest(users, kind, text) | 1,
+                       (uintptr_t)users->first) == TROUPE_OK
+               ? NULL
+               : users_no_memory;
+}
+
+static const trp_nats_user_t *users_find_name(const trp_nats_users_t *users, const char *name)
+{
+    const trp_nats_user_t *user = users_look_up(users, USERS_NAME, name);
+    return user != NULL && strcmp(user->name, name) == 0 ? user : NULL;
+}
+
+const trp_nats_user_t *trp_nats_users_find(const trp_nats_users_t *users,
+                                           trp_nats_credential_t kind, const char *credential)
+{
+    const trp_nats_user_t *user = users_look_up(users, kind, credential);
+    return user != NULL && user->kind == kind && users_is_secret(user->credential, credential)
+               ? user
+               : NULL;
 }
 
 const trp_nats_user_t *trp_nats_users_recall(trp_nats_users_t *users, const char *name,
@@ -249,7 +265,7 @@ static const char *users_add(trp_nats_users_t *users, char *rest, uint32_t line)
     }
     *user = (trp_nats_user_t){.next = users->first, .name = name, .line = line};
     users->first = user;
-    return NULL;
+    return users_index(users, USERS_NAME, name);
 }
 
 static bool users_is_hash(const char *text)
@@ -288,7 +304,7 @@ static const char *users_set_credential(trp_nats_users_t *users, trp_nats_creden
     }
     users->first->kind = kind;
     users->first->credential = text;
-    return NULL;
+    return users_index(users, kind, text);
 }
 
 /* Whether a word was probably meant to begin another rule, an exception or a comment. Read as a subject, it would
@@ -449,6 +465,7 @@ void trp_nats_users_unref(trp_nats_users_t **users_p)
     trp_nats_users_t *users = *users_p;
     *users_p = NULL;
     if (users != NULL && trp_refs_drop(&users->refs)) {
+        trp_map_fini(&users->index);
         trp_arena_fini(&users->arena);
         trp_free(users);
     }

@@ -59,6 +59,7 @@ typedef struct trp_announce {
     size_t peers_capacity;
     _Atomic bool is_draining; /* The node is stopping, and announces an empty list. */
     trp_alarm_t retry;        /* Retries failed sends. System dispatcher only. */
+    _Atomic bool is_due;      /* Lets a burst of changes share one announcement. */
 } trp_announce_t;
 
 #define TRP_DRAINING_PEERS_MAX 64u /* Further stopping peers wait until their timeout. */

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/client/session_window.h"
 #include "rpc/discovery/announce.h"
@@ -29,6 +30,9 @@
 #define LEAVE_TYPE "troupe.leave"
 #define LOCAL_REQUEST_TYPE "troupe.call.local"
 #define LOCAL_ANSWER_TYPE "troupe.answer.local"
+/* A sweep looks at every open call, so it may take only this fraction of the time of the system dispatcher. */
+#define SWEEP_SHARE 10u
+#define SWEEP_PAUSE_MAX_NS (20 * TRP_NS_PER_MS)
 
 /* ---- shards ----------------------------------------------------------------------------------- */
 
@@ -80,7 +84,9 @@ static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_rpc_t *rpc = TRP_CONTAINER_OF(alarm, trp_rpc_t, sweep);
     atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER);
-    uint64_t next = trp_pending_table_sweep(rpc->pending, trp_clock_now());
+    const uint64_t now = trp_clock_now();
+    uint64_t next = trp_pending_table_sweep(rpc->pending, now);
+    next = trp_max(next, now + trp_min(SWEEP_SHARE * (trp_clock_now() - now), SWEEP_PAUSE_MAX_NS));
     uint64_t at = TRP_CLOCK_NEVER;
     if (next != TRP_CLOCK_NEVER &&
         (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {

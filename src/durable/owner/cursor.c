@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "base/multimap.h"
 #include "base/text.h"
 #include "durable/owner/window.h"
 #include "entity/state/journal.h"
@@ -27,6 +28,7 @@
 
 typedef struct cursor_waiter {
     trp_node_link_t link;
+    trp_multimap_link_t by_worker;
     troupe_ref_t asker;
     uint64_t worker;
     uint64_t serial;
@@ -46,6 +48,9 @@ typedef struct cursor {
     uint64_t reread_ns;    /* before this time. */
     trp_list_t waiters;
     uint32_t waiters_len;
+    trp_multimap_t by_worker;
+    uint64_t waits_until_ns; /* No waiter ends before. */
+    trp_table_entry_t by_name;
     trp_durable_gauge_t gauge; /* Has the name. */
     uint8_t name[];
 } cursor_t;
@@ -57,12 +62,8 @@ typedef struct cursor {
 
 static cursor_t *cursor_find(const trp_durable_topic_t *topic, trp_view_t name)
 {
-    TRP_LIST_FOREACH (link, &topic->cursors) {
-        if (trp_view_equal(CURSOR_OF(link)->gauge.consumer, name)) {
-            return CURSOR_OF(link);
-        }
-    }
-    return NULL;
+    trp_table_entry_t *entry = trp_table_find(&topic->cursors_by_name, name.data, name.size);
+    return entry != NULL ? TRP_CONTAINER_OF(entry, cursor_t, by_name) : NULL;
 }
 
 bool trp_durable_cursor_exists(const trp_durable_topic_t *topic, trp_view_t name)
@@ -75,9 +76,14 @@ static cursor_t *cursor_create(trp_durable_topic_t *topic, trp_view_t name)
 {
     cursor_t *cursor = trp_calloc(1, sizeof(*cursor) + name.size);
     if (cursor != NULL) {
+        trp_copy(cursor->name, name.data, name.size);
+        if (trp_table_add(&topic->cursors_by_name, &cursor->by_name, cursor->name, name.size) !=
+            TROUPE_OK) {
+            trp_free(cursor);
+            return NULL;
+        }
         cursor->id = ++topic->cursors_made;
         trp_window_init(&cursor->window, 0);
-        trp_copy(cursor->name, name.data, name.size);
         cursor->gauge.topic = topic->gauge.topic;
         cursor->gauge.consumer = trp_view_make(cursor->name, name.size);
         trp_durable_add_gauge(troupe_actor_node(topic->self), &cursor->gauge);
@@ -112,6 +118,7 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
 static void cursor_remove_waiter(cursor_t *cursor, cursor_waiter_t *waiter)
 {
     trp_list_remove(&waiter->link);
+    trp_multimap_remove(&cursor->by_worker, &waiter->by_worker);
     cursor->waiters_len--;
     trp_free(waiter);
 }
@@ -130,6 +137,8 @@ static void cursor_destroy(trp_durable_topic_t *topic, cursor_t *cursor)
     trp_window_fini(&cursor->window);
     trp_durable_remove_gauge(troupe_actor_node(topic->self), &cursor->gauge);
     trp_list_remove(&cursor->link);
+    trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
+    trp_hash_table_fini(&cursor->by_worker);
     topic->cursors_len--;
     trp_free(cursor);
 }
@@ -465,9 +474,15 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, cursor_t *c
 {
     const uint64_t now = troupe_now(topic->self);
     uint64_t len = 1; /* Once one worker gets nothing, so do the rest. */
+    uint64_t until_ns = UINT64_MAX;
     troupe_err_t err = cursor_fill(topic, cursor);
     TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {
         cursor_waiter_t *waiter = WAITER_OF(link);
+        if (len == 0 && now < cursor->waits_until_ns) {
+            until_ns = cursor->waits_until_ns;
+            wake_ns = trp_min(wake_ns, until_ns);
+            break;
+        }
         bool is_over = waiter->until_ns <= now && cursor->reading == 0;
         if ((len > 0 || is_over) && trp_journal_is_gone(topic->self, waiter->asker.node)) {
             cursor_remove_waiter(cursor, waiter);
@@ -480,10 +495,12 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, cursor_t *c
             wake_ns = trp_min(wake_ns, now + CURSOR_LOOK_NS);
             trp_durable_answer_send(topic, waiter->asker);
             cursor_remove_waiter(cursor, waiter);
-        } else if (waiter->until_ns > now) {
-            wake_ns = trp_min(wake_ns, waiter->until_ns);
+        } else {
+            until_ns = trp_min(until_ns, waiter->until_ns);
+            wake_ns = waiter->until_ns > now ? trp_min(wake_ns, waiter->until_ns) : wake_ns;
         }
     }
+    cursor->waits_until_ns = until_ns;
     return err == TROUPE_OK && cursor->waiters_len > 0 ? cursor_wake_at(topic, wake_ns) : err;
 }
 
@@ -619,10 +636,9 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
     cursor->window.is_changed |= !cursor->has_worker;
     cursor->has_worker = true;
     cursor_take_options(&cursor->window, frame);
-    TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {
-        if (WAITER_OF(link)->worker == frame->id) {
-            cursor_remove_waiter(cursor, WAITER_OF(link));
-        }
+    trp_multimap_link_t *earlier = trp_multimap_find(&cursor->by_worker, frame->id).first;
+    if (earlier != NULL) {
+        cursor_remove_waiter(cursor, TRP_CONTAINER_OF(earlier, cursor_waiter_t, by_worker));
     }
     troupe_err_t err = cursor_take_verdicts(topic, cursor, frame);
     if (err != TROUPE_OK) {
@@ -633,7 +649,8 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
     } else if (cursor->waiters_len == CURSOR_WAITERS_MAX) {
         (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
     } else {
-        cursor_waiter_t *waiter = trp_alloc(sizeof(*waiter));
+        cursor_waiter_t *waiter =
+            trp_multimap_reserve(&cursor->by_worker, 1) ? trp_alloc(sizeof(*waiter)) : NULL;
         if (waiter == NULL) {
             return TROUPE_ENOMEM;
         }
@@ -645,6 +662,8 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
                                     .until_ns = troupe_now(topic->self) +
                                                 trp_clock_from_ms(frame->wait_ms)};
         trp_list_push_back(&cursor->waiters, &waiter->link);
+        trp_multimap_add(&cursor->by_worker, &waiter->by_worker, waiter->worker);
+        cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
         cursor->waiters_len++;
     }
     return err == TROUPE_OK ? cursor_serve(topic, cursor) : err;

@@ -15,6 +15,7 @@
 #include "base/list.h"
 #include "base/log.h"
 #include "base/map.h"
+#include "base/table.h"
 #include "durable/durable.h"
 #include "durable/wire.h"
 
@@ -80,6 +81,7 @@ typedef struct trp_durable_topic {
     uint64_t outbox_from;   /* The clock at which that page begins. */
     uint64_t outbox_next;   /* The next page must reach back to this clock. */
     trp_map_t outbox_taken; /* By source: the clock of its last cell that was taken. */
+    trp_table_t cursors_by_name;
     trp_list_t cursors;
     uint32_t cursors_len;
     uintptr_t cursors_made;

@@ -493,6 +493,7 @@ static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *ar
     memcpy(&topic->type, args, sizeof(topic->type));
     trp_list_init(&topic->reads);
     trp_list_init(&topic->marks);
+    trp_table_init(&topic->cursors_by_name, 0, SIZE_MAX);
     trp_list_init(&topic->cursors);
     trp_list_init(&topic->id_blocks);
     topic->dead.is_dead = true;

@@ -14,7 +14,6 @@ trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
         entity->extra->entity = entity;
         trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
         trp_buf_init(&entity->extra->unknown, TRP_TRANSACTION_SIZE_MAX);
-        trp_list_init(&entity->extra->timers);
     }
     return entity->extra;
 }

@@ -3,6 +3,7 @@
 
 #include "entity/state/timers.h"
 
+#include "base/array.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "entity/state/guard.h"
@@ -18,7 +19,6 @@
 #define TIMERS_FAILURES_MAX 65536u /* That a dispatcher remembers. */
 
 typedef struct entity_timer {
-    trp_node_link_t link;
     uint64_t due_ms;        /* Later than the row says if it has failed. */
     troupe_store_row_t row; /* Its texts lie in `bytes`. */
     char bytes[];
@@ -65,31 +65,51 @@ static void timers_note_result(const trp_entity_t *entity, const troupe_store_ro
 
 /* ---- the list -------------------------------------------------------------------------------- */
 
+enum { BY_TIME, BY_KEY, ORDERS };
+
+static uint64_t timers_rank(const entity_timer_t *timer, int order)
+{
+    return order == BY_TIME ? timer->due_ms : trp_load_be64(timer->row.name.data + 1);
+}
+
+/* The number of timers whose rank is lower, or with `or_equal` not higher. */
+static size_t timers_search(const trp_entity_extra_t *extra, int order, uint64_t rank,
+                            bool or_equal)
+{
+    entity_timer_t *const *timers = extra->timers[order];
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, extra->timers_len,
+                     or_equal ? timers_rank(timers[at], order) <= rank
+                              : timers_rank(timers[at], order) < rank);
+    return at;
+}
+
 static entity_timer_t *timers_first(const trp_entity_t *entity)
 {
-    trp_node_link_t *link = entity->extra != NULL ? trp_list_first(&entity->extra->timers) : NULL;
-    return link != NULL ? TRP_CONTAINER_OF(link, entity_timer_t, link) : NULL;
+    return entity->extra != NULL && entity->extra->timers_len > 0
+               ? entity->extra->timers[BY_TIME][0]
+               : NULL;
 }
 
 static entity_timer_t *timers_find(const trp_entity_t *entity, uint64_t key)
 {
-    if (entity->extra == NULL) {
-        return NULL;
-    }
-    TRP_LIST_FOREACH (link, &entity->extra->timers) {
-        entity_timer_t *timer = TRP_CONTAINER_OF(link, entity_timer_t, link);
-        if (trp_load_be64(timer->row.name.data + 1) == key) {
-            return timer;
-        }
-    }
-    return NULL;
+    const size_t end = entity->extra != NULL ? timers_search(entity->extra, BY_KEY, key, true) : 0;
+    entity_timer_t *timer = end > 0 ? entity->extra->timers[BY_KEY][end - 1] : NULL;
+    return timer != NULL && timers_rank(timer, BY_KEY) == key ? timer : NULL;
 }
 
 /* NULL: no memory. */
 static entity_timer_t *timers_make(trp_entity_t *entity, const troupe_store_row_t *row)
 {
     size_t size = sizeof(entity_timer_t) + TRP_TIMER_NAME_SIZE + row->type.size + row->body.size;
-    entity_timer_t *timer = trp_entity_extra(entity) != NULL ? trp_calloc(1, size) : NULL;
+    trp_entity_extra_t *extra = trp_entity_extra(entity);
+    for (int order = 0; extra != NULL && order < ORDERS; order++) {
+        if (TRP_ARRAY_RESERVE(extra->timers[order], extra->timers_capacity[order],
+                              extra->timers_len + 1, 2) != TROUPE_OK) {
+            return NULL;
+        }
+    }
+    entity_timer_t *timer = extra != NULL ? trp_calloc(1, size) : NULL;
     if (timer == NULL) {
         return NULL;
     }
@@ -123,20 +143,27 @@ static void timers_arm(const trp_entity_t *entity)
 
 static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
 {
-    trp_node_link_t *head = &entity->extra->timers.head;
-    trp_node_link_t *before = head->prev;
-    while (before != head &&
-           TRP_CONTAINER_OF(before, entity_timer_t, link)->due_ms > timer->due_ms) {
-        before = before->prev;
+    for (int order = 0; order < ORDERS; order++) {
+        entity_timer_t **timers = entity->extra->timers[order];
+        const size_t at = timers_search(entity->extra, order, timers_rank(timer, order), true);
+        memmove(timers + at + 1, timers + at, (entity->extra->timers_len - at) * sizeof(void *));
+        timers[at] = timer;
     }
-    trp_list_insert_before(before->next, &timer->link);
     entity->extra->timers_len++;
     timers_arm(entity);
 }
 
 static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
 {
-    trp_list_remove(&timer->link);
+    for (int order = 0; order < ORDERS; order++) {
+        entity_timer_t **timers = entity->extra->timers[order];
+        size_t at = timers_search(entity->extra, order, timers_rank(timer, order), false);
+        while (timers[at] != timer) {
+            at++;
+        }
+        memmove(timers + at, timers + at + 1,
+                (entity->extra->timers_len - at - 1) * sizeof(void *));
+    }
     entity->extra->timers_len--;
     timers_arm(entity);
 }
@@ -161,6 +188,11 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
     for (; timer != NULL; timer = timers_first(entity)) {
         timers_remove(entity, timer);
         trp_free(timer);
+    }
+    for (int order = 0; entity->extra != NULL && order < ORDERS; order++) {
+        trp_free(entity->extra->timers[order]);
+        entity->extra->timers[order] = NULL;
+        entity->extra->timers_capacity[order] = 0;
     }
     return due_ms;
 }

@@ -100,11 +100,14 @@ static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static void announce_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_rpc_t *rpc = TRP_PAYLOAD(trp_rpc_t *, payload, size);
-    announce_all(d, rpc);
+    if (atomic_exchange(&rpc->announce.is_due, false)) {
+        announce_all(d, rpc);
+    }
 }
 
 troupe_err_t trp_announce_everybody(trp_rpc_t *rpc)
 {
+    atomic_store(&rpc->announce.is_due, true);
     return trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), announce_task,
                             &rpc, sizeof(rpc));
 }

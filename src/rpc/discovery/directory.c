@@ -9,10 +9,31 @@
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/cond.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
 
 #define VERDICTS_SPARED 64u
+
+enum { BY_NAME, BY_CONTRACT };
+
+/* Visits the servants with that hash in their order, and a few others. */
+#define SERVANTS_FOREACH(info, by, hash)                                                           \
+    for (const trp_servant_info_t *info = servants_first(directory, by, hash); info != NULL;       \
+         info = info->next[by])
+
+static uint64_t name_hash(const char *name)
+{
+    return trp_hash_bytes(name, strlen(name), 0);
+}
+
+static const trp_servant_info_t *servants_first(const trp_service_directory_t *directory, int by,
+                                                uint64_t hash)
+{
+    return directory->servants_len > 0
+               ? directory->servants[hash % directory->servants_len].first[by]
+               : NULL;
+}
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -21,6 +42,7 @@ void trp_service_directory_init(trp_service_directory_t *directory)
     memset(directory, 0, sizeof(*directory));
     (void)pthread_mutex_init(&directory->mutex, NULL);
     trp_cond_init(&directory->changed);
+    trp_list_init(&directory->changed_entries);
 }
 
 static void entry_free(trp_entry_t *entry)
@@ -73,8 +95,8 @@ static trp_judgement_t entry_judgement(const trp_entry_t *entry, uint64_t contra
 static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t *entry,
                           bool is_reachable)
 {
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
+    {
         if (info->is_reachable == is_reachable && strcmp(info->name, entry->name) == 0 &&
             entry_judgement(entry, info->contract) == TRP_JUDGEMENT_GOOD) {
             const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
@@ -86,24 +108,21 @@ static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t 
     }
 }
 
-static uint32_t service_directory_count(const trp_service_directory_t *directory, const char *name)
-{
-    uint32_t len = 0;
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        len += strcmp(directory->servants[i].name, name) == 0;
-    }
-    return len;
-}
-
-static void entry_renew(const trp_service_directory_t *directory, trp_entry_t *entry)
+static void entry_renew(trp_service_directory_t *directory, trp_entry_t *entry)
 {
     bool is_sharded = true;
-    for (size_t i = 0; i < directory->servants_len && is_sharded; i++) {
-        is_sharded = directory->servants[i].is_sharded ||
-                     strcmp(directory->servants[i].name, entry->name) != 0;
+    uint32_t len = 0;
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
+    {
+        if (strcmp(info->name, entry->name) == 0) {
+            is_sharded = is_sharded && info->is_sharded;
+            len++;
+        }
     }
-    trp_balancer_begin(&entry->choices, service_directory_count(directory, entry->name),
-                       is_sharded);
+    if (!trp_list_is_linked(&entry->changed_link)) {
+        trp_list_push_back(&directory->changed_entries, &entry->changed_link);
+    }
+    trp_balancer_begin(&entry->choices, len, is_sharded);
     entry_add_all(directory, entry, true);
     trp_balancer_mark(&entry->choices);
     entry_add_all(directory, entry, false);
@@ -141,6 +160,23 @@ static void servants_remove(trp_service_directory_t *directory, uint64_t node)
     directory->servants_len = kept;
 }
 
+/* Locked. */
+static void servants_index(trp_service_directory_t *directory)
+{
+    trp_servant_info_t *servants = directory->servants;
+    for (size_t i = 0; i < directory->servants_len; i++) {
+        servants[i].first[BY_NAME] = servants[i].first[BY_CONTRACT] = NULL;
+    }
+    for (size_t i = directory->servants_len; i-- > 0;) {
+        const uint64_t hashes[] = {name_hash(servants[i].name), servants[i].contract};
+        for (size_t by = 0; by < TRP_ARRAY_LEN(hashes); by++) {
+            trp_servant_info_t **first = &servants[hashes[by] % directory->servants_len].first[by];
+            servants[i].next[by] = *first;
+            *first = &servants[i];
+        }
+    }
+}
+
 troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, uint64_t node,
                                             const trp_servant_info_t *servants, size_t len)
 {
@@ -153,6 +189,7 @@ troupe_err_t trp_service_directory_set_node(trp_service_directory_t *directory, 
                    len * sizeof(*servants));
             directory->servants_len += len;
         }
+        servants_index(directory);
         service_directory_renew(directory);
     }
     (void)pthread_mutex_unlock(&directory->mutex);
@@ -182,14 +219,15 @@ bool trp_service_directory_look_up(trp_service_directory_t *directory, const cha
 {
     bool is_found = false;
     (void)pthread_mutex_lock(&directory->mutex);
-    for (size_t i = 0; i < directory->servants_len && !is_found; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(name))
+    {
         is_found =
             troupe_ref_equal(info->servant, choice->servant) && strcmp(info->name, name) == 0;
         if (is_found) {
             choice->contract = info->contract;
             choice->instances = info->instances;
             choice->service = info->service;
+            break;
         }
     }
     (void)pthread_mutex_unlock(&directory->mutex);
@@ -220,10 +258,12 @@ troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
 {
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&directory->mutex);
-    trp_entry_t *entry = directory->entries;
+    trp_entry_t **bucket =
+        &directory->buckets[name_hash(service->name) % TRP_ARRAY_LEN(directory->buckets)];
+    trp_entry_t *entry = *bucket;
     while (entry != NULL &&
            (entry->contract != service->hash || strcmp(entry->name, service->name) != 0)) {
-        entry = entry->next;
+        entry = entry->next_alike;
     }
     if (entry == NULL && directory->entries_len == TRP_SERVICE_DIRECTORY_ENTRIES_MAX) {
         err = TROUPE_EFULL;
@@ -233,6 +273,8 @@ troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
         if (entry != NULL) {
             entry->next = directory->entries;
             directory->entries = entry;
+            entry->next_alike = *bucket;
+            *bucket = entry;
             directory->entries_len++;
             entry_renew(directory, entry);
         }
@@ -250,8 +292,8 @@ troupe_err_t trp_service_directory_open(trp_service_directory_t *directory,
 static bool service_directory_serves(const trp_service_directory_t *directory, const char *name,
                                      uint64_t contract)
 {
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(name))
+    {
         if (info->contract == contract && strcmp(info->name, name) == 0) {
             return true;
         }
@@ -299,8 +341,8 @@ static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *direct
 static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t *entry,
                                 trp_unjudged_t *ret_unjudged)
 {
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
+    {
         if (strcmp(info->name, entry->name) != 0 || !info->is_reachable ||
             entry_judgement(entry, info->contract) != TRP_JUDGEMENT_OPEN) {
             continue;
@@ -316,6 +358,7 @@ static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t 
         *ret_unjudged = (trp_unjudged_t){entry, info->servant, info->contract, false};
         return true;
     }
+    trp_list_remove(&entry->changed_link);
     return false;
 }
 
@@ -324,8 +367,12 @@ bool trp_service_directory_take_unjudged(trp_service_directory_t *directory,
 {
     bool is_found = false;
     (void)pthread_mutex_lock(&directory->mutex);
-    for (trp_entry_t *entry = directory->entries; entry != NULL && !is_found; entry = entry->next) {
-        is_found = entry_take_unjudged(directory, entry, ret_unjudged);
+    TRP_LIST_FOREACH_SAFE (link, &directory->changed_entries) {
+        is_found = entry_take_unjudged(directory, TRP_CONTAINER_OF(link, trp_entry_t, changed_link),
+                                       ret_unjudged);
+        if (is_found) {
+            break;
+        }
     }
     (void)pthread_mutex_unlock(&directory->mutex);
     return is_found;
@@ -351,8 +398,8 @@ static troupe_err_t entry_explain(const trp_service_directory_t *directory,
 {
     troupe_err_t err = TROUPE_ENOENT;
     trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, "nobody serves %s", entry->name);
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
+    SERVANTS_FOREACH(info, BY_NAME, name_hash(entry->name))
+    {
         if (strcmp(info->name, entry->name) != 0) {
             continue;
         }
@@ -403,7 +450,9 @@ static const char *service_directory_refused(const trp_service_directory_t *dire
                                              const trp_servant_info_t *info)
 {
     const char *refused = "";
-    for (const trp_entry_t *entry = directory->entries; entry != NULL; entry = entry->next) {
+    for (const trp_entry_t *entry =
+             directory->buckets[name_hash(info->name) % TRP_ARRAY_LEN(directory->buckets)];
+         entry != NULL; entry = entry->next_alike) {
         if (strcmp(entry->name, info->name) != 0) {
             continue;
         }
@@ -487,20 +536,23 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
     (void)pthread_mutex_lock(&directory->mutex);
     uint64_t turn = directory->finds[seek->purpose]++;
     bool is_sharded = seek->key_hash != 0;
-    for (size_t i = 0; i < directory->servants_len && is_sharded; i++) {
-        is_sharded =
-            directory->servants[i].is_sharded || directory->servants[i].contract != seek->contract;
+    const int by = seek->name.size > 0 ? BY_NAME : BY_CONTRACT;
+    const uint64_t hash =
+        by == BY_NAME ? trp_hash_bytes(seek->name.data, seek->name.size, 0) : seek->contract;
+    SERVANTS_FOREACH(info, by, hash)
+    {
+        is_sharded = is_sharded && (info->is_sharded || info->contract != seek->contract);
     }
-    for (size_t i = 0; i < directory->servants_len; i++) {
-        uint64_t rank = directory_rank(&directory->servants[i], seek, is_sharded);
+    SERVANTS_FOREACH(info, by, hash)
+    {
+        uint64_t rank = directory_rank(info, seek, is_sharded);
         equals = rank > best ? 1 : equals + (rank == best);
         best = rank > best ? rank : best;
     }
     uint64_t left = best > 0 ? turn % equals + 1 : 0;
-    for (size_t i = 0; left > 0; i++) {
-        const trp_servant_info_t *info = &directory->servants[i];
-        left -= directory_rank(info, seek, is_sharded) == best;
-        if (left == 0) {
+    SERVANTS_FOREACH(info, by, hash)
+    {
+        if (left > 0 && directory_rank(info, seek, is_sharded) == best && --left == 0) {
             *ret_choice = (trp_balancer_choice_t){info->servant, info->contract, info->instances,
                                                   info->service, false};
         }

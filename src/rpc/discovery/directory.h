@@ -19,6 +19,7 @@
 
 #include <troupe/services.h>
 
+#include "base/list.h"
 #include "base/view.h"
 #include "rpc/discovery/balancer.h"
 
@@ -35,6 +36,9 @@ typedef struct trp_servant_info {
     uint8_t instances;               /* troupe_instances_t */
     bool is_reachable;
     bool is_sharded; /* Its instances are entities. */
+    /* The directory's hash chains by name and by contract. Servant i has the heads of the hashes that are i modulo the
+     * number of servants. */
+    struct trp_servant_info *first[2], *next[2];
     char name[TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX + 1];
 } trp_servant_info_t;
 
@@ -56,6 +60,8 @@ typedef struct trp_verdict_on {
 
 typedef struct trp_entry {
     struct trp_entry *next;
+    struct trp_entry *next_alike; /* In its bucket. */
+    trp_node_link_t changed_link;
     char *name;
     uint64_t contract; /* Our version's hash. */
     void *description;
@@ -84,6 +90,8 @@ typedef struct trp_service_directory {
     uint64_t finds[TRP_SEEK_PURPOSES]; /* Round-robin counters. */
     trp_entry_t *entries;
     size_t entries_len;
+    trp_entry_t *buckets[TRP_SERVICE_DIRECTORY_ENTRIES_MAX / 16]; /* By name. */
+    trp_list_t changed_entries; /* Only these may have a servant without a verdict. */
 } trp_service_directory_t;
 
 void trp_service_directory_init(trp_service_directory_t *directory);

@@ -13,6 +13,7 @@
 #include <troupe/actor.h>
 
 #include "base/list.h"
+#include "base/multimap.h"
 #include "base/view.h"
 #include "rpc/call_window.h"
 #include "rpc/frame.h"
@@ -58,8 +59,9 @@ typedef struct trp_guest {
     uint64_t unserved;       /* The last version reported to the client as not served. */
     uint64_t own_key; /* Names the sessions that have no key from the client; 0: not drawn yet. */
     trp_list_t routes;
-    trp_list_t asked;   /* Calls and pulls that wait for their answer. */
-    trp_list_t streams; /* Streams between two pulls, the longest idle first. */
+    trp_list_t asked;                /* Calls and pulls that wait for their answer. */
+    trp_multimap_t by_id, by_number; /* Calls enter these only when one is sought. */
+    trp_list_t streams;              /* Streams between two pulls, the longest idle first. */
 } trp_guest_t;
 
 #endif

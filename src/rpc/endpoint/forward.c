@@ -32,11 +32,20 @@ static void forward_forget_request(trp_forward_t *forward)
     trp_rpc_buffer_clear(&forward->attempt.request, FORWARD_BUFFER_KEEP);
 }
 
+static void forward_unlink(trp_forward_t *forward)
+{
+    trp_list_remove(&forward->link);
+    if (forward->by_number.next != NULL) {
+        trp_multimap_remove(&forward->guest->by_id, &forward->by_id);
+        trp_multimap_remove(&forward->guest->by_number, &forward->by_number);
+    }
+}
+
 static void forward_put(trp_forward_t *forward)
 {
     trp_rpc_shard_t *shard = forward->shard;
     if (trp_list_is_linked(&forward->link)) {
-        trp_list_remove(&forward->link);
+        forward_unlink(forward);
         forward->guest->calls--;
     }
     if (trp_list_is_linked(&forward->wait_link)) {
@@ -137,7 +146,7 @@ static void forward_keep_stream(trp_forward_t *forward, uint64_t stream, uint64_
     forward_forget_request(forward); /* A started stream is not retried. */
     forward->charge.weight = 0;
     forward->since_ns = now_ns;
-    trp_list_remove(&forward->link);
+    forward_unlink(forward);
     trp_list_push_back(&forward->guest->streams, &forward->link);
 }
 
@@ -503,9 +512,41 @@ static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_guest_t 
 
 /* ---- streams and cancelling ------------------------------------------------------------------ */
 
-/* The client's stream of that number, or its call of that id; NULL: there is none. */
-static trp_forward_t *forward_find(trp_list_t *list, uint64_t number, uint64_t id)
+/* Indexes the end of the list, which is new since the last search. Only `asked` has ids. False: no memory. */
+static bool forward_index(trp_guest_t *guest, trp_list_t *list)
 {
+    trp_node_link_t *link = &list->head;
+    while (link->prev != &list->head &&
+           TRP_CONTAINER_OF(link->prev, trp_forward_t, link)->by_number.next == NULL) {
+        link = link->prev;
+    }
+    for (; link != &list->head && trp_multimap_reserve(&guest->by_id, 1) &&
+           trp_multimap_reserve(&guest->by_number, 1);
+         link = link->next) {
+        trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
+        trp_multimap_add(&guest->by_number, &forward->by_number, forward->number);
+        if (list == &guest->asked) {
+            trp_multimap_add(&guest->by_id, &forward->by_id, forward->id);
+        }
+    }
+    return link == &list->head;
+}
+
+/* The client's stream of that number, or its call of that id; NULL: the list has none. */
+static trp_forward_t *forward_find(trp_guest_t *guest, trp_list_t *list, uint64_t number,
+                                   uint64_t id)
+{
+    if (forward_index(guest, list)) {
+        trp_multimap_link_t *link =
+            trp_multimap_find(number != 0 ? &guest->by_number : &guest->by_id,
+                              number != 0 ? number : id)
+                .first;
+        trp_forward_t *forward = link == NULL  ? NULL
+                                 : number != 0 ? TRP_CONTAINER_OF(link, trp_forward_t, by_number)
+                                               : TRP_CONTAINER_OF(link, trp_forward_t, by_id);
+        return forward != NULL && (forward->by_id.next != NULL) == (list == &guest->asked) ? forward
+                                                                                           : NULL;
+    }
     TRP_LIST_FOREACH (link, list) {
         trp_forward_t *forward = TRP_CONTAINER_OF(link, trp_forward_t, link);
         if (number != 0 ? forward->number == number : forward->id == id) {
@@ -520,7 +561,7 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t 
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     trp_forward_t *forward =
-        request->contract != 0 ? forward_find(&guest->streams, request->contract, 0) : NULL;
+        request->contract != 0 ? forward_find(guest, &guest->streams, request->contract, 0) : NULL;
     if (forward == NULL) {
         return forward_refuse(self, state, guest, request->id, TROUPE_ECANCELED);
     }
@@ -528,7 +569,7 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t 
     trp_request_put(frame, &pull);
     forward->id = request->id;
     forward->attempt.deadline_ns = forward_deadline(request);
-    trp_list_remove(&forward->link);
+    forward_unlink(forward);
     trp_list_push_back(&guest->asked, &forward->link);
     troupe_err_t err = forward_ask(self, forward, frame, sizeof(frame), forward_on_reply);
     return err == TROUPE_OK ? TROUPE_OK : forward_give_up(self, state, forward, err);
@@ -538,7 +579,7 @@ static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t 
 static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_t *guest,
                                    const trp_request_t *request)
 {
-    trp_forward_t *forward = forward_find(&guest->asked, request->contract, request->id);
+    trp_forward_t *forward = forward_find(guest, &guest->asked, request->contract, request->id);
     if (forward != NULL) {
         if (!trp_list_is_linked(&forward->wait_link)) {
             forward_send_cancel(self->dispatcher, forward, forward->ask);
@@ -546,7 +587,8 @@ static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_
         }
         return forward_give_up(self, state, forward, TROUPE_ECANCELED);
     }
-    forward = request->contract != 0 ? forward_find(&guest->streams, request->contract, 0) : NULL;
+    forward =
+        request->contract != 0 ? forward_find(guest, &guest->streams, request->contract, 0) : NULL;
     if (forward != NULL) { /* Else it was answered meanwhile. */
         forward_send_cancel(self->dispatcher, forward, self->id);
         forward_put(forward);
@@ -598,6 +640,8 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
         trp_list_remove(&route->link);
         trp_free(route);
     }
+    trp_hash_table_fini(&guest->by_id);
+    trp_hash_table_fini(&guest->by_number);
 }
 
 /* Without memory no goaway is sent, and the client only sees the socket close. */

@@ -30,6 +30,7 @@ struct trp_forward {
     trp_node_link_t
         link; /* In the guest's `asked` or `streams`, if the client expects an answer. */
     trp_node_link_t wait_link; /* In the route's `waiting`, until it is sent. */
+    trp_multimap_link_t by_id, by_number;
     trp_forward_t *next_free;
     trp_forward_t *next; /* In the shard's list of all records. */
     trp_rpc_shard_t *shard;

@@ -34,6 +34,7 @@ typedef struct client_stats_stripe {
 
 struct trp_client_stats {
     trp_client_stats_t *next;
+    trp_client_stats_t *next_alike; /* In its bucket. */
     uint64_t contract;
     char *service; /* Copies: a contract may be loaded for one call. */
     char **methods;
@@ -100,16 +101,20 @@ trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats
                                           const troupe_service_t *service)
 {
     (void)pthread_mutex_lock(&client_stats_table->mutex);
-    trp_client_stats_t *client_stats = client_stats_table->first;
+    trp_client_stats_t **bucket =
+        &client_stats_table->buckets[service->hash % TRP_ARRAY_LEN(client_stats_table->buckets)];
+    trp_client_stats_t *client_stats = *bucket;
     while (client_stats != NULL && (client_stats->contract != service->hash ||
                                     client_stats->method_len != service->method_len ||
                                     strcmp(client_stats->service, service->name) != 0)) {
-        client_stats = client_stats->next;
+        client_stats = client_stats->next_alike;
     }
     if (client_stats == NULL && client_stats_table->len < TRP_CLIENT_STATS_TABLE_MAX &&
         (client_stats = client_stats_new(service)) != NULL) {
         client_stats->next = client_stats_table->first;
         client_stats_table->first = client_stats;
+        client_stats->next_alike = *bucket;
+        *bucket = client_stats;
         client_stats_table->len++;
     }
     (void)pthread_mutex_unlock(&client_stats_table->mutex);

@@ -32,7 +32,8 @@ typedef struct trp_service_stats {
 
 typedef struct trp_client_stats_table {
     pthread_mutex_t mutex;
-    trp_client_stats_t *first; /* Entries live as long as the node. */
+    trp_client_stats_t *first;        /* Entries live as long as the node. */
+    trp_client_stats_t *buckets[256]; /* By contract. */
     uint32_t len;
 } trp_client_stats_table_t;
 
