@@ -65,8 +65,8 @@ def read_figures(path):
 def command_words(program: str, command: str) -> list[str]:
     """What to run for a command of the table. Some are scripts, whose programs lie beside the benchmark."""
     first, *rest = command.split()
-    if first == "cpp":
-        return [f"{program}-cpp", *rest]
+    if first in ("cpp", "patterns"):
+        return [f"{program}-{first}", *rest]
     scripts = {"peers": "peers/topics/compare.py", "nats": "peers/nats/compare.py", "edges": "edges/bystander.py"}
     if first not in scripts:
         return [program, first, *rest]

@@ -47,6 +47,9 @@ troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/load.troupe")
 troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/news.troupe")
 include(TroupePeers)
 
+add_executable(troupe-bench-patterns EXCLUDE_FROM_ALL bench/patterns/patterns.c)
+target_link_libraries(troupe-bench-patterns PRIVATE troupe_flags troupe_static ${troupe_dependencies})
+
 # The nodes of `scripts/bench edges` and of tests/edges.
 foreach(name front service)
     add_executable(troupe-edges-${name} EXCLUDE_FROM_ALL bench/edges/${name}.c)

@@ -7,9 +7,12 @@
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <semaphore.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "actor/api/dispatcher.h"
@@ -18,6 +21,8 @@
 #include "rpc/frame.h"
 
 #define CLIENTS_MAX 1000u
+#define CLOCK_STEP_NS 4000
+#define NS_PER_S 1000000000
 #define CHECK(condition) growth_must((condition) ? TROUPE_OK : TROUPE_ESYSTEM, #condition)
 
 enum { TCP = 9790, UDP, ENDPOINT, NATS }; /* The ports, which are the variants. */
@@ -29,6 +34,18 @@ static struct in_addr host; /* On loopback, and of this process alone. */
 static int clients[CLIENTS_MAX];
 static char input[65536];
 static sem_t passed;
+static _Atomic int64_t slow_ns; /* 0: the clock is the real one. */
+
+/* While a case runs, the node's clock advances only by being read. On a slow machine, periodic work and warnings would
+ * otherwise fall into every round. */
+int clock_gettime(clockid_t clock_id, struct timespec *tp)
+{
+    int64_t now = clock_id == CLOCK_MONOTONIC || clock_id == CLOCK_MONOTONIC_COARSE ? slow_ns : 0;
+    while (now != 0 && !atomic_compare_exchange_weak(&slow_ns, &now, now + CLOCK_STEP_NS)) {
+    }
+    *tp = (struct timespec){now / NS_PER_S, now % NS_PER_S};
+    return now != 0 ? 0 : (int)syscall(SYS_clock_gettime, clock_id, tp);
+}
 
 /* ---- the node -------------------------------------------------------------------------------- */
 
@@ -268,10 +285,21 @@ void growth_start(uint32_t len)
         node_listen(address);
     }
     MUST(growth_case->set_up != NULL ? growth_case->set_up(len) : TROUPE_OK);
+    /* The first call loads the service's description, with a deadline in real time. */
+    for (int i = 0; i < 5 && growth_case->add == nats_add; i++) {
+        MUST(client_say(0, "PUB troupe.call.load.mirror.echo a.00000.z 2\r\n{}\r\n"));
+    }
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    slow_ns = now.tv_sec * NS_PER_S + now.tv_nsec;
 }
 
 void growth_stop(void)
 {
+    const int64_t end_ns = slow_ns + NS_PER_S / 100; /* The clock must not go back. */
+    (void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME,
+                          &(struct timespec){end_ns / NS_PER_S, end_ns % NS_PER_S}, NULL);
+    slow_ns = 0;
     for (uint32_t i = 0; i < CLIENTS_MAX && clients[i] != 0; i++) {
         (void)setsockopt(clients[i], SOL_SOCKET, SO_LINGER, &(struct linger){1, 0},
                          sizeof(struct linger));

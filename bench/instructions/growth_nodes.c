@@ -553,7 +553,8 @@ const growth_case_t growth_cases[] = {
     {"member-events", events_subscribe, NULL, events_unsubscribe, events_unsubscribe, .flags = IN_MEMBERS | PEER, .len_max = 1000},
     {"routees", ROUTER(ROUND_ROBIN)},
     {"routees-smallest", ROUTER(SMALLEST_MAILBOX)},
-    {"routees-by-key", ROUTER(CONSISTENT_HASH)},
+    /* Rendezvous hashing scores every candidate, here and in groups. */
+    {"routees-by-key", ROUTER(CONSISTENT_HASH), .linear = GROWTH_USE},
 
     {"mailbox-held", MAILBOX(0)},
     {"mailbox-drop-newest", MAILBOX(DROPS_NEWEST)},
@@ -578,7 +579,7 @@ const growth_case_t growth_cases[] = {
     {"subscribers", ON_ONE_TOPIC(publish_same), .flags = IN_MEMBERS, .linear = GROWTH_USE},
     {"subscription-ids", ON_ONE_TOPIC(NULL), .variant = OWN_ID},
     {"group-members", ON_ONE_TOPIC(publish_same), .variant = IN_GROUP, .flags = IN_MEMBERS},
-    {"group-members-by-key", ON_ONE_TOPIC(publish_keyed), .variant = IN_GROUP, .flags = IN_MEMBERS},
+    {"group-members-by-key", ON_ONE_TOPIC(publish_keyed), .variant = IN_GROUP, .flags = IN_MEMBERS, .linear = GROWTH_USE},
     /* A change makes a snapshot that lists all groups. */
     {"groups", ON_ONE_TOPIC(publish_same), .variant = OWN_GROUP, .len_max = 500, .linear = GROWTH_ADD | GROWTH_USE | GROWTH_REMOVE},
     {"groups-counted", subscribe, topic_count, .text = "t", .variant = OWN_GROUP, .len_max = 500, .linear = GROWTH_USE},

@@ -18,6 +18,7 @@ CASES = {
     "ten": ("fan 10 400000", "ns of processor time for a delivery to 1 of 10"),
     "requests": ("request 64 100000", "ns of processor time for a request, 64 in flight"),
     "trip": ("trip 1 5000", "ns for the round trip of a request, p50"),
+    "connect": ("connect 11 4000", "ns of processor time to connect and subscribe 11 times"),
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
 }
 
@@ -65,7 +66,7 @@ def main() -> None:
         rows.append({"bench": "nats", "case": case, "params": {}, "runs": len(own), "median": median, "min": min(own),
                      "max": max(own), "ratio": median / baseline})
         if not arguments.json:
-            print(f"{CASES[case][1]:52} Troupe {median:7,.0f}  nats-server {baseline:7,.0f}  {median / baseline:5.2f}")
+            print(f"{CASES[case][1]:55} Troupe {median:7,.0f}  nats-server {baseline:7,.0f}  {median / baseline:5.2f}")
     if arguments.json:
         print(json.dumps(rows))
 

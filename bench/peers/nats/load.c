@@ -6,6 +6,7 @@
  *     load PID PORT fan SUBSCRIBERS COUNT    the server's processor time for each delivery, in ns
  *     load PID PORT request IN_FLIGHT COUNT  the same for each request with its reply
  *     load PID PORT trip 1 COUNT             the median round trip, in ns
+ *     load PID PORT connect SUBJECTS COUNT   processor time for each client that connects and subscribes, in ns
  *     load PID PORT idle 1 COUNT             resident bytes for each client with one subscription */
 
 #include <netinet/in.h>
@@ -206,6 +207,23 @@ static double idle(const char *pid, long count)
     return (resident(pid) - before) / (double)count;
 }
 
+/* The last subject of each client is the pattern for its replies, as in NATS libraries. */
+static double connect_all(long subjects, long count)
+{
+    char lines[SUBSCRIBERS_MAX * 64];
+    must(subjects <= SUBSCRIBERS_MAX, "have so many subjects");
+    const double begin = now_ns(server_clock);
+    for (long i = 0; i < count; i++) {
+        char *at = lines;
+        for (long sid = 2; sid <= subjects; sid++) {
+            at += snprintf(at, 64, "device.%d.%d %d\r\nSUB ", (int)i, (int)sid, (int)sid);
+        }
+        snprintf(at, 64, "_INBOX.%022ld.*", i);
+        (void)dial(lines);
+    }
+    return (now_ns(server_clock) - begin) / (double)count;
+}
+
 int main(int argc, char **argv)
 {
     must(argc == 6 && clock_getcpuclockid((pid_t)strtol(argv[1], NULL, 10), &server_clock) == 0,
@@ -216,6 +234,7 @@ int main(int argc, char **argv)
     alarm(DEADLINE_S);
     printf("%f\n", strcmp(argv[3], "fan") == 0       ? fan(width, count)
                    : strcmp(argv[3], "request") == 0 ? request(width, count, NULL)
+                   : strcmp(argv[3], "connect") == 0 ? connect_all(width, count)
                    : strcmp(argv[3], "trip") == 0    ? trip(count)
                                                      : idle(argv[1], count));
     return EXIT_SUCCESS;

@@ -402,6 +402,33 @@ static void questions_see_places_by_node_and_group(void)
     world_fini();
 }
 
+static void an_update_keeps_its_budget_while_topics_come_and_go(void)
+{
+    trp_placing_t placing = {.node = NODE_B, .weight = 1};
+    char name[] = "a.a";
+    for (int64_t steps = 1; steps < 40; steps++) {
+        REQUIRE_OK(world_init());
+        for (name[2] = 'a'; name[2] < 'k'; name[2]++) {
+            (void)resolve(0, name);
+        }
+        CHECK_OK(place(TRP_SPACE_TOPIC, "a.c", NULL, 1, 1));
+        REQUIRE_OK(trp_intern_add(&world.names, TRP_SPACE_PATTERN, trp_view_from_string("a.*"),
+                                  &placing.name));
+        CHECK_OK(trp_directory_place_pattern(&world.directory, &placing));
+        trp_directory_update(&world.directory, &(int64_t){steps}, on_change, NULL);
+        CHECK(world.changes <= steps);
+        for (uint64_t now = 1; now < 5; now++) {
+            trp_directory_sweep(&world.directory, now, 1, 1000, on_change, NULL);
+        }
+        CHECK_EQ_U64(trp_directory_len(&world.directory), 1);
+        CHECK_EQ_U64(resolve(0, "a.new")->targets->node_len, 1);
+        update();
+        CHECK_EQ_U64(resolve(0, "a.c")->targets->node_len, 1);
+        trp_intern_unref(&world.names, &placing.name);
+        world_fini();
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_replica_hears_of_the_topics_it_uses_and_of_no_others),
     CHECK_CASE(masks_show_the_dispatchers_with_plain_subscribers),
@@ -412,6 +439,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_older_snapshot_never_replaces_a_newer_one),
     CHECK_CASE(subscriptions_are_found_and_end_with_their_actor),
     CHECK_CASE(using_a_topic_survives_failing_allocations),
+    CHECK_CASE(an_update_keeps_its_budget_while_topics_come_and_go),
     CHECK_CASE(questions_see_places_by_node_and_group),
 };
 
