@@ -17,9 +17,9 @@ import sys
 from count import Count, library_functions, output_of, profiles_of, read_profile
 
 GROWTH_MAX = 1.5
-QUICK_LEN, FULL_LEN = 1500, 30000
+QUICK_LEN, FULL_LEN = 1000, 30000
 STEPS = ("add", "use", "miss", "remove")
-CASES_PER_PROCESS = 6
+CASES_PER_PROCESS = 11
 # With real threads, the number of a dispatcher's rounds depends on timing. The simulated cases count these files.
 EVENT_LOOP = ("loop", "time_slice", "watchdog", "clock", "wheel", "channel_set")
 # Functions of the C library that can hide a walk.

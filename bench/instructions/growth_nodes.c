@@ -702,5 +702,6 @@ void growth_stop(void)
         troupe_hub_probe_close(&things[i].probe);
     }
     troupe_inbox_close(&run.inbox);
+    (void)!troupe_node_stop(run.node, 1); /* It would wait for the open asks. */
     troupe_sim_destroy(&run.sim);
 }

@@ -94,6 +94,7 @@ static void entities_detach(void *context, trp_dispatcher_t *d)
     trp_buf_fini(&local->rows);
     trp_map_fini(&local->ids);
     trp_map_fini(&local->timer_failures);
+    trp_hash_table_fini(&local->timers);
     trp_free(local);
 }
 

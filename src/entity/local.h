@@ -15,6 +15,7 @@
 
 #include "actor/api/actor.h"
 #include "base/map.h"
+#include "base/multimap.h"
 #include "entity/state.h"
 
 #define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
@@ -97,9 +98,9 @@ static inline trp_shard_t *trp_lane_shard(trp_kind_lane_t *lane, uint32_t number
 /* What only some entities need. */
 typedef struct trp_entity_extra {
     struct trp_entity *entity;
-    trp_buf_t saved;                 /* Without a store: its state, as a row. */
-    struct entity_timer **timers[2]; /* Durable ones, sorted by time and by key. */
-    uint32_t timers_capacity[2];
+    trp_buf_t saved;              /* Without a store: its state, as a row. */
+    struct entity_timer **timers; /* Durable ones; a binary heap, the earliest first. */
+    uint32_t timers_capacity;
     uint32_t timers_len;
     uint8_t guard; /* trp_guard_state_t */
     /* What a newer program has stored, and this one cannot read (stored.h). */
@@ -191,6 +192,8 @@ typedef struct trp_local {
 
     /* timers.c */
     trp_map_t timer_failures;
+    trp_multimap_t timers; /* The durable ones of all entities, by entity and key. */
+    uint64_t timers_made;
 
     /* lease.c */
     trp_parking_t parking; /* Entities without a lease. */

@@ -19,6 +19,9 @@
 #define TIMERS_FAILURES_MAX 65536u /* That a dispatcher remembers. */
 
 typedef struct entity_timer {
+    trp_multimap_link_t link;
+    uint32_t at;            /* In the heap. */
+    uint64_t number;        /* Orders timers that are due together. */
     uint64_t due_ms;        /* Later than the row says if it has failed. */
     troupe_store_row_t row; /* Its texts lie in `bytes`. */
     char bytes[];
@@ -63,39 +66,60 @@ static void timers_note_result(const trp_entity_t *entity, const troupe_store_ro
     }
 }
 
-/* ---- the list -------------------------------------------------------------------------------- */
+/* ---- the heap -------------------------------------------------------------------------------- */
 
-enum { BY_TIME, BY_KEY, ORDERS };
-
-static uint64_t timers_rank(const entity_timer_t *timer, int order)
+static trp_multimap_t *timers_index(const trp_entity_t *entity)
 {
-    return order == BY_TIME ? timer->due_ms : trp_load_be64(timer->row.name.data + 1);
+    return &trp_local_of(entity->cell->dispatcher)->timers;
 }
 
-/* The number of timers whose rank is lower, or with `or_equal` not higher. */
-static size_t timers_search(const trp_entity_extra_t *extra, int order, uint64_t rank,
-                            bool or_equal)
+static uint64_t timers_hash(const trp_entity_t *entity, uint64_t key)
 {
-    entity_timer_t *const *timers = extra->timers[order];
-    size_t at = 0;
-    TRP_ARRAY_SEARCH(at, extra->timers_len,
-                     or_equal ? timers_rank(timers[at], order) <= rank
-                              : timers_rank(timers[at], order) < rank);
-    return at;
+    return trp_hash_u64(entity->cell->id) + key;
 }
 
 static entity_timer_t *timers_first(const trp_entity_t *entity)
 {
-    return entity->extra != NULL && entity->extra->timers_len > 0
-               ? entity->extra->timers[BY_TIME][0]
-               : NULL;
+    return entity->extra != NULL && entity->extra->timers_len > 0 ? entity->extra->timers[0] : NULL;
 }
 
+/* Timers of two entities may have one hash, but then they have different keys. */
 static entity_timer_t *timers_find(const trp_entity_t *entity, uint64_t key)
 {
-    const size_t end = entity->extra != NULL ? timers_search(entity->extra, BY_KEY, key, true) : 0;
-    entity_timer_t *timer = end > 0 ? entity->extra->timers[BY_KEY][end - 1] : NULL;
-    return timer != NULL && timers_rank(timer, BY_KEY) == key ? timer : NULL;
+    for (trp_multimap_ring_t ring =
+             trp_multimap_find(timers_index(entity), timers_hash(entity, key));
+         ring.len-- > 0; ring.first = ring.first->next) {
+        entity_timer_t *timer = TRP_CONTAINER_OF(ring.first, entity_timer_t, link);
+        if (trp_load_be64(timer->row.name.data + 1) == key) {
+            return timer;
+        }
+    }
+    return NULL;
+}
+
+static bool timers_is_before(const entity_timer_t *a, const entity_timer_t *b)
+{
+    return a->due_ms != b->due_ms ? a->due_ms < b->due_ms : a->number < b->number;
+}
+
+/* Moves the gap at `at` up or down until the timer fits there. */
+static void timers_settle(const trp_entity_extra_t *extra, entity_timer_t *timer, uint32_t at)
+{
+    entity_timer_t **heap = extra->timers;
+    for (;;) {
+        uint32_t next = 2 * at + 1;
+        next += next + 1 < extra->timers_len && timers_is_before(heap[next + 1], heap[next]);
+        if (at > 0 && timers_is_before(timer, heap[(at - 1) / 2])) {
+            next = (at - 1) / 2;
+        } else if (next >= extra->timers_len || !timers_is_before(heap[next], timer)) {
+            break;
+        }
+        heap[at] = heap[next];
+        heap[at]->at = at;
+        at = next;
+    }
+    heap[at] = timer;
+    timer->at = at;
 }
 
 /* NULL: no memory. */
@@ -103,13 +127,10 @@ static entity_timer_t *timers_make(trp_entity_t *entity, const troupe_store_row_
 {
     size_t size = sizeof(entity_timer_t) + TRP_TIMER_NAME_SIZE + row->type.size + row->body.size;
     trp_entity_extra_t *extra = trp_entity_extra(entity);
-    for (int order = 0; extra != NULL && order < ORDERS; order++) {
-        if (TRP_ARRAY_RESERVE(extra->timers[order], extra->timers_capacity[order],
-                              extra->timers_len + 1, 2) != TROUPE_OK) {
-            return NULL;
-        }
-    }
-    entity_timer_t *timer = extra != NULL ? trp_calloc(1, size) : NULL;
+    const bool has_space = extra != NULL && trp_multimap_reserve(timers_index(entity), 1) &&
+                           TRP_ARRAY_RESERVE(extra->timers, extra->timers_capacity,
+                                             extra->timers_len + 1, 2) == TROUPE_OK;
+    entity_timer_t *timer = has_space ? trp_calloc(1, size) : NULL;
     if (timer == NULL) {
         return NULL;
     }
@@ -143,28 +164,17 @@ static void timers_arm(const trp_entity_t *entity)
 
 static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
 {
-    for (int order = 0; order < ORDERS; order++) {
-        entity_timer_t **timers = entity->extra->timers[order];
-        const size_t at = timers_search(entity->extra, order, timers_rank(timer, order), true);
-        memmove(timers + at + 1, timers + at, (entity->extra->timers_len - at) * sizeof(void *));
-        timers[at] = timer;
-    }
-    entity->extra->timers_len++;
+    timer->number = trp_local_of(entity->cell->dispatcher)->timers_made++;
+    trp_multimap_add(timers_index(entity), &timer->link,
+                     timers_hash(entity, trp_load_be64(timer->row.name.data + 1)));
+    timers_settle(entity->extra, timer, entity->extra->timers_len++);
     timers_arm(entity);
 }
 
 static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
 {
-    for (int order = 0; order < ORDERS; order++) {
-        entity_timer_t **timers = entity->extra->timers[order];
-        size_t at = timers_search(entity->extra, order, timers_rank(timer, order), false);
-        while (timers[at] != timer) {
-            at++;
-        }
-        memmove(timers + at, timers + at + 1,
-                (entity->extra->timers_len - at - 1) * sizeof(void *));
-    }
-    entity->extra->timers_len--;
+    trp_multimap_remove(timers_index(entity), &timer->link);
+    timers_settle(entity->extra, entity->extra->timers[--entity->extra->timers_len], timer->at);
     timers_arm(entity);
 }
 
@@ -189,10 +199,10 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
         timers_remove(entity, timer);
         trp_free(timer);
     }
-    for (int order = 0; entity->extra != NULL && order < ORDERS; order++) {
-        trp_free(entity->extra->timers[order]);
-        entity->extra->timers[order] = NULL;
-        entity->extra->timers_capacity[order] = 0;
+    if (entity->extra != NULL) {
+        trp_free(entity->extra->timers);
+        entity->extra->timers = NULL;
+        entity->extra->timers_capacity = 0;
     }
     return due_ms;
 }

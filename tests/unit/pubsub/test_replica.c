@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/memory.h"
 #include "base/random.h"
 #include "pubsub/directory/directory.h"
 #include "pubsub/subscribe/subscription.h"
@@ -356,6 +357,12 @@ static troupe_err_t step_use(void *user)
     }
     if (err == TROUPE_OK) {
         err = place(TRP_SPACE_PATTERN, "t.*", NULL, NODE_B, 1);
+    }
+    if (err == TROUPE_OK && trp_memory_fail_off() > 0) { /* An update waits for memory. */
+        update();
+        CHECK_EQ_U64(topic->targets->node_len, 1);
+        trp_memory_fail_once(0);
+        err = trp_alloc(1) == NULL ? TROUPE_ENOMEM : TROUPE_OK; /* Tells the loop to go on. */
     }
     world_fini();
     return err;
