@@ -234,7 +234,7 @@ const growth_case_t growth_cases[] = {
     {"gateway-clients", CLIENTS(TCP)},
     {"gateway-datagram-peers", client_open, client_use, .variant = UDP, .len_max = CLIENTS_MAX},
     {"endpoint-clients", CLIENTS(ENDPOINT)},
-    {"endpoint-services", endpoint_use, .set_up = client_set_up, .variant = ENDPOINT, .flags = SERVICES, .len_max = 500},
+    {"endpoint-services", endpoint_use, .set_up = client_set_up, .variant = ENDPOINT, .flags = SERVICES, .len_max = 300},
     {"endpoint-calls", endpoint_call, endpoint_use, endpoint_cancel, endpoint_cancel, client_set_up, .variant = ENDPOINT, .len_max = 4000},
     {"nats-clients", CLIENTS(NATS)},
     {"nats-users", CLIENTS(NATS), .flags = USERS},

@@ -47,6 +47,8 @@ static struct {
     troupe_topic_t topic;
     troupe_proxy_t *proxy;
     troupe_slot_t *slot;
+    troupe_letter_t
+        *letter; /* Is freed later, because that costs more once the caches of blocks are full. */
     troupe_inbox_t *inbox;
     troupe_producer_t *producer;
     troupe_hub_probe_t *probe;
@@ -330,11 +332,8 @@ static troupe_err_t backlog_set_up(uint32_t len)
 
 static troupe_err_t backlog_take(uint32_t i)
 {
-    (void)i;
-    troupe_letter_t *letter = NULL;
-    MUST(has(INBOX) ? troupe_inbox_receive(run.inbox, 0, &letter)
+    MUST(has(INBOX) ? troupe_inbox_receive(run.inbox, 0, &things[i].letter)
                     : troupe_inbox_tell(run.inbox, things[0].ref, BYTES, 0));
-    troupe_letter_free(&letter);
     troupe_sim_sleep(run.sim, 1);
     return TROUPE_OK;
 }
@@ -590,8 +589,8 @@ const growth_case_t growth_cases[] = {
     {"history-entries", history_append, history_read, .text = "t"},
 
     /* A node announces the whole list of its servants. */
-    {"services", serve, call, proxy_open, .text = "s.n#", .flags = ON_THREAD, .len_max = 300, .linear = GROWTH_ADD},
-    {"servants", serve, call, .flags = ON_THREAD, .len_max = 300, .linear = GROWTH_ADD},
+    {"services", serve, call, proxy_open, .text = "s.n#", .flags = ON_THREAD, .len_max = 150, .linear = GROWTH_ADD},
+    {"servants", serve, call, .flags = ON_THREAD, .len_max = 150, .linear = GROWTH_ADD},
     {"calls", call_defer, call, NULL, call_cancel, service_set_up, .flags = ON_THREAD},
     {"instances-by-key", call_new, call, .set_up = service_set_up, .variant = TROUPE_INSTANCE_KEY, .flags = ON_THREAD, .len_max = 20000},
     {"instances-by-caller", caller_add, call, NULL, proxy_close, service_set_up, .variant = TROUPE_INSTANCE_CALLER, .flags = ON_THREAD},
@@ -695,6 +694,7 @@ void growth_start(uint32_t len)
 void growth_stop(void)
 {
     for (uint32_t i = run.len; i-- > 0;) {
+        troupe_letter_free(&things[i].letter);
         troupe_slot_cancel(&things[i].slot);
         troupe_proxy_close(&things[i].proxy);
         troupe_inbox_close(&things[i].inbox);

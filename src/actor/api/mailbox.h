@@ -150,22 +150,14 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
 }
 
 typedef bool (*trp_message_match_fn)(trp_message_t *message, const void *context);
+/* Removes and returns the oldest matching message among the first `len_max` of the backlog, or NULL. */
+trp_message_t *trp_mailbox_take_oldest(troupe_actor_t *cell, trp_message_match_fn matches,
+                                       const void *context, uint32_t len_max);
 
-/* Removes and returns the oldest matching message of the backlog, or NULL. */
-trp_message_t *trp_mailbox_take_oldest(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                       trp_message_match_fn matches, const void *context);
-/* The same among its first `len_max` messages. */
-trp_message_t *trp_mailbox_take_early(troupe_actor_t *cell, trp_message_match_fn matches,
-                                      const void *context, uint32_t len_max);
-
-/* Gives a message's two keys, which have TRP_MAIL_KEY set, or returns false. All callers must use the same function. */
-#define TRP_MAIL_KEY (UINT64_C(1) << 63)
-typedef bool (*trp_message_keys_fn)(trp_dispatcher_t *d, trp_message_t *message,
-                                    uint64_t ret_keys[2]);
-/* Removes and returns the oldest message of the backlog with that key, or NULL. Its cost does not grow with the backlog. */
-trp_message_t *trp_mailbox_take_keyed(troupe_actor_t *cell, trp_message_keys_fn keys_of,
-                                      uint64_t key);
-
+#define TRP_MAIL_KEY (UINT64_C(1) << 63) /* Is set in every key. */
+typedef bool (*trp_mail_keys_fn)(trp_dispatcher_t *d, trp_message_t *message, uint64_t ret_keys[2]);
+/* The same by key, at a constant cost. `keys_of` returns false if a message has no keys, and must never differ. */
+trp_message_t *trp_mailbox_take_keyed(troupe_actor_t *cell, trp_mail_keys_fn keys_of, uint64_t key);
 /* Adds one to the drops that the actor's inbox reports. */
 void trp_mailbox_note_drop(troupe_actor_t *cell);
 

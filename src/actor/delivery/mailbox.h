@@ -28,6 +28,9 @@ void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_
 /* Moves answers and signals to the urgent ring, where a held actor takes them. */
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
 
+/* Frees the index of the backlog, if there is one. Requires `cell->extra`. */
+void trp_mail_index_drop(troupe_actor_t *cell);
+
 bool trp_mailbox_is_half_full(const troupe_actor_t *cell);
 
 /* Schedules the cell when it has something to do. */

@@ -9,7 +9,6 @@
 #include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
-#include "actor/delivery/mail_index.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
 #include "actor/flow/congestion.h"

@@ -96,7 +96,7 @@ struct trp_extra {
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
     trp_alarm_t hold;
-    /* delivery/mail_index.c */
+    /* delivery/mailbox.c */
     trp_message_t *searched; /* No message of the mailbox up to this one passes a hold. */
     struct trp_mail_index *index;
     /* behavior/actor.c */

@@ -13,7 +13,6 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/delivery/mail_index.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"

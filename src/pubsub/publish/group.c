@@ -528,7 +528,7 @@ void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
     group_search_t state = {.job.member = ~cell->id};
     group_search_t *search = &state;
     if (shard != NULL) {
-        (void)trp_mailbox_take_early(cell, group_peek, &search, GROUP_SHED_LOOKS_MAX);
+        (void)trp_mailbox_take_oldest(cell, group_peek, &search, GROUP_SHED_LOOKS_MAX);
     }
     if (!state.is_found || !group_has_free(shard, &state.job)) {
         return;
@@ -537,7 +537,7 @@ void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_message_t *message = NULL;
     for (size_t size = 0;
          left-- > 0 && size < GROUP_SHED_SIZE_MAX && state.looks < GROUP_SHED_LOOKS_MAX &&
-         (message = trp_mailbox_take_early(cell, group_is_like, &search, GROUP_SHED_LOOKS_MAX)) !=
+         (message = trp_mailbox_take_oldest(cell, group_is_like, &search, GROUP_SHED_LOOKS_MAX)) !=
              NULL;) {
         size += message->size;
         if (!trp_group_unread_fn(context, d, cell->id, message)) {
