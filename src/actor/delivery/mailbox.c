@@ -371,7 +371,7 @@ static void index_skip(mail_index_t *index, uint64_t head)
 
 void trp_mail_index_drop(troupe_actor_t *cell)
 {
-    mail_index_t *index = cell->extra->index;
+    mail_index_t *index = cell->extra != NULL ? cell->extra->index : NULL;
     if (index == NULL) {
         return;
     }
