@@ -109,7 +109,7 @@ async def churn_nodes():
 
     async with started() as node:
         await node.run("serve")
-        return await stays_flat([node], visits, 8, 512)  # The last 4,096 members keep a tombstone each.
+        return await stays_flat([node], visits, 8, 1024)  # The last 4,096 members keep a tombstone each.
 
 
 async def churn_clients(edge):
@@ -118,7 +118,10 @@ async def churn_clients(edge):
         client.watch()
         assert await client.call("add", 1) == "CN=ann 1"
         client.send("wait", LONG_MS if edge != "gateway" else 1)  # A gateway's session ends after its call.
-        await asyncio.sleep(0.1)  # A cancellation that overtakes its call is remembered until the call's deadline.
+        # A cancellation that overtakes its call is remembered until the call's deadline, so let the calls begin.
+        if edge != "hub":  # The hub would queue this call behind the wait.
+            await client.call("count")
+        await asyncio.sleep(0.1)
         client.close()
 
     async def visits(count):

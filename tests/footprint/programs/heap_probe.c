@@ -35,6 +35,7 @@ __attribute__((constructor)) static void probe_start(void)
     pthread_t thread;
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): the program has no thread yet. */
     (void)pthread_create(&thread, NULL, probe_main, getenv("TROUPE_HEAP_DIR"));
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
 }
