@@ -278,6 +278,7 @@ void trp_lifecycle_end_all(trp_dispatcher_t *d)
             cell->extra->children.alive = 0;
             cell->extra->children.len = 0;
         }
+        run_queue_clear(d); /* Each watcher of an ended actor would search it. */
         trp_stop_begin(d, cell, TROUPE_ESTOPPED);
         cell->parent = 0; /* Skips the notice to the parent. */
         bool is_ended = trp_stop_try_finish(d, cell);
