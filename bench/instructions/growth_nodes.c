@@ -47,8 +47,6 @@ static struct {
     troupe_topic_t topic;
     troupe_proxy_t *proxy;
     troupe_slot_t *slot;
-    troupe_letter_t
-        *letter; /* Is freed later, because that costs more once the caches of blocks are full. */
     troupe_inbox_t *inbox;
     troupe_producer_t *producer;
     troupe_hub_probe_t *probe;
@@ -332,9 +330,15 @@ static troupe_err_t backlog_set_up(uint32_t len)
 
 static troupe_err_t backlog_take(uint32_t i)
 {
-    MUST(has(INBOX) ? troupe_inbox_receive(run.inbox, 0, &things[i].letter)
-                    : troupe_inbox_tell(run.inbox, things[0].ref, BYTES, 0));
-    troupe_sim_sleep(run.sim, 1);
+    (void)i;
+    troupe_letter_t *letter = NULL;
+    if (has(INBOX)) {
+        MUST(troupe_inbox_receive(run.inbox, 0, &letter));
+        troupe_letter_free(&letter);
+    } else {
+        MUST(troupe_inbox_tell(run.inbox, things[0].ref, BYTES, 0));
+        troupe_sim_sleep(run.sim, 1);
+    }
     return TROUPE_OK;
 }
 
@@ -534,6 +538,8 @@ static troupe_err_t hub_leave(uint32_t i)
 #define POLICY(policy) publish, publish, publish_new, backlog_take, .variant = TROUPE_SLOW_##policy
 #define OF_ACTOR .set_up = backlog_set_up, .flags = TOPICS
 #define OF_INBOX .flags = TOPICS | INBOX
+/* Both sizes must be on one side of the mark from which each send also spends credit. */
+#define UNTHROTTLED .len_max = 3000
 #define HUB(group, to)                                                                             \
     hub_connect, hub_post, hub_post, hub_disconnect, hub_set_up, group, TROUPE_HUB_##to,           \
         .flags = ON_THREAD
@@ -555,17 +561,17 @@ const growth_case_t growth_cases[] = {
     /* Rendezvous hashing scores every candidate, here and in groups. */
     {"routees-by-key", ROUTER(CONSISTENT_HASH), .linear = GROWTH_USE},
 
-    {"mailbox-held", MAILBOX(0)},
+    {"mailbox-held", MAILBOX(0), UNTHROTTLED},
     {"mailbox-drop-newest", MAILBOX(DROPS_NEWEST)},
     {"mailbox-drop-oldest", MAILBOX(DROPS_OLDEST)},
-    {"mailbox-stashed", MAILBOX(STASHES)},
-    {"mailbox-restarting", target_tell, .set_up = backlog_set_up, .variant = FAILS},
-    {"actor-backlog", POLICY(MAILBOX), OF_ACTOR},
+    {"mailbox-stashed", MAILBOX(STASHES), UNTHROTTLED},
+    {"mailbox-restarting", target_tell, .set_up = backlog_set_up, .variant = FAILS, UNTHROTTLED},
+    {"actor-backlog", POLICY(MAILBOX), OF_ACTOR, UNTHROTTLED},
     {"actor-drop-newest", POLICY(DROP_NEWEST), OF_ACTOR},
     {"actor-drop-oldest", POLICY(DROP_OLDEST), OF_ACTOR},
     {"actor-keep-latest", POLICY(KEEP_LATEST), OF_ACTOR},
     {"actor-never-wait", publish_lossy, OF_ACTOR},
-    {"inbox-backlog", POLICY(MAILBOX), OF_INBOX},
+    {"inbox-backlog", POLICY(MAILBOX), OF_INBOX, UNTHROTTLED},
     {"inbox-drop-newest", POLICY(DROP_NEWEST), OF_INBOX},
     {"inbox-drop-oldest", POLICY(DROP_OLDEST), OF_INBOX},
     {"inbox-keep-latest", POLICY(KEEP_LATEST), OF_INBOX},
@@ -645,7 +651,10 @@ void growth_run(growth_op_fn *op, uint32_t first, uint32_t step, uint32_t end)
     } else {
         run_in(run.driver, (command_t){op, first, step, end});
     }
-    run_settle();
+    if (op !=
+        backlog_take) { /* It is complete, and the samples of a long backlog would outweigh it. */
+        run_settle();
+    }
 }
 
 static void run_configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -694,7 +703,6 @@ void growth_start(uint32_t len)
 void growth_stop(void)
 {
     for (uint32_t i = run.len; i-- > 0;) {
-        troupe_letter_free(&things[i].letter);
         troupe_slot_cancel(&things[i].slot);
         troupe_proxy_close(&things[i].proxy);
         troupe_inbox_close(&things[i].inbox);
