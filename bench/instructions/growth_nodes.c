@@ -538,7 +538,7 @@ static troupe_err_t hub_leave(uint32_t i)
 #define POLICY(policy) publish, publish, publish_new, backlog_take, .variant = TROUPE_SLOW_##policy
 #define OF_ACTOR .set_up = backlog_set_up, .flags = TOPICS
 #define OF_INBOX .flags = TOPICS | INBOX
-/* Both sizes must be on one side of the mark from which each send also spends credit. */
+/* Both sizes must be on one side of the mark from which each send also spends credit, or drops. */
 #define UNTHROTTLED .len_max = 3000
 #define HUB(group, to)                                                                             \
     hub_connect, hub_post, hub_post, hub_disconnect, hub_set_up, group, TROUPE_HUB_##to,           \
@@ -562,15 +562,15 @@ const growth_case_t growth_cases[] = {
     {"routees-by-key", ROUTER(CONSISTENT_HASH), .linear = GROWTH_USE},
 
     {"mailbox-held", MAILBOX(0), UNTHROTTLED},
-    {"mailbox-drop-newest", MAILBOX(DROPS_NEWEST)},
-    {"mailbox-drop-oldest", MAILBOX(DROPS_OLDEST)},
+    {"mailbox-drop-newest", MAILBOX(DROPS_NEWEST), UNTHROTTLED},
+    {"mailbox-drop-oldest", MAILBOX(DROPS_OLDEST), UNTHROTTLED},
     {"mailbox-stashed", MAILBOX(STASHES), UNTHROTTLED},
     {"mailbox-restarting", target_tell, .set_up = backlog_set_up, .variant = FAILS, UNTHROTTLED},
     {"actor-backlog", POLICY(MAILBOX), OF_ACTOR, UNTHROTTLED},
     {"actor-drop-newest", POLICY(DROP_NEWEST), OF_ACTOR},
     {"actor-drop-oldest", POLICY(DROP_OLDEST), OF_ACTOR},
     {"actor-keep-latest", POLICY(KEEP_LATEST), OF_ACTOR},
-    {"actor-never-wait", publish_lossy, OF_ACTOR},
+    {"actor-never-wait", publish_lossy, OF_ACTOR, UNTHROTTLED},
     {"inbox-backlog", POLICY(MAILBOX), OF_INBOX, UNTHROTTLED},
     {"inbox-drop-newest", POLICY(DROP_NEWEST), OF_INBOX},
     {"inbox-drop-oldest", POLICY(DROP_OLDEST), OF_INBOX},
