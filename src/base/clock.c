@@ -31,11 +31,16 @@ uint64_t trp_clock_boot(void)
     return (uint64_t)now.tv_sec * TRP_NS_PER_S + (uint64_t)now.tv_nsec;
 }
 
-uint64_t trp_clock_wall_ms(void)
+uint64_t trp_clock_wall_ns(void)
 {
     struct timespec now;
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / TRP_NS_PER_MS;
+    return (uint64_t)now.tv_sec * TRP_NS_PER_S + (uint64_t)now.tv_nsec;
+}
+
+uint64_t trp_clock_wall_ms(void)
+{
+    return trp_clock_wall_ns() / TRP_NS_PER_MS;
 }
 
 int trp_clock_poll_ms(uint64_t deadline_ns)

@@ -26,6 +26,7 @@ uint64_t trp_clock_boot(void);
 
 /* Milliseconds since 1970, for people and logs; may jump. */
 uint64_t trp_clock_wall_ms(void);
+uint64_t trp_clock_wall_ns(void);
 
 /* a + b, and TRP_CLOCK_NEVER instead of an overflow. */
 static inline uint64_t trp_clock_add(uint64_t a, uint64_t b)

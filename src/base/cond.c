@@ -27,13 +27,10 @@ bool trp_cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t deadli
 
 bool trp_mutex_lock_soon(pthread_mutex_t *mutex)
 {
-    struct timespec deadline;
     if (pthread_mutex_trylock(mutex) == 0) {
         return true;
     }
-    (void)clock_gettime(CLOCK_REALTIME, &deadline);
-    const uint64_t ns = (uint64_t)deadline.tv_nsec + COND_LOCK_WAIT_NS;
-    deadline.tv_sec += (time_t)(ns / TRP_NS_PER_S);
-    deadline.tv_nsec = (long)(ns % TRP_NS_PER_S);
+    const uint64_t ns = trp_clock_wall_ns() + COND_LOCK_WAIT_NS;
+    const struct timespec deadline = {(time_t)(ns / TRP_NS_PER_S), (long)(ns % TRP_NS_PER_S)};
     return pthread_mutex_timedlock(mutex, &deadline) == 0;
 }
