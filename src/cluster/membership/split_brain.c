@@ -229,6 +229,13 @@ static void split_brain_count(trp_cluster_core_t *core)
         split->polling = false;
         return;
     }
+    /* If votes are missing and a stall has stretched the poll, this node may have been cut off since. Poll again. */
+    const uint64_t planned_end =
+        split->voted_until - trp_clock_from_ms(SPLIT_BRAIN_VOTE_MS - SPLIT_BRAIN_POLL_MS);
+    if (split->votes.len < split->asked.len && core->time.raw > planned_end + core->timings.late) {
+        split->polling = false;
+        return;
+    }
     if (split->votes.len < split->asked.len && !is_over) {
         return;
     }
