@@ -48,6 +48,9 @@ troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/news.troupe")
 include(TroupePeers)
 
 add_executable(troupe-bench-patterns EXCLUDE_FROM_ALL bench/patterns/patterns.c)
+if(TROUPE_TESTS)
+    set_target_properties(troupe-bench-patterns PROPERTIES EXCLUDE_FROM_ALL OFF)
+endif()
 target_link_libraries(troupe-bench-patterns PRIVATE troupe_flags troupe_static ${troupe_dependencies})
 
 # The nodes of `scripts/bench edges` and of tests/edges.

@@ -145,6 +145,9 @@ static troupe_err_t put_all_ways(void *user)
         is_done = put_aside(&scene, key, 1000);
         CHECK_EQ_U64(trp_conflation_len(scene.latest), len + (is_done ? 1 : 0));
     }
+    if (is_done) { /* A free may ask for a magazine, and does without one. */
+        CHECK_EQ_U64(trp_memory_fail_off(), 0);
+    }
     if (err == TROUPE_OK) {
         scene_close(&scene);
     } else {

@@ -9,6 +9,7 @@
 #include <troupe/troupe.h>
 
 #include "base/memory.h"
+#include "hub/broadcast/shard_actor.h"
 #include "support/check.h"
 
 #define T troupe_text_from
@@ -691,6 +692,14 @@ static troupe_err_t shout(troupe_hub_request_t *request)
     return TROUPE_OK;
 }
 
+/* Leaves the shard's mailbox as a drop does. Only a shard that has stalled drops. */
+static troupe_err_t overflow(troupe_hub_request_t *request)
+{
+    CHECK_OK(shout(request));
+    trp_hub_shard_of(request->hub, request->self)->shard_actor_cell->flags |= TRP_CELL_FULL;
+    return TROUPE_OK;
+}
+
 static void senders_wait_for_couriers_and_what_is_dropped_anyway_is_a_gap(void)
 {
     scene_t scene = scene_open(options_make());
@@ -703,6 +712,10 @@ static void senders_wait_for_couriers_and_what_is_dropped_anyway_is_a_gap(void)
         CHECK_STR(heard.text, "{\"id\":\"1\"}");
     }
     CHECK_STR(run(ann, shout, "80"), "");
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    REQUIRE_OK(troupe_node_stats(scene.node, PATIENCE_MS, &stats));
+    CHECK_EQ_U64(stats.user.dropped[TROUPE_DROP_MAILBOX_FULL], 0);
+    CHECK_STR(run(ann, overflow, "2"), "");
     for (int i = 0; i < 2; i++) {
         REQUIRE_OK(troupe_hub_probe_next(ann, PATIENCE_MS, &heard));
         CHECK_STR(heard.action, "@gap");
