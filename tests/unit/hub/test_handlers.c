@@ -8,8 +8,9 @@
 
 #include <troupe/troupe.h>
 
+#include "actor/api/actor.h"
 #include "base/memory.h"
-#include "hub/broadcast/shard_actor.h"
+#include "hub/state.h"
 #include "support/check.h"
 
 #define T troupe_text_from
