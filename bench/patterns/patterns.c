@@ -106,6 +106,12 @@ int main(int argc, char **argv)
     double before[NODES];
     double most = 0;
     int seed_pipe[2];
+    if (strcmp(argv[argc - 1], "--help") == 0) {
+        return dprintf(STDOUT_FILENO,
+                       "Usage: troupe-bench-patterns [--json]\n\nCases:\n"
+                       "  patterns  processor time of pattern subscriptions beside many topics\n") <
+               0;
+    }
     MUST(argc == 1 || strcmp(argv[1], "--json") == 0);
     MUST(pipe(seed_pipe) == 0);
     for (int i = 1; i < NODES; i++) {

@@ -46,7 +46,7 @@ def the_program_takes_every_command_and_has_the_rows_that_are_read():
         if words[0] == "cpp" and not os.path.exists(f"{PROGRAM}-cpp"):  # Sanitized builds leave it out.
             continue
         rows = rows_by_case(figure["command"])
-        cases = words[words.index("--case") + 1].split(",")
+        cases = words[words.index("--case") + 1].split(",") if "--case" in words else rows
         wanted = dict(part.split("=", 1) for part in figure["select"].split())["case"]
         known = [row for case in cases for row in rows[case]]
         assert wanted in known, f"{figure['name']}: no row {wanted} in troupe-bench {figure['command']}: {known}"

@@ -8,7 +8,7 @@
 
 #include <troupe/troupe.h>
 
-#include "actor/api/actor.h"
+#include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "hub/state.h"
 #include "support/check.h"
@@ -697,7 +697,8 @@ static troupe_err_t shout(troupe_hub_request_t *request)
 static troupe_err_t overflow(troupe_hub_request_t *request)
 {
     CHECK_OK(shout(request));
-    trp_hub_shard_of(request->hub, request->self)->shard_actor_cell->flags |= TRP_CELL_FULL;
+    const troupe_actor_t *shard = trp_hub_shard_of(request->hub, request->self)->shard_actor_cell;
+    trp_cell_find(shard->dispatcher, shard->id)->flags |= TRP_CELL_FULL;
     return TROUPE_OK;
 }
 
