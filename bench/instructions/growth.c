@@ -59,7 +59,7 @@ __attribute__((noinline)) void count_end(void)
 static void growth_count(const char *name, uint32_t step, growth_op_fn *op, uint32_t first,
                          uint32_t len)
 {
-    if (op != NULL) {
+    if (op != NULL && len >= GROWTH_OPS) {
         (void)printf("%s %s %u %u %d", growth_case->name, name, len, GROWTH_OPS,
                      (growth_case->linear & step) != 0);
         count_begin();
