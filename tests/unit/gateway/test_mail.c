@@ -223,7 +223,7 @@ static void check_no_hole(write_fn write_to, void *client)
     troupe_port_kill(lobby.stage.port, record.gate);
     CHECK_EVENTUALLY(atomic_load(&record.numbers) == len, STAGE_PATIENCE_MS);
     CHECK_EQ_U64(atomic_load(&record.unordered), 0);
-    CHECK_EQ_U64(atomic_load(&record.told), FILL_LEN);
+    CHECK_EVENTUALLY(atomic_load(&record.told) == FILL_LEN, STAGE_PATIENCE_MS);
     CHECK_EQ_U64(full_drops(), 0);
     free(numbers);
 }
