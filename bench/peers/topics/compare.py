@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
-"""Compares Troupe's topics with other systems, between two processes on loopback.
+"""Compares Troupe with other systems and with its earlier releases, on loopback.
 
 A case runs Troupe and its peers in turn, in new processes, for several rounds. A ratio is the median of the rounds'
 ratios. harness.c describes the programs that this script starts, and docs/internals/benchmarks.md the loads.
@@ -37,6 +37,7 @@ MISSING = {
     "troupe": "its program is not built",
     "0.1.0": "release 0.1.0 is not built; that needs the git history",
     "0.2.0": "release 0.2.0 is not built; that needs the git history",
+    "0.3.0": "release 0.3.0 is not built; that needs the git history",
     "zenoh": "Zenoh is not installed; set ZENOH_PREFIX",
     "nats": "libnats or nats-server is not installed",
     "zeromq": "its program is not built",
@@ -142,8 +143,10 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def program_path(folder: str, system: str) -> str:
-    return os.path.abspath(os.path.join(folder, f"troupe-peer-{system}"))
+def program_path(folder: str, system: str, harness: str = "peer") -> str:
+    """A system such as `troupe:burst-64` is the program of `troupe` with other flags."""
+    name = f"troupe-{harness}-{system.partition(':')[0]}"
+    return os.path.abspath(os.path.join(folder, "troupe-bench" if name == "troupe-bench-troupe" else name))
 
 
 def write_certificates(folder: str) -> None:
@@ -155,6 +158,20 @@ def write_certificates(folder: str) -> None:
 
 
 @contextlib.contextmanager
+def broker(system: str, port: int) -> Iterator[None]:
+    """Runs the system's server, if it has one."""
+    with contextlib.ExitStack() as stack:
+        if system == "nats" and NATS_SERVER:
+            # With the default of 64 MB, the server disconnects a subscriber that falls behind a flood.
+            config = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".conf"))
+            print(f"listen: 127.0.0.1:{port}\nmax_pending: 1GB", file=config, flush=True)
+            server = subprocess.Popen([NATS_SERVER, "--config", config.name], stderr=subprocess.DEVNULL)
+            stack.callback(stack.enter_context(server).kill)
+            wait_until(lambda: is_listening(port), "nats-server listens")
+        yield
+
+
+@contextlib.contextmanager
 def started(folder: str, system: str, flags: list[str]) -> Iterator[Streams]:
     """The processes of one run."""
     ports = free_ports()
@@ -163,18 +180,13 @@ def started(folder: str, system: str, flags: list[str]) -> Iterator[Streams]:
         if system == "zenoh" and "encrypted" in flags:
             write_certificates(work)
 
-        def start(*words: str, stderr: int | None = None) -> subprocess.Popen[bytes]:
+        def start(*words: str) -> subprocess.Popen[bytes]:
             process = stack.enter_context(
-                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=stderr, cwd=work))
+                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=work))
             stack.callback(process.kill)
             return process
 
-        if system == "nats" and NATS_SERVER:
-            # With the default of 64 MB, the server disconnects a subscriber that falls behind a flood.
-            config = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".conf"))
-            print(f"listen: 127.0.0.1:{ports[0]}\nmax_pending: 1GB", file=config, flush=True)
-            start(NATS_SERVER, "--config", config.name, stderr=subprocess.DEVNULL)
-            wait_until(lambda: is_listening(ports[0]), "nats-server listens")
+        stack.enter_context(broker(system, ports[0]))
         subscriber, publisher = (Program(start(program_path(folder, system), role, *map(str, ports), *flags))
                                  for role in ("subscriber", "publisher"))
         try:
@@ -252,15 +264,6 @@ def load_round_trip(streams: Streams) -> Results:
     return {"p50-us": stream.subscriber.command("latency", 0)["p50_ns"] / 1e3, "lost": lost}
 
 
-def run_one_node(folder: str, system: str, load: str) -> Results:
-    program = os.path.join(folder, f"troupe-node-peer-{system}")
-    run = subprocess.run([program, load], stdout=subprocess.PIPE, timeout=PATIENCE_S, check=False)
-    if run.returncode != 0:
-        raise RunError(f"{program} has failed")
-    results: Results = json.loads(run.stdout)
-    return results
-
-
 def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int) -> Results:
     quiet, busy = streams
     quiet.connect()
@@ -286,13 +289,24 @@ def load_names_once(streams: Streams) -> Results:
 @dataclasses.dataclass
 class Case:
     summary: str
-    load: Callable[[Streams], Results] | None  # None: one_node.c runs the load that the flag names.
+    load: Callable[[Streams], Results] | str  # A string names a harness for run_program.
     troupe: list[str]  # Troupe's flags.
     peers: dict[str, list[str]]  # Each peer's flags.
 
 
 BESIDE_FLOOD = functools.partial(load_neighbour, size=32, rate=0, work_ns=0)
+MIX = ["topics=1000", "size=0", "headers=1", "groups=1", "publishers=4", "processes=2"]
+MIX_PEERS = {"zenoh": MIX, "zeromq": MIX, "nats": [*MIX, "backlog=20000"]}
+REQUESTS = ["requests=64", "size=0"]
+BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
+BUSY = ["actors=1", "size=600", "work_ns=5000"]
 CASES = {
+    "mix-actors": Case("1,000 topics, mixed sizes, headers and groups", "mix", [*MIX, "actors=1"], MIX_PEERS),
+    "mix-threads": Case("the same between plain threads", "mix", MIX, MIX_PEERS),
+    "requests": Case("64 requests in flight between two plain threads", "mix", REQUESTS, {"zeromq": REQUESTS}),
+    **{f"burst-{burst}": Case(f"one dispatcher: {burst} publishes in each receive", "mix", [*BURSTS, f"burst={burst}"],
+                              {"troupe:burst-64": [*BURSTS, "burst=64"]}) for burst in (100, 256)},
+    "busy-topics": Case("a busy subscriber of 1,000 topics", "mix", [*BUSY, "topics=1000"], {"troupe:one-topic": BUSY}),
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
                     load_threads, ["threads"], {"zeromq": [], "tcp": []}),
     "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
@@ -316,10 +330,14 @@ CASES = {
                            {"zeromq": ["from-call"]}),
     "round-trip": Case("request and reply between two plain threads", load_round_trip, ["from-call", "round-trip"],
                        {"zeromq": ["from-call", "round-trip"]}),
-    "stress": Case("one node: five pairs publish across dispatchers", None, ["stress"], {"0.1.0": []}),
-    "ping-pong": Case("one node: two actors of one dispatcher tell each other", None, ["ping-pong"], {"0.1.0": []}),
-    "asks": Case("one node: asks in turn on one dispatcher", None, ["asks"], {"0.1.0": []}),
-    "clients": Case("one node: 20,000 clients of 16 servers", None, ["clients"], {"0.1.0": []}),
+    "stress": Case("one node: five pairs publish across dispatchers", "node-peer", ["stress"],
+                   {"0.1.0": ["stress"]}),
+    "ping-pong": Case("one node: two actors of one dispatcher tell each other", "node-peer", ["ping-pong"],
+                      {"0.1.0": ["ping-pong"]}),
+    "asks": Case("one node: asks in turn on one dispatcher", "node-peer", ["asks"],
+                 {"0.1.0": ["asks"]}),
+    "clients": Case("one node: 20,000 clients of 16 servers", "node-peer", ["clients"],
+                    {"0.1.0": ["clients"]}),
     "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
                       {"nats": ["patterns"]}),
     "names-once": Case("10 M names that are used once", load_names_once, ["patterns"], {}),
@@ -328,22 +346,41 @@ CASES = {
 
 # ---- Rounds and results ----
 
-def is_installed(folder: str, system: str) -> bool:
-    return os.access(program_path(folder, system), os.X_OK) and (system != "nats" or NATS_SERVER is not None)
+def is_installed(folder: str, system: str, harness: str) -> bool:
+    return os.access(program_path(folder, system, harness), os.X_OK) and (system != "nats" or NATS_SERVER is not None)
+
+
+def run_program(folder: str, system: str, harness: str, flags: list[str]) -> Results:
+    """One run of a program that measures by itself."""
+    ports = free_ports()
+    words = [program_path(folder, system, harness), *flags]
+    if harness == "mix":
+        words += [f"port{index}={port}" for index, port in enumerate(ports)]
+    try:
+        with broker(system, ports[0]):
+            output = json.loads(subprocess.check_output(words, timeout=2 * PATIENCE_S))
+    except (OSError, ValueError, subprocess.SubprocessError) as error:
+        raise RunError(str(error)) from None
+    if harness == "bench":
+        return {f"msg/s-{row['params']['route']}": row["median"] for row in output if "route" in row["params"]}
+    if output.get("lost"):
+        raise RunError(f"{' '.join(words)} lost {output['lost']} messages")
+    return dict(output)
 
 
 def measure(folder: str, case: Case, rounds: int) -> dict[str, list[Results]]:
     """The results of each round, for Troupe and every peer that is installed."""
-    if not is_installed(folder, "troupe"):
-        raise RunError(f"{program_path(folder, 'troupe')} is not built")
+    harness = case.load if isinstance(case.load, str) else "peer"
+    if not is_installed(folder, "troupe", harness):
+        raise RunError(f"{program_path(folder, 'troupe', harness)} is not built")
     systems = {name: flags for name, flags in {"troupe": case.troupe, **case.peers}.items()
-               if is_installed(folder, name)}
+               if is_installed(folder, name, harness)}
     runs: dict[str, list[Results]] = {system: [] for system in systems}
     for _ in range(rounds):
         for system, flags in systems.items():
             try:
-                if case.load is None:
-                    runs[system].append(run_one_node(folder, system, case.troupe[0]))
+                if isinstance(case.load, str):
+                    runs[system].append(run_program(folder, system, harness, flags))
                     continue
                 with started(folder, system, flags) as streams:
                     runs[system].append(case.load(streams))
@@ -406,12 +443,19 @@ def parse_arguments() -> argparse.Namespace:
         epilog="Cases:\n" + "\n".join(f"  {name:<16} {case.summary}" for name, case in CASES.items()))
     parser.add_argument("--programs", required=True, metavar="FOLDER", help="where the troupe-peer-* programs are")
     parser.add_argument("--case", default=",".join(CASES), metavar="NAME,...", help="the cases to run (all)")
+    parser.add_argument("--peer", choices=[name for name in MISSING if name != "troupe"],
+                        help="compare with this peer alone; 0.3.0 runs with Troupe's flags")
     parser.add_argument("--runs", type=int, default=3, help="the number of rounds (3)")
     parser.add_argument("--json", action="store_true", help="print an array of objects")
     arguments = parser.parse_args()
     for name in arguments.case.split(","):
         if name not in CASES:
             parser.error(f"no case '{name}'; there are: {', '.join(CASES)}")
+        if arguments.peer:
+            peers = {"0.3.0": CASES[name].troupe, **CASES[name].peers}
+            if arguments.peer not in peers:
+                parser.error(f"the case '{name}' has no peer {arguments.peer}")
+            CASES[name].peers = {arguments.peer: peers[arguments.peer]}
     if arguments.runs < 1:
         parser.error("--runs must be at least 1")
     return arguments

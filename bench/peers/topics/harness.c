@@ -17,7 +17,6 @@
 #include "harness.h"
 
 #include <inttypes.h>
-#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -52,21 +51,6 @@ bool peer_has_flag(const char *flag)
         }
     }
     return false;
-}
-
-void peer_require(bool is_ok, const char *what)
-{
-    if (!is_ok) {
-        (void)fprintf(stderr, "peer benchmark: failed: %s\n", what);
-        _exit(1);
-    }
-}
-
-void peer_thread_start(void *(*run)(void *), void *argument)
-{
-    pthread_t thread;
-    peer_require(pthread_create(&thread, NULL, run, argument) == 0, "starting a thread");
-    (void)pthread_detach(thread);
 }
 
 /* Counters have one writer, so they need no locked instruction. The release pairs with harness_read. */
@@ -135,11 +119,7 @@ void peer_sink_take_parts(const peer_head_t *head, size_t size, uint8_t last_byt
     harness_increment(&sink->received);
     /* Pairs with harness_read: who sees this number also sees the message counted. */
     atomic_store_explicit(&sink->next, head->sequence + 1, memory_order_release);
-    if (head->work_ns != 0) {
-        const uint64_t end_ns = bench_clock_now() + head->work_ns;
-        while (bench_clock_now() < end_ns) {
-        }
-    }
+    peer_compute(head->work_ns);
 }
 
 void peer_sink_take(const void *body, size_t size)

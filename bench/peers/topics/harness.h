@@ -16,6 +16,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "peers/support.h"
+
 #define PEER_STREAMS 2u
 #define PEER_PATTERNS 10000u
 #define PEER_NAME_SIZE 64
@@ -52,9 +54,6 @@ typedef struct peer_setup {
 /* Whether the command line has this word. Every transport lists those that it knows. The harness knows `from-call`:
  * latency counts from the call that publishes, not from the moment when the message was due. */
 bool peer_has_flag(const char *flag);
-/* Ends the process with a message unless `is_ok`. */
-void peer_require(bool is_ok, const char *what);
-void peer_thread_start(void *(*run)(void *), void *argument);
 
 const char *peer_stream_topic(uint32_t stream);
 /* The pattern of that index, or a name that was never used and matches one pattern. Both return the size. */

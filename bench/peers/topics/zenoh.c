@@ -12,7 +12,7 @@
 
 /* The build leaves this program out where Zenoh is missing, but the linters read every file. */
 #if __has_include(<zenoh.h>)
-#include <zenoh.h>
+#include "peers/zenoh_session.h"
 
 static z_owned_session_t transport_session;
 static z_owned_publisher_t transport_publishers[PEER_STREAMS];
@@ -34,36 +34,12 @@ static void transport_take(z_loaned_sample_t *sample, void *context)
     peer_sink_take_parts(&head, size, last_byte);
 }
 
-static void transport_open_session(const peer_setup_t *setup)
-{
-    char endpoint[PEER_NAME_SIZE];
-    z_owned_config_t config;
-    const char *const settings[][2] = {
-        {"mode", "'peer'"},
-        {"listen/endpoints", setup->is_publisher ? "[]" : endpoint},
-        {"connect/endpoints", setup->is_publisher ? endpoint : "[]"},
-        {"scouting/multicast/enabled", "false"},
-        {"scouting/gossip/enabled", "false"},
-        {"scouting/delay", "0"},
-        {"transport/shared_memory/enabled", "false"},
-        {"transport/link/tls/root_ca_certificate", "'ca.pem'"},
-        {"transport/link/tls/listen_certificate", "'cert.pem'"},
-        {"transport/link/tls/listen_private_key", "'key.pem'"},
-    };
-    (void)snprintf(endpoint, sizeof(endpoint), "['%s/127.0.0.1:%u']",
-                   peer_has_flag("encrypted") ? "tls" : "tcp", setup->ports[0]);
-    peer_require(z_config_default(&config) == Z_OK, "z_config_default");
-    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
-        peer_require(zc_config_insert_json5(z_config_loan_mut(&config), settings[i][0],
-                                            settings[i][1]) == Z_OK,
-                     settings[i][0]);
-    }
-    peer_require(z_open(&transport_session, z_config_move(&config), NULL) == Z_OK, "z_open");
-}
-
 void peer_transport_open(const peer_setup_t *setup)
 {
-    transport_open_session(setup);
+    char endpoint[PEER_NAME_SIZE];
+    (void)snprintf(endpoint, sizeof(endpoint), "['%s/127.0.0.1:%u']",
+                   peer_has_flag("encrypted") ? "tls" : "tcp", setup->ports[0]);
+    peer_zenoh_open(setup->is_publisher, endpoint, &transport_session);
     const z_loaned_session_t *session = z_session_loan(&transport_session);
     for (uint32_t i = 0; i < PEER_STREAMS; i++) {
         z_view_keyexpr_t key;

@@ -1,0 +1,373 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Runs the load of mix.h once, and prints the deliveries a second and the lost ones as JSON.
+ *
+ *     PROGRAM port0=PORT port1=PORT [NAME=NUMBER...]
+ *
+ * The first process only starts the others, and reads their counters from shared memory. */
+
+#include "mix.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+#define MIX_SCHEDULE_LEN 16384u
+#define MIX_PATIENCE_MS 20000u
+#define MIX_SILENCE_MS 3000u /* After so long without a delivery, the rest is lost. */
+#define MIX_PROBE_MS 200u
+#define MIX_GROUP_EVERY 10u
+#define MIX_BACKLOG_CHECK_EVERY 128u
+
+/* Counters have one writer each. They pass no other memory, so they are relaxed. */
+typedef struct mix_source {
+    _Alignas(128) _Atomic uint64_t expected; /* Deliveries. */
+    atomic_bool has_ended; /* Its release publishes the last value of `expected`. */
+    mix_head_t *message;
+} mix_source_t;
+
+typedef struct mix_sink {
+    _Alignas(128) _Atomic uint64_t received;
+    uint64_t *sequences; /* The last for each source and topic. */
+} mix_sink_t;
+
+typedef struct mix_shared {
+    _Atomic uint32_t ready_len; /* Processes. */
+    atomic_bool should_stop;
+    _Atomic uint32_t probes[MIX_PATIENCE_MS / MIX_PROBE_MS]; /* Deliveries in each round. */
+    mix_source_t sources[MIX_CLIENTS_MAX];
+    mix_sink_t sinks[MIX_PROCESSES_MAX * MIX_CLIENTS_MAX];
+} mix_shared_t;
+
+mix_options_t mix_options = {.time_ms = 1000,
+                             .size = 32,
+                             .topics = 1,
+                             .publishers = 1,
+                             .processes = 1,
+                             .subscribers = 1,
+                             .burst = 256};
+
+static mix_shared_t *mix_shared;
+static mix_sink_t *mix_own_sinks;
+static uint32_t mix_sinks_len; /* In all processes. */
+static struct {
+    uint32_t size;
+    uint16_t topic;
+    uint16_t deliveries;
+} mix_schedule[MIX_SCHEDULE_LEN];
+
+static uint64_t mix_read(const _Atomic uint64_t *counter)
+{
+    return atomic_load_explicit(counter, memory_order_relaxed);
+}
+
+static void mix_add(_Atomic uint64_t *counter, uint64_t len)
+{
+    atomic_store_explicit(counter, mix_read(counter) + len, memory_order_relaxed);
+}
+
+/* ---- Topics ---- */
+
+void mix_topic_name(uint32_t topic, char separator, char ret_name[MIX_NAME_SIZE])
+{
+    (void)snprintf(ret_name, MIX_NAME_SIZE, "market%czone%u%citem%04u", separator, topic % 7,
+                   separator, topic % MIX_TOPICS_MAX);
+}
+
+bool mix_topic_has_group(uint32_t topic)
+{
+    return mix_options.groups != 0 && (topic + 1) % MIX_GROUP_EVERY == 0;
+}
+
+bool mix_topic_is_for(uint32_t topic, uint32_t process)
+{
+    return !mix_topic_has_group(topic) ||
+           topic / MIX_GROUP_EVERY % mix_options.processes == process;
+}
+
+static uint16_t mix_topic_deliveries(uint32_t topic)
+{
+    return (uint16_t)(mix_topic_has_group(topic) ? 1 : mix_sinks_len);
+}
+
+/* Every system gets the same topics and sizes, which are drawn before the clock starts. */
+static void mix_schedule_draw(void)
+{
+    static double weights[MIX_TOPICS_MAX]; /* Cumulative. */
+    unsigned short seed[3] = {1, 2, 3};
+    double total = 0;
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        total += 1.0 / (i + 1);
+        weights[i] = total;
+    }
+    for (size_t i = 0; i < MIX_SCHEDULE_LEN; i++) {
+        const double drawn = erand48(seed) * total;
+        uint16_t topic = 0;
+        while (weights[topic] < drawn) {
+            topic++;
+        }
+        mix_schedule[i].topic = topic;
+        mix_schedule[i].deliveries = mix_topic_deliveries(topic);
+        mix_schedule[i].size = mix_options.size != 0
+                                   ? mix_options.size
+                                   : (uint32_t)(50 * pow(2000.0 / 50, erand48(seed)));
+    }
+}
+
+/* ---- Sinks ---- */
+
+void mix_sink_take(uint32_t sink, const void *body, size_t size)
+{
+    mix_head_t head;
+    peer_require(size >= sizeof(head), "a message is too short");
+    memcpy(&head, body, sizeof(head));
+    peer_require(head.size == size && head.topic < mix_options.topics &&
+                     head.source < mix_options.publishers,
+                 "a message is damaged");
+    if (head.is_probe) {
+        atomic_fetch_add_explicit(&mix_shared->probes[head.sequence], 1, memory_order_relaxed);
+        return;
+    }
+    uint64_t *last = &mix_own_sinks[sink].sequences[head.source * mix_options.topics + head.topic];
+    peer_require(head.sequence > *last, "a message is repeated or out of order");
+    *last = head.sequence;
+    peer_compute(mix_options.work_ns);
+    mix_add(&mix_own_sinks[sink].received, 1);
+}
+
+static uint64_t mix_received(void)
+{
+    uint64_t len = 0;
+    for (uint32_t i = 0; i < mix_sinks_len; i++) {
+        len += mix_read(&mix_shared->sinks[i].received);
+    }
+    return len;
+}
+
+static int64_t mix_outstanding(void)
+{
+    uint64_t len = 0;
+    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+        len += mix_read(&mix_shared->sources[i].expected);
+    }
+    return (int64_t)(len - mix_received());
+}
+
+/* ---- Sources ---- */
+
+const mix_head_t *mix_source_next(uint32_t source)
+{
+    mix_source_t *own = &mix_shared->sources[source];
+    if (atomic_load_explicit(&mix_shared->should_stop, memory_order_relaxed)) {
+        atomic_store_explicit(&own->has_ended, true, memory_order_release);
+        return NULL;
+    }
+    const size_t at = ++own->message->sequence % MIX_SCHEDULE_LEN;
+    own->message->size = mix_schedule[at].size;
+    own->message->topic = mix_schedule[at].topic;
+    mix_add(&own->expected, mix_schedule[at].deliveries);
+    return own->message;
+}
+
+static void *mix_source_run(void *first)
+{
+    const uint32_t source = ((const mix_head_t *)first)->source;
+    for (const mix_head_t *message; (message = mix_source_next(source)) != NULL;) {
+        mix_transport_publish(message);
+        while (mix_options.backlog != 0 && message->sequence % MIX_BACKLOG_CHECK_EVERY == 0 &&
+               mix_outstanding() > mix_options.backlog) {
+            peer_sleep(1);
+        }
+    }
+    return NULL;
+}
+
+/* Returns whether every source reaches the sinks of every topic. */
+static bool mix_probe(uint32_t round)
+{
+    mix_head_t probe = {.sequence = round, .size = sizeof(probe), .is_probe = true};
+    uint32_t expected = 0;
+    for (probe.source = 0; probe.source < mix_options.publishers; probe.source++) {
+        for (probe.topic = 0; probe.topic < mix_options.topics; probe.topic++) {
+            mix_transport_publish(&probe);
+            expected += mix_topic_deliveries(probe.topic);
+        }
+    }
+    for (uint32_t i = 0; i < MIX_PROBE_MS; i++) {
+        peer_sleep(1);
+        if (atomic_load_explicit(&mix_shared->probes[round], memory_order_relaxed) == expected) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void mix_sources_start(void)
+{
+    mix_transport_connect();
+    for (uint32_t round = 0; mix_options.requests == 0 && !mix_probe(round); round++) {
+        peer_require(round + 1 < MIX_PATIENCE_MS / MIX_PROBE_MS, "reaching the subscribers");
+    }
+    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+        if (!mix_transport_start(i)) {
+            peer_require(mix_options.requests == 0 && mix_options.actors == 0,
+                         "the system has no such load");
+            peer_thread_start(mix_source_run, mix_shared->sources[i].message);
+        }
+    }
+}
+
+/* ---- The run ---- */
+
+static void mix_option_parse(const char *word)
+{
+    mix_options_t *o = &mix_options;
+    const struct {
+        const char *prefix;
+        uint32_t *value;
+        uint32_t min, max;
+    } known[] = {
+        {"port0=", &o->ports[0], 1, UINT16_MAX},
+        {"port1=", &o->ports[1], 1, UINT16_MAX},
+        {"time_ms=", &o->time_ms, 1, UINT32_MAX},
+        {"size=", &o->size, 0, MIX_BODY_SIZE_MAX},
+        {"topics=", &o->topics, 1, MIX_TOPICS_MAX},
+        {"headers=", &o->headers, 0, 1},
+        {"groups=", &o->groups, 0, 1},
+        {"publishers=", &o->publishers, 1, MIX_CLIENTS_MAX},
+        {"processes=", &o->processes, 0, MIX_PROCESSES_MAX},
+        {"work_ns=", &o->work_ns, 0, UINT32_MAX},
+        {"requests=", &o->requests, 0, UINT32_MAX},
+        {"backlog=", &o->backlog, 0, UINT32_MAX},
+        {"subscribers=", &o->subscribers, 1, MIX_CLIENTS_MAX},
+        {"actors=", &o->actors, 0, 1},
+        {"burst=", &o->burst, 1, UINT32_MAX},
+        {"dispatchers=", &o->dispatchers, 0, UINT32_MAX},
+    };
+    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
+        const size_t size = strlen(known[i].prefix);
+        if (strncmp(word, known[i].prefix, size) == 0) {
+            char *end;
+            const unsigned long value = strtoul(word + size, &end, 10);
+            peer_require(*end == '\0' && value >= known[i].min && value <= known[i].max, word);
+            *known[i].value = (uint32_t)value;
+            return;
+        }
+    }
+    peer_require(false, word);
+}
+
+/* Whole pages keep the writers off each other's cache lines. */
+static void *mix_map(size_t size, int sharing)
+{
+    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, sharing | MAP_ANONYMOUS, -1, 0);
+    peer_require(memory != MAP_FAILED, "mapping memory");
+    return memory;
+}
+
+static void mix_prepare(void)
+{
+    mix_sinks_len =
+        mix_options.subscribers * (mix_options.processes != 0 ? mix_options.processes : 1);
+    mix_shared = mix_map(sizeof(*mix_shared), MAP_SHARED);
+    mix_own_sinks = mix_shared->sinks;
+    for (uint32_t i = 0; i < mix_sinks_len; i++) {
+        mix_shared->sinks[i].sequences =
+            mix_map(sizeof(uint64_t) * mix_options.publishers * mix_options.topics, MAP_PRIVATE);
+    }
+    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+        mix_head_t *message = mix_map(MIX_BODY_SIZE_MAX, MAP_PRIVATE);
+        memset(message, '-', mix_options.size);
+        *message = (mix_head_t){.sequence = i * MIX_SCHEDULE_LEN / mix_options.publishers,
+                                .source = (uint8_t)i};
+        mix_shared->sources[i].message = message;
+    }
+    mix_schedule_draw();
+}
+
+/* One step of a loop that waits for the other processes. */
+static void mix_wait(uint32_t waited_ms, const char *what)
+{
+    peer_require(waited_ms < MIX_PATIENCE_MS && waitpid(-1, NULL, WNOHANG) == 0, what);
+    peer_sleep(1);
+}
+
+/* The last process publishes. */
+static pid_t mix_process_start(uint32_t process)
+{
+    const pid_t pid = fork();
+    peer_require(pid >= 0, "starting a process");
+    if (pid == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (process < mix_options.processes) {
+            mix_own_sinks += (size_t)process * mix_options.subscribers;
+            mix_transport_subscribe(process);
+        } else {
+            mix_sources_start();
+        }
+        atomic_store_explicit(&mix_shared->ready_len, process + 1, memory_order_relaxed);
+        for (;;) {
+            (void)pause();
+        }
+    }
+    for (uint32_t ms = 0;
+         atomic_load_explicit(&mix_shared->ready_len, memory_order_relaxed) <= process; ms++) {
+        mix_wait(ms, "getting ready");
+    }
+    return pid;
+}
+
+/* Stops the sources, and returns the number of lost deliveries. */
+static int64_t mix_drain(void)
+{
+    atomic_store_explicit(&mix_shared->should_stop, true, memory_order_relaxed);
+    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+        for (uint32_t ms = 0;
+             !atomic_load_explicit(&mix_shared->sources[i].has_ended, memory_order_acquire); ms++) {
+            mix_wait(ms, "stopping the publishers");
+        }
+    }
+    int64_t left = mix_outstanding();
+    for (uint32_t silent_ms = 0; left > 0 && silent_ms < MIX_SILENCE_MS;) {
+        const int64_t before = left;
+        mix_wait(silent_ms, "delivering the rest");
+        left = mix_outstanding();
+        silent_ms = left == before ? silent_ms + 1 : 0;
+    }
+    peer_require(left >= 0, "too many messages arrived");
+    return left;
+}
+
+int main(int argc, char **argv)
+{
+    pid_t pids[MIX_PROCESSES_MAX + 1];
+    uint32_t pids_len = 0;
+    for (int i = 1; i < argc; i++) {
+        mix_option_parse(argv[i]);
+    }
+    (void)signal(SIGPIPE, SIG_IGN);
+    mix_prepare();
+    for (; pids_len <= mix_options.processes; pids_len++) {
+        pids[pids_len] = mix_process_start(pids_len);
+    }
+    peer_sleep(mix_options.time_ms / 3); /* Queues fill, and pools grow. */
+    const uint64_t began_ns = bench_clock_now();
+    const uint64_t before = mix_received();
+    peer_sleep(mix_options.time_ms);
+    const double rate =
+        (double)(mix_received() - before) * 1e9 / (double)(bench_clock_now() - began_ns);
+    (void)printf("{\"msg/s\":%.0f,\"lost\":%" PRId64 "}\n", rate, mix_drain());
+    while (pids_len > 0) {
+        (void)kill(pids[--pids_len], SIGKILL);
+    }
+    while (wait(NULL) > 0) {
+    }
+    return 0;
+}

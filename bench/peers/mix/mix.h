@@ -1,0 +1,89 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A load of many publishers, topics and subscribers. Each program is mix.c, which makes, checks and counts the
+ * messages, and one transport, which moves them.
+ *
+ *     publishing process: sources -> transport ... loopback ... transport -> sinks :subscribing process 0
+ *                                                           ... transport -> sinks :subscribing process 1
+ *
+ * Every sink subscribes to every topic. One thread at a time uses a source or a sink. */
+
+#ifndef TROUPE_BENCH_PEERS_MIX_H
+#define TROUPE_BENCH_PEERS_MIX_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "peers/support.h"
+
+#define MIX_PROCESSES_MAX 2u
+#define MIX_CLIENTS_MAX 128u /* Sources or sinks in one process. */
+#define MIX_TOPICS_MAX 9999u
+#define MIX_BODY_SIZE_MAX (1u << 20)
+#define MIX_NAME_SIZE sizeof("market.zone0.item0000")
+#define MIX_ADDRESS_SIZE 80
+#define MIX_GROUP "workers"
+
+#define MIX_TRACE_NAME "traceparent"
+#define MIX_TRACE_VALUE "00-5c1e0a7d93b24f68a0d1c2e3f4051627-7a3b9c0d1e2f4a5b-01"
+#define MIX_TENANT_NAME "tenant"
+#define MIX_TENANT_VALUE "acme-inc"
+/* A system without headers carries these bytes, and does not parse them. */
+#define MIX_HEADERS MIX_TRACE_NAME MIX_TRACE_VALUE MIX_TENANT_NAME MIX_TENANT_VALUE
+
+/* The command line sets each field as NAME=NUMBER. */
+typedef struct mix_options {
+    uint32_t ports[MIX_PROCESSES_MAX]; /* `port0` and `port1`, of 127.0.0.1. */
+    uint32_t time_ms;                  /* The measured time. */
+    uint32_t size;                     /* 0: from 50 to 2,000 bytes, with a uniform logarithm. */
+    uint32_t topics;                   /* Their popularity follows Zipf's law. */
+    uint32_t headers;                  /* 1: each message has two headers. */
+    uint32_t groups; /* 1: a message of every tenth topic goes to only one sink. */
+    uint32_t publishers;
+    uint32_t processes; /* Those with sinks. 0: the sinks are in Troupe's publishing node. */
+    uint32_t work_ns;   /* A sink's time for each message. */
+    uint32_t requests;  /* If not 0, a thread keeps so many in flight. Sink 0 takes the replies. */
+    uint32_t backlog;   /* If not 0, threads pause while more deliveries are outstanding. */
+    /* Only Troupe knows the rest. */
+    uint32_t subscribers; /* In each process. */
+    uint32_t actors;      /* 1: sources and sinks are actors instead of threads. */
+    uint32_t burst;       /* An actor's publishes in one receive. */
+    uint32_t dispatchers;
+} mix_options_t;
+
+/* The start of every message. */
+typedef struct mix_head {
+    uint64_t sequence; /* Rises with each message of a source. In a probe, it is the round. */
+    uint32_t size;
+    uint16_t topic;
+    uint8_t source;
+    bool is_probe;
+} mix_head_t;
+
+/* ---- The harness ---- */
+
+extern mix_options_t mix_options;
+
+void mix_topic_name(uint32_t topic, char separator, char ret_name[MIX_NAME_SIZE]);
+bool mix_topic_has_group(uint32_t topic);
+/* In a system without groups, the processes divide the groups' topics among themselves. */
+bool mix_topic_is_for(uint32_t topic, uint32_t process);
+
+/* Returns the source's next message, which must be sent, or NULL when the run is over. */
+const mix_head_t *mix_source_next(uint32_t source);
+/* Checks and counts a message for a sink of this process. Reads only the head. */
+void mix_sink_take(uint32_t sink, const void *body, size_t size);
+
+/* ---- The transport ---- */
+
+/* Starts the sinks, or the thread that answers requests. */
+void mix_transport_subscribe(uint32_t process);
+/* Prepares the publishing process. */
+void mix_transport_connect(void);
+/* Publishes from a plain thread, and may block. */
+void mix_transport_publish(const mix_head_t *message);
+/* Returns true if the transport runs the source itself, as an actor or to make requests. */
+bool mix_transport_start(uint32_t source);
+
+#endif

@@ -1,0 +1,87 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* NATS as a transport of the mix, with its own headers and queue groups. Each process has one connection to the
+ * nats-server on the first port, and one delivery thread. NATS has no back-pressure, so a flood needs `backlog`. */
+
+#include "mix.h"
+
+/* The build leaves this program out where libnats is missing, but the linters read every file. */
+#if __has_include(<nats/nats.h>)
+#include <nats/nats.h>
+
+static natsConnection *transport_connection;
+static char transport_names[MIX_TOPICS_MAX][MIX_NAME_SIZE];
+
+static void transport_check(natsStatus status)
+{
+    peer_require(status == NATS_OK, natsStatus_GetText(status));
+}
+
+void mix_transport_connect(void)
+{
+    char url[MIX_ADDRESS_SIZE];
+    natsOptions *options;
+    (void)snprintf(url, sizeof(url), "nats://127.0.0.1:%u", mix_options.ports[0]);
+    transport_check(natsOptions_Create(&options));
+    transport_check(natsOptions_SetURL(options, url));
+    transport_check(natsOptions_UseGlobalMessageDelivery(options, true));
+    transport_check(natsConnection_Connect(&transport_connection, options));
+    natsOptions_Destroy(options);
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        mix_topic_name(i, '.', transport_names[i]);
+    }
+}
+
+static void transport_take(natsConnection *connection, natsSubscription *subscription,
+                           natsMsg *message, void *context)
+{
+    const char *tenant;
+    (void)connection;
+    (void)subscription;
+    (void)context;
+    if (mix_options.headers != 0) {
+        transport_check(natsMsgHeader_Get(message, MIX_TENANT_NAME, &tenant));
+    }
+    mix_sink_take(0, natsMsg_GetData(message), (size_t)natsMsg_GetDataLength(message));
+    natsMsg_Destroy(message);
+}
+
+void mix_transport_subscribe(uint32_t process)
+{
+    natsSubscription *subscription;
+    (void)process;
+    mix_transport_connect();
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        if (mix_topic_has_group(i)) {
+            transport_check(natsConnection_QueueSubscribe(&subscription, transport_connection,
+                                                          transport_names[i], MIX_GROUP,
+                                                          transport_take, NULL));
+        } else {
+            transport_check(natsConnection_Subscribe(&subscription, transport_connection,
+                                                     transport_names[i], transport_take, NULL));
+        }
+    }
+    transport_check(natsConnection_Flush(transport_connection));
+}
+
+void mix_transport_publish(const mix_head_t *message)
+{
+    natsMsg *copy;
+    transport_check(natsMsg_Create(&copy, transport_names[message->topic], NULL,
+                                   (const char *)message, (int)message->size));
+    if (mix_options.headers != 0) {
+        transport_check(natsMsgHeader_Set(copy, MIX_TRACE_NAME, MIX_TRACE_VALUE));
+        transport_check(natsMsgHeader_Set(copy, MIX_TENANT_NAME, MIX_TENANT_VALUE));
+    }
+    transport_check(natsConnection_PublishMsg(transport_connection, copy));
+    natsMsg_Destroy(copy);
+}
+
+bool mix_transport_start(uint32_t source)
+{
+    (void)source;
+    return false;
+}
+
+#endif

@@ -1,0 +1,285 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Troupe as a transport of the mix, with default options and placement. A publishing thread has a port, and a
+ * subscribing thread has an inbox. A sink looks up one header of each message. */
+
+#include <string.h>
+
+#include <troupe/troupe.h>
+
+#include "mix.h"
+
+#define TRANSPORT_WAIT_MS 20000u
+#define TRANSPORT_SERVICE "service"
+#define TRANSPORT_BURST_SIZE_MAX (256u << 10) /* Flow control acts only between two receives. */
+
+static troupe_node_t *transport_node;
+static troupe_type_t transport_type;
+static troupe_topic_t transport_topics[MIX_TOPICS_MAX];
+static troupe_port_t *transport_ports[MIX_CLIENTS_MAX];
+static troupe_inbox_t *transport_inboxes[MIX_CLIENTS_MAX];
+static troupe_publish_options_t transport_to_subscribers = TROUPE_PUBLISH_OPTIONS_INIT;
+static troupe_publish_options_t transport_to_groups;
+
+static void transport_check(troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        peer_require(false, troupe_err_text(err));
+    }
+}
+
+static void transport_start_node(bool is_first)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_type_options_t type = TROUPE_TYPE_OPTIONS_INIT;
+    char address[MIX_ADDRESS_SIZE];
+    const char *seed = address;
+    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", mix_options.ports[0]);
+    peer_require(troupe_version_number() == TROUPE_VERSION_NUMBER,
+                 "the library is of another release");
+    options.bind = is_first ? address : "127.0.0.1:0";
+    options.seeds = (troupe_string_list_t){&seed, is_first ? 0 : 1};
+    options.dispatchers = mix_options.dispatchers;
+    options.log_level = TROUPE_LOG_ERROR;
+    type.name = "mix";
+    type.size_max = mix_options.size > TROUPE_BODY_SIZE_MAX ? MIX_BODY_SIZE_MAX : 0;
+    transport_check(troupe_node_create(&options, &transport_node));
+    transport_check(troupe_type_register(transport_node, &type, &transport_type));
+    transport_check(troupe_node_start(transport_node));
+    transport_check(troupe_node_wait_up(transport_node, TRANSPORT_WAIT_MS));
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        char name[MIX_NAME_SIZE];
+        mix_topic_name(i, '.', name);
+        transport_check(
+            troupe_topic_open(transport_node, name, strlen(name), NULL, &transport_topics[i]));
+    }
+}
+
+/* An actor's state is the index of its source or sink. */
+static void transport_spawn(const troupe_behavior_t *behavior, uint32_t index)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t ref;
+    options.args = &index;
+    options.args_size = sizeof(index);
+    transport_check(troupe_node_spawn(transport_node, behavior, &options, &ref));
+}
+
+/* ---- Requests ---- */
+
+static bool server_take(const troupe_letter_t *letter, void *inbox)
+{
+    const troupe_message_t *request = troupe_letter_message(letter);
+    transport_check(troupe_inbox_reply(inbox, request->sender, request->type, request->body,
+                                       request->size, TRANSPORT_WAIT_MS));
+    return true;
+}
+
+static void *server_run(void *inbox)
+{
+    transport_check(troupe_inbox_run(inbox, TRANSPORT_WAIT_MS, server_take, inbox));
+    return NULL;
+}
+
+static void client_request(troupe_inbox_t *inbox)
+{
+    const mix_head_t *request = mix_source_next(0);
+    while (request != NULL) {
+        const troupe_err_t err =
+            troupe_port_request(transport_ports[0], inbox, TRANSPORT_SERVICE, NULL, transport_type,
+                                request, request->size, TRANSPORT_WAIT_MS);
+        if (err != TROUPE_EFULL) {
+            transport_check(err);
+            return;
+        }
+        transport_check(troupe_port_flush(transport_ports[0], TRANSPORT_WAIT_MS));
+    }
+}
+
+static bool client_take(const troupe_letter_t *letter, void *inbox)
+{
+    const troupe_message_t *reply = troupe_letter_message(letter);
+    troupe_err_t err = TROUPE_EINVAL;
+    (void)troupe_letter_answer(letter, NULL, &err);
+    transport_check(err);
+    mix_sink_take(0, reply->body, reply->size);
+    client_request(inbox);
+    return true;
+}
+
+static void *client_run(void *node)
+{
+    troupe_inbox_t *inbox;
+    transport_check(troupe_inbox_open(node, NULL, &inbox));
+    for (uint32_t i = 0; i < mix_options.requests; i++) {
+        client_request(inbox);
+    }
+    transport_check(troupe_inbox_run(inbox, TRANSPORT_WAIT_MS, client_take, inbox));
+    return NULL;
+}
+
+/* ---- Subscribing ---- */
+
+static troupe_subscribe_options_t subscriber_options(uint32_t topic)
+{
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.no_ack = mix_options.actors != 0;
+    if (mix_topic_has_group(topic)) {
+        options.group = MIX_GROUP;
+        options.group_size = strlen(MIX_GROUP);
+    }
+    return options;
+}
+
+static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(uint32_t));
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        const troupe_subscribe_options_t options = subscriber_options(i);
+        transport_check(troupe_subscribe(self, transport_topics[i], &options));
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    troupe_text_t tenant;
+    peer_require(mix_options.headers == 0 || troupe_message_header(self, MIX_TENANT_NAME, &tenant),
+                 "a header is missing");
+    mix_sink_take(*(const uint32_t *)state, message->body, message->size);
+    return TROUPE_OK;
+}
+
+static bool subscriber_take(const troupe_letter_t *letter, void *sink)
+{
+    const troupe_message_t *message = troupe_letter_message(letter);
+    troupe_text_t tenant;
+    peer_require(mix_options.headers == 0 || troupe_letter_header(letter, MIX_TENANT_NAME, &tenant),
+                 "a header is missing");
+    mix_sink_take(*(const uint32_t *)sink, message->body, message->size);
+    return true;
+}
+
+static void *subscriber_run(void *slot)
+{
+    uint32_t sink = (uint32_t)((troupe_inbox_t **)slot - transport_inboxes);
+    transport_check(
+        troupe_inbox_run(transport_inboxes[sink], TRANSPORT_WAIT_MS, subscriber_take, &sink));
+    return NULL;
+}
+
+static void subscriber_start(uint32_t sink)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(sink),
+                                               .init = subscriber_init,
+                                               .receive = subscriber_receive};
+    troupe_inbox_t **slot = &transport_inboxes[sink];
+    if (mix_options.actors != 0) {
+        transport_spawn(&behavior, sink);
+        return;
+    }
+    transport_check(troupe_inbox_open(transport_node, NULL, slot));
+    if (mix_options.requests != 0) {
+        transport_check(troupe_inbox_subscribe(*slot, TRANSPORT_SERVICE, NULL));
+        peer_thread_start(server_run, *slot);
+        return;
+    }
+    for (uint32_t i = 0; i < mix_options.topics; i++) {
+        const troupe_subscribe_options_t options = subscriber_options(i);
+        transport_check(troupe_inbox_subscribe_topic(*slot, transport_topics[i], &options));
+    }
+    peer_thread_start(subscriber_run, (void *)slot);
+}
+
+void mix_transport_subscribe(uint32_t process)
+{
+    transport_start_node(process == 0);
+    for (uint32_t i = 0; i < mix_options.subscribers; i++) {
+        subscriber_start(i);
+    }
+}
+
+/* ---- Publishing ---- */
+
+static const troupe_publish_options_t *publisher_options(uint32_t topic)
+{
+    if (mix_topic_has_group(topic)) {
+        return &transport_to_groups;
+    }
+    return mix_options.headers != 0 ? &transport_to_subscribers : NULL;
+}
+
+static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(uint32_t));
+    return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
+}
+
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
+                                      const troupe_message_t *message)
+{
+    (void)message;
+    for (uint32_t i = 0, size = 0; i < mix_options.burst && size < TRANSPORT_BURST_SIZE_MAX; i++) {
+        const mix_head_t *next = mix_source_next(*(const uint32_t *)state);
+        if (next == NULL) {
+            return TROUPE_OK;
+        }
+        const troupe_publish_options_t *options = publisher_options(next->topic);
+        const troupe_topic_t topic = transport_topics[next->topic];
+        transport_check(
+            options != NULL
+                ? troupe_publish_with(self, topic, options, transport_type, next, next->size)
+                : troupe_publish(self, topic, transport_type, next, next->size));
+        size += next->size;
+    }
+    return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
+}
+
+void mix_transport_connect(void)
+{
+    static const troupe_header_t headers[] = {
+        {{MIX_TRACE_NAME, sizeof(MIX_TRACE_NAME) - 1},
+         {MIX_TRACE_VALUE, sizeof(MIX_TRACE_VALUE) - 1}},
+        {{MIX_TENANT_NAME, sizeof(MIX_TENANT_NAME) - 1},
+         {MIX_TENANT_VALUE, sizeof(MIX_TENANT_VALUE) - 1}},
+    };
+    if (mix_options.processes == 0) {
+        mix_transport_subscribe(0);
+    } else {
+        transport_start_node(false);
+    }
+    if (mix_options.headers != 0) {
+        transport_to_subscribers.headers = headers;
+        transport_to_subscribers.headers_len = sizeof(headers) / sizeof(headers[0]);
+    }
+    transport_to_groups = transport_to_subscribers;
+    transport_to_groups.to = TROUPE_TO_GROUPS;
+    for (uint32_t i = 0; i < mix_options.publishers; i++) {
+        transport_check(troupe_port_open(transport_node, &transport_ports[i]));
+    }
+}
+
+void mix_transport_publish(const mix_head_t *message)
+{
+    transport_check(troupe_port_publish_with(transport_ports[message->source],
+                                             transport_topics[message->topic],
+                                             publisher_options(message->topic), transport_type,
+                                             message, message->size, TRANSPORT_WAIT_MS));
+}
+
+bool mix_transport_start(uint32_t source)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(source),
+                                               .init = publisher_init,
+                                               .receive = publisher_receive};
+    if (mix_options.requests != 0) {
+        peer_thread_start(client_run, transport_node);
+    } else if (mix_options.actors != 0) {
+        transport_spawn(&behavior, source);
+    }
+    return mix_options.requests != 0 || mix_options.actors != 0;
+}
