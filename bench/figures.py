@@ -19,7 +19,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 COLUMNS = ("group", "name", "command", "select", "field", "bound", "scale")
 SPREAD = ("median", "min", "max")
-FIELDS = (*SPREAD, "ratio", "allocs_per_msg", "lost")
+FIELDS = (*SPREAD, "ratio", "excess", "allocs_per_msg", "lost")
 COMPARISONS = {
     ">=": operator.ge,
     "<=": operator.le,

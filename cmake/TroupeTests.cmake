@@ -70,7 +70,7 @@ endfunction()
 
 # These tests get the label `gate`, and scripts/test runs them only by name or with --all.
 set(slow_tests "simulator.(regressions|replay|seeds)" "cluster.(busy|exit|links|pubsub)" "edges.rules" "gateway.hostile"
-               "nats.cluster" "cli.(bench|bench_long|figures|scripts)")
+               "nats.cluster" "cli.(bench|bench_long|figures|scripts|sweep)")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations)"

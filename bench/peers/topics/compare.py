@@ -40,6 +40,8 @@ MISSING = {
     "0.3.0": "release 0.3.0 is not built; that needs the git history",
     "zenoh": "Zenoh is not installed; set ZENOH_PREFIX",
     "nats": "libnats or nats-server is not installed",
+    "caf": "libcaf-dev 0.17 is not installed",
+    "erlang": "erlang-base is not installed",
     "zeromq": "its program is not built",
     "tcp": "its program is not built",
 }
@@ -300,6 +302,7 @@ MIX_PEERS = {"zenoh": MIX, "zeromq": MIX, "nats": [*MIX, "backlog=20000"]}
 REQUESTS = ["requests=64", "size=0"]
 BURSTS = ["actors=1", "processes=0", "dispatchers=1", "time_ms=400"]
 BUSY = ["actors=1", "size=600", "work_ns=5000"]
+ENTITY_TELLS = ["entities", "--case", "tells", "--seconds", "0.25", "--runs", "1", "--json"]
 CASES = {
     "mix-actors": Case("1,000 topics, mixed sizes, headers and groups", "mix", [*MIX, "actors=1"], MIX_PEERS),
     "mix-threads": Case("the same between plain threads", "mix", MIX, MIX_PEERS),
@@ -307,6 +310,11 @@ CASES = {
     **{f"burst-{burst}": Case(f"one dispatcher: {burst} publishes in each receive", "mix", [*BURSTS, f"burst={burst}"],
                               {"troupe:burst-64": [*BURSTS, "burst=64"]}) for burst in (100, 256)},
     "busy-topics": Case("a busy subscriber of 1,000 topics", "mix", [*BUSY, "topics=1000"], {"troupe:one-topic": BUSY}),
+    "quiet-actor": Case("the wait of a quiet actor beside a busy one", "quiet", [], {"0.3.0": []}),
+    "savina": Case("eight actor loads within one process", "actors", [], {"caf": [], "erlang": []}),
+    "entity-tells": Case("tells to 10,000 entities", "bench", ENTITY_TELLS, {"0.3.0": ENTITY_TELLS}),
+    "thread-flood": Case("as threads, with a short warm-up", functools.partial(load_flood, size=32), ["threads"],
+                         {"0.3.0": ["threads"]}),
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
                     load_threads, ["threads"], {"zeromq": [], "tcp": []}),
     "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
@@ -410,10 +418,21 @@ def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, o
                 "median": statistics.median(values), "min": min(values), "max": max(values),
                 "baseline": median(runs[peer], metric) if peer in runs else None,
                 "ratio": ratio(own, runs[peer], metric) if peer in runs else None,
+                "excess": statistics.median(values) - median(runs[peer], metric) if peer in runs else None,
                 "lost": sum(results.get("lost", 0) for results in own),
                 "allocs_per_msg": median(own, "mallocs/msg") if "mallocs/msg" in own[0] else None,
                 "skipped": None if peer in (*runs, "none") else MISSING[peer],
             }
+
+
+def lead_row(name: str, runs: dict[str, list[Results]]) -> dict[str, object]:
+    """Counts the loads that take at most half the time of every peer."""
+    own = runs["troupe"]
+    missing = [MISSING[peer] for peer in CASES[name].peers if peer not in runs]
+    count = None if missing else sum(all((ratio(own, runs[peer], load) or 1) <= 0.5 for peer in CASES[name].peers)
+                                     for load in own[0])
+    return {"bench": "peers", "case": name, "params": {"metric": "twice-as-fast"}, "runs": len(own),
+            "median": count, "min": count, "max": count, "ratio": None, "skipped": "; ".join(missing)}
 
 
 def print_table(name: str, runs: dict[str, list[Results]]) -> None:
@@ -476,6 +495,8 @@ def main() -> int:
             continue
         has_failed |= any(results.get("lost") for results in runs["troupe"])
         rows += json_rows(name, runs)
+        if name == "savina":
+            rows.append(lead_row(name, runs))
         if not arguments.json:
             print_table(name, runs)
     if arguments.json:
