@@ -97,18 +97,25 @@ static uint16_t mix_topic_deliveries(uint32_t topic)
     return (uint16_t)(mix_topic_has_group(topic) ? 1 : mix_sinks_len);
 }
 
+/* Returns a number from 0 to below 1, from a linear congruential generator. */
+static double mix_random(uint64_t *state)
+{
+    *state = *state * 6364136223846793005ULL + 1442695040888963407ULL;
+    return (double)(*state >> 11) * 0x1p-53;
+}
+
 /* Every system gets the same topics and sizes, which are drawn before the clock starts. */
 static void mix_schedule_draw(void)
 {
     static double weights[MIX_TOPICS_MAX]; /* Cumulative. */
-    unsigned short seed[3] = {1, 2, 3};
+    uint64_t seed = 1;
     double total = 0;
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         total += 1.0 / (i + 1);
         weights[i] = total;
     }
     for (size_t i = 0; i < MIX_SCHEDULE_LEN; i++) {
-        const double drawn = erand48(seed) * total;
+        const double drawn = mix_random(&seed) * total;
         uint16_t topic = 0;
         while (weights[topic] < drawn) {
             topic++;
@@ -117,7 +124,7 @@ static void mix_schedule_draw(void)
         mix_schedule[i].deliveries = mix_topic_deliveries(topic);
         mix_schedule[i].size = mix_options.size != 0
                                    ? mix_options.size
-                                   : (uint32_t)(50 * pow(2000.0 / 50, erand48(seed)));
+                                   : (uint32_t)(50 * pow(2000.0 / 50, mix_random(&seed)));
     }
 }
 
