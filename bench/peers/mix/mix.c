@@ -143,7 +143,10 @@ void mix_sink_take(uint32_t sink, const void *body, size_t size)
         return;
     }
     uint64_t *last = &mix_own_sinks[sink].sequences[head.source * mix_options.topics + head.topic];
-    peer_require(head.sequence > *last, "a message is repeated or out of order");
+    /* A member of a group can take over older messages from a slow member. */
+    peer_require(head.sequence > *last ||
+                     (head.sequence != *last && mix_topic_has_group(head.topic)),
+                 "a message is repeated or out of order");
     *last = head.sequence;
     peer_compute(mix_options.work_ns);
     mix_add(&mix_own_sinks[sink].received, 1);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Troupe as a transport of the mix, with default options and placement. A publishing thread has a port, and a
+/* Troupe as a transport of the mix, with default options. A publishing thread has a port, and a
  * subscribing thread has an inbox. A sink looks up one header of each message. */
 
 #include <string.h>
@@ -15,6 +15,7 @@
 #define TRANSPORT_BURST_SIZE_MAX (256u << 10) /* Flow control acts only between two receives. */
 
 static troupe_node_t *transport_node;
+static troupe_stats_t transport_stats = {.size = sizeof(transport_stats)};
 static troupe_type_t transport_type;
 static troupe_topic_t transport_topics[MIX_TOPICS_MAX];
 static troupe_port_t *transport_ports[MIX_CLIENTS_MAX];
@@ -48,6 +49,7 @@ static void transport_start_node(bool is_first)
     transport_check(troupe_type_register(transport_node, &type, &transport_type));
     transport_check(troupe_node_start(transport_node));
     transport_check(troupe_node_wait_up(transport_node, TRANSPORT_WAIT_MS));
+    transport_check(troupe_node_stats(transport_node, TRANSPORT_WAIT_MS, &transport_stats));
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         char name[MIX_NAME_SIZE];
         mix_topic_name(i, '.', name);
@@ -56,11 +58,15 @@ static void transport_start_node(bool is_first)
     }
 }
 
-/* An actor's state is the index of its source or sink. */
-static void transport_spawn(const troupe_behavior_t *behavior, uint32_t index)
+/* An actor's state is the index of its source or sink. Within one node, the default placement would depend on the
+ * number of ports, so `place` puts each source on the dispatcher after that of the sink with the same index. */
+static void transport_spawn(const troupe_behavior_t *behavior, uint32_t index, uint32_t place)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_ref_t ref;
+    if (mix_options.processes == 0) {
+        options.place = TROUPE_PLACE(place % transport_stats.dispatchers);
+    }
     options.args = &index;
     options.args_size = sizeof(index);
     transport_check(troupe_node_spawn(transport_node, behavior, &options, &ref));
@@ -178,7 +184,7 @@ static void subscriber_start(uint32_t sink)
                                                .receive = subscriber_receive};
     troupe_inbox_t **slot = &transport_inboxes[sink];
     if (mix_options.actors != 0) {
-        transport_spawn(&behavior, sink);
+        transport_spawn(&behavior, sink, sink);
         return;
     }
     transport_check(troupe_inbox_open(transport_node, NULL, slot));
@@ -279,7 +285,7 @@ bool mix_transport_start(uint32_t source)
     if (mix_options.requests != 0) {
         peer_thread_start(client_run, transport_node);
     } else if (mix_options.actors != 0) {
-        transport_spawn(&behavior, source);
+        transport_spawn(&behavior, source, source + 1);
     }
     return mix_options.requests != 0 || mix_options.actors != 0;
 }

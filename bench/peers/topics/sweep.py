@@ -20,6 +20,7 @@ Curve = dict[int, float]  # The deliveries a second at each value.
 
 SHARE_MIN = 0.4
 SUSPECT_RUNS = 3
+COLOURS = (1, 2, 3, 4, 7)  # gnuplot's numbers, one for each route.
 ROUTES = {  # The flags are those of ../mix/mix.h.
     "node": "actors=1 processes=0",
     "link": "actors=1",
@@ -79,9 +80,9 @@ def draw(curves: dict[str, dict[str, Curve]], path: pathlib.Path) -> None:
               f"set multiplot layout {rows},{columns}"]
     for axis, routes in curves.items():
         values = AXES[axis].values
-        lines = [f"'-' with linespoints lc {list(ROUTES).index(route) + 1} pt 7 ps 0.4 title '{route}'"
+        lines = [f"'-' with linespoints lc {COLOURS[list(ROUTES).index(route)]} pt 7 ps 0.4 title '{route}'"
                  for route in routes]
-        script += [f"set xlabel '{axis}'; set xtics {values[::1 + len(values) // 9]}", f"plot {', '.join(lines)}"]
+        script += [f"set xlabel '{axis}'; set xtics {values[::1 + len(values) // 8]}", f"plot {', '.join(lines)}"]
         for curve in routes.values():
             script += [*(f"{value} {max(rate, 1)}" for value, rate in curve.items()), "e"]
     path.write_text(subprocess.check_output(["gnuplot"], input="\n".join([*script, "unset multiplot"]), text=True))
