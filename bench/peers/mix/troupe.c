@@ -4,6 +4,7 @@
 /* Troupe as a transport of the mix, with default options. A publishing thread has a port, and a
  * subscribing thread has an inbox. A sink looks up one header of each message. */
 
+#include <sched.h>
 #include <string.h>
 
 #include <troupe/troupe.h>
@@ -15,7 +16,6 @@
 #define TRANSPORT_BURST_SIZE_MAX (256u << 10) /* Flow control acts only between two receives. */
 
 static troupe_node_t *transport_node;
-static troupe_stats_t transport_stats = {.size = sizeof(transport_stats)};
 static troupe_type_t transport_type;
 static troupe_topic_t transport_topics[MIX_TOPICS_MAX];
 static troupe_port_t *transport_ports[MIX_CLIENTS_MAX];
@@ -41,6 +41,11 @@ static void transport_start_node(bool is_first)
                  "the library is of another release");
     options.bind = is_first ? address : "127.0.0.1:0";
     options.seeds = (troupe_string_list_t){&seed, is_first ? 0 : 1};
+    if (mix_options.processes == 0 && mix_options.dispatchers == 0) {
+        cpu_set_t cores;
+        peer_require(sched_getaffinity(0, sizeof(cores), &cores) == 0, "counting the cores");
+        mix_options.dispatchers = (uint32_t)CPU_COUNT(&cores);
+    }
     options.dispatchers = mix_options.dispatchers;
     options.log_level = TROUPE_LOG_ERROR;
     type.name = "mix";
@@ -49,7 +54,6 @@ static void transport_start_node(bool is_first)
     transport_check(troupe_type_register(transport_node, &type, &transport_type));
     transport_check(troupe_node_start(transport_node));
     transport_check(troupe_node_wait_up(transport_node, TRANSPORT_WAIT_MS));
-    transport_check(troupe_node_stats(transport_node, TRANSPORT_WAIT_MS, &transport_stats));
     for (uint32_t i = 0; i < mix_options.topics; i++) {
         char name[MIX_NAME_SIZE];
         mix_topic_name(i, '.', name);
@@ -65,7 +69,7 @@ static void transport_spawn(const troupe_behavior_t *behavior, uint32_t index, u
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_ref_t ref;
     if (mix_options.processes == 0) {
-        options.place = TROUPE_PLACE(place % transport_stats.dispatchers);
+        options.place = TROUPE_PLACE(place % mix_options.dispatchers);
     }
     options.args = &index;
     options.args_size = sizeof(index);
