@@ -62,8 +62,8 @@ def measure_curve(values: tuple[int, ...], measure: Callable[[int], float]) -> C
         suspects = {value for pair in cliffs(curve) for value in pair if len(rates[value]) < SUSPECT_RUNS}
         if not suspects:
             return curve
-        for value in sorted(suspects):
-            rates[value] += [measure(value) for _ in range(SUSPECT_RUNS - 1)]
+        for value in sorted(suspects) * (SUSPECT_RUNS - 1):  # In turn, because the machine's speed drifts.
+            rates[value].append(measure(value))
 
 
 def measure_point(arguments: argparse.Namespace, axis: str, route: str, value: int) -> float:
