@@ -162,6 +162,9 @@ static void connection_close(connection_end_t *end, bool reports)
         bool was_refused = end->state == CONNECTION_DIALLING;
         trp_mock_socket_report(socket, was_refused ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED, fd);
     }
+    if (socket != NULL && socket->is_stream) {
+        trp_descriptor_signal(socket->signal, 1);
+    }
     if (socket != NULL && socket->end == end) {
         socket->end = NULL;
     }
@@ -213,6 +216,30 @@ void trp_connections_end_socket(trp_mock_socket_t *socket)
     if (socket->end != NULL) {
         connection_end(socket->end);
     }
+}
+
+static void connection_free_stream(trp_mock_socket_t *socket)
+{
+    trp_connections_end_socket(socket);
+    trp_mock_packets_clear(&socket->inbox);
+    trp_free(socket->context);
+    trp_free(socket);
+}
+
+void trp_connections_end_stream(trp_descriptor_t *descriptor)
+{
+    if (descriptor == NULL || descriptor->kind != TRP_DESCRIPTOR_STREAM) {
+        return;
+    }
+    trp_mock_socket_t *socket = descriptor->owner;
+    TRP_LIST_FOREACH_SAFE (at, &socket->context->sockets) {
+        trp_descriptor_t *waiting = TRP_CONTAINER_OF(at, trp_mock_socket_t, link)->signal;
+        connection_free_stream(waiting->owner);
+        trp_descriptor_close(waiting);
+    }
+    connection_free_stream(socket);
+    descriptor->kind = TRP_DESCRIPTOR_SOCKET;
+    descriptor->owner = NULL;
 }
 
 void trp_connections_end_process(const trp_process_t *process)
@@ -328,7 +355,16 @@ static void connection_accept(connection_end_t *end)
         connection_close(end, false);
         return;
     }
-    trp_list_push_back(&end->socket->accepted, &end->link);
+    if (end->socket->is_stream) {
+        trp_mock_socket_t *listener = end->socket;
+        end->socket = trp_mock_stream_create(trp_descriptor_open(TRP_DESCRIPTOR_STREAM),
+                                             listener->context->process);
+        trp_list_push_back(&listener->context->sockets, &end->socket->link);
+        trp_descriptor_signal(listener->signal, 1);
+        end->socket->end = end;
+    } else {
+        trp_list_push_back(&end->socket->accepted, &end->link);
+    }
     connection_begin_greeting(end, ZMQ_EVENT_ACCEPTED, TRP_MOCK_ACCEPT);
 }
 
@@ -348,7 +384,7 @@ static void connection_end_greeting(connection_end_t *end)
 static void connection_take_data(connection_end_t *end, trp_mock_part_t *part)
 {
     part->source_fd = end->descriptor->fd;
-    if (end == &end->connection->server && !end->is_within_message) {
+    if (end->socket->type == ZMQ_ROUTER && !end->is_within_message) {
         const uint32_t *id = &end->connection->id;
         trp_mock_part_t head = {trp_mock_bytes_create(id, sizeof(*id)), true, part->source_fd};
         trp_mock_socket_receive(end->socket, head);

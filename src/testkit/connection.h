@@ -31,6 +31,8 @@ void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part);
 /* Closes the connections of a socket, or of a process that has crashed. */
 void trp_connections_end_socket(trp_mock_socket_t *socket);
 void trp_connections_end_process(const trp_process_t *process);
+/* If the descriptor is a stream, closes its connections and makes it a bare socket again. */
+void trp_connections_end_stream(trp_descriptor_t *descriptor);
 
 /* What the kernel knows of one end of a connection. */
 typedef struct trp_connection_counts {

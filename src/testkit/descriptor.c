@@ -181,6 +181,12 @@ int trp_fake_eventfd_read(int fd, eventfd_t *ret_count)
 
 /* ---- epoll ----------------------------------------------------------------------------------- */
 
+/* The events that are ready. Writing is always possible. */
+static uint32_t descriptor_events(const descriptor_watch_t *watch)
+{
+    return watch->event.events & (watch->descriptor->count > 0 ? EPOLLIN | EPOLLOUT : EPOLLOUT);
+}
+
 TRP_FAKE(epoll_create1);
 int trp_fake_epoll_create1(int flags)
 {
@@ -196,7 +202,7 @@ int trp_fake_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *
     if (epoll == NULL || descriptor == NULL) {
         return -1;
     }
-    if (descriptor->kind != TRP_DESCRIPTOR_EVENT) {
+    if (descriptor->kind != TRP_DESCRIPTOR_EVENT && descriptor->kind != TRP_DESCRIPTOR_STREAM) {
         return trp_fail_with(EPERM);
     }
     TRP_LIST_FOREACH (at, &descriptor->watches) {
@@ -212,7 +218,7 @@ int trp_fake_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *
         descriptor_watch_t *watch = trp_world_alloc(sizeof(*watch));
         *watch = (descriptor_watch_t){.descriptor = descriptor, .epoll = epoll, .event = *event};
         trp_list_push_back(&descriptor->watches, &watch->link);
-        if (descriptor->count > 0) {
+        if (descriptor_events(watch) != 0) {
             (void)descriptor_tell(watch);
             trp_fiber_wake(&descriptor_table);
         }
@@ -228,10 +234,10 @@ static int descriptor_collect(trp_descriptor_t *epoll, struct epoll_event *ret_e
     while (len < capacity && !trp_list_is_empty(&epoll->ready)) {
         trp_node_link_t *at = trp_list_pop_front(&epoll->ready);
         const descriptor_watch_t *watch = TRP_CONTAINER_OF(at, descriptor_watch_t, ready_link);
-        if (watch->descriptor->count == 0 || (watch->event.events & EPOLLIN) == 0) {
+        if (descriptor_events(watch) == 0) {
             continue;
         }
-        ret_events[len++] = (struct epoll_event){EPOLLIN, watch->event.data};
+        ret_events[len++] = (struct epoll_event){descriptor_events(watch), watch->event.data};
         if ((watch->event.events & EPOLLET) == 0) {
             trp_list_push_back(&still_ready, at);
         }
@@ -265,7 +271,7 @@ int trp_fake_epoll_wait(int epoll_fd, struct epoll_event *ret_events, int capaci
 static bool descriptor_is_readable(trp_descriptor_t *descriptor)
 {
     TRP_LIST_FOREACH (at, &descriptor->ready) {
-        if (TRP_CONTAINER_OF(at, descriptor_watch_t, ready_link)->descriptor->count > 0) {
+        if (descriptor_events(TRP_CONTAINER_OF(at, descriptor_watch_t, ready_link)) != 0) {
             return true;
         }
     }

@@ -16,13 +16,14 @@ typedef enum trp_descriptor_kind {
     TRP_DESCRIPTOR_EVENT, /* An eventfd, or the ZMQ_FD of a socket. */
     TRP_DESCRIPTOR_EPOLL,
     TRP_DESCRIPTOR_SOCKET,
+    TRP_DESCRIPTOR_STREAM, /* fake_stream.c. Its owner is a mock socket. */
     TRP_DESCRIPTOR_FILE,
 } trp_descriptor_kind_t;
 
 typedef struct trp_descriptor {
     int fd;
     trp_descriptor_kind_t kind;
-    uint64_t count; /* EVENT: it is readable unless this is 0. */
+    uint64_t count; /* EVENT, STREAM: it is readable unless this is 0. */
 
     trp_list_t watches; /* By the epolls that watch it, in their order. */
     trp_list_t ready;   /* EPOLL: watches of descriptors that may be readable. */
@@ -30,7 +31,7 @@ typedef struct trp_descriptor {
 
     uint16_t port; /* SOCKET: the local port. */
     void *owner;   /* SOCKET: the end of a connection, or NULL. FILE: the file. */
-    size_t offset; /* FILE */
+    size_t offset; /* FILE. STREAM: in the first packet. */
 } trp_descriptor_t;
 
 /* NULL and EMFILE if there is no simulation. */

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "base/memory.h"
-#include "testkit/descriptor.h"
+#include "testkit/connection.h"
 #include "testkit/fake.h"
 #include "testkit/fiber.h"
 
@@ -239,6 +239,7 @@ int trp_fake_close(int fd)
     if (descriptor == NULL) {
         trp_world_abort("the library has closed a descriptor twice");
     }
+    trp_connections_end_stream(descriptor);
     if (descriptor->kind == TRP_DESCRIPTOR_FILE) {
         file_unref(descriptor->owner);
     }

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Replaces name lookup, and as much of the socket calls as the link needs to hand a listening socket
- * to ZeroMQ. Nothing else can listen or connect.
+ * to ZeroMQ. The direct lanes also use fake_stream.c. Nothing else can listen or connect.
  *
  * The C library declares socket addresses as a union, so some replacements are declared by hand. */
 
@@ -171,6 +171,9 @@ static struct trp_mock_connection_end *socket_end(int fd)
 {
     const trp_descriptor_t *descriptor = trp_descriptor_find(fd);
     errno = ENOTCONN;
+    if (descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_STREAM) {
+        return ((trp_mock_socket_t *)descriptor->owner)->end;
+    }
     return descriptor != NULL && descriptor->kind == TRP_DESCRIPTOR_SOCKET ? descriptor->owner
                                                                            : NULL;
 }
@@ -215,14 +218,8 @@ int trp_fake_ioctl(int fd, unsigned long request, ...)
     return 0;
 }
 
-TRP_FAKE_SUCCEEDS(listen);
-TRP_FAKE_SUCCEEDS(setsockopt);
-TRP_FAKE_FAILS(accept4, EAGAIN);
-TRP_FAKE_FAILS(connect, ENETUNREACH);
 TRP_FAKE_FAILS(getpeername, ENOTCONN);
-TRP_FAKE_FAILS(recv, ENOTCONN);
 TRP_FAKE_FAILS(recvmmsg, ENOTCONN);
 TRP_FAKE_FAILS(send, ENOTCONN);
-TRP_FAKE_FAILS(sendmsg, ENOTCONN);
 TRP_FAKE_FAILS(sendmmsg, ENOTCONN);
 TRP_FAKE_FAILS(sendto, ENOTCONN);

@@ -258,6 +258,7 @@ int trp_fake_zmq_bind(void *handle, const char *endpoint)
 {
     trp_mock_socket_t *socket = handle;
     (void)endpoint;
+    trp_connections_end_stream(socket->listener); /* The ROUTER accepts in its place. */
     if (socket->listener != NULL && !trp_connections_listen(socket)) {
         socket->listener = NULL; /* The caller closes it. */
         return trp_fail_with(EADDRINUSE);

@@ -57,7 +57,7 @@ void trp_mock_packets_clear(trp_list_t *packets)
 void trp_mock_socket_receive(trp_mock_socket_t *socket, trp_mock_part_t part)
 {
     trp_list_push_back(&socket->inbox, &trp_mock_packet_create(TRP_MOCK_DATA, part)->link);
-    if (!socket->is_signalled) {
+    if (!socket->is_signalled || socket->is_stream) {
         socket->is_signalled = true;
         trp_descriptor_signal(socket->signal, 1);
     }
@@ -73,4 +73,19 @@ void trp_mock_socket_report(trp_mock_socket_t *socket, uint16_t event, int value
     memcpy(bytes->data + sizeof(event), &value, sizeof(value));
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){.bytes = bytes, .has_more = true});
     trp_mock_socket_receive(socket->monitor, (trp_mock_part_t){0}); /* The endpoint. */
+}
+
+trp_mock_socket_t *trp_mock_stream_create(trp_descriptor_t *descriptor, trp_process_t *process)
+{
+    trp_mock_socket_t *socket = trp_world_alloc(sizeof(*socket));
+    socket->is_stream = true;
+    socket->signal = descriptor;
+    socket->context = trp_world_alloc(sizeof(*socket->context));
+    socket->context->process = process;
+    trp_list_init(&socket->context->sockets);
+    trp_list_init(&socket->inbox);
+    trp_list_init(&socket->accepted);
+    descriptor->kind = TRP_DESCRIPTOR_STREAM;
+    descriptor->owner = socket;
+    return socket;
 }

@@ -55,6 +55,7 @@ typedef struct trp_mock_socket {
     trp_node_link_t link; /* In its context. */
     trp_mock_context_t *context;
     int type;
+    bool is_stream;           /* A TCP socket without ZeroMQ. `signal` is its descriptor. */
     trp_descriptor_t *signal; /* ZMQ_FD */
     trp_list_t inbox;
     bool is_signalled; /* ZMQ_FD signals once, and again only after the reader has found nothing. */
@@ -83,6 +84,10 @@ void trp_mock_bytes_unref(trp_mock_bytes_t *bytes);
 trp_mock_packet_t *trp_mock_packet_create(trp_mock_packet_kind_t kind, trp_mock_part_t part);
 void trp_mock_packet_destroy(trp_mock_packet_t *packet);
 void trp_mock_packets_clear(trp_list_t *packets);
+
+/* Makes the descriptor a stream. Each stream has its own context, in which a listener keeps the streams that wait for
+ * accept. */
+trp_mock_socket_t *trp_mock_stream_create(trp_descriptor_t *descriptor, trp_process_t *process);
 
 /* Puts a part into the socket's inbox, and takes its bytes over. */
 void trp_mock_socket_receive(trp_mock_socket_t *socket, trp_mock_part_t part);
