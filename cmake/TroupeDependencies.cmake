@@ -52,6 +52,7 @@ list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/(store/)?[^/]*$") # That 
 list(FILTER troupe_all_sources EXCLUDE REGEX "/store/(engine\\.c|(sqlite|postgres)/[^/]*)$") # TroupeStore.cmake
 if(TROUPE_CORE_ONLY)
     list(FILTER troupe_all_sources EXCLUDE REGEX "/node/modules/[a-z]+/[^/]*$")
+    list(FILTER troupe_all_sources EXCLUDE REGEX "/net/link/direct/psk\\.c$") # It needs OpenSSL.
 elseif(NOT TROUPE_HUB)
     # The checkout itself may lie below a folder src/hub, so the files are listed instead of matched.
     file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./hub/*.c" "${PROJECT_SOURCE_DIR}/src/hub/*.c")

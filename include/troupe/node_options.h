@@ -192,6 +192,10 @@ typedef struct troupe_node_options {
     bool nats_unbounded_pacing;     /* Since 0.4. */
     bool endpoint_unbounded_pacing; /* Since 0.4. */
     uint8_t pacing_reserved[6];
+
+    uint32_t link_direct_port; /* 0: any free port. Since 0.4. */
+    bool link_direct;          /* Direct lanes, for lower latency between nodes. Since 0.4. */
+    uint8_t link_reserved[3];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

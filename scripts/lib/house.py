@@ -22,7 +22,8 @@ from layers import BELOW, find_cycles, layer_of
 # Foreign headers and the only places that may include them.
 FOREIGN = [
     (r"zmq\.h", r"src/net/link/|src/testkit/(connection|fake_zmq)\.c|bench/|tests/"),
-    (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/net/gateway/connector/client_socket\.c|bench/|tests/"),
+    (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/net/gateway/connector/client_socket\.c|"
+                  r"src/net/link/direct/psk\.c|bench/|tests/"),
     (r"msgpack", r"src/base/(un)?pack\.c|src/net/protocol/msgpack_body\.c|tests/|bench/"),
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/thread.h"
+#include "net/link/link.h"
 #include "net/link/topic_hooks.h"
 #include "node/admin/admin.h"
 #include "node/module.h"

@@ -670,6 +670,29 @@ def large_bodies_delay_neither_round_trips_nor_heartbeats():
             assert quiet(node)["dropped"] == 0
 
 
+def direct_lanes_follow_a_peer_that_restarts_under_load_with_and_without_them():
+    with two_nodes(**FOR_EVER, **{"link.direct": "true"}) as (a, b):
+        for turn, lane in enumerate(("direct", "zeromq", "direct")):
+            if turn > 0:
+                b.kill()
+                b.options["link.direct"] = "true" if lane == "direct" else "false"
+                begin(b)
+            ref = spawn(b, "r")
+            spawn(a, f"s{turn}")
+            send(a, f"s{turn}", ref, 100000, 300)
+            wait(30, f"the lane is {lane}",
+                 lambda: all([link["lane"] for link in node.links().values()] == [lane] for node in (a, b)))
+            wait(30, "messages arrive", lambda: received(b, "r") > 0)
+            in_order(b, "r")
+        wait_received(b, "r", 100000)
+        in_order(b, "r")
+        balanced(a)
+        taken = subprocess.run([TOOL, "node", "--node.bind=127.0.0.1:0", f"--admin.socket={a.admin}2",
+                                "--link.direct=true", f"--link.direct_port={a.port}"],
+                               capture_output=True, text=True, timeout=30)
+        assert taken.returncode != 0 and "link.direct_port" in taken.stderr, taken
+
+
 CASES = [
     a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted,
     what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed,
@@ -692,6 +715,7 @@ CASES = [
     types_that_the_peer_lacks_or_has_older_are_refused_there_and_the_link_goes_on,
     the_largest_body_crosses_and_one_byte_more_is_refused_at_once,
     large_bodies_delay_neither_round_trips_nor_heartbeats,
+    direct_lanes_follow_a_peer_that_restarts_under_load_with_and_without_them,
 ]
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@
 #include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "net/link/link.h"
 #include "net/link/loop.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/receive.h"

@@ -38,9 +38,22 @@ static const struct {
     {"program", offsetof(plan_t, program), 0, 1},
     {"window_kib", offsetof(plan_t, window_kib), 0, 4096},
     {"memory_mib", offsetof(plan_t, memory_mib), 0, 1024},
+    {"direct", offsetof(plan_t, direct), 0, PLAN_DIRECT_ALL},
 };
 
 /* ---- drawing --------------------------------------------------------------------------------- */
+
+/* Half of the seeds have direct lanes, mostly on all nodes. */
+static uint32_t draw_direct(uint64_t seed)
+{
+    trp_random_t random;
+    trp_random_seed(&random, seed ^ UINT32_MAX);
+    if (trp_plan_one_in(&random, 2)) {
+        return 0;
+    }
+    return trp_plan_one_in(&random, 4) ? trp_plan_between(&random, 1, PLAN_DIRECT_ALL)
+                                       : PLAN_DIRECT_ALL;
+}
 
 /* The seeds must be able to found a cluster again, so at most one node is lost, of three seeds or more. */
 static bool plan_allows(const plan_t *plan, trp_fault_kind_t kind)
@@ -101,7 +114,9 @@ plan_t plan_draw(uint64_t seed)
         TROUPE_SPLIT_DOWN_ALL};
     trp_random_t random;
     trp_random_seed(&random, ~seed);
-    plan_t plan = {.seed = seed, .nodes = trp_plan_between(&random, 3, PLAN_NODES_MAX)};
+    plan_t plan = {.seed = seed,
+                   .direct = draw_direct(seed),
+                   .nodes = trp_plan_between(&random, 3, PLAN_NODES_MAX)};
     plan.seeds = trp_plan_one_in(&random, 2) ? 3 : trp_plan_between(&random, 1, plan.nodes);
     plan.strategy = strategies[trp_plan_between(&random, 0, TRP_ARRAY_LEN(strategies) - 1)];
     plan.form_quorum = trp_plan_one_in(&random, 5) ? plan.seeds / 2 + 1 : 1;
@@ -236,6 +251,7 @@ plan_t plan_draw_program(uint64_t seed)
     trp_random_t random;
     trp_random_seed(&random, ~seed);
     plan_t plan = {.seed = seed,
+                   .direct = draw_direct(seed),
                    .nodes = 3,
                    .seeds = 3,
                    .strategy = TROUPE_SPLIT_KEEP_MAJORITY,

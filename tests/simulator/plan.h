@@ -32,6 +32,8 @@ enum {
     PLAN_CROWD
 };
 
+#define PLAN_DIRECT_ALL ((1u << PLAN_NODES_MAX) - 1)
+
 typedef struct plan {
     uint64_t seed;
     uint32_t nodes;
@@ -46,6 +48,7 @@ typedef struct plan {
     uint32_t
         window_kib; /* A program's link.window, and a quarter of its link.queue_size; 0: the defaults. */
     uint32_t memory_mib; /* A program's limits.memory; 0: the default. */
+    uint32_t direct;     /* A bit for each node that has link.direct. */
     trp_plan_t faults;
 } plan_t;
 

@@ -77,6 +77,7 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
     options->quorum_len = plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan->nodes / 2 + 1 : 0;
     options->form_quorum = plan->form_quorum;
     options->dispatchers = plan->dispatchers;
+    options->link_direct = (plan->direct >> index & 1) != 0;
     options->offload_threads = 1;
     options->peers_file = plan->peers_file ? "peers" : NULL;
     options->on_state = membership_on_state;

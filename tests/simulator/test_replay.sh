@@ -27,7 +27,7 @@ for ((seed = 1; seed <= seeds; seed++)); do
     previous=$first
 done
 
-readonly setup='seed=1 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 peers_file=0 store=0 program=0 window_kib=0 memory_mib=0'
+readonly setup='seed=1 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 peers_file=0 store=0 program=0 window_kib=0 memory_mib=0 direct=0'
 for wrong in --seed=x --count=0 --jobs=1 --scale=2 --strict=x --plans=/nonexistent --plan=nodes=3 "--plan=$setup crash@1+1:3/=0" \
     "--plan=$setup flood@1+1:0/=0"; do
     status=0

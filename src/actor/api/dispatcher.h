@@ -199,9 +199,9 @@ troupe_err_t trp_dispatcher_poll_set(trp_dispatcher_t *d, trp_poll_t *poll, uint
 void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll);
 
 /* Adds the descriptor to a dispatcher's set with EPOLLEXCLUSIVE, or removes it. The dispatcher serves it only when
- * it would otherwise sleep, and then before the others. A runtime has one such descriptor, whose `poll` outlives the
+ * it would otherwise sleep, and then before the others. All such descriptors have one `poll`, which outlives the
  * dispatchers. Any thread. */
-void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll,
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd,
                                bool is_added);
 
 /* ---- borrowing ------------------------------------------------------------------------------- */

@@ -56,12 +56,13 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
     trp_core(d)->polls--;
 }
 
-void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll,
+void trp_dispatcher_share_poll(trp_runtime_t *runtime, uint32_t index, trp_poll_t *poll, int fd,
                                bool is_added)
 {
     atomic_store(&trp_runtime_core(runtime)->shared_poll, poll);
-    (void)!poll_control(runtime->dispatchers[index], poll, EPOLLIN | EPOLLET | EPOLLEXCLUSIVE,
-                        is_added ? EPOLL_CTL_ADD : EPOLL_CTL_DEL);
+    struct epoll_event event = {EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, {.ptr = poll}};
+    (void)epoll_ctl(trp_core(runtime->dispatchers[index])->epoll_fd,
+                    is_added ? EPOLL_CTL_ADD : EPOLL_CTL_DEL, fd, &event);
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "base/counter.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "net/link/link.h"
 #include "net/link/loop.h"
 #include "net/link/peer/credit.h"
 #include "net/link/socket/curve.h"
@@ -206,6 +207,8 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->queue_bytes =
         trp_counter_get(&peer->outstanding) + trp_counter_get(&peer->bulk_outstanding);
     info->credit_bytes = trp_counter_get(&peer->credit);
+    info->is_direct = atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
+    info->direct_fallbacks = trp_counter_get(&peer->direct_fallbacks);
     info->rtt_ns = trp_counter_get(&peer->rtt_ns);
     info->sessions = trp_counter_get(&peer->sessions);
     info->unknown_types = trp_counter_get(&peer->unknown_types);

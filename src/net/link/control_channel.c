@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "net/link/link.h"
 #include "net/link/peer/credit.h"
 #include "net/link/receive/receive.h"
 #include "net/link/socket/socket.h"

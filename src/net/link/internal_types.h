@@ -14,11 +14,11 @@
 
 #include <zmq.h>
 
-#include "net/link/link.h"
 #include "net/link/peer/peer.h"
 #include "net/link/receive/frame_index.h"
 #include "net/link/receive/frame_scan.h"
 #include "net/link/socket/key.h"
+#include "net/link/types.h"
 #include "net/link/wire/object_codec.h"
 #include "net/link/work_queue.h"
 
@@ -32,6 +32,7 @@ typedef enum trp_watch_kind {
     TRP_WATCH_ZAP,
     TRP_WATCH_MONITOR, /* A DEALER's monitor. */
     TRP_WATCH_REPLY,   /* A DEALER on which a refusal may come. */
+    TRP_WATCH_DIRECT,  /* A direct lane, or the listener for them. */
 } trp_watch_kind_t;
 
 typedef struct trp_socket trp_socket_t;
@@ -148,6 +149,7 @@ typedef struct trp_received {
 } trp_received_t;
 
 /* See shared_read.c. */
+#define TRP_SHARED_READ_NOBODY UINT32_MAX
 typedef struct trp_shared_read {
     trp_poll_t poll;    /* Polls the ROUTER. */
     int wait_fd;        /* The epoll set of a waiting application thread, or -1. */

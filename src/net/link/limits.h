@@ -44,6 +44,8 @@
 #define TRP_LINK_UNVERIFIED_CHECK_MS 10u
 /* Messages other than a refusal that may come back on a connection that this node has made. */
 #define TRP_LINK_REPLIES_MAX 16u
+/* Bytes of the secret that opens one direct lane. */
+#define TRP_LINK_DIRECT_KEY_SIZE 32u
 
 /* ---- strings --------------------------------------------------------------------------------- */
 
@@ -163,6 +165,11 @@
 #define TRP_LINK_SILENT_MS 2500u
 #define TRP_LINK_IDLE_LANE_MS                                                                      \
     20000u /* A data lane that has carried nothing for so long is closed. */
+/* TCP keepalive finds a data lane that dies while it is idle: after 1 s of silence and 3 probes, 1 s apart. The kernel
+ * does that without waking a thread. The control lane has pings, and its silence is noticed sooner (peer/silence.h).
+ * ZeroMQ's own heartbeats stay off, because they can abort the process. */
+#define TRP_LINK_KEEPALIVE_S 1
+#define TRP_LINK_KEEPALIVE_PROBES 3
 #define TRP_LINK_BACKOFF_MIN_MS 50u
 #define TRP_LINK_BACKOFF_MAX_MS 5000u
 /* Attempts to reach a peer that was lost and that no room above has asked for: one to four minutes. */

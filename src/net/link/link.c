@@ -19,6 +19,7 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "base/tsan.h"
+#include "net/link/direct/direct.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
@@ -279,13 +280,14 @@ static troupe_err_t link_open(trp_link_t *link)
     if (err == TROUPE_OK) {
         err = trp_router_bind(link);
     }
-    return err;
+    return err == TROUPE_OK ? trp_direct_open(link) : err;
 }
 
 static void link_close(trp_link_t *link)
 {
     trp_tsan_hide(true);
     trp_inbound_drop_peer(link, NULL);
+    trp_direct_close(link);
     trp_router_close(link);
     trp_tsan_hide(false);
     trp_connection_slots_fini(&link->connection_slots);

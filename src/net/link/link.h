@@ -19,57 +19,11 @@
 #ifndef TROUPE_LINK_LINK_H
 #define TROUPE_LINK_LINK_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <troupe/error.h>
 #include <troupe/stats.h>
 
-#include "base/buf.h"
-#include "base/log.h"
-#include "base/view.h"
-#include "net/link/event.h"
-#include "net/link/limits.h"
-#include "net/link/socket/key.h"
-#include "net/link/topic_hooks.h"
-
-typedef struct trp_link trp_link_t;
-typedef struct trp_runtime trp_runtime_t;
-typedef struct trp_dispatcher trp_dispatcher_t;
+#include "net/link/types.h"
 
 /* ---- life ------------------------------------------------------------------------------------ */
-
-/* A peer that may connect. */
-typedef struct trp_link_allow {
-    trp_link_key_t public_key;
-    const char *address; /* Where it listens ("host:port"); NULL: not known beforehand. */
-} trp_link_allow_t;
-
-typedef struct trp_link_options {
-    trp_runtime_t *runtime; /* Borrowed. NULL: no actors, only control services. */
-    trp_log_t *log;         /* Borrowed; may be NULL. */
-    uint64_t uid;           /* This incarnation's; not 0. */
-    const char *cluster;    /* Peers of another cluster are refused. */
-    const char *name;       /* The node's, for people. */
-    const char *listen;     /* "host:port"; port 0: any free one. */
-    const char *advertise;  /* Where peers reach it; NULL: `listen` with the port that was bound. */
-    const trp_link_key_t *public_key; /* Both, or neither: CURVE is on with them. */
-    const trp_link_key_t *secret_key;
-    const trp_link_allow_t *allow; /* Whose keys are let in. */
-    size_t allow_len;
-    bool insecure_ok;            /* Listens beyond loopback without CURVE. */
-    uint32_t window;             /* Bytes; 0: TRP_LINK_WINDOW. */
-    uint32_t queue_size_max;     /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
-    uint32_t stall_ms;           /* 0: TRP_LINK_STALL_MS. */
-    uint32_t io_threads;         /* ZeroMQ's; 0: by the number of dispatchers. */
-    uint32_t connections_max;    /* Inbound; 0: by the descriptor limit. */
-    uint32_t version;            /* Protocol version to claim; 0: ours. For tests. */
-    uint32_t version_min;        /* Oldest to accept; 0: ours. For tests. */
-    uint32_t silent_ms;          /* 0: TRP_LINK_SILENT_MS. For tests. */
-    uint32_t unverified_peer_ms; /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
-    uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
-} trp_link_options_t;
 
 /* Makes a link that is not yet running and, with a runtime, registers itself as its remote port, so
  * before the dispatchers start. EINVAL, ENOMEM. */
@@ -81,18 +35,6 @@ void trp_link_destroy(trp_link_t **link_p);
 /* Binds and starts the thread. EADDRINUSE; EPERM: beyond loopback without CURVE; EINVAL: no such
  * address; ESYSTEM; ENOMEM. With a runtime: after its dispatchers have started. */
 troupe_err_t trp_link_start(trp_link_t *link);
-
-typedef enum trp_link_mark {
-    TRP_MARK_KEEP,     /* The marks stay as they are. */
-    TRP_MARK_OUTGOING, /* The user messages that peers have not confirmed. */
-    TRP_MARK_INCOMING, /* The large bodies that have begun to arrive. */
-} trp_link_mark_t;
-
-/* Marked bytes that are still in flight. */
-typedef struct trp_link_marked {
-    uint64_t moving;
-    uint64_t stalled; /* For peers that take nothing, or cannot be reached. */
-} trp_link_marked_t;
 
 /* Replaces the marks, and counts the marked bytes. A stop waits for these, and not for what is sent later. While the
  * link runs; not on a dispatcher. ETIMEOUT, ENOMEM. */
@@ -148,6 +90,7 @@ typedef struct trp_link_peer_info {
     char release[TRP_LINK_RELEASE_SIZE]; /* Of its library; "": it has not greeted yet. */
     char address[304];
     bool is_stalled;
+    bool is_direct;      /* Frames for it use a direct lane. */
     bool takes_requests; /* It takes a wish to leave, among others. */
     bool has_entities;   /* It has greeted with that capability. */
     uint64_t bytes_out, frames_out, messages_out;
@@ -156,6 +99,7 @@ typedef struct trp_link_peer_info {
     uint64_t credit_bytes;            /* What may be sent before the peer must release something. */
     uint64_t rtt_ns;                  /* Of the last ping; 0 before the first. */
     uint64_t sessions;                /* That were up, ever. */
+    uint64_t direct_fallbacks;        /* Open direct lanes to it that have failed. */
     uint64_t unknown_types;           /* Messages refused because their type isn't known here. */
     uint64_t queue_full;              /* Messages dropped for want of room. */
     uint64_t protocol_errors, strays; /* Frames in its name on no session of its own. */
@@ -172,49 +116,16 @@ troupe_err_t trp_link_peer(trp_link_t *link, uint64_t uid, trp_link_peer_info_t 
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-#define TRP_LINK_ON_LINK_THREAD UINT32_MAX
-
 /* Adds a listener for events; before start. EFULL past 8. */
 troupe_err_t trp_link_listen(trp_link_t *link, uint32_t dispatcher_index, trp_link_event_fn fn,
                              void *context);
 
 /* ---- handshake sections ---------------------------------------------------------------------- */
 
-/* Writes this node's part of the handshake (msgpack by custom; nothing written: left out). Runs on the
- * link thread. */
-typedef troupe_err_t (*trp_link_section_get_fn)(void *context, trp_buf_t *out);
-/* Judges the peer's part, empty when it has none. An error refuses the peer with that reason and the
- * text (zero-terminated). Runs on the link thread. */
-typedef troupe_err_t (*trp_link_section_check_fn)(void *context, uint64_t uid, trp_view_t section,
-                                                  char *text, size_t text_size);
-
-typedef struct trp_link_section {
-    const char *name; /* Static. */
-    trp_link_section_get_fn get;
-    trp_link_section_check_fn check; /* May be NULL. */
-    void *context;
-} trp_link_section_t;
-
 /* Before start. EFULL, EEXIST. */
 troupe_err_t trp_link_add_section(trp_link_t *link, const trp_link_section_t *section);
 
 /* ---- control services ------------------------------------------------------------------------ */
-
-/* A message of a service has come; `uid` is who sent it, proved by the link. Data is borrowed. */
-typedef void (*trp_link_service_fn)(void *context, trp_dispatcher_t *d, uint64_t uid,
-                                    trp_view_t data);
-
-/* Numbers of services, one place for all rooms. */
-enum {
-    TRP_SERVICE_CLUSTER = 1,
-    TRP_SERVICE_PUBSUB = 2,
-    TRP_SERVICE_LOOKUP = 3,
-    TRP_SERVICE_MONITOR = 4,
-    TRP_SERVICE_RPC = 5,
-    TRP_SERVICE_ENTITY = 6,
-    TRP_SERVICE_FLOW = 7,
-    TRP_SERVICE_TEST = 63, /* Below TRP_LINK_SERVICES_MAX. */
-};
 
 /* Takes messages of a service; before start. EEXIST; EINVAL. */
 troupe_err_t trp_link_service_register(trp_link_t *link, uint32_t service,

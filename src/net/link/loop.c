@@ -14,6 +14,8 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/tsan.h"
+#include "net/link/direct/direct.h"
+#include "net/link/link.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/deliver.h"
@@ -219,7 +221,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         loop_drain_waker(link);
         break;
     case TRP_WATCH_ROUTER:
-        break; /* Every round reads the ROUTER. */
+        break; /* Every round reads the ROUTER and the inbound direct lanes. */
     case TRP_WATCH_LISTENER:
         trp_router_take_events(link);
         break;
@@ -228,6 +230,9 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         break;
     case TRP_WATCH_MONITOR:
         trp_outbound_on_monitor(link, watch->socket);
+        break;
+    case TRP_WATCH_DIRECT:
+        trp_direct_on_event(link, watch);
         break;
     case TRP_WATCH_REPLY:
         (void)trp_outbound_on_reply(link, watch->socket);
@@ -330,6 +335,7 @@ static bool loop_round(trp_link_t *link)
         loop_flush_channels(link);
     }
     trp_outbound_free_closed(link);
+    trp_direct_free_closed(link);
     return has_done;
 }
 

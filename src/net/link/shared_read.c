@@ -6,7 +6,7 @@
  * The ROUTER's descriptor is in up to three epoll sets, with EPOLLEXCLUSIVE: those of a waiting application thread,
  * of the dispatcher that got the latest frames, and of the link thread. The kernel wakes the first set that has a
  * sleeper, so the link thread reads if the others are busy or hang. A reader holds the thread lock, and wakes the
- * link thread for any remaining work. */
+ * link thread for any remaining work. Inbound direct lanes are in the same sets (direct/lane.c). */
 
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -18,7 +18,6 @@
 #include "net/link/send/transmit.h"
 #include "net/link/socket/outbound.h"
 
-#define READ_NOBODY UINT32_MAX
 #define READ_STREAK 8u      /* Frames in a row that make a dispatcher the reader. */
 #define READ_MISSES_MAX 32u /* Reads without a frame for the reader that end its role. */
 #define READ_BUDGET ((size_t)256 * 1024)
@@ -37,12 +36,12 @@ static void read_arrange(trp_link_t *link, uint32_t index)
 {
     trp_shared_read_t *read = &link->shared_read;
     struct epoll_event event = {EPOLLIN | EPOLLEXCLUSIVE, {.ptr = &link->router_watch}};
-    if (read->index != READ_NOBODY) {
-        trp_dispatcher_share_poll(link->runtime, read->index, &read->poll, false);
+    if (read->index != TRP_SHARED_READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, read->index, &read->poll, read->poll.fd, false);
     }
     (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, read->poll.fd, NULL);
-    if (index != READ_NOBODY) {
-        trp_dispatcher_share_poll(link->runtime, index, &read->poll, true);
+    if (index != TRP_SHARED_READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, index, &read->poll, read->poll.fd, true);
     }
     read->must_poll = epoll_ctl(link->epoll_fd, EPOLL_CTL_ADD, read->poll.fd, &event) != 0;
     read->index = index;
@@ -65,8 +64,8 @@ static bool read_round(trp_link_t *link)
 {
     trp_shared_read_t *read = &link->shared_read;
     link->now = trp_clock_now();
-    if (read->index != READ_NOBODY && ++read->misses > READ_MISSES_MAX) {
-        read_arrange(link, READ_NOBODY);
+    if (read->index != TRP_SHARED_READ_NOBODY && ++read->misses > READ_MISSES_MAX) {
+        read_arrange(link, TRP_SHARED_READ_NOBODY);
     }
     const bool has_more = trp_receive_run(link, READ_BUDGET) >= READ_BUDGET;
     trp_shared_read_choose(link);
@@ -115,7 +114,8 @@ void trp_shared_read_open(trp_link_t *link)
     trp_shared_read_t *read = &link->shared_read;
     struct epoll_event event = {EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, {.ptr = read}};
     size_t size = sizeof(read->poll.fd);
-    read->index = READ_NOBODY;
+    read->index = TRP_SHARED_READ_NOBODY;
+    read->wait_fd = -1;
     read->poll.fn = read_on_poll;
     if (!link->has_channel_set || trp_tsan_is_marked() ||
         zmq_getsockopt(link->router, ZMQ_FD, &read->poll.fd, &size) != 0) {
@@ -126,7 +126,7 @@ void trp_shared_read_open(trp_link_t *link)
     if (read->wait_fd >= 0) {
         (void)epoll_ctl(read->wait_fd, EPOLL_CTL_ADD, read->poll.fd, &event);
     }
-    read_arrange(link, READ_NOBODY);
+    read_arrange(link, TRP_SHARED_READ_NOBODY);
 }
 
 void trp_shared_read_close(trp_link_t *link)
@@ -140,5 +140,5 @@ void trp_shared_read_close(trp_link_t *link)
     if (read->wait_fd >= 0) {
         (void)epoll_ctl(read->wait_fd, EPOLL_CTL_DEL, read->poll.fd, NULL);
     }
-    read_arrange(link, READ_NOBODY);
+    read_arrange(link, TRP_SHARED_READ_NOBODY);
 }

@@ -22,7 +22,6 @@
 #include "base/wheel.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/internal_types.h"
-#include "net/link/link.h"
 #include "net/link/peer/peer_table.h"
 #include "net/link/send/frame.h"
 #include "net/link/socket/connection_slots.h"
@@ -31,6 +30,7 @@
 #include "net/link/socket/names.h"
 #include "net/link/task_retry.h"
 #include "net/link/thread_lock.h"
+#include "net/link/types.h"
 #include "net/link/wire/hello.h"
 #include "net/link/work_queue.h"
 
@@ -133,6 +133,7 @@ struct trp_link {
     trp_listener_fd_t listener_fd;
     trp_watch_t waker_watch, router_watch, listener_watch, zap_watch;
     int epoll_fd;
+    trp_direct_t *direct; /* NULL without direct lanes. */
     trp_shared_read_t shared_read;
     bool is_ending;        /* Shutting down: no new sessions. */
     uint64_t monitor_next; /* For monitors' names. */

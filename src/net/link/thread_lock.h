@@ -13,7 +13,8 @@
  * - A sender never waits for the lock, and leaves no work for the link thread: it sets no
  *   timer, opens no socket, ends no session and raises no event. All else goes through the work queue.
  * - A sender uses only the ordinary lane's socket. The link thread does not poll that socket,
- *   so the send cannot consume a signal that the link thread waits for.
+ *   so the send cannot consume a signal that the link thread waits for. If a direct lane is full or
+ *   fails, its socket wakes the link thread.
  * - The mutex is the full fence that ZeroMQ requires when a socket changes threads. Sends never block.
  *
  * Thread rule: see each function. */

@@ -185,6 +185,12 @@
       "times `link.window`.")                                                                      \
     X("link.connections_max", U32, node.link_connections_max, "0", 0, 65536, "",                   \
       "Connections from other nodes at a time; 0: as many as the descriptor limit allows.")        \
+    X("link.direct", BOOL, node.link_direct, "false", 0, 1, "",                                    \
+      "Messages between nodes that both set this bypass ZeroMQ's I/O threads, which lowers "       \
+      "latency. The node listens at a second port.")                                               \
+    X("link.direct_port", U32, node.link_direct_port, "0", 0, 65535, "",                           \
+      "The port for `link.direct`, on the interface of `node.bind`; 0: any free port. Set it if "  \
+      "a firewall is between the nodes.")                                                          \
     X("gateway.drain_ms", U32, node.gateway_drain_ms, "5000", 1, TRP_OPTION_MS_MAX, "",            \
       "How long sessions of clients may take to end when the node stops; at most half of the "     \
       "time that the stop has.")                                                                   \

@@ -18,6 +18,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
+#include "net/link/link.h"
 #include "net/link/socket/names.h"
 #include "node/discovery/address.h"
 #include "node/node_private.h"

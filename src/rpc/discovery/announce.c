@@ -14,6 +14,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/limits.h"
+#include "net/link/link.h"
 #include "rpc/discovery/drain_ack.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/frame.h"

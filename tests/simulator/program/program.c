@@ -208,6 +208,7 @@ static void program_configure(uint32_t index, troupe_node_options_t *options, vo
 {
     (void)user;
     options->dispatchers = record.plan->dispatchers;
+    options->link_direct = (record.plan->direct >> index & 1) != 0;
     options->link_window = (uint64_t)record.plan->window_kib << 10;
     options->link_queue_size_max = 4 * options->link_window;
     options->memory_size_max = (uint64_t)record.plan->memory_mib << 20;

@@ -88,6 +88,7 @@ static void pair_prepare(pair_end_t *end, uint64_t uid)
     end->options = (trp_link_options_t){0};
     end->options.uid = uid;
     end->options.io_threads = uid % 2 == 0 ? 3 : 1; /* A pair has both kinds. */
+    end->options.is_direct = getenv("TROUPE_TEST_DIRECT") != NULL;
     end->options.cluster = "test";
     end->options.name = "node";
     end->options.listen = "127.0.0.1:0";

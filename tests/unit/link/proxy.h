@@ -18,6 +18,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "net/link/direct/lane.h"
+#include "net/link/link.h"
 #include "support/check.h"
 
 #define PROXY_PAIRS_MAX 64
@@ -31,6 +33,9 @@ typedef struct proxy {
     int listener;
     char address[64];
     _Atomic uint16_t target_port;
+    int lane_listener; /* The same for direct lanes. */
+    uint16_t lane_port;
+    _Atomic uint16_t lane_target_port;
     _Atomic bool is_held;     /* Nothing is read: what the peers send backs up. */
     _Atomic int64_t allowed;  /* Bytes until it is held by itself; 0: it isn't. */
     _Atomic uint32_t cuts;    /* Wanted. */
@@ -58,16 +63,15 @@ static void proxy_close(proxy_pair_t *pair)
     pair->near = -1;
 }
 
-static void proxy_accept(proxy_t *proxy)
+static void proxy_accept(proxy_t *proxy, int listener, uint16_t port)
 {
-    int near = accept(proxy->listener, NULL, NULL);
+    int near = accept(listener, NULL, NULL);
     if (near < 0) {
         return;
     }
     atomic_fetch_add(&proxy->accepted, 1);
-    struct sockaddr_in to = {.sin_family = AF_INET,
-                             .sin_port = htons(atomic_load(&proxy->target_port)),
-                             .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    struct sockaddr_in to = {
+        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
     int far = atomic_load(&proxy->is_refusing) ? -1 : socket(AF_INET, SOCK_STREAM, 0);
     if (far < 0 || connect(far, (struct sockaddr *)&to, sizeof(to)) != 0) {
         (void)close(near);
@@ -116,10 +120,11 @@ static bool proxy_forward(proxy_t *proxy, int from, int to)
 
 static void proxy_round(proxy_t *proxy)
 {
-    struct pollfd fds[1 + 2 * PROXY_PAIRS_MAX];
-    proxy_pair_t *owners[1 + 2 * PROXY_PAIRS_MAX];
+    struct pollfd fds[2 + 2 * PROXY_PAIRS_MAX];
+    proxy_pair_t *owners[2 + 2 * PROXY_PAIRS_MAX];
     nfds_t len = 0;
     fds[len++] = (struct pollfd){proxy->listener, POLLIN, 0};
+    fds[len++] = (struct pollfd){proxy->lane_listener, POLLIN, 0};
     for (int i = 0; i < PROXY_PAIRS_MAX && !atomic_load(&proxy->is_held); i++) {
         proxy_pair_t *pair = &proxy->pairs[i];
         if (pair->near >= 0) {
@@ -132,7 +137,7 @@ static void proxy_round(proxy_t *proxy)
     if (poll(fds, len, 5) <= 0) {
         return;
     }
-    for (nfds_t i = 1; i < len && !atomic_load(&proxy->is_held); i++) {
+    for (nfds_t i = 2; i < len && !atomic_load(&proxy->is_held); i++) {
         proxy_pair_t *pair = owners[i];
         if (fds[i].revents == 0 || pair->near < 0) {
             continue;
@@ -143,7 +148,10 @@ static void proxy_round(proxy_t *proxy)
         }
     }
     if (fds[0].revents != 0) {
-        proxy_accept(proxy);
+        proxy_accept(proxy, proxy->listener, atomic_load(&proxy->target_port));
+    }
+    if (fds[1].revents != 0) {
+        proxy_accept(proxy, proxy->lane_listener, atomic_load(&proxy->lane_target_port));
     }
 }
 
@@ -171,21 +179,40 @@ static void *proxy_main(void *argument)
     return NULL;
 }
 
+/* Returns the port. */
+static inline uint16_t proxy_listen(int *ret_fd)
+{
+    *ret_fd = socket(AF_INET, SOCK_STREAM, 0);
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(at);
+    REQUIRE(bind(*ret_fd, (struct sockaddr *)&at, sizeof(at)) == 0);
+    REQUIRE(listen(*ret_fd, 64) == 0);
+    REQUIRE(getsockname(*ret_fd, (struct sockaddr *)&at, &size) == 0);
+    return ntohs(at.sin_port);
+}
+
 static inline void proxy_open(proxy_t *proxy)
 {
     memset(proxy, 0, sizeof(*proxy));
     for (int i = 0; i < PROXY_PAIRS_MAX; i++) {
         proxy->pairs[i].near = -1;
     }
-    proxy->listener = socket(AF_INET, SOCK_STREAM, 0);
-    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    socklen_t size = sizeof(at);
-    REQUIRE(bind(proxy->listener, (struct sockaddr *)&at, sizeof(at)) == 0);
-    REQUIRE(listen(proxy->listener, 64) == 0);
-    REQUIRE(getsockname(proxy->listener, (struct sockaddr *)&at, &size) == 0);
+    proxy->lane_port = proxy_listen(&proxy->lane_listener);
     (void)snprintf(proxy->address, sizeof(proxy->address), "127.0.0.1:%u",
-                   (unsigned)ntohs(at.sin_port));
+                   (unsigned)proxy_listen(&proxy->listener));
     REQUIRE(pthread_create(&proxy->thread, NULL, proxy_main, proxy) == 0);
+}
+
+/* Forwards to a link that advertises the proxy. The link's direct lanes pass the proxy too. */
+static inline void proxy_lead_to(proxy_t *proxy, trp_link_t *link)
+{
+    atomic_store(&proxy->target_port, proxy_port_of(trp_link_bound(link)));
+    if (link->direct != NULL) {
+        trp_thread_lock_begin(&link->thread_lock);
+        atomic_store(&proxy->lane_target_port, link->direct->port);
+        link->direct->port = proxy->lane_port;
+        trp_thread_lock_end(&link->thread_lock);
+    }
 }
 
 /* Breaks all connections, and returns when it is done. */
@@ -200,6 +227,7 @@ static inline void proxy_end(proxy_t *proxy)
     atomic_store(&proxy->must_stop, true);
     (void)pthread_join(proxy->thread, NULL);
     (void)close(proxy->listener);
+    (void)close(proxy->lane_listener);
 }
 
 /* For cases that need the kernel's counts of a connection's bytes. Says so if the case must be skipped. */

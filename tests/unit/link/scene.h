@@ -106,6 +106,12 @@ static inline uint64_t scene_uid(const scene_t *scene)
     return scene->end.options.uid;
 }
 
+static inline bool scene_is_direct(scene_t *from, const scene_t *to)
+{
+    trp_link_peer_info_t info;
+    return trp_link_peer(from->end.link, scene_uid(to), &info) == TROUPE_OK && info.is_direct;
+}
+
 /* Connects a to b, at b's address or at another. */
 static inline void scene_connect(scene_t *a, scene_t *b, const char *address)
 {
@@ -113,6 +119,9 @@ static inline void scene_connect(scene_t *a, scene_t *b, const char *address)
     REQUIRE_OK(trp_link_dial(a->end.link, to, scene_uid(b)));
     REQUIRE(CHECK_WAIT(pair_is_up(&a->end, scene_uid(b)), PAIR_WAIT_MS));
     REQUIRE(CHECK_WAIT(pair_is_up(&b->end, scene_uid(a)), PAIR_WAIT_MS));
+    if (a->end.options.is_direct && b->end.options.is_direct) {
+        REQUIRE(CHECK_WAIT(scene_is_direct(a, b) && scene_is_direct(b, a), PAIR_WAIT_MS));
+    }
 }
 
 static inline troupe_type_t scene_type(scene_t *scene, const char *name, size_t size_max)

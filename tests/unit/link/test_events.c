@@ -112,8 +112,8 @@ static void a_link_s_life_is_told(void)
     b.end.options.advertise = to_b.address;
     a.end.options.stall_ms = 300;
     start();
-    atomic_store(&to_a.target_port, proxy_port_of(trp_link_bound(a.end.link)));
-    atomic_store(&to_b.target_port, proxy_port_of(trp_link_bound(b.end.link)));
+    proxy_lead_to(&to_a, a.end.link);
+    proxy_lead_to(&to_b, b.end.link);
     scene_connect(&a, &b, NULL);
     expect(TROUPE_LINK_UP, TROUPE_OK, UID_B, "up: there at 127.0.0.1:");
     plan = scene_plan(scene_receiver(&b, &sink, &ledger, 1), 0, 20000, 1000);

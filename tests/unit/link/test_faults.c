@@ -26,8 +26,8 @@ static void faults_start(faults_t *faults)
     scene_start(&faults->a);
     scene_start(&faults->b);
     /* The links bound free ports, which the forwarders lead to. */
-    atomic_store(&faults->to_a.target_port, proxy_port_of(trp_link_bound(faults->a.end.link)));
-    atomic_store(&faults->to_b.target_port, proxy_port_of(trp_link_bound(faults->b.end.link)));
+    proxy_lead_to(&faults->to_a, faults->a.end.link);
+    proxy_lead_to(&faults->to_b, faults->b.end.link);
     scene_connect(&faults->a, &faults->b, NULL);
 }
 

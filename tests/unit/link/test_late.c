@@ -51,8 +51,8 @@ static troupe_ref_t begin(size_t ceiling, uint64_t len, probe_message_fn on_mess
     a.end.options.silent_ms = 2000;
     scene_start(&a);
     scene_start(&b);
-    atomic_store(&to_a.target_port, proxy_port_of(trp_link_bound(a.end.link)));
-    atomic_store(&to_b.target_port, proxy_port_of(trp_link_bound(b.end.link)));
+    proxy_lead_to(&to_a, a.end.link);
+    proxy_lead_to(&to_b, b.end.link);
     troupe_type_t type = scene_type(&a, "test.large", MIB);
     (void)scene_type(&b, "test.large", MIB);
     scene_connect(&a, &b, NULL);

@@ -142,8 +142,8 @@ static void open_nodes(void)
     b.end.options.advertise = to_b.address;
     scene_start(&a);
     scene_start(&b);
-    atomic_store(&to_a.target_port, proxy_port_of(trp_link_bound(a.end.link)));
-    atomic_store(&to_b.target_port, proxy_port_of(trp_link_bound(b.end.link)));
+    proxy_lead_to(&to_a, a.end.link);
+    proxy_lead_to(&to_b, b.end.link);
     scene_connect(&a, &b, NULL);
 }
 

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/number.h"
+#include "net/link/direct/direct.h"
 #include "net/link/events.h"
 #include "net/link/peer/session.h"
 #include "net/link/send/outbox.h"
@@ -237,7 +238,8 @@ static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_pe
     const trp_lane_sample_t samples[TRP_LANE_LEN] = {
         [TRP_LANE_CONTROL] = {true, session->heard_ns, 0, session->control_fd},
         [TRP_LANE_ORDINARY] = {peer->ordinary.first != peer->ordinary.unsent, peer->ordinary.acked,
-                               ordinary->steps, ordinary->fd},
+                               ordinary->steps,
+                               trp_direct_is_used(peer) ? trp_direct_fd(peer) : ordinary->fd},
         [TRP_LANE_BULK] = {session->bulk_sent > session->bulk_released && !session->keeps_bulk,
                            session->bulk_released, bulk->steps, bulk->fd},
     };
@@ -307,6 +309,7 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
     if (!credit_check_lanes(link, peer)) {
         return;
     }
+    trp_direct_check(link, peer);
     if (atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer)) {
         trp_credit_wait(link, peer); /* The last pong may have lowered the marks. */
     }

@@ -34,6 +34,8 @@
 typedef struct trp_link trp_link_t;
 typedef struct trp_outbound trp_outbound_t;
 typedef struct trp_out trp_out_t;
+typedef struct trp_direct trp_direct_t;
+typedef struct trp_direct_lane trp_direct_lane_t;
 
 /* A timer of the link thread. */
 typedef struct trp_timer {
@@ -64,6 +66,19 @@ typedef struct trp_dial {
     uint64_t failing_ns; /* Start of the current run of failures, or 0. */
 } trp_dial_t;
 
+/* A session's direct lanes (direct/direct.h). */
+typedef struct trp_direct_session {
+    trp_direct_lane_t *out, *in; /* Owned; may be NULL. */
+    uint64_t ask_ns;             /* The earliest time for the next ASK. */
+    uint32_t failures;           /* Outbound lanes that have failed in a row. */
+    uint16_t port;               /* From the peer's last offer. */
+    bool is_asked;
+    bool must_repeat;      /* ZeroMQ has yet to get the unacknowledged frames of a failed lane. */
+    bool has_offered;      /* The peer may send a frame on both paths. */
+    uint64_t offer_end_ns; /* Until then, `key` opens an inbound lane. */
+    uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
+} trp_direct_session_t;
+
 /* The current session. */
 typedef struct trp_session {
     bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
@@ -86,11 +101,13 @@ typedef struct trp_session {
     uint64_t frame_bytes, chunk_bytes;             /* Released by our dispatchers. */
     uint64_t frame_bytes_acked, chunk_bytes_acked; /* The values in the last ack. */
     uint64_t frame_received;                       /* Bytes received on the ordinary lane. */
-    uint64_t frames_kept; /* Released, but the credit waits for a large body. */
-    uint64_t chunk_ns;    /* When a chunk was last taken, or waited for memory. */
-    uint32_t deferrals;   /* trp_budget_deferrals at the last timed ack. */
-    uint32_t frames_owed; /* Taken since the last ack. */
-    uint32_t answered;    /* Frames answered since the peer last answered a ping. */
+    uint64_t frames_kept;    /* Released, but the credit waits for a large body. */
+    uint64_t chunk_ns;       /* When a chunk was last taken, or waited for memory. */
+    uint32_t deferrals;      /* trp_budget_deferrals at the last timed ack. */
+    uint32_t frames_owed;    /* Taken since the last ack. */
+    uint32_t answered;       /* Frames answered since the peer last answered a ping. */
+    uint64_t first_ordinary; /* Earlier sessions took the sequences below it. */
+    trp_direct_session_t direct;
 } trp_session_t;
 
 struct trp_peer {
@@ -132,6 +149,8 @@ struct trp_peer {
     _Atomic uint64_t bytes_in, frames_in, messages_in;
     _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
     _Atomic uint64_t credit;
+    _Atomic uint64_t direct_fallbacks;
+    _Atomic bool is_direct;        /* Its outbound direct lane is open. */
     _Atomic bool is_blocked;       /* A lane stays silent, although it has a new connection. */
     _Atomic uint64_t overdraft;    /* `outstanding` when user messages last exceeded the bound. */
     _Atomic uint64_t charged_size; /* The part of `outstanding` in frames with `is_charged`. */
@@ -154,6 +173,7 @@ struct trp_peer {
     trp_silence_t silence;
     bool has_bulk_window;      /* TRP_LINK_CAP_BULK_WINDOW. */
     bool reopens_lanes;        /* TRP_LINK_CAP_REOPEN. */
+    bool offers_direct;        /* TRP_LINK_CAP_DIRECT. */
     uint64_t queued_size;      /* `outstanding`, as it was last counted against the ceiling. */
     uint64_t queued_bulk_size; /* Likewise `bulk_outstanding`, while the peer is unreachable. */
     _Atomic bool
@@ -206,6 +226,7 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
 static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
 {
     peer->has_bulk_window = (capabilities & TRP_LINK_CAP_BULK_WINDOW) != 0;
+    peer->offers_direct = (capabilities & TRP_LINK_CAP_DIRECT) != 0;
     peer->reopens_lanes = (capabilities & TRP_LINK_CAP_REOPEN) != 0;
     atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);

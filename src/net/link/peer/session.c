@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "net/link/direct/direct.h"
 #include "net/link/events.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
@@ -210,6 +211,7 @@ static void session_close(trp_link_t *link, trp_peer_t *peer)
     (void)trp_retransmit_rewind(&peer->control);
     TRP_ASSERT(unreleased >= again);
     atomic_fetch_sub(&peer->outstanding, unreleased - again);
+    trp_direct_end_session(link, peer);
     trp_bulk_lane_end_session(link, peer);
     peer->generation = session->generation + 1;
     trp_inbound_drop_session(link, session->id);
@@ -317,6 +319,7 @@ void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_inbound_t *in
         .peer_nonce = in->nonce,
         .conn = conn,
         .window = theirs->window > SESSION_WINDOW_MIN ? theirs->window : SESSION_WINDOW_MIN,
+        .first_ordinary = peer->next_ordinary,
         .heard_ns = link->now,
         .control_fd = in->fd,
         .credit_ns = {link->now, link->now},

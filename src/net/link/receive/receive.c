@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "net/link/direct/direct.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/retransmit_queue.h"
@@ -196,12 +197,23 @@ static troupe_err_t receive_admit(trp_link_t *link, const trp_inbound_t *in, uin
     return trp_credit_may_hold(in->peer) ? TROUPE_OK : TROUPE_EFULL;
 }
 
+/* Whether this session has taken the frame on its other path. The sender has charged it to the window only once. */
+static bool receive_is_copy(const trp_peer_t *peer, const trp_frame_header_t *header)
+{
+    return peer->session.direct.has_offered && header->lane == TRP_LANE_ORDINARY &&
+           header->sequence >= peer->session.first_ordinary &&
+           header->sequence < peer->next_ordinary;
+}
+
 static troupe_err_t receive_data(trp_link_t *link, trp_inbound_t *in, zmq_msg_t *message,
                                  const trp_frame_header_t *header)
 {
     trp_peer_t *peer = in->peer;
     if (header->lane != in->lane || in->lane == TRP_LANE_BULK) {
         return TROUPE_EPROTOCOL;
+    }
+    if (receive_is_copy(peer, header)) {
+        return TROUPE_OK;
     }
     uint64_t *next = in->lane == TRP_LANE_CONTROL ? &peer->next_control : &peer->next_ordinary;
     uint32_t size = (uint32_t)zmq_msg_size(message);
@@ -233,6 +245,20 @@ static troupe_err_t receive_ack(trp_link_t *link, trp_peer_t *peer, trp_view_t f
     return err == TROUPE_OK ? trp_credit_on_ack(link, peer, &ack) : err;
 }
 
+static troupe_err_t receive_direct_note(trp_link_t *link, trp_peer_t *peer, trp_view_t frame)
+{
+    trp_direct_note_t note;
+    troupe_err_t err = trp_wire_get_direct(frame, &note);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    /* An offer acknowledges the frames that earlier sessions took. They would get credit on both paths. */
+    err = note.step == TRP_DIRECT_OFFER
+              ? trp_credit_take(link, peer, note.number, peer->control.acked)
+              : trp_credit_answered(peer);
+    return err == TROUPE_OK ? trp_direct_on_control(link, peer, &note) : err;
+}
+
 static void receive_bye(trp_link_t *link, trp_peer_t *peer)
 {
     peer->session.is_closing = true;
@@ -257,6 +283,8 @@ static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view
         return trp_control_dispatch(
             link, peer, header->sequence,
             trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE));
+    case TRP_FRAME_DIRECT:
+        return receive_direct_note(link, peer, frame);
     case TRP_FRAME_BYE:
         receive_bye(link, peer);
         return TROUPE_OK;
@@ -368,6 +396,22 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
     }
 }
 
+/* Handles a frame from a direct lane like one from the ordinary lane's connection to the ROUTER. */
+static void receive_direct(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *frame)
+{
+    trp_frame_header_t header;
+    if (trp_wire_get_frame(receive_view(frame), &header) != TROUPE_OK) {
+        trp_counter_add(&peer->unknown_frames, 1);
+        return;
+    }
+    trp_inbound_t in = {.lane = TRP_LANE_ORDINARY, .peer = peer, .session = peer->session.id};
+    receive_parts_t parts = {.has_bytes = false};
+    (void)zmq_msg_init(&parts.frame);
+    (void)zmq_msg_move(&parts.frame, frame);
+    receive_bound(link, &in, &parts, &header);
+    (void)zmq_msg_close(&parts.frame);
+}
+
 /* ---- the loop -------------------------------------------------------------------------------- */
 
 /* Receives the parts of one message, and discards extra parts. */
@@ -397,7 +441,7 @@ static size_t receive_cost(receive_parts_t *parts)
     return RECEIVE_COST_MIN + zmq_msg_size(&parts->frame) + zmq_msg_size(&parts->bytes);
 }
 
-size_t trp_receive_run(trp_link_t *link, size_t budget)
+static size_t receive_router(trp_link_t *link, size_t budget)
 {
     size_t taken = 0;
     while (taken < budget) {
@@ -422,4 +466,11 @@ size_t trp_receive_run(trp_link_t *link, size_t budget)
     /* Otherwise a lane that was idle would wait for 100 parts of the busy one, which can be 33 MiB. */
     trp_zmq_refresh(link->router);
     return taken;
+}
+
+/* Each path has the whole budget, so that a flood on one cannot starve the other. */
+size_t trp_receive_run(trp_link_t *link, size_t budget)
+{
+    const size_t taken = link->direct != NULL ? trp_direct_read(link, budget, receive_direct) : 0;
+    return taken + receive_router(link, budget);
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Reads frames from the ROUTER, identifies their peer and dispatches them.
+/* Reads frames from the ROUTER and the direct lanes, identifies their peer and dispatches them.
  *
  * Thread rule: the link thread. */
 
@@ -10,7 +10,7 @@
 
 #include "net/link/state.h"
 
-/* Reads about `budget` bytes and returns the count. A smaller count means that the socket is empty. */
+/* Reads about `budget` bytes and returns the count. A smaller count means that the sockets are empty. */
 size_t trp_receive_run(trp_link_t *link, size_t budget);
 
 /* Passes a service message to its handler. After EFULL or ENOMEM the session must end, because services repair

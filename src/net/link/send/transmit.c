@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "net/link/direct/direct.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
@@ -47,16 +48,11 @@ trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t l
     return socket;
 }
 
-/* Returns false if the socket has lost its connection. */
-static bool transmit_put(trp_peer_t *peer, trp_socket_t *socket, trp_frame_t *frame)
+static void transmit_count(trp_peer_t *peer, const trp_frame_t *frame)
 {
-    if (!trp_socket_send_frame(socket, frame)) {
-        return false;
-    }
     trp_counter_add(&peer->bytes_out, frame->size);
     trp_counter_add(&peer->frames_out, 1);
     trp_counter_add(&peer->messages_out, trp_frame_len(frame));
-    return true;
 }
 
 /* Sends one frame of a stream. False: the session has ended. */
@@ -66,7 +62,7 @@ static bool transmit_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, t
     if (socket == NULL) {
         return false;
     }
-    if (!transmit_put(peer, socket, frame)) {
+    if (!trp_socket_send_frame(socket, frame)) {
         trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
         return false;
     }
@@ -78,6 +74,7 @@ static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
 {
     trp_frame_t *frame = NULL;
     while ((frame = trp_retransmit_next(&peer->control)) != NULL) {
+        transmit_count(peer, frame);
         if (!transmit_send(link, peer, TRP_LANE_CONTROL, frame)) {
             return false;
         }
@@ -94,6 +91,7 @@ static trp_frame_t *transmit_next(const trp_link_t *link, trp_peer_t *peer)
         session->credit_ns[TRP_PARK_FRAMES] = link->now; /* The stall timeout starts now. */
     }
     session->sent += frame->size;
+    transmit_count(peer, frame);
     return frame;
 }
 
@@ -111,6 +109,23 @@ static bool transmit_gathers(const trp_peer_t *peer)
            stream->unsent == stream->last && stream->last->size < TRP_LINK_BATCH_SIZE;
 }
 
+/* If a direct lane has failed, sends its unacknowledged frames through ZeroMQ. False: the session has ended. */
+static bool transmit_repeat(trp_link_t *link, trp_peer_t *peer)
+{
+    const trp_retransmit_t *stream = &peer->ordinary;
+    if (!peer->session.direct.must_repeat) {
+        return true;
+    }
+    peer->session.direct.must_repeat = false;
+    for (trp_frame_t *frame = stream->first; frame != stream->unsent; frame = frame->next) {
+        if (!transmit_send(link, peer, TRP_LANE_ORDINARY, frame)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A direct lane's frames are only marked as sent here, so that one system call can write several. */
 static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
 {
     /* Senders to a near peer are parked before its credit is used up. */
@@ -128,7 +143,8 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
         if (transmit_is_behind(peer)) {
             trp_timer_set(link, &peer->gather_timer, trp_clock_from_ms(TRP_LINK_GATHER_MS));
         }
-        if (!transmit_send(link, peer, TRP_LANE_ORDINARY, transmit_next(link, peer))) {
+        trp_frame_t *frame = transmit_next(link, peer);
+        if (!trp_direct_is_used(peer) && !transmit_send(link, peer, TRP_LANE_ORDINARY, frame)) {
             return false;
         }
     }
@@ -155,8 +171,8 @@ static bool transmit_is_next(trp_link_t *link)
 static bool transmit_is_clear(const trp_link_t *link, trp_peer_t *peer, const trp_frame_t *frame)
 {
     const trp_session_t *session = &peer->session;
-    return session->is_up && !session->is_broken &&
-           session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL &&
+    return session->is_up && !session->is_broken && !session->direct.must_repeat &&
+           (session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL || trp_direct_is_used(peer)) &&
            peer->ordinary.unsent == NULL && !transmit_is_behind(peer) && trp_credit_has(session) &&
            atomic_load(&peer->outstanding) + frame->size <= trp_credit_park_low(link, peer) &&
            peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
@@ -169,7 +185,10 @@ static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *fr
     trp_session_t *session = &peer->session;
     atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
     trp_retransmit_push(&peer->ordinary, frame);
-    if (!transmit_put(peer, &session->conn->lanes[TRP_LANE_ORDINARY], transmit_next(link, peer))) {
+    (void)transmit_next(link, peer);
+    if (trp_direct_is_used(peer)) {
+        trp_direct_write(link, peer);
+    } else if (!trp_socket_send_frame(&session->conn->lanes[TRP_LANE_ORDINARY], frame)) {
         session->is_broken = true; /* The link thread ends the session and requeues the frame. */
         trp_transmit_add(link, peer);
         trp_waker_wake(link->work_queue.waker);
@@ -208,7 +227,10 @@ bool trp_transmit_run(trp_link_t *link)
     for (; at != NULL; at = trp_list_pop_front(&link->transmit)) {
         trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, transmit);
         if (transmit_has_session(link, peer) && transmit_control(link, peer) &&
-            transmit_ordinary(link, peer)) {
+            transmit_repeat(link, peer) && transmit_ordinary(link, peer)) {
+            if (trp_direct_is_used(peer)) {
+                trp_direct_write(link, peer);
+            }
             trp_bulk_lane_transmit(link, peer);
         }
     }

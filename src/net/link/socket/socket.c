@@ -16,11 +16,6 @@
 #include "net/link/socket/curve.h"
 #include "net/link/socket/system.h"
 
-/* TCP keepalive finds a data lane that dies while it is idle: after 1 s of silence and 3 probes, 1 s apart. The kernel
- * does that without waking a thread. The control lane has pings, and its silence is noticed sooner (peer/silence.h).
- * ZeroMQ's own heartbeats stay off, because they can abort the process. */
-#define SOCKET_KEEPALIVE_S 1
-#define SOCKET_KEEPALIVE_PROBES 3
 /* ZeroMQ's context needs five descriptors, and aborts without them. The first socket needs one more. */
 #define SOCKET_IO_THREADS_MAX 8u
 #define SOCKET_CONTEXT_DESCRIPTORS 8u
@@ -133,9 +128,9 @@ static void socket_tune(void *dealer, uint8_t lane)
     socket_set(dealer, ZMQ_RECONNECT_IVL, -1); /* A new connection needs a new handshake. */
     socket_set(dealer, ZMQ_HANDSHAKE_IVL, 0);  /* The link has its own deadlines. */
     if (lane != TRP_LANE_CONTROL) {
-        socket_set(dealer, ZMQ_TCP_KEEPALIVE_IDLE, SOCKET_KEEPALIVE_S);
-        socket_set(dealer, ZMQ_TCP_KEEPALIVE_INTVL, SOCKET_KEEPALIVE_S);
-        socket_set(dealer, ZMQ_TCP_KEEPALIVE_CNT, SOCKET_KEEPALIVE_PROBES);
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_IDLE, TRP_LINK_KEEPALIVE_S);
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_INTVL, TRP_LINK_KEEPALIVE_S);
+        socket_set(dealer, ZMQ_TCP_KEEPALIVE_CNT, TRP_LINK_KEEPALIVE_PROBES);
     }
 }
 

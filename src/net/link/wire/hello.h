@@ -45,6 +45,9 @@
      TRP_LINK_CAP_ENTITIES | TRP_LINK_CAP_CREDITS | TRP_LINK_CAP_MEMBER | TRP_LINK_CAP_REOPEN |    \
      TRP_LINK_CAP_RUNS | TRP_LINK_CAP_BULK_WINDOW)
 
+/* Direct lanes. Only a node that listens for them announces this. */
+#define TRP_LINK_CAP_DIRECT UINT64_C(65536)
+
 typedef struct trp_hello_section {
     trp_view_t name;
     trp_view_t data;

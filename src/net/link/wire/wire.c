@@ -145,6 +145,31 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
     return TROUPE_OK;
 }
 
+void trp_wire_put_direct(uint8_t out[TRP_WIRE_DIRECT_SIZE], const trp_direct_note_t *note)
+{
+    const trp_frame_header_t header = {.kind = TRP_FRAME_DIRECT,
+                                       .flags = note->step,
+                                       .count = note->port,
+                                       .sequence = note->number};
+    memset(out, 0, TRP_WIRE_DIRECT_SIZE);
+    trp_wire_put_frame(out, &header);
+    if (note->key != NULL) {
+        memcpy(out + TRP_WIRE_FRAME_SIZE, note->key, TRP_LINK_DIRECT_KEY_SIZE);
+    }
+}
+
+troupe_err_t trp_wire_get_direct(trp_view_t frame, trp_direct_note_t *ret_note)
+{
+    trp_frame_header_t header;
+    if (frame.size < TRP_WIRE_DIRECT_SIZE || trp_wire_get_frame(frame, &header) != TROUPE_OK ||
+        header.kind != TRP_FRAME_DIRECT || header.count > UINT16_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    *ret_note = (trp_direct_note_t){header.flags, (uint16_t)header.count, header.sequence,
+                                    frame.data + TRP_WIRE_FRAME_SIZE};
+    return TROUPE_OK;
+}
+
 void trp_wire_put_chunk(uint8_t out[TRP_WIRE_CHUNK_SIZE], const trp_chunk_t *chunk)
 {
     trp_frame_header_t header = {.kind = TRP_FRAME_CHUNK, .lane = TRP_LANE_BULK};

@@ -41,6 +41,7 @@ typedef enum trp_frame_kind {
     TRP_FRAME_CHUNK,    /* A piece of a bulk body. */
     TRP_FRAME_BULK_END, /* The receiver is done with a bulk body. */
     TRP_FRAME_BYE,      /* The peer stops. */
+    TRP_FRAME_DIRECT,   /* A step in opening a direct lane. */
     TRP_FRAME_KIND_LEN,
 } trp_frame_kind_t;
 
@@ -118,6 +119,17 @@ typedef struct trp_link_ack {
     bool keeps_bulk;        /* More came, and is released when dispatchers have taken what waits. */
 } trp_link_ack_t;
 
+enum { TRP_DIRECT_ASK = 1, TRP_DIRECT_OFFER, TRP_DIRECT_OPEN, TRP_DIRECT_ACCEPT };
+
+/* A DIRECT frame (direct/direct.h). */
+#define TRP_WIRE_DIRECT_SIZE (TRP_WIRE_FRAME_SIZE + TRP_LINK_DIRECT_KEY_SIZE)
+typedef struct trp_direct_note {
+    uint16_t step;
+    uint16_t port;      /* OFFER. */
+    uint64_t number;    /* OFFER: the first sequence not taken. OPEN, ACCEPT: the sender's uid. */
+    const uint8_t *key; /* OFFER, OPEN. Borrowed. */
+} trp_direct_note_t;
+
 /* ---- frames ---------------------------------------------------------------------------------- */
 
 void trp_wire_put_frame(uint8_t *out, const trp_frame_header_t *header);
@@ -184,6 +196,9 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
 
 void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack);
 troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack);
+
+void trp_wire_put_direct(uint8_t out[TRP_WIRE_DIRECT_SIZE], const trp_direct_note_t *note);
+troupe_err_t trp_wire_get_direct(trp_view_t frame, trp_direct_note_t *ret_note);
 
 void trp_wire_put_chunk(uint8_t out[TRP_WIRE_CHUNK_SIZE], const trp_chunk_t *chunk);
 troupe_err_t trp_wire_get_chunk(trp_view_t frame, trp_chunk_t *ret_chunk);

@@ -1,0 +1,56 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Direct lanes: a second path for a session's ordinary frames, without ZeroMQ's I/O threads.
+ *
+ *     sender --ASK--------------- control lane --------> receiver
+ *            <-OFFER(port, key)-- control lane ---------
+ *            --OPEN(uid, key)---- new connection ------>           inside TLS, if the nodes have keys
+ *            <-ACCEPT-----------------------------------
+ *            --DATA, DATA ...-------------------------->
+ *
+ * Frames use ZeroMQ until the lane opens, and after it fails. At each change the sender repeats its unacknowledged
+ * frames on the new path, and the receiver takes the copy that arrives first. The session goes on.
+ *
+ * Thread rule: the holder of the link's thread lock, unless a function says otherwise. */
+
+#ifndef TROUPE_LINK_DIRECT_DIRECT_H
+#define TROUPE_LINK_DIRECT_DIRECT_H
+
+#include "net/link/state.h"
+
+/* Listens for lanes, if the options say so. Call it after the ROUTER is bound, and before the link thread starts.
+ * ECONFIG: TLS is needed but not available; EADDRINUSE; EPERM; ESYSTEM; ENOMEM. */
+troupe_err_t trp_direct_open(trp_link_t *link);
+/* Call it after all sessions have ended. */
+void trp_direct_close(trp_link_t *link);
+
+/* Call it when a session begins, and after each check for silence. Asks for a lane, or gives up a silent one. */
+void trp_direct_check(trp_link_t *link, trp_peer_t *peer);
+void trp_direct_end_session(trp_link_t *link, trp_peer_t *peer);
+/* Handles ASK or OFFER. EPROTOCOL: it was not expected. */
+troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,
+                                   const trp_direct_note_t *note);
+
+/* Link thread only. */
+void trp_direct_on_event(trp_link_t *link, trp_watch_t *watch);
+void trp_direct_free_closed(trp_link_t *link);
+
+/* Whether the frames for this peer use a direct lane. Any thread. */
+static inline bool trp_direct_is_used(const trp_peer_t *peer)
+{
+    return atomic_load_explicit(&peer->is_direct, memory_order_relaxed);
+}
+
+/* These two require that the lane is used. */
+int trp_direct_fd(const trp_peer_t *peer);
+/* Writes the frames that the ordinary stream counts as sent. A remainder or a failure is left to the link thread. */
+void trp_direct_write(trp_link_t *link, trp_peer_t *peer);
+
+/* Handles a frame of the peer's current session. It may take the message, and may end the session. */
+typedef void (*trp_direct_frame_fn)(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *frame);
+
+/* Reads about `budget` bytes and returns the count. A smaller count means that all lanes are empty. */
+size_t trp_direct_read(trp_link_t *link, size_t budget, trp_direct_frame_fn on_frame);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads and writes the messages of one direct lane. */
+
+#include "net/link/direct/lane.h"
+
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "actor/api/memory.h"
+#include "base/memory.h"
+#include "base/number.h"
+
+#define LANE_MEMORY_SHARE 8u   /* All lanes together may hold 1/N of the node's memory limit. */
+#define LANE_JOINED_SIZE 2048u /* So much of a message shares a TLS record with its header. */
+
+/* ---- epoll sets ------------------------------------------------------------------------------ */
+
+static void lane_poll(trp_direct_lane_t *lane, int epoll_fd, int operation, uint32_t events,
+                      void *tag)
+{
+    struct epoll_event event = {events, {.ptr = tag}};
+    if (epoll_ctl(epoll_fd, operation, lane->tcp.fd, &event) != 0) {
+        trp_tcp_fail(&lane->tcp, "the system refuses to poll the connection");
+    }
+}
+
+static void lane_set_reader(trp_link_t *link, trp_direct_lane_t *lane, uint32_t index)
+{
+    trp_poll_t *poll = &link->shared_read.poll;
+    if (lane->reader != TRP_SHARED_READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, lane->reader, poll, lane->tcp.fd, false);
+    }
+    if (index != TRP_SHARED_READ_NOBODY) {
+        trp_dispatcher_share_poll(link->runtime, index, poll, lane->tcp.fd, true);
+    }
+    lane->reader = index;
+}
+
+void trp_lane_share(trp_link_t *link, trp_direct_lane_t *lane)
+{
+    trp_shared_read_t *read = &link->shared_read;
+    if (lane->is_shared && lane->reader == read->index) {
+        return;
+    }
+    if (!lane->is_shared) {
+        lane_poll(lane, link->direct->ready_fd, EPOLL_CTL_ADD, EPOLLIN, lane);
+    }
+    if (!lane->is_shared && read->wait_fd >= 0) {
+        lane_poll(lane, read->wait_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLET | EPOLLEXCLUSIVE, read);
+    }
+    lane->is_shared = true;
+    lane_poll(lane, link->epoll_fd, EPOLL_CTL_DEL, 0, NULL);
+    lane_set_reader(link, lane, read->index);
+    lane_poll(lane, link->epoll_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLEXCLUSIVE, &link->router_watch);
+}
+
+void trp_lane_await_space(trp_link_t *link, trp_direct_lane_t *lane, bool is_awaited)
+{
+    if (lane->awaits_space != is_awaited) {
+        lane->awaits_space = is_awaited;
+        lane_poll(lane, link->epoll_fd, EPOLL_CTL_MOD, is_awaited ? EPOLLIN | EPOLLOUT : EPOLLIN,
+                  &lane->watch);
+    }
+}
+
+/* ---- memory ---------------------------------------------------------------------------------- */
+
+static void lane_set_charge(trp_link_t *link, trp_direct_lane_t *lane, size_t size)
+{
+    const size_t total = link->direct->charged_size - lane->charged_size + size;
+    if (size < lane->charged_size) {
+        trp_depot_discharge(link->budget.depot, lane->charged_size - size);
+    } else if (size > lane->charged_size &&
+               (total > link->runtime->options.ceiling / LANE_MEMORY_SHARE ||
+                !trp_depot_charge(link->budget.depot, size - lane->charged_size, true))) {
+        trp_tcp_fail(&lane->tcp, TRP_TCP_NO_MEMORY);
+        return;
+    }
+    link->direct->charged_size = total;
+    lane->charged_size = size;
+}
+
+void trp_lane_charge(trp_link_t *link, trp_direct_lane_t *lane)
+{
+    lane_set_charge(link, lane,
+                    (lane->tls != NULL ? TRP_PSK_MEMORY_SIZE : 0) + lane->tcp.backlog.capacity +
+                        zmq_msg_size(&lane->parser.body));
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+trp_direct_lane_t *trp_lane_open(trp_link_t *link, int fd, const uint8_t *key)
+{
+    trp_direct_lane_t *lane = trp_calloc(1, sizeof(*lane));
+    if (lane == NULL) {
+        (void)close(fd);
+        return NULL;
+    }
+    lane->watch = (trp_watch_t){TRP_WATCH_DIRECT, NULL};
+    lane->reader = TRP_SHARED_READ_NOBODY;
+    lane->is_outbound = key != NULL;
+    if (key != NULL) {
+        memcpy(lane->key, key, sizeof(lane->key));
+    }
+    trp_tcp_init(&lane->tcp, fd, &link->direct->buffers);
+    trp_zmtp_init(&lane->parser);
+    /* The first event starts the handshake, so that it always runs on the link thread. */
+    lane->awaits_space = true;
+    lane_poll(lane, link->epoll_fd, EPOLL_CTL_ADD, EPOLLIN | EPOLLOUT, &lane->watch);
+    if (link->has_curve) {
+        lane->tls = trp_psk_create(link->direct->tls, &lane->tcp, key != NULL ? lane->key : NULL);
+    }
+    if (lane->tcp.problem != NULL || (link->has_curve && lane->tls == NULL)) {
+        trp_lane_close(link, lane);
+        return NULL;
+    }
+    return lane;
+}
+
+void trp_lane_close(trp_link_t *link, trp_direct_lane_t *lane)
+{
+    /* If a forked child shares the descriptor, closing does not remove it from the sets. */
+    lane_poll(lane, link->epoll_fd, EPOLL_CTL_DEL, 0, NULL);
+    if (lane->is_shared) {
+        lane_poll(lane, link->direct->ready_fd, EPOLL_CTL_DEL, 0, NULL);
+        lane_poll(lane, link->shared_read.wait_fd, EPOLL_CTL_DEL, 0, NULL);
+        lane_set_reader(link, lane, TRP_SHARED_READ_NOBODY);
+    }
+    trp_psk_destroy(&lane->tls);
+    trp_tcp_fini(&lane->tcp);
+    trp_zmtp_fini(&lane->parser);
+    explicit_bzero(lane->key, sizeof(lane->key));
+    lane_set_charge(link, lane, 0);
+    trp_list_unlink(&lane->link);
+    trp_list_push_back(&link->direct->closed, &lane->link);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+static void lane_put(trp_direct_lane_t *lane, const uint8_t *data, size_t size)
+{
+    if (lane->tls != NULL) {
+        trp_psk_write(lane->tls, data, size);
+    } else {
+        trp_tcp_write(&lane->tcp, data, size);
+    }
+}
+
+bool trp_lane_greet(trp_direct_lane_t *lane)
+{
+    uint8_t opening[TRP_ZMTP_OPENING_SIZE];
+    lane->has_greeted = lane->tls == NULL || trp_psk_handshake(lane->tls);
+    if (lane->has_greeted) {
+        trp_zmtp_put_opening(opening);
+        lane_put(lane, opening, sizeof(opening));
+    }
+    return lane->has_greeted;
+}
+
+void trp_lane_write(trp_direct_lane_t *lane, const uint8_t *data, size_t size)
+{
+    uint8_t start[TRP_ZMTP_HEADER_SIZE_MAX + LANE_JOINED_SIZE];
+    const size_t header_size = trp_zmtp_put_header(start, size);
+    const size_t joined = (size_t)trp_min(size, LANE_JOINED_SIZE);
+    memcpy(start + header_size, data, joined);
+    lane_put(lane, start, header_size + joined);
+    if (joined < size) {
+        lane_put(lane, data + joined, size - joined);
+    }
+}
+
+bool trp_lane_read(trp_direct_lane_t *lane, zmq_msg_t *message)
+{
+    while (lane->tcp.problem == NULL) {
+        size_t size = 0;
+        uint8_t *space = trp_zmtp_space(&lane->parser, &size);
+        size = lane->tls != NULL ? trp_psk_read(lane->tls, space, size)
+                                 : trp_tcp_read(&lane->tcp, space, size);
+        if (size == 0) {
+            break;
+        }
+        const troupe_err_t err = trp_zmtp_advance(&lane->parser, size, message);
+        if (err == TROUPE_OK) {
+            return true;
+        }
+        if (err != TROUPE_EAGAIN) {
+            trp_tcp_fail(&lane->tcp, err == TROUPE_ENOMEM ? TRP_TCP_NO_MEMORY
+                                                          : "another protocol answers at the port");
+        }
+    }
+    return false;
+}

@@ -1,0 +1,75 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* One end of a direct lane: ZMTP messages over TCP or TLS, with its memory and its places in epoll sets.
+ *
+ * A failure only sets `tcp.problem`. The caller closes the lane when it has finished its step.
+ *
+ * Thread rule: the holder of the link's thread lock. */
+
+#ifndef TROUPE_LINK_DIRECT_LANE_H
+#define TROUPE_LINK_DIRECT_LANE_H
+
+#include "net/link/direct/psk.h"
+#include "net/link/direct/zmtp.h"
+#include "net/link/state.h"
+
+/* The state that all direct lanes of a link share. */
+struct trp_direct {
+    int listener;
+    int ready_fd; /* An epoll set of the open inbound lanes. No thread sleeps on it. */
+    uint16_t port;
+    trp_watch_t watch;
+    trp_timer_t listen_timer;
+    trp_psk_context_t *tls; /* NULL without keys. */
+    trp_list_t pending;     /* Accepted connections that have shown no key yet, oldest first. */
+    uint32_t pending_len;
+    trp_list_t closed;      /* The link thread may still have events for these. */
+    uint64_t offers_end_ns; /* When the latest offer expires. */
+    size_t charged_size;    /* The sum for all lanes. */
+    trp_tcp_buffers_t buffers;
+};
+
+struct trp_direct_lane {
+    trp_node_link_t link; /* In `pending` or `closed`. */
+    trp_watch_t watch;
+    trp_timer_t deadline; /* For opening. */
+    trp_peer_t *peer;     /* Its session owns the lane. NULL while it is pending. */
+    trp_tcp_t tcp;
+    trp_psk_t *tls;
+    trp_zmtp_t parser;
+    size_t charged_size;
+    uint64_t opened_ns;
+    bool is_outbound;
+    bool has_greeted;
+    bool is_open;
+    /* Inbound: */
+    bool is_shared;  /* Other threads than the link's may be woken for it. */
+    uint32_t reader; /* The dispatcher that polls it, or TRP_SHARED_READ_NOBODY. */
+    /* Outbound: */
+    bool awaits_space; /* The link thread polls it for writing. */
+    uint8_t key[TRP_LINK_DIRECT_KEY_SIZE];
+    const trp_frame_t *last; /* The last frame written. It is valid until it is acknowledged, */
+    uint64_t written;        /* which is when the peer has taken all below this sequence. */
+};
+
+/* Takes ownership of `fd`, even on failure. An outbound lane has a key. Returns NULL without memory. */
+trp_direct_lane_t *trp_lane_open(trp_link_t *link, int fd, const uint8_t *key);
+/* Releases all but the struct, which goes to the `closed` list. */
+void trp_lane_close(trp_link_t *link, trp_direct_lane_t *lane);
+
+/* Continues the TLS handshake, and then writes ZMTP's opening. Returns whether it has done so. */
+bool trp_lane_greet(trp_direct_lane_t *lane);
+/* Writes one message. The caller flushes `tcp`. */
+void trp_lane_write(trp_direct_lane_t *lane, const uint8_t *data, size_t size);
+/* Replaces `message` with the next one. Returns false if there is none for now. */
+bool trp_lane_read(trp_direct_lane_t *lane, zmq_msg_t *message);
+
+/* Counts the memory that the lane now holds against the node's limit. */
+void trp_lane_charge(trp_link_t *link, trp_direct_lane_t *lane);
+/* Sets whether the link thread is woken when the socket has space. */
+void trp_lane_await_space(trp_link_t *link, trp_direct_lane_t *lane, bool is_awaited);
+/* Makes an open inbound lane wake the same threads as the ROUTER does (shared_read.c). */
+void trp_lane_share(trp_link_t *link, trp_direct_lane_t *lane);
+
+#endif

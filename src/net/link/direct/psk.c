@@ -1,0 +1,192 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The direct lane's use of OpenSSL. A build of only the core leaves this file out. */
+
+#include "net/link/direct/psk.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+
+/* OpenSSL's callbacks for plain keys imply SHA-256. */
+#define PSK_CIPHERS "TLS_AES_128_GCM_SHA256"
+/* AES-GCM may protect only about 2^24 records with one key, and OpenSSL does not change keys by itself. */
+#define PSK_WRITES_PER_KEY 4096u
+
+struct trp_psk_context {
+    SSL_CTX *ssl;
+    BIO_METHOD *method;
+    uint64_t uid;
+    trp_psk_find_fn find;
+    void *user;
+};
+
+struct trp_psk {
+    SSL *ssl;
+    trp_psk_context_t *context;
+    trp_tcp_t *tcp;
+    const uint8_t *key;
+    uint32_t writes;
+    bool needs_input; /* The current call has run out of bytes. */
+};
+
+/* ---- OpenSSL's callbacks --------------------------------------------------------------------- */
+
+static int psk_on_read(BIO *bio, char *out, size_t size, size_t *ret_size)
+{
+    trp_psk_t *psk = BIO_get_data(bio);
+    *ret_size = trp_tcp_read(psk->tcp, out, size);
+    psk->needs_input = *ret_size == 0;
+    BIO_clear_retry_flags(bio);
+    if (psk->needs_input) {
+        BIO_set_retry_read(bio);
+    }
+    return !psk->needs_input;
+}
+
+static int psk_on_write(BIO *bio, const char *data, size_t size, size_t *ret_size)
+{
+    const trp_psk_t *psk = BIO_get_data(bio);
+    trp_tcp_write(psk->tcp, data, size);
+    *ret_size = size;
+    return 1;
+}
+
+static long psk_on_control(BIO *bio TRP_UNUSED, int command, long number TRP_UNUSED,
+                           void *pointer TRP_UNUSED)
+{
+    return command == BIO_CTRL_FLUSH;
+}
+
+static unsigned psk_on_client(SSL *ssl, const char *hint TRP_UNUSED, char *ret_identity,
+                              unsigned identity_size, unsigned char *ret_key, unsigned key_size)
+{
+    const trp_psk_t *psk = SSL_get_app_data(ssl);
+    if (key_size < TRP_LINK_DIRECT_KEY_SIZE) {
+        return 0;
+    }
+    (void)trp_text_format(ret_identity, identity_size, "%016llx",
+                          (unsigned long long)psk->context->uid);
+    memcpy(ret_key, psk->key, TRP_LINK_DIRECT_KEY_SIZE);
+    return TRP_LINK_DIRECT_KEY_SIZE;
+}
+
+static unsigned psk_on_server(SSL *ssl, const char *identity, unsigned char *ret_key,
+                              unsigned key_size)
+{
+    const trp_psk_t *psk = SSL_get_app_data(ssl);
+    const bool is_found =
+        key_size >= TRP_LINK_DIRECT_KEY_SIZE &&
+        psk->context->find(psk->context->user, strtoull(identity, NULL, 16), ret_key);
+    return is_found ? TRP_LINK_DIRECT_KEY_SIZE : 0;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+trp_psk_context_t *trp_psk_context_create(uint64_t uid, trp_psk_find_fn find, void *user)
+{
+    trp_psk_context_t *context = trp_alloc(sizeof(*context));
+    if (context == NULL) {
+        return NULL;
+    }
+    /* A program may exit while the link thread still encrypts. */
+    (void)OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, NULL);
+    SSL_CTX *ssl = SSL_CTX_new(TLS_method());
+    BIO_METHOD *method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "troupe lane");
+    *context = (trp_psk_context_t){ssl, method, uid, find, user};
+    if (ssl == NULL || method == NULL || BIO_meth_set_read_ex(method, psk_on_read) != 1 ||
+        BIO_meth_set_write_ex(method, psk_on_write) != 1 ||
+        BIO_meth_set_ctrl(method, psk_on_control) != 1 ||
+        SSL_CTX_set_min_proto_version(ssl, TLS1_3_VERSION) != 1 ||
+        SSL_CTX_set_ciphersuites(ssl, PSK_CIPHERS) != 1 || SSL_CTX_set_num_tickets(ssl, 0) != 1) {
+        ERR_clear_error();
+        trp_psk_context_destroy(&context);
+        return NULL;
+    }
+    (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_psk_client_callback(ssl, psk_on_client);
+    SSL_CTX_set_psk_server_callback(ssl, psk_on_server);
+    return context;
+}
+
+void trp_psk_context_destroy(trp_psk_context_t **context_p)
+{
+    if (*context_p != NULL) {
+        SSL_CTX_free((*context_p)->ssl);
+        BIO_meth_free((*context_p)->method);
+        trp_free_p((void *)context_p);
+    }
+}
+
+trp_psk_t *trp_psk_create(trp_psk_context_t *context, trp_tcp_t *tcp, const uint8_t *key)
+{
+    trp_psk_t *psk = trp_alloc(sizeof(*psk));
+    if (psk == NULL) {
+        return NULL;
+    }
+    *psk = (trp_psk_t){.ssl = SSL_new(context->ssl), .context = context, .tcp = tcp, .key = key};
+    BIO *bio = BIO_new(context->method);
+    if (psk->ssl == NULL || bio == NULL || SSL_set_app_data(psk->ssl, psk) != 1) {
+        ERR_clear_error();
+        BIO_free(bio);
+        trp_psk_destroy(&psk);
+        return NULL;
+    }
+    BIO_set_data(bio, psk);
+    BIO_set_init(bio, 1);
+    SSL_set_bio(psk->ssl, bio, bio);
+    (key != NULL ? SSL_set_connect_state : SSL_set_accept_state)(psk->ssl);
+    return psk;
+}
+
+void trp_psk_destroy(trp_psk_t **psk_p)
+{
+    if (*psk_p != NULL) {
+        SSL_free((*psk_p)->ssl);
+        trp_free_p((void *)psk_p);
+    }
+}
+
+/* ---- I/O ------------------------------------------------------------------------------------- */
+
+/* Returns whether a call has succeeded. SSL_get_error would mistake an old error of a program's thread for ours. */
+static bool psk_check(trp_psk_t *psk, int result, const char *problem)
+{
+    if (result != 1 && !psk->needs_input) {
+        ERR_clear_error();
+        trp_tcp_fail(psk->tcp, problem);
+    }
+    psk->needs_input = false;
+    return result == 1;
+}
+
+bool trp_psk_handshake(trp_psk_t *psk)
+{
+    /* A server could ignore the key, and show any certificate instead. */
+    return psk_check(psk, SSL_do_handshake(psk->ssl), "the TLS handshake has failed") &&
+           psk_check(psk, SSL_session_reused(psk->ssl), "another TLS server answers at the port");
+}
+
+size_t trp_psk_read(trp_psk_t *psk, void *out, size_t size)
+{
+    size_t count = 0;
+    const int result = SSL_read_ex(psk->ssl, out, size, &count);
+    return psk_check(psk, result, "a TLS record is invalid") ? count : 0;
+}
+
+void trp_psk_write(trp_psk_t *psk, const void *data, size_t size)
+{
+    size_t count = 0;
+    const bool has_key = ++psk->writes % PSK_WRITES_PER_KEY != 0 ||
+                         SSL_key_update(psk->ssl, SSL_KEY_UPDATE_NOT_REQUESTED) == 1;
+    if (!has_key || SSL_write_ex(psk->ssl, data, size, &count) != 1) {
+        ERR_clear_error();
+        trp_tcp_fail(psk->tcp, "TLS can't encrypt");
+    }
+}

@@ -1,0 +1,405 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Direct lanes: opening, falling back to ZeroMQ, and strangers at their port. */
+
+#include <errno.h>
+#include <signal.h>
+
+#include <openssl/ssl.h>
+
+#include "net/link/direct/lane.h"
+#include "proxy.h"
+#include "scene.h"
+
+#define UID_A UINT64_C(0xa1a1a1a1a1)
+#define UID_B UINT64_C(0xb2b2b2b2b2)
+#define STRANGERS 40u
+
+/* Node a sends numbers to node b. Only its direct lane passes the proxy. */
+static scene_t a, b;
+static proxy_t proxy;
+static struct {
+    probe_t probes[2];
+    scene_ledger_t ledger;
+    scene_plan_t plan;
+    troupe_ref_t sender;
+} flow;
+static trp_link_key_t secret_key;
+static trp_link_allow_t allowed;
+
+/* Stops the link thread, and returns its peer. */
+static trp_peer_t *enter(scene_t *scene)
+{
+    trp_thread_lock_begin(&scene->end.link->thread_lock);
+    return trp_link_peer_table_find(&scene->end.link->registry, scene == &a ? UID_B : UID_A);
+}
+
+static void leave(scene_t *scene, trp_peer_t *peer)
+{
+    trp_peer_unref(&peer);
+    trp_thread_lock_end(&scene->end.link->thread_lock);
+    trp_waker_wake(scene->end.link->work_queue.waker);
+}
+
+static trp_link_peer_info_t info(void)
+{
+    trp_link_peer_info_t result = {0};
+    CHECK_OK(trp_link_peer(a.end.link, UID_B, &result));
+    return result;
+}
+
+static trp_direct_session_t state(scene_t *scene)
+{
+    trp_peer_t *peer = enter(scene);
+    const trp_direct_session_t result = peer->session.direct;
+    leave(scene, peer);
+    return result;
+}
+
+static size_t charged(scene_t *scene)
+{
+    trp_peer_t *peer = enter(scene);
+    const size_t size = scene->end.link->direct->charged_size;
+    leave(scene, peer);
+    return size;
+}
+
+/* Skips the wait for the next attempt. Returns whether the lane is open. */
+static bool hurry(void)
+{
+    trp_peer_t *peer = enter(&a);
+    if (!peer->session.direct.is_asked) {
+        peer->session.direct.ask_ns = 0;
+        trp_timer_set(a.end.link, &peer->ping_timer, 0);
+    }
+    leave(&a, peer);
+    return CHECK_WAIT(info().is_direct, 20);
+}
+
+static void prepare(bool has_keys)
+{
+    REQUIRE_OK(trp_link_keygen(&allowed.public_key, &secret_key));
+    scene_prepare(&a, UID_A);
+    scene_prepare(&b, UID_B);
+    trp_link_options_t *both[] = {&a.end.options, &b.end.options};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(both); i++) {
+        both[i]->is_direct = true;
+        both[i]->stall_ms = 60000;
+        both[i]->unverified_peer_ms = 60000;
+        both[i]->public_key = has_keys ? &allowed.public_key : NULL;
+        both[i]->secret_key = has_keys ? &secret_key : NULL;
+        both[i]->allow = &allowed;
+        both[i]->allow_len = 1;
+    }
+    proxy_open(&proxy);
+}
+
+/* Node b offers that port instead of its own. */
+static void start_with_port(uint16_t port)
+{
+    scene_start(&a);
+    scene_start(&b);
+    trp_peer_t *peer = enter(&b);
+    if (b.end.link->direct != NULL) {
+        atomic_store(&proxy.target_port, b.end.link->direct->port);
+        b.end.link->direct->port = port;
+    }
+    leave(&b, peer);
+    REQUIRE_OK(trp_link_dial(a.end.link, trp_link_address(b.end.link), UID_B));
+    REQUIRE(CHECK_WAIT(pair_is_up(&a.end, UID_B) && pair_is_up(&b.end, UID_A), PAIR_WAIT_MS));
+    memset(&flow, 0, sizeof(flow));
+    flow.plan = scene_plan(scene_receiver(&b, &flow.probes[0], &flow.ledger, 0), 0, 0, 0);
+    flow.sender = stage_puppet_at(&a.stage, &flow.probes[1], 0);
+}
+
+static void start(void)
+{
+    start_with_port(proxy_port_of(proxy.address));
+}
+
+static void send_more(uint64_t len, size_t size)
+{
+    flow.plan.len += len;
+    flow.plan.burst = len;
+    flow.plan.size = size;
+    CHECK_OK(stage_do(&a.stage, flow.sender, scene_send_burst, &flow.plan));
+}
+
+static void await_all(void)
+{
+    CHECK_EVENTUALLY(atomic_load(&flow.ledger.total) == flow.plan.len, PAIR_WAIT_MS);
+}
+
+/* Each message has arrived once, in one session, and all credit has returned. */
+static void finish(void)
+{
+    send_more(1, 16);
+    await_all();
+    CHECK_EVENTUALLY(info().queue_bytes == 0, PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&flow.ledger.disorder), 0);
+    CHECK_EQ_U64(info().sessions, 1);
+    scene_close(&a);
+    scene_close(&b);
+    proxy_end(&proxy);
+    CHECK_EQ_I64(trp_memory_live(), a.stage.memory_before);
+}
+
+/* Holds the proxy, and returns once it forwards no more. */
+static void hold(void)
+{
+    atomic_store(&proxy.allowed, 1);
+    send_more(1, 16);
+    REQUIRE(CHECK_WAIT(atomic_load(&proxy.is_held), PAIR_WAIT_MS));
+}
+
+static void fill_socket(void)
+{
+    const int size = 65536;
+    const size_t before = charged(&a);
+    hold();
+    CHECK_EQ_I64(setsockopt(state(&a).out->tcp.fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size)), 0);
+    send_more(25, 60000);
+    CHECK_EVENTUALLY(charged(&a) > before, PAIR_WAIT_MS);
+}
+
+static void a_lane_that_is_late_full_and_cut_loses_and_repeats_nothing(void)
+{
+    for (int has_keys = 0; has_keys < 2; has_keys++) {
+        prepare(has_keys);
+        atomic_store(&proxy.is_refusing, true);
+        start();
+        CHECK_EVENTUALLY(state(&a).failures > 0 && state(&a).in != NULL, PAIR_WAIT_MS);
+        send_more(100, 16);
+        await_all();
+        CHECK_FALSE(info().is_direct);
+        atomic_store(&proxy.is_refusing, false);
+        for (uint64_t cuts = 0; cuts < 2; cuts++) {
+            send_more(100, 300);
+            REQUIRE(CHECK_WAIT(hurry(), PAIR_WAIT_MS));
+            fill_socket();
+            if (cuts > 0) {
+                atomic_store(&proxy.is_held, false);
+                await_all();
+            }
+            proxy_cut(&proxy);
+            await_all();
+            CHECK_EVENTUALLY(info().direct_fallbacks == cuts + 1, PAIR_WAIT_MS);
+            atomic_store(&proxy.is_held, false);
+        }
+        finish();
+    }
+}
+
+static void a_silent_lane_is_given_up_before_the_session(void)
+{
+    prepare(false);
+    start();
+    REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+    hold();
+    send_more(10, 16);
+    for (uint32_t i = 0; i < PAIR_WAIT_MS && !CHECK_WAIT(info().direct_fallbacks > 0, 5); i += 5) {
+        trp_peer_t *peer = enter(&a);
+        peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns = a.end.link->silent_ns / 2;
+        trp_timer_set(a.end.link, &peer->ping_timer, 0);
+        leave(&a, peer);
+    }
+    finish();
+}
+
+static void a_peer_without_the_option_is_not_asked(void)
+{
+    prepare(false);
+    b.end.options.is_direct = false;
+    start();
+    CHECK_EQ_U64(state(&a).ask_ns, 0);
+    finish();
+}
+
+static void a_lane_without_memory_falls_back(void)
+{
+    prepare(false);
+    start();
+    REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+    trp_peer_t *peer = enter(&b);
+    b.end.link->direct->charged_size += b.end.link->runtime->options.ceiling;
+    leave(&b, peer);
+    atomic_store(&proxy.allowed, 1); /* A part of the frame must be kept. */
+    send_more(3, 60000);
+    CHECK_EVENTUALLY(state(&b).in == NULL, PAIR_WAIT_MS);
+    atomic_store(&proxy.is_held, false);
+    finish();
+}
+
+static void bad_bytes_end_only_the_lane(void)
+{
+    for (int has_keys = 0; has_keys < 2; has_keys++) {
+        /* A record with a wrong tag, or a frame of 4 GiB. */
+        const uint8_t bytes[2][40] = {{2, 0, 0, 0, 1}, {23, 3, 3, 0, 35}};
+        prepare(has_keys);
+        start();
+        REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+        trp_peer_t *peer = enter(&a);
+        CHECK_EQ_I64(send(peer->session.direct.out->tcp.fd, bytes[has_keys], 40, 0), 40);
+        leave(&a, peer);
+        CHECK_EVENTUALLY(info().direct_fallbacks == 1, PAIR_WAIT_MS);
+        finish();
+    }
+}
+
+/* ---- other programs -------------------------------------------------------------------------- */
+
+static int visit(const void *data, size_t size)
+{
+    const struct sockaddr_in to = {.sin_family = AF_INET,
+                                   .sin_port = htons(atomic_load(&proxy.target_port)),
+                                   .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(connect(fd, (const struct sockaddr *)&to, sizeof(to)) == 0);
+    (void)send(fd, data, size, MSG_NOSIGNAL);
+    return fd;
+}
+
+static bool is_closed(int fd)
+{
+    char bytes[1024];
+    const ssize_t size = recv(fd, bytes, sizeof(bytes), MSG_DONTWAIT);
+    return size == 0 || (size < 0 && errno != EAGAIN);
+}
+
+static void check_refused(const uint8_t *key)
+{
+    uint8_t bytes[TRP_ZMTP_OPENING_SIZE + 2 + TRP_WIRE_DIRECT_SIZE];
+    uint8_t *at = bytes + TRP_ZMTP_OPENING_SIZE;
+    trp_zmtp_put_opening(bytes);
+    at += trp_zmtp_put_header(at, TRP_WIRE_DIRECT_SIZE);
+    trp_wire_put_direct(at, &(trp_direct_note_t){TRP_DIRECT_OPEN, 0, UID_A, key});
+    const int fd = visit(bytes, sizeof(bytes));
+    CHECK_EVENTUALLY(is_closed(fd), PAIR_WAIT_MS);
+    (void)close(fd);
+}
+
+/* Node b has made an offer, and the connection of node a is stuck. */
+static trp_direct_session_t start_with_offer(bool has_keys)
+{
+    prepare(has_keys);
+    atomic_store(&proxy.is_held, true);
+    start();
+    REQUIRE(CHECK_WAIT(atomic_load(&proxy.accepted) > 0, PAIR_WAIT_MS));
+    return state(&b);
+}
+
+static void strangers_get_no_lane_and_keep_no_peer_out(void)
+{
+    for (int has_keys = 0; has_keys < 2; has_keys++) {
+        int silent[STRANGERS];
+        trp_direct_session_t offer = start_with_offer(has_keys);
+        offer.key[0] ^= has_keys ? 0 : 1; /* With keys, even the right one needs TLS. */
+        check_refused(offer.key);
+        for (size_t i = 0; i < STRANGERS; i++) {
+            silent[i] = visit("", 0);
+        }
+        CHECK_EVENTUALLY(is_closed(silent[0]), PAIR_WAIT_MS);
+        atomic_store(&proxy.is_held, false);
+        CHECK_EVENTUALLY(hurry(), PAIR_WAIT_MS);
+        check_refused(NULL); /* A key that was used is erased to zeros. */
+        finish();
+        for (size_t i = 0; i < STRANGERS; i++) {
+            (void)close(silent[i]);
+        }
+    }
+}
+
+static void libzmq_can_open_a_lane_and_its_key_works_once(void)
+{
+    const trp_direct_session_t offer = start_with_offer(false);
+    const int timeout_ms = PAIR_WAIT_MS;
+    char endpoint[32];
+    uint8_t frame[TRP_WIRE_DIRECT_SIZE];
+    trp_direct_note_t note = {TRP_DIRECT_OPEN, 0, UID_A, offer.key};
+    void *context = zmq_ctx_new();
+    (void)zmq_ctx_set(context, ZMQ_BLOCKY, 0);
+    void *dealer = zmq_socket(context, ZMQ_DEALER);
+    (void)zmq_setsockopt(dealer, ZMQ_RCVTIMEO, &timeout_ms, sizeof(timeout_ms));
+    (void)snprintf(endpoint, sizeof(endpoint), "tcp://127.0.0.1:%u",
+                   atomic_load(&proxy.target_port));
+    CHECK_EQ_I64(zmq_connect(dealer, endpoint), 0);
+    trp_wire_put_direct(frame, &note);
+    CHECK_EQ_I64(zmq_send(dealer, frame, sizeof(frame), 0), sizeof(frame));
+    CHECK_EQ_I64(zmq_recv(dealer, frame, sizeof(frame), 0), sizeof(frame));
+    CHECK_OK(trp_wire_get_direct(trp_view_make(frame, sizeof(frame)), &note));
+    CHECK_EQ_U64(note.step, TRP_DIRECT_ACCEPT);
+    CHECK_EQ_U64(note.number, UID_B);
+    check_refused(offer.key);
+    (void)zmq_close(dealer);
+    (void)zmq_ctx_term(context);
+    finish();
+}
+
+static SSL *create_server_with_certificate(void)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_server_method());
+    SSL *ssl = SSL_new(context);
+    EVP_PKEY *key = EVP_PKEY_Q_keygen(NULL, NULL, "ED25519");
+    X509 *certificate = X509_new();
+    (void)X509_gmtime_adj(X509_getm_notBefore(certificate), 0);
+    (void)X509_gmtime_adj(X509_getm_notAfter(certificate), 1000);
+    REQUIRE(X509_set_pubkey(certificate, key) == 1 && X509_sign(certificate, key, NULL) > 0);
+    REQUIRE(SSL_use_cert_and_key(ssl, certificate, key, NULL, 1) == 1);
+    X509_free(certificate);
+    EVP_PKEY_free(key);
+    SSL_CTX_free(context);
+    return ssl;
+}
+
+static void a_server_with_a_certificate_is_sent_nothing(void)
+{
+    char byte = 0;
+    struct pollfd waiting = {.events = POLLIN};
+    (void)signal(SIGPIPE, SIG_IGN);
+    prepare(true);
+    start_with_port(proxy_listen(&waiting.fd));
+    REQUIRE(poll(&waiting, 1, PAIR_WAIT_MS) == 1);
+    const int fd = accept(waiting.fd, NULL, NULL);
+    SSL *ssl = create_server_with_certificate();
+    REQUIRE(SSL_set_fd(ssl, fd) == 1);
+    CHECK(SSL_accept(ssl) != 1 || SSL_read(ssl, &byte, 1) <= 0);
+    SSL_free(ssl);
+    (void)close(fd);
+    (void)close(waiting.fd);
+    finish();
+}
+
+static void tls_changes_its_keys_on_a_long_lived_lane(void)
+{
+    const uint64_t len = 9000;
+    trp_link_peer_info_t seen;
+    prepare(true);
+    start();
+    REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+    trp_peer_t *peer = enter(&a);
+    for (uint64_t i = 0; i < len; i++) {
+        trp_lane_write(peer->session.direct.out, (const uint8_t *)"?", 1);
+    }
+    trp_tcp_flush(&peer->session.direct.out->tcp);
+    leave(&a, peer);
+    send_more(1, 16);
+    await_all();
+    CHECK_OK(trp_link_peer(b.end.link, UID_A, &seen));
+    CHECK_EQ_U64(seen.unknown_frames, len);
+    finish();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_lane_that_is_late_full_and_cut_loses_and_repeats_nothing),
+    CHECK_CASE(a_silent_lane_is_given_up_before_the_session),
+    CHECK_CASE(a_peer_without_the_option_is_not_asked),
+    CHECK_CASE(a_lane_without_memory_falls_back),
+    CHECK_CASE(bad_bytes_end_only_the_lane),
+    CHECK_CASE(strangers_get_no_lane_and_keep_no_peer_out),
+    CHECK_CASE(libzmq_can_open_a_lane_and_its_key_works_once),
+    CHECK_CASE(a_server_with_a_certificate_is_sent_nothing),
+    CHECK_CASE(tls_changes_its_keys_on_a_long_lived_lane),
+};
+
+CHECK_MAIN("link.direct", cases)
