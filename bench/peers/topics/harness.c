@@ -203,7 +203,7 @@ static void harness_source_start(peer_source_t *source, const uint64_t *words)
     /* Starting the thread, or telling the actor, publishes these. */
     atomic_store_explicit(&source->should_stop, false, memory_order_relaxed);
     atomic_store_explicit(&source->is_running, true, memory_order_relaxed);
-    if (source->rate != 0 || !peer_transport_flood(source)) {
+    if ((source->rate != 0 && !peer_has_flag("echo")) || !peer_transport_flood(source)) {
         peer_thread_start(harness_source_run, source);
     }
 }

@@ -52,7 +52,8 @@ typedef struct peer_setup {
 /* ---- The harness ---- */
 
 /* Whether the command line has this word. Every transport lists those that it knows. The harness knows `from-call`:
- * latency counts from the call that publishes, not from the moment when the message was due. */
+ * latency counts from the call that publishes, not from the moment when the message was due. It also knows
+ * `echo`: a run with a rate goes to peer_transport_flood too. */
 bool peer_has_flag(const char *flag);
 
 const char *peer_stream_topic(uint32_t stream);

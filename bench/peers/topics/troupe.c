@@ -9,6 +9,8 @@
  *     relay-in     the subscriber forwards to an actor on the other dispatcher
  *     priority     stream 0 is a priority topic
  *     round-trip   a thread asks an inbox, and the publisher's own sink takes the replies
+ *     echo         the same between actors: the subscriber tells each message back
+ *     direct       the nodes set link.direct
  *     many-topics  a flood goes to 16 topics in turn
  *     encrypted    the link has keys
  *     patterns     every message has a new name, and the subscriber has patterns
@@ -38,6 +40,7 @@ typedef struct transport_stream {
     troupe_inbox_t *inbox;
     troupe_ref_t actor; /* The publisher, or the actor that the subscriber forwards to. */
     peer_source_t *flood;
+    bool is_in_turn; /* Each echo starts the next round trip. */
 } transport_stream_t;
 
 static troupe_node_t *transport_node;
@@ -123,6 +126,35 @@ static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
     return troupe_publish(self, stream->topic, message->type, &head, sizeof(head));
 }
 
+/* A flood checks the connection. A run with a rate has one message in flight. */
+static troupe_err_t pinger_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    transport_stream_t *stream = *(transport_stream_t **)state;
+    peer_source_t *source = stream->flood;
+    if (message->type.id != TROUPE_TYPE_TEXT.id) {
+        peer_sink_take(message->body, message->size);
+    } else if (source->rate == 0) {
+        return publisher_flood(self, stream);
+    } else {
+        stream->is_in_turn = true;
+    }
+    if (stream->is_in_turn) {
+        source->head.start_ns = bench_clock_now();
+        stream->is_in_turn = peer_source_next(source);
+    }
+    if (stream->is_in_turn) {
+        peer_source_count(source, troupe_publish(self, stream->topic, transport_small, source->body,
+                                                 source->head.size) == TROUPE_OK);
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t pinger_behavior = {.size = sizeof(troupe_behavior_t),
+                                                  .name = "pinger",
+                                                  .state_size = sizeof(transport_stream_t *),
+                                                  .init = transport_actor_init,
+                                                  .receive = pinger_receive};
 static const troupe_behavior_t publisher_behavior = {.size = sizeof(troupe_behavior_t),
                                                      .name = "publisher",
                                                      .state_size = sizeof(transport_stream_t *),
@@ -207,6 +239,17 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
     return troupe_forward(self, (*(transport_stream_t **)state)->actor);
 }
 
+static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)state;
+    return troupe_tell(self, message->sender, message->type, message->body, message->size);
+}
+
+static const troupe_behavior_t echo_behavior = {.size = sizeof(troupe_behavior_t),
+                                                .name = "echo",
+                                                .state_size = sizeof(transport_stream_t *),
+                                                .init = subscriber_init,
+                                                .receive = echo_receive};
 static const troupe_behavior_t subscriber_behavior = {.size = sizeof(troupe_behavior_t),
                                                       .name = "subscriber",
                                                       .state_size = sizeof(transport_stream_t *),
@@ -257,7 +300,8 @@ static void transport_subscribe(uint32_t index)
         stream->actor = transport_spawn(&sink_behavior, stream, (index + 1) % PEER_STREAMS);
         (void)transport_spawn(&relay_behavior, stream, index);
     } else {
-        (void)transport_spawn(&subscriber_behavior, stream, index);
+        (void)transport_spawn(peer_has_flag("echo") ? &echo_behavior : &subscriber_behavior, stream,
+                              index);
     }
 }
 
@@ -276,6 +320,9 @@ static void transport_start_node(const peer_setup_t *setup)
                  "the library is of another release");
     options.cluster_name = "peers";
     options.bind = addresses[setup->is_publisher];
+#if TROUPE_VERSION_MAJOR > 0 || TROUPE_VERSION_MINOR >= 4
+    options.link_direct = peer_has_flag("direct");
+#endif
     if (peer_has_flag("encrypted")) {
         static const char *const allowed = TRANSPORT_PUBLIC_KEY;
         options.secret_key = TRANSPORT_SECRET_KEY;
@@ -319,7 +366,8 @@ void peer_transport_open(const peer_setup_t *setup)
             troupe_topic_open(transport_node, name, strlen(name), &options, &stream->topic),
             "opening a topic");
         if (setup->is_publisher) {
-            stream->actor = transport_spawn(&publisher_behavior, stream, i);
+            stream->actor = transport_spawn(
+                peer_has_flag("echo") ? &pinger_behavior : &publisher_behavior, stream, i);
             transport_check(troupe_port_open(transport_node, &stream->port), "opening a port");
             transport_check(troupe_inbox_open(transport_node, NULL, &stream->inbox),
                             "opening an inbox");
