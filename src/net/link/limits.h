@@ -98,6 +98,16 @@
 /* Bytes of frames that may be at a peer unreleased: enough for 1 ms at 4 GB/s. Less makes threads that
  * have to wait for a processor wait for credit too; more was not faster, and takes memory. */
 #define TRP_LINK_WINDOW (4096u * 1024u)
+
+/* Marks, in eighths of the window. A receiver's dispatchers wake its link thread when they have released WAKE, and
+ * that thread sends an ack at ACK. Senders to a near peer are parked at PARK outstanding bytes, and resume at RESUME. */
+#define TRP_LINK_WAKE_EIGHTHS 1u
+#define TRP_LINK_ACK_EIGHTHS (2u * TRP_LINK_WAKE_EIGHTHS)
+#define TRP_LINK_RESUME_EIGHTHS (3u * TRP_LINK_WAKE_EIGHTHS)
+#define TRP_LINK_PARK_EIGHTHS (4u * TRP_LINK_WAKE_EIGHTHS)
+_Static_assert(
+    TRP_LINK_WAKE_EIGHTHS + TRP_LINK_ACK_EIGHTHS <= TRP_LINK_RESUME_EIGHTHS,
+    "senders would wait for the ack timer, because the receiver keeps too much credit back");
 /* Bytes of bulk chunks under way to a peer. */
 #define TRP_LINK_BULK_WINDOW (1024u * 1024u)
 /* The same with large chunks. They are used while the peer releases TRP_LINK_BULK_WINDOW within that time: on a slower

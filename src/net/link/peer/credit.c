@@ -18,8 +18,6 @@
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
-/* An ack is sent at once when 1/N of the window has been released. */
-#define CREDIT_SHARE 4u
 /* Mail behind large bodies gets credit until it takes 1/N of its bound. */
 #define CREDIT_HELD_SHARE 8u
 /* Checks per stall timeout for a peer that gives no credit. */
@@ -113,7 +111,8 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
         return;
     }
     *(credit_keeps_frames(link, peer) ? &session->frames_kept : &session->frame_bytes) += size;
-    if (session->frame_bytes >= session->frame_bytes_acked + link->window / CREDIT_SHARE) {
+    if (session->frame_bytes >=
+        session->frame_bytes_acked + link->window / 8 * TRP_LINK_ACK_EIGHTHS) {
         credit_ack(link, peer);
     } else {
         trp_credit_owe(link, peer);
@@ -149,7 +148,8 @@ static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
         session->chunk_bytes += peer->late.kept;
         peer->late.kept = 0;
     }
-    if (session->chunk_bytes >= session->chunk_bytes_acked + TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
+    if (session->chunk_bytes >=
+        session->chunk_bytes_acked + TRP_LINK_BULK_WINDOW / 8 * TRP_LINK_ACK_EIGHTHS) {
         credit_ack(link, peer);
     } else {
         trp_credit_owe(link, peer);
@@ -337,7 +337,7 @@ troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mar
  * window. A later slow pong does not undo this, because load causes slow pongs. */
 static void credit_note_round_trip(const trp_link_t *link, trp_peer_t *peer, uint64_t rtt_ns)
 {
-    const uint64_t mark = peer->session.window / 2;
+    const uint64_t mark = peer->session.window / 8 * TRP_LINK_PARK_EIGHTHS;
     atomic_store_explicit(&peer->rtt_ns, rtt_ns, memory_order_relaxed);
     if (rtt_ns < TRP_LINK_NEAR_US * TRP_NS_PER_US && mark >= CREDIT_NEAR_MARK_MIN &&
         mark < link->park_mark) {

@@ -132,12 +132,12 @@ static inline uint64_t trp_credit_park_mark(const trp_link_t *link, trp_peer_t *
     return near_mark != 0 ? near_mark : link->park_mark;
 }
 
-/* The outstanding bytes at which parked senders resume. It exceeds a quarter of the window, which the peer may
- * release without an immediate ack. Any thread. */
+/* The outstanding bytes at which parked senders resume. Any thread. */
 static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *peer)
 {
     const uint64_t near_mark = atomic_load(&peer->near_mark);
-    return near_mark != 0 ? near_mark / 4 * 3 : link->park_low;
+    return near_mark != 0 ? near_mark / TRP_LINK_PARK_EIGHTHS * TRP_LINK_RESUME_EIGHTHS
+                          : link->park_low;
 }
 
 /* Bytes of large bodies at which their senders are parked. */

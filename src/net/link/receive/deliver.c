@@ -59,8 +59,6 @@ static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- from the link thread to dispatchers ----------------------------------------------------- */
 
-/* The link thread is woken when 1/N of the window has been released. */
-#define DISPATCH_WAKE_SHARE 4u
 /* ZeroMQ's read size. Smaller messages may share a buffer. */
 #define DISPATCH_COPY_MAX 8192u
 
@@ -78,7 +76,7 @@ static void received_give_back(trp_received_t *received)
     if (TRP_UNLIKELY(received->objects.items != NULL)) {
         trp_object_row_fini(&received->objects);
     }
-    uint64_t mark = link->window / DISPATCH_WAKE_SHARE;
+    uint64_t mark = link->window / 8 * TRP_LINK_WAKE_EIGHTHS;
     uint64_t credit = received->credit;
     uint64_t before = atomic_fetch_add_explicit(&received->peer->due, credit, memory_order_relaxed);
     if (before + credit >= mark) {
