@@ -32,7 +32,6 @@
 
 #define STALL_MS_DEFAULT 10000u
 #define CEILING_DEFAULT ((size_t)1024 * 1024 * 1024)
-#define THROUGHPUT_DEFAULT 64u
 #define SLICE_NS_DEFAULT UINT64_C(1000000)
 #define SLOW_RECEIVE_NS_DEFAULT UINT64_C(200000000)
 #define OFFLOAD_THREADS_DEFAULT 4u
@@ -47,7 +46,6 @@ static void options_fill(trp_runtime_options_t *options)
     options->dispatchers = options->dispatchers == 0 ? trp_cpu_set_len() : options->dispatchers;
     options->ceiling = options->ceiling == 0 ? CEILING_DEFAULT : options->ceiling;
     options->stall_ms = options->stall_ms == 0 ? STALL_MS_DEFAULT : options->stall_ms;
-    options->throughput = options->throughput == 0 ? THROUGHPUT_DEFAULT : options->throughput;
     options->slice_ns = options->slice_ns == 0 ? SLICE_NS_DEFAULT : options->slice_ns;
     if (options->slow_receive_ns == 0) {
         options->slow_receive_ns = SLOW_RECEIVE_NS_DEFAULT;

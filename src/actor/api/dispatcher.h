@@ -64,7 +64,7 @@ struct trp_dispatcher {
     trp_types_t *types;
     uint64_t uid; /* The node's. */
     uint32_t index;
-    uint32_t throughput; /* The maximum number of messages in one activation. */
+    uint32_t throughput; /* Messages in one activation, not counting overtime. */
     uint64_t now;        /* Nanoseconds, read once a round. */
     int ready_len;       /* The descriptors that the last poll found ready. */
     trp_random_t random;

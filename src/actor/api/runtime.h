@@ -34,7 +34,7 @@ typedef struct trp_runtime_options {
     const trp_group_options_t *groups; /* Further groups. */
     size_t groups_len;
     size_t ceiling;             /* Bytes of message memory; 0: 1 GiB. */
-    uint32_t throughput;        /* Messages an activation handles; 0: 64. */
+    uint32_t throughput;        /* Messages an activation handles; 0: 64, and overtime. */
     uint64_t slice_ns;          /* Time an activation may take; 0: 1 ms. */
     uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
     uint32_t stall_ms;          /* How long a stuck receiver may block its senders; 0: 10 s. */

@@ -15,6 +15,8 @@
 #define CHECK_LEN_TIMED 1u
 #define CHECK_LEN_FAST 48u /* The next step, if the first took less than FAST_NS. */
 #define FAST_NS 1000u      /* At that speed a check would add a tenth. */
+#define OVERTIME_SHARE 4u /* The part of a slice that all actors together may add to their turns. */
+#define OVERTIME_FAST_NS 5000u /* After a shorter turn, overtime has fewer clock checks. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
@@ -233,7 +235,41 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
     return true;
 }
 
-/* The same until the slice is over, with a clock check after every `check_len` messages. */
+/* Lets a quick actor take up to `len` further messages after its turn. */
+static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                  uint32_t len)
+{
+    trp_time_slices_t *slices = &trp_core(d)->slices;
+    const uint64_t limit_ns = slices->slice_ns / OVERTIME_SHARE;
+    const uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
+    if (turn > slices->pass_end) {
+        slices->overtime_ns = 0;
+        slices->pass_end = turn;
+        for (const troupe_actor_t *next = d->run_first; next != NULL; next = next->run_next) {
+            slices->pass_end += 2;
+        }
+    }
+    const uint64_t used_ns = slices->overtime_ns;
+    bool goes_on = used_ns < limit_ns && !trp_time_slice_is_over(slices, cell);
+    const uint32_t step =
+        slices->checked_at - slices->began < OVERTIME_FAST_NS ? CHECK_LEN_FAST : CHECK_LEN;
+    while (goes_on && len > 0 && slices->overtime_ns < limit_ns &&
+           slices->checked_at - slices->began < limit_ns) {
+        const uint64_t before = slices->checked_at;
+        const uint32_t some = len < step ? len : step;
+        goes_on = activation_take_some(d, cell, some);
+        goes_on = !trp_time_slice_is_over(slices, cell) && goes_on;
+        slices->overtime_ns += slices->checked_at - before;
+        len -= some;
+    }
+    if (slices->overtime_ns > used_ns && slices->checked_at >= d->now + limit_ns / 2) {
+        /* Ends the round, so that new mail comes in. */
+        slices->left = 1;
+        slices->round_end = 0;
+    }
+}
+
+/* Takes `len` messages until the slice is over, with a clock check after every `check_len` messages. */
 static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               uint32_t len, uint32_t check_len)
 {
@@ -242,8 +278,15 @@ static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_
         trp_time_slice_start(&core->slices);
     }
     uint32_t step = check_len;
-    while (activation_take_some(d, cell, len < step ? len : step) && len > step &&
-           !trp_time_slice_is_over(&core->slices, cell)) {
+    const uint32_t rest = cell->mail_len - len;
+    while (activation_take_some(d, cell, len < step ? len : step)) {
+        if (len <= step && rest > 0 && check_len == CHECK_LEN &&
+            d->runtime->options.throughput == 0) {
+            activation_take_overtime(d, cell, rest);
+        }
+        if (len <= step || trp_time_slice_is_over(&core->slices, cell)) {
+            return;
+        }
         len -= step;
         step = step == CHECK_LEN && core->slices.checked_at - core->slices.began < FAST_NS
                    ? CHECK_LEN_FAST

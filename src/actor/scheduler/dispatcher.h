@@ -67,6 +67,7 @@ typedef struct trp_dispatcher_core {
     trp_message_t *task_first; /* Posted to itself. */
     trp_message_t *task_last;
     bool is_in_task;
+    uint32_t spin_failures; /* In a row. */
     bool should_spin;       /* Another dispatcher has sent something since the last sleep. */
     trp_message_t *reserve; /* Cells for system messages when there is no memory. */
     uint32_t reserve_len;

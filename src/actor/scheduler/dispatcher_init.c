@@ -75,7 +75,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     (void)pthread_mutex_init(&core->owner, NULL);
     d->uid = runtime->uid;
     d->index = index;
-    d->throughput = runtime->options.throughput;
+    d->throughput = runtime->options.throughput != 0 ? runtime->options.throughput : TRP_TURN_LEN;
     trp_core(d)->prepared_flags = TRP_CELL_SLOW_BEGIN;
     d->types = &runtime->types;
     core->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};

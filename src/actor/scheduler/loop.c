@@ -25,6 +25,9 @@
 #define DRAIN_LEN_BUSY 64u             /* DRAIN_LEN while the dispatcher is behind. */
 #define POLL_PERIOD_NS UINT64_C(50000) /* The socket polling period while busy. */
 #define SPIN_NS UINT64_C(20000)        /* How long to spin before sleeping. */
+#define SPIN_FAILURES_MAX 8u           /* After this many in a row, spins are only probes. */
+#define SPIN_PROBE_PERIOD_NS (4 * TRP_NS_PER_MS)
+#define SPIN_PROBE_NS (SPIN_PROBE_PERIOD_NS / 16)
 #define POLL_PREFETCH_SIZE 448u
 #define EVENTS_LEN 64
 #define BORROW_GAP_NS 3000u /* A thread that sends again sooner is in a burst. */
@@ -479,18 +482,27 @@ static bool dispatcher_has_work(trp_dispatcher_t *d)
 }
 
 /* Returns true if work has arrived. Spinning pays only when waiting for another dispatcher. A link's answer passes
- * several threads, which need this processor. */
+ * several threads, which need this processor.
+ *
+ * Spins keep failing if mail is rare, or if its sender shares this processor. The dispatcher then spins only at the
+ * start of each period. All dispatchers do so at the same time, because a sleeping partner answers too late. */
 static bool dispatcher_spin(trp_dispatcher_t *d)
 {
-    uint64_t end = trp_clock_now() + SPIN_NS;
+    uint32_t *failures = &trp_core(d)->spin_failures;
+    const uint64_t now = trp_clock_now();
+    if (*failures == SPIN_FAILURES_MAX && now % SPIN_PROBE_PERIOD_NS >= SPIN_PROBE_NS) {
+        return false;
+    }
     do {
         for (uint32_t i = 0; i < 8; i++) {
             if (dispatcher_has_work(d)) {
+                *failures = 0;
                 return true;
             }
             trp_cpu_relax();
         }
-    } while (trp_clock_now() < end);
+    } while (trp_clock_now() < now + SPIN_NS);
+    *failures += *failures < SPIN_FAILURES_MAX ? 1 : 0;
     return false;
 }
 

@@ -52,6 +52,7 @@ bool trp_time_slice_is_over(trp_time_slices_t *slices, troupe_actor_t *cell)
     trp_time_slice_end(slices);
     trp_time_slice_check(slices);
     trp_time_slice_begin(slices, cell);
+    slices->pass_end += 2; /* It is still the same activation. */
     if (slices->checked_at - slices->began < slices->slice_ns) {
         return false;
     }

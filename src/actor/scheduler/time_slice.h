@@ -9,6 +9,9 @@
  * For a timed actor the clock is read before its activation and after each message, until an activation is short. If
  * a timed activation is long, the actor is *slow* (TRP_CELL_SLOW).
  *
+ * A sender's turn may produce more than TRP_TURN_LEN messages. To keep up, a quick receiver may go on in *overtime*.
+ * All actors in one pass through the run queue share a fraction of one slice for that.
+ *
  * Thread rule: owner dispatcher. The watchdog reads the atomics. */
 
 #ifndef TROUPE_ACTOR_SCHEDULER_TIME_SLICE_H
@@ -23,6 +26,7 @@
 
 /* The time limit for the activations of one round. */
 #define TRP_ROUND_NS UINT64_C(1000000)
+#define TRP_TURN_LEN 64u /* Messages in an activation, unless `dispatchers.throughput` is set. */
 #define TRP_TIME_SLICES_KEPT 64u /* Power of two. */
 
 typedef struct trp_time_slices {
@@ -32,7 +36,9 @@ typedef struct trp_time_slices {
     uint64_t checked_turn; /* `turn` / 2 at that time. */
     uint64_t began;        /* The start of the current activation, if it is long or timed. */
     uint64_t round_end;
-    uint32_t left; /* Activations until the next clock check or the round's end. */
+    uint64_t overtime_ns; /* Overtime used in this pass through the run queue. */
+    uint64_t pass_end;    /* The `turn` at which that pass ends. */
+    uint32_t left;        /* Activations until the next clock check or the round's end. */
     /* The watchdog reads these too. */
     _Atomic uint64_t turn; /* Even: idle; odd: inside an activation. */
     const trp_name_t *_Atomic name;

@@ -156,8 +156,9 @@
       "Further groups of dispatchers, each a name and a count of threads, such as blocking: 4.")   \
     X("dispatchers.pin", BOOL, node.pin_threads, "false", 0, 1, "",                                \
       "Each dispatcher stays on one of the processors that the process may use, in turn.")         \
-    X("dispatchers.throughput", U32, node.throughput, "64", 1, 1000000, "",                        \
-      "Messages that an actor may handle before others have their turn.")                          \
+    X("dispatchers.throughput", U32, node.throughput, "0", 0, 1000000, "",                         \
+      "Messages that an actor may handle before others have their turn. 0: 64, or more if it is "  \
+      "quick.")                                                                                    \
     X("dispatchers.slice_us", U32, node.slice_us, "1000", 10, 10000000, "",                        \
       "Time that an actor may take before others have their turn.")                                \
     X("dispatchers.slow_receive_ms", U32, node.slow_receive_ms, "200", 1, TRP_OPTION_MS_MAX, "",   \
