@@ -57,6 +57,7 @@ typedef enum trp_notice_level {
     TRP_NOTICES_NONE, /* Release 0.1, or not connected. */
     TRP_NOTICES_PAUSES,
     TRP_NOTICES_CREDITS,
+    TRP_NOTICES_SHARED, /* Also TRP_NOTICE_SHARED. */
 } trp_notice_level_t;
 
 /* Handles the bytes that another node has passed to `send_notice`. `context` is unused. */

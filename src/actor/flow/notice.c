@@ -43,13 +43,13 @@ void trp_notice_send(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *not
     }
     trp_notice_level_t level = trp_notice_level(d, node);
     uint8_t bytes[sizeof(*notice) + NOTICE_TEXT_SIZE_MAX];
-    size_t size = level == TRP_NOTICES_CREDITS ? sizeof(*notice) : NOTICE_PAUSE_SIZE;
+    size_t size = level >= TRP_NOTICES_CREDITS ? sizeof(*notice) : NOTICE_PAUSE_SIZE;
     memcpy(bytes, notice, size);
     if (text.size > 0 && text.size <= NOTICE_TEXT_SIZE_MAX) {
         memcpy(bytes + size, text.data, text.size);
         size += text.size;
     }
-    if (level == TRP_NOTICES_CREDITS) {
+    if (level >= TRP_NOTICES_CREDITS) {
         d->runtime->remote.send_notice(d->runtime->remote.context, node,
                                        trp_view_make(bytes, size));
     } else if (level == TRP_NOTICES_PAUSES) {

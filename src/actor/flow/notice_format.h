@@ -19,6 +19,8 @@ typedef enum trp_notice_kind {
 enum {
     TRP_NOTICE_HARD = 1 << 0, /* The mailbox is half full. */
     TRP_NOTICE_INBOX = 1 << 1,
+    TRP_NOTICE_SHARED =
+        1 << 2, /* Sends to the destination use the credit for tells to the receiver. */
 };
 
 /* The actor at the end of a chain of waits, and the number of waits that lead there. */
@@ -50,7 +52,7 @@ static inline trp_notice_level_t trp_notice_level(trp_dispatcher_t *d, uint64_t 
 {
     const trp_remote_port_t *remote = &d->runtime->remote;
     if (node == d->uid) {
-        return TRP_NOTICES_CREDITS;
+        return TRP_NOTICES_SHARED;
     }
     return remote->notice_level != NULL ? remote->notice_level(remote->context, d, node)
                                         : TRP_NOTICES_NONE;

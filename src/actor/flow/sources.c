@@ -10,6 +10,7 @@
 #include "base/text.h"
 
 #define SOURCES_MAX (1u << 20)
+#define SOURCES_FEW 8u         /* Up to this number, all sources get equal credit of their own. */
 #define SOURCES_TOPICS_MAX 64u /* Further topics of a pattern share one source for each node. */
 /* While the receiver makes progress, no source goes without credit for longer. */
 #define SOURCES_STARVED_NS (250 * TRP_NS_PER_MS)
@@ -23,6 +24,8 @@ typedef struct trp_source {
     uint64_t group;
     uint32_t members;
     trp_flow_space_t space;
+    bool is_shared;
+    uint64_t demand; /* Arrivals. Older ones count less. */
     uint64_t granted_at;
     uint64_t idle_since; /* The first grant after its last message, or 0. */
     size_t name_size;
@@ -44,6 +47,7 @@ static void source_tell(trp_dispatcher_t *d, const trp_sources_t *sources,
     notice.group = source->group;
     notice.members = source->members;
     notice.credits = (uint32_t)trp_min(credits, UINT32_MAX);
+    notice.flags |= source->is_shared ? TRP_NOTICE_SHARED : 0;
     bool has_name = source->space != TRP_FLOW_SENDER || kind == TRP_NOTICE_CREDIT;
     trp_notice_send(d, source->node, &notice,
                     trp_view_make(source->name, has_name ? source->name_size : 0));
@@ -61,11 +65,13 @@ void trp_sources_init(trp_sources_t *sources, uint64_t receiver)
     *sources = (trp_sources_t){.notice.receiver = receiver};
     trp_list_init(&sources->credited);
     trp_list_init(&sources->paused);
+    trp_list_init(&sources->shared);
 }
 
 void trp_sources_fini(trp_sources_t *sources)
 {
     trp_list_append(&sources->paused, &sources->credited);
+    trp_list_append(&sources->paused, &sources->shared);
     TRP_LIST_FOREACH_SAFE (link, &sources->paused) {
         source_free(sources, source_of(link));
     }
@@ -80,15 +86,19 @@ static uint64_t source_key(uint64_t node, const trp_arrival_t *arrival)
            1;
 }
 
-static bool source_hear(trp_sources_t *sources, uint64_t node, const trp_arrival_t *arrival)
+static trp_source_t *source_find(trp_sources_t *sources, uint64_t node,
+                                 const trp_arrival_t *arrival)
 {
     const uint64_t *value = trp_map_find(&sources->by_key, source_key(node, arrival));
-    if (value != NULL) {
-        trp_source_t *source = (trp_source_t *)(uintptr_t)*value;
-        source->idle_since = 0;
-        source->members = arrival->members;
-    }
-    return value != NULL;
+    return value != NULL ? (trp_source_t *)(uintptr_t)*value : NULL;
+}
+
+static bool source_should_share(trp_dispatcher_t *d, const trp_sources_t *sources,
+                                const trp_source_t *source)
+{
+    return sources->by_key.len > SOURCES_FEW && source->group == 0 &&
+           (source->space == TRP_FLOW_TOPIC || source->space == TRP_FLOW_PATTERN) &&
+           trp_notice_level(d, source->node) == TRP_NOTICES_SHARED;
 }
 
 /* Without memory the senders go on, and the bound of the mailbox takes over. */
@@ -112,9 +122,40 @@ static void source_add(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t nod
                              .name_size = name.size};
     trp_copy(source->name, name.data, name.size);
     bool is_paused = source->space == TRP_FLOW_SENDER && node != d->uid;
-    trp_list_push_front(is_paused ? &sources->paused : &sources->credited, &source->link);
-    sources->credited_len += is_paused ? 0 : 1;
+    trp_list_t *list = is_paused ? &sources->paused : &sources->credited;
+    source->is_shared = source_should_share(d, sources, source);
+    trp_list_push_front(source->is_shared ? &sources->shared : list, &source->link);
+    sources->credited_len += is_paused || source->is_shared ? 0 : 1;
     source_tell(d, sources, source, TRP_NOTICE_CREDIT, 0);
+}
+
+/* Notes an arrival from a known source. False: the source is not known. */
+static bool source_hear(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t node,
+                        const trp_arrival_t *arrival)
+{
+    trp_source_t *source = source_find(sources, node, arrival);
+    if (source == NULL) {
+        return false;
+    }
+    source->idle_since = 0;
+    source->members = arrival->members;
+    if (!source->is_shared && source_should_share(d, sources, source)) {
+        source->is_shared = true;
+        trp_list_remove(&source->link);
+        trp_list_push_back(&sources->shared, &source->link);
+        sources->credited_len--;
+        source_tell(d, sources, source, TRP_NOTICE_CREDIT, 0);
+    }
+    const trp_arrival_t tell = {
+        .by = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, sources->notice.receiver)}};
+    trp_source_t *payer = source->is_shared ? source_find(sources, node, &tell) : source;
+    if (payer == NULL) {
+        source_add(d, sources, node, &tell, tell.by.name);
+    } else {
+        payer->idle_since = 0;
+        payer->demand++;
+    }
+    return true;
 }
 
 /* A tell counts against the node that has forwarded it, a publish against that of its publisher. */
@@ -126,7 +167,7 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
         arrival->by.space == TRP_FLOW_TOPIC ? arrival->by.name : (trp_view_t){0};
     uint64_t node = d->source_node != 0 ? d->source_node : d->uid;
     node = arrival->by.space != TRP_FLOW_ACTOR && sender.id != 0 ? sender.node : node;
-    if (source_hear(sources, node, arrival)) {
+    if (source_hear(d, sources, node, arrival)) {
         return true;
     }
     trp_arrival_t instead = *arrival;
@@ -139,10 +180,10 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
     } else if (arrival->pattern.size > 0) {
         instead.by = (trp_destination_t){.space = TRP_FLOW_PATTERN, .name = arrival->pattern};
     }
-    if (instead.by.space != arrival->by.space && source_hear(sources, node, &instead)) {
+    if (instead.by.space != arrival->by.space && source_hear(d, sources, node, &instead)) {
         return true;
     }
-    if (instead.by.space == TRP_FLOW_PATTERN && sources->credited_len < SOURCES_TOPICS_MAX) {
+    if (instead.by.space == TRP_FLOW_PATTERN && sources->by_key.len < SOURCES_TOPICS_MAX) {
         instead = *arrival;
     }
     if (may_add && level != TRP_NOTICES_NONE) {
@@ -156,7 +197,7 @@ void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
 {
     const trp_arrival_t self = {
         .by = {.space = TRP_FLOW_SENDER, .ref.id = sources->notice.receiver}};
-    if (!source_hear(sources, d->uid, &self)) {
+    if (!source_hear(d, sources, d->uid, &self)) {
         source_add(d, sources, d->uid, &self, self.by.name);
     }
 }
@@ -170,17 +211,52 @@ static bool source_is_idle(const trp_source_t *source, uint64_t now)
            source->members == 0 && source->space != TRP_FLOW_SENDER;
 }
 
+/* The recent arrivals of all sources, or 0 if the sources are few. */
+static uint64_t sources_demand(trp_sources_t *sources)
+{
+    uint64_t demand = 0;
+    TRP_LIST_FOREACH (link, &sources->credited) {
+        demand += source_of(link)->demand;
+    }
+    return sources->by_key.len > SOURCES_FEW ? demand : 0;
+}
+
+/* Renews the leases of the sources that get no grants. */
+static void sources_renew(trp_dispatcher_t *d, trp_sources_t *sources, bool may_lift)
+{
+    TRP_LIST_FOREACH (link, &sources->paused) {
+        source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &sources->shared) {
+        trp_source_t *source = source_of(link);
+        const bool is_lifted = may_lift && source_is_idle(source, d->now);
+        source_tell(d, sources, source, is_lifted ? TRP_NOTICE_LIFT : TRP_NOTICE_CREDIT, 0);
+        if (is_lifted) {
+            source_free(sources, source);
+        } else if (may_lift && source->idle_since == 0) {
+            source->idle_since = d->now;
+        }
+    }
+}
+
 void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_grant_t *grant)
 {
     const bool is_hard = (sources->notice.flags & TRP_NOTICE_HARD) != 0;
     const uint32_t len = sources->credited_len;
+    const uint64_t demand = sources_demand(sources);
+    const uint64_t by_demand = demand > 0 ? grant->credits / 2 : 0;
+    const uint64_t even = grant->credits - by_demand;
+    uint64_t carry = 0;
     trp_list_t served;
     uint32_t at = 0;
     trp_list_init(&served);
     TRP_LIST_FOREACH_SAFE (link, &sources->credited) {
         trp_source_t *source = source_of(link);
-        uint64_t credits = grant->credits / len;
-        if (at++ < grant->credits % len) {
+        carry += by_demand * source->demand;
+        uint64_t credits = even / len + carry / trp_max(demand, 1);
+        carry %= trp_max(demand, 1);
+        source->demand -= source->demand / 8;
+        if (at++ < even % len) {
             credits++;
             trp_list_remove(link);
             trp_list_push_back(&served, link);
@@ -204,9 +280,7 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
     }
     trp_list_append(&sources->credited, &served);
     if (grant->must_renew) {
-        TRP_LIST_FOREACH (link, &sources->paused) {
-            source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
-        }
+        sources_renew(d, sources, !is_hard && grant->has_progress);
     }
 }
 
@@ -214,6 +288,7 @@ void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_pause
 {
     if (!is_paused_only) {
         trp_list_append(&sources->paused, &sources->credited);
+        trp_list_append(&sources->paused, &sources->shared);
         sources->credited_len = 0;
     }
     TRP_LIST_FOREACH_SAFE (link, &sources->paused) {

@@ -5,6 +5,9 @@
  * messages come. A node of release 0.2 knows no credit, so there each sender is a source, and is
  * paused.
  *
+ * With many sources, an even split would starve the popular ones. The topics of one node then share the credit for its
+ * tells, and half of each grant follows the recent arrivals.
+ *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_SOURCES_H
@@ -19,6 +22,7 @@ typedef struct trp_sources {
     trp_map_t by_key;
     trp_list_t credited; /* In round-robin order. */
     trp_list_t paused;
+    trp_list_t shared;
     uint32_t credited_len;
 } trp_sources_t;
 

@@ -11,7 +11,6 @@
 #include "base/number.h"
 
 #define THROTTLES_MAX (1u << 20)
-#define THROTTLE_MATCHES_MAX 16u      /* Further throttles of one send are ignored. */
 #define THROTTLE_PREFIX_MAX 63u       /* The highest bit of `prefix_sizes`. */
 #define THROTTLE_PATTERNS UINT64_C(1) /* Their bit in the runtime's `throttled`. */
 /* A thread in a cycle may send this many more messages than it has read from its inbox. */
@@ -31,13 +30,17 @@ typedef struct throttle {
     uint32_t share;    /* Sends in one turn. */
     uint64_t openings; /* Counts the settlements that woke threads. */
     bool has_told_of_replies;
+    struct throttle *next_match;
+    uint64_t match_number; /* The last search that found it. */
     size_t pattern_size;
     uint8_t pattern[];
 } throttle_t;
 
+/* The throttles that apply to one send. Valid while the mutex is held. */
 typedef struct throttle_matches {
-    uint32_t len;
-    throttle_t *items[THROTTLE_MATCHES_MAX];
+    throttle_t *first;
+    throttle_t **end;
+    uint64_t number;
     const throttle_t *of_sender;
 } throttle_matches_t;
 
@@ -83,8 +86,11 @@ static throttle_t *throttle_find(const trp_throttles_t *throttles, uint64_t key)
 
 static void throttle_matches_add(throttle_matches_t *matches, throttle_t *throttle)
 {
-    if (throttle != NULL && matches->len < THROTTLE_MATCHES_MAX) {
-        matches->items[matches->len++] = throttle;
+    if (throttle != NULL && throttle->match_number != matches->number) {
+        throttle->match_number = matches->number;
+        throttle->next_match = NULL;
+        *matches->end = throttle;
+        matches->end = &throttle->next_match;
     }
 }
 
@@ -115,8 +121,8 @@ static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *
 {
     const uint64_t key = trp_destination_key(to);
     throttle_t *of_sender = throttle_find(throttles, throttle_sender_key(sender));
-    ret_matches->len = 0;
-    ret_matches->of_sender = of_sender;
+    *ret_matches =
+        (throttle_matches_t){NULL, &ret_matches->first, ++throttles->searches, of_sender};
     throttle_matches_add(ret_matches, of_sender);
     throttle_matches_add(ret_matches,
                          to->to != TROUPE_TO_GROUPS ? throttle_find(throttles, key) : NULL);
@@ -128,6 +134,12 @@ static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *
         const size_t size = (size_t)__builtin_ctzll(sizes);
         if (size <= to->name.size) {
             throttle_search(throttles, to, trp_hash_bytes(to->name.data, size, 0), ret_matches);
+        }
+    }
+    for (throttle_t *match = ret_matches->first; match != NULL; match = match->next_match) {
+        TRP_LIST_FOREACH (link, &match->credits.shared) {
+            const trp_shared_credit_t *shared = TRP_CONTAINER_OF(link, trp_shared_credit_t, link);
+            throttle_matches_add(ret_matches, throttle_find(throttles, shared->key));
         }
     }
 }
@@ -327,9 +339,8 @@ void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
     throttle_matches_t matches;
     pthread_mutex_lock(&throttles->mutex);
     throttle_match(throttles, to, spending->payer.ref.id, &matches);
-    for (uint32_t i = 0; i < matches.len; i++) {
-        throttle_spend(matches.items[i],
-                       spending->is_reply && matches.items[i] != matches.of_sender, spending);
+    for (throttle_t *match = matches.first; match != NULL; match = match->next_match) {
+        throttle_spend(match, spending->is_reply && match != matches.of_sender, spending);
     }
     pthread_mutex_unlock(&throttles->mutex);
 }
@@ -377,8 +388,7 @@ static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
 {
     const uint64_t turn_key = trp_inbox_reader.turn_left > 0 ? trp_inbox_reader.turn_key : 0;
     trp_wait_root_t root;
-    for (uint32_t i = 0; i < matches->len; i++) {
-        throttle_t *throttle = matches->items[i];
+    for (throttle_t *throttle = matches->first; throttle != NULL; throttle = throttle->next_match) {
         if (throttle->waiters.key == turn_key || trp_credits_left(&throttle->credits) > 0) {
             continue;
         }
@@ -428,14 +438,14 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
             break;
         }
     }
-    for (uint32_t i = 0; closed == NULL && i < matches.len; i++) {
-        matches.items[i]->credits.spent++;
-        if (trp_inbox_reader.turn_left > 0 &&
-            trp_inbox_reader.turn_key == matches.items[i]->waiters.key) {
+    for (throttle_t *match = matches.first; closed == NULL && match != NULL;
+         match = match->next_match) {
+        match->credits.spent++;
+        if (trp_inbox_reader.turn_left > 0 && trp_inbox_reader.turn_key == match->waiters.key) {
             trp_inbox_reader.turn_left--;
         }
     }
-    trp_inbox_reader.unanswered -= closed == NULL && matches.len > 0 ? 1 : 0;
+    trp_inbox_reader.unanswered -= closed == NULL && matches.first != NULL ? 1 : 0;
     troupe_err_t err = throttles->is_closed ? TROUPE_ESTOPPED : TROUPE_EFULL;
     pthread_mutex_unlock(&throttles->mutex);
     return closed == NULL ? TROUPE_OK : err;

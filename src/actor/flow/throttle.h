@@ -30,9 +30,10 @@ typedef struct trp_throttles {
      * the first wildcard, and a group by its topic. */
     trp_list_t searched[TRP_THROTTLE_BUCKETS];
     uint64_t prefix_sizes; /* One bit for each prefix length seen. */
-    trp_list_t unsettled;  /* Those with new notices. */
-    trp_map_t readers;     /* Maps an inbox's id to the key that its reader had to wait for. */
-    bool is_swept;         /* A sweep is scheduled. */
+    uint64_t searches;
+    trp_list_t unsettled; /* Those with new notices. */
+    trp_map_t readers;    /* Maps an inbox's id to the key that its reader had to wait for. */
+    bool is_swept;        /* A sweep is scheduled. */
     bool is_closed;
 } trp_throttles_t;
 

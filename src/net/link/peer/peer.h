@@ -232,10 +232,12 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
-    atomic_store(&peer->notice_level,
-                 (capabilities & TRP_LINK_CAP_CREDITS) != 0   ? TRP_NOTICES_CREDITS
-                 : (capabilities & TRP_LINK_CAP_NOTICES) != 0 ? TRP_NOTICES_PAUSES
-                                                              : TRP_NOTICES_NONE);
+    const uint8_t with_credit =
+        (capabilities & TRP_LINK_CAP_SHARED_CREDIT) != 0 ? TRP_NOTICES_SHARED : TRP_NOTICES_CREDITS;
+    atomic_store(&peer->notice_level, (capabilities & TRP_LINK_CAP_CREDITS) != 0 ? with_credit
+                                      : (capabilities & TRP_LINK_CAP_NOTICES) != 0
+                                          ? TRP_NOTICES_PAUSES
+                                          : TRP_NOTICES_NONE);
     atomic_store(&peer->takes_requests, (capabilities & TRP_LINK_CAP_REQUESTS) != 0);
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
     atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);

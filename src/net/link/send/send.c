@@ -521,7 +521,7 @@ bool trp_link_can_drain(trp_dispatcher_t *d, uint64_t uid)
 bool trp_link_takes_credit(trp_dispatcher_t *d, uint64_t uid)
 {
     const trp_out_t *out = send_find(d, uid);
-    return out != NULL && atomic_load(&out->peer->notice_level) == TRP_NOTICES_CREDITS;
+    return out != NULL && atomic_load(&out->peer->notice_level) >= TRP_NOTICES_CREDITS;
 }
 
 uint64_t trp_link_undelivered(trp_dispatcher_t *d)
