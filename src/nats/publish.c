@@ -93,14 +93,11 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
     trp_publication_t what = {.sender = publish->sender,
                               .data = publish->body.data,
                               .size = (uint32_t)publish->body.size,
-                              .type = trp_nats_type_of(publish->body).id};
-    if (publish->headers.size > 0 || what.size > TRP_PUBLISH_INLINE_MAX) {
-        what.shared = trp_publish_headers_body_copy(d->runtime->depot, what.type, publish->body,
-                                                    publish->headers);
-        if (what.shared == NULL) {
-            publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
-            return;
-        }
+                              .type = trp_nats_type_of(publish->body).id,
+                              .headers = publish->headers};
+    if (!trp_publication_fit(d, &what)) {
+        publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
+        return;
     }
     if (!publish->is_first_reply ||
         !trp_once_publish(trp_pubsub_shard_of(d), publish->subject, &what)) {
@@ -113,8 +110,8 @@ static void publish_send(trp_nats_client_t *client, const publish_t *publish)
 
 static void publish_tell_asker(trp_dispatcher_t *d, troupe_ref_t asker, const publish_t *publish)
 {
-    trp_body_t *body = trp_publish_headers_body_copy(
-        d->runtime->depot, trp_nats_type_of(publish->body).id, publish->body, publish->headers);
+    trp_body_t *body = trp_body_with_headers(d->runtime->depot, trp_nats_type_of(publish->body).id,
+                                             publish->body, publish->headers);
     if (body == NULL || trp_send_shared(d, asker, publish->sender, body) != TROUPE_OK) {
         publish_drop(d, publish, TROUPE_DROP_OVERLOAD);
     }
@@ -197,9 +194,7 @@ static void publish_pass_reply(trp_nats_client_t *client, trp_view_t subject,
     trp_message_t *cell = client->self->dispatcher->message;
     publish_t publish = {.subject = subject, .is_first_reply = true};
     trp_buf_t json;
-    if ((cell->flags & TRP_MESSAGE_SHARED) != 0) {
-        publish.headers = trp_publish_headers_of(trp_message_body(cell));
-    }
+    publish.headers = trp_message_headers(cell);
     if (trp_nats_body_of(client, message, &json, &publish.body)) {
         publish_answer(client, &publish);
     } else {

@@ -411,13 +411,13 @@ static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, trou
 static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
                                                     subscription_t *subscription,
                                                     const troupe_message_t *message,
-                                                    trp_view_t subject, const trp_body_t *shared)
+                                                    trp_view_t subject, trp_view_t encoded_headers)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
     trp_nats_message_t out = {.subject = subject};
     uint8_t headers[TRP_NATS_HEADERS_SIZE_MAX];
     uint8_t invented[TRP_NATS_INBOX_SIZE];
-    if (!trp_nats_headers_write(trp_publish_headers_of(shared), headers, &out)) {
+    if (!trp_nats_headers_write(encoded_headers, headers, &out)) {
         return TROUPE_DROP_BAD_BODY;
     }
     out.headers.size = client->modes.has_headers ? out.headers.size : 0;
@@ -468,7 +468,8 @@ static inline void subscribe_end_ask(trp_nats_client_t *client, trp_view_t subje
 static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
                                                       subscription_t *subscription,
                                                       const troupe_message_t *message,
-                                                      trp_view_t subject, const trp_body_t *shared)
+                                                      trp_view_t subject,
+                                                      trp_view_t encoded_headers)
 {
     if (subscription->is_pattern && !trp_nats_may(client, TRP_NATS_SUBSCRIBE, subject)) {
         return TROUPE_DROP_NO_SUBSCRIBER;
@@ -476,8 +477,9 @@ static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
     if (subscription->is_pattern && trp_nats_subject_kind(subject) == TRP_NATS_SUBJECT_INVALID) {
         return TROUPE_DROP_BAD_BODY;
     }
-    if (shared != NULL || trp_id_is_ask(message->sender.id) || !subscribe_is_bytes(message->type)) {
-        return subscribe_convert(client, subscription, message, subject, shared);
+    if (encoded_headers.size > 0 || trp_id_is_ask(message->sender.id) ||
+        !subscribe_is_bytes(message->type)) {
+        return subscribe_convert(client, subscription, message, subject, encoded_headers);
     }
     const trp_nats_message_t plain = {
         subject, {NULL, 0}, {NULL, 0}, {message->body, message->size}};
@@ -503,7 +505,8 @@ static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, 
         {what->type},
         false};
     subscribe_end_ask(client, subject, what->sender);
-    return subscribe_pass(client, subscription, &message, subject, what->shared) == TROUPE_DROP_LEN;
+    return subscribe_pass(client, subscription, &message, subject, trp_publication_headers(what)) ==
+           TROUPE_DROP_LEN;
 }
 
 void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message)
@@ -522,9 +525,7 @@ void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message
         return;
     }
     if (subscription != NULL) {
-        reason =
-            subscribe_pass(client, subscription, message, subject,
-                           (cell->flags & TRP_MESSAGE_SHARED) != 0 ? trp_message_body(cell) : NULL);
+        reason = subscribe_pass(client, subscription, message, subject, trp_message_headers(cell));
     }
     if (reason != TROUPE_DROP_LEN) {
         trp_nats_count(client, TRP_NATS_WITHHELD, 1);

@@ -11,7 +11,6 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
 #include "pubsub/publish/group.h"
-#include "pubsub/publish/headers.h"
 #include "pubsub/publish/incoming.h"
 #include "pubsub/subscribe/flush.h"
 #include "pubsub/subscribe/mediator.h"
@@ -157,33 +156,18 @@ static bool pubsub_hooks_refuse(trp_pubsub_shard_t *shard, const trp_link_topic_
     return is_for;
 }
 
-/* Parts a trailer into the keys of groups and the headers. False: it is malformed. */
-static bool pubsub_hooks_trailer(trp_view_t trailer, trp_view_t *ret_keys, trp_view_t *ret_headers)
+/* Sets the body and its headers. The caller must release `shared`. False at the ceiling. */
+static bool pubsub_hooks_body(trp_dispatcher_t *d, const trp_link_topic_in_t *in,
+                              trp_publication_t *what)
 {
-    uint32_t len = 0;
-    if (trp_view_take_u32(&trailer, &len) != TROUPE_OK || len > TRP_PLACES_MAX ||
-        len > trailer.size / sizeof(uint64_t)) {
-        return false;
+    what->data = in->body.data;
+    what->size = (uint32_t)(in->shared != NULL ? in->shared->size : in->body.size);
+    if (in->shared != NULL && (in->trailer.headers.size == 0 || in->shared->is_object)) {
+        what->shared = trp_body_ref(in->shared);
+        return true;
     }
-    *ret_keys = trp_view_make(trailer.data, len * sizeof(uint64_t));
-    *ret_headers = trp_view_make(trailer.data + ret_keys->size, trailer.size - ret_keys->size);
-    return ret_headers->size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
-}
-
-/* The body as it came, or in a shared one when it has headers or is too large for cells; one reference then. */
-static troupe_err_t pubsub_hooks_body(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
-                                      trp_view_t headers, trp_publication_t *ret_what)
-{
-    ret_what->data = in->body.data;
-    ret_what->size = (uint32_t)(in->shared != NULL ? in->shared->size : in->body.size);
-    if (in->shared != NULL && (headers.size == 0 || in->shared->is_object)) {
-        ret_what->shared = trp_body_ref(in->shared);
-    } else if (headers.size > 0 || in->body.size > TRP_PUBLISH_INLINE_MAX) {
-        ret_what->shared =
-            trp_publish_headers_body_copy(shard->d->runtime->depot, in->type, in->body, headers);
-        return ret_what->shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
-    }
-    return TROUPE_OK;
+    what->headers = in->trailer.headers;
+    return trp_publication_fit(d, what);
 }
 
 static bool pubsub_hooks_expand_plain(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
@@ -254,19 +238,17 @@ static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_l
                                    in->is_dropped ? in->reason : TROUPE_DROP_NO_SUBSCRIBER);
     }
     what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
-    trp_view_t keys = {NULL, 0};
-    trp_view_t headers = {NULL, 0};
-    if (TRP_UNLIKELY(in->trailer.size > 0) && !pubsub_hooks_trailer(in->trailer, &keys, &headers)) {
+    if (in->trailer.keys.size > TRP_PLACES_MAX * sizeof(uint64_t)) {
         return pubsub_hooks_refuse(shard, in, TROUPE_DROP_BAD_BODY);
     }
-    if (pubsub_hooks_body(shard, in, headers, &what) != TROUPE_OK) {
+    if (!pubsub_hooks_body(d, in, &what)) {
         return pubsub_hooks_refuse(shard, in, TROUPE_DROP_OVERLOAD);
     }
     if (in->is_first) {
         trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
         trp_balance_take(d, TRP_USER);
     }
-    bool is_seen = pubsub_hooks_expand(shard, in, &what, keys);
+    bool is_seen = pubsub_hooks_expand(shard, in, &what, in->trailer.keys);
     trp_body_unref(what.shared);
     return is_seen;
 }

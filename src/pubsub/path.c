@@ -121,8 +121,10 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     if (refusal != TROUPE_OK) {
         return refusal;
     }
-    trp_publication_t what = {self->id,      0, send->body.data, NULL, (uint32_t)send->body.size,
-                              send->type.id, 0};
+    trp_publication_t what = {.sender = self->id,
+                              .data = send->body.data,
+                              .size = (uint32_t)send->body.size,
+                              .type = send->type.id};
     if (what.size > TRP_PUBLISH_INLINE_MAX) {
         return path_large(shard, topic, &what, send);
     }

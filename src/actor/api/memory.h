@@ -168,6 +168,13 @@ static inline const uint8_t *trp_body_bytes(const trp_body_t *body)
     return body->external != NULL ? body->external : body->data;
 }
 
+static inline trp_view_t trp_body_headers(const trp_body_t *body)
+{
+    return body->is_object || body->headers_size == 0
+               ? trp_view_make(NULL, 0)
+               : trp_view_make(body->data + body->size, body->headers_size);
+}
+
 /* The bytes that a body counts for in a mailbox. An object's `size` is 0. */
 static inline uint32_t trp_body_weight(const trp_body_t *body)
 {
@@ -183,6 +190,9 @@ static inline trp_body_t *trp_body_ref(trp_body_t *body)
 
 /* Allocates a body of `size` bytes with one reference. NULL at the ceiling or without memory. */
 trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
+/* A body with copies of the bytes and of their encoded headers. NULL at the ceiling. */
+trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
+                                  trp_view_t headers);
 /* The same for more than TRP_POOL_BLOCK_MAX bytes that are stored elsewhere. They still count towards the ceiling.
  * `data` gets `own_size` bytes for use by `release`. Also NULL while the node has a backlog: copy the bytes then. */
 trp_body_t *trp_body_new_external(trp_depot_t *depot, trp_view_t bytes, size_t own_size);

@@ -21,6 +21,7 @@
 
 #include "actor/api/memory.h"
 #include "base/assert.h"
+#include "base/bytes.h"
 #include "base/clock.h"
 
 enum {
@@ -42,14 +43,14 @@ typedef struct trp_message {
     uint32_t size;   /* Bytes of the body, or an object's weight. */
     uint16_t type;
     uint8_t flags;
-    uint8_t shape; /* Low nibble: pool class; high nibble: extension words. */
+    uint8_t shape; /* Bits 0 to 3: pool class; 4 to 6: extension words; 7: TRP_SHAPE_HEADERS. */
 } trp_message_t;
 
 _Static_assert(sizeof(trp_message_t) == 32, "the header of a message cell is half a cache line");
 
 static inline uint32_t trp_message_words(const trp_message_t *message)
 {
-    return (uint32_t)message->shape >> 4;
+    return (uint32_t)message->shape >> 4 & 7u;
 }
 
 /* In a dispatcher's backlog, a message weighs this much plus its body. */
@@ -133,6 +134,7 @@ static inline bool trp_id_is_ask(uint64_t id)
 static inline trp_message_t *trp_message_take(trp_pool_t *pool, uint32_t words, size_t size,
                                               bool is_system)
 {
+    TRP_ASSERT_DEBUG(words < 8);
     uint32_t class_index = trp_pool_class(sizeof(trp_message_t) + words * sizeof(uint64_t) + size);
     trp_message_t *message = trp_pool_take(pool, class_index, is_system);
     if (TRP_LIKELY(message != NULL)) {
@@ -210,6 +212,37 @@ static inline void trp_message_set_deadline(trp_message_t *message, trp_deadline
         message->flags |= TRP_MESSAGE_DEADLINE;
         *trp_message_deadline_at(message) = deadline;
     }
+}
+
+/* ---- headers --------------------------------------------------------------------------------- */
+
+/* A shared body holds its own headers. The headers of an inline body are at the end of the cell:
+ *
+ *     | ... | headers | their size u16 | deadline, or unused |                                                     */
+#define TRP_SHAPE_HEADERS 0x80u
+
+/* The bytes that a cell needs for headers of this size and a deadline. */
+static inline size_t trp_message_headers_space(size_t size)
+{
+    return size + sizeof(uint16_t) + sizeof(trp_deadline_t);
+}
+
+static inline void trp_message_set_headers(trp_message_t *message, trp_view_t headers)
+{
+    uint8_t *end = (uint8_t *)trp_message_deadline_at(message) - sizeof(uint16_t);
+    message->shape |= TRP_SHAPE_HEADERS;
+    trp_store_le16(end, (uint16_t)headers.size);
+    memcpy(end - headers.size, headers.data, headers.size);
+}
+
+static inline trp_view_t trp_message_headers(trp_message_t *message)
+{
+    if ((message->shape & TRP_SHAPE_HEADERS) != 0) {
+        const uint8_t *end = (uint8_t *)trp_message_deadline_at(message) - sizeof(uint16_t);
+        return trp_view_make(end - trp_load_le16(end), trp_load_le16(end));
+    }
+    return (message->flags & TRP_MESSAGE_SHARED) != 0 ? trp_body_headers(trp_message_body(message))
+                                                      : trp_view_make(NULL, 0);
 }
 
 /* ---- system messages ------------------------------------------------------------------------- */

@@ -252,6 +252,19 @@ TRP_NOINLINE troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, 
     return TROUPE_OK;
 }
 
+/* The link takes a tell's headers from a shared body. */
+static void send_with_headers(trp_dispatcher_t *d, trp_outgoing_t *out, trp_view_t headers)
+{
+    out->shared = trp_body_with_headers(d->runtime->depot, out->type,
+                                        trp_view_make(out->data, out->size), headers);
+    if (out->shared == NULL) {
+        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, out->to, out->sender, out->type, NULL);
+        return;
+    }
+    (void)send_to_link(d, out);
+    trp_body_unref(out->shared);
+}
+
 void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
@@ -277,7 +290,11 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
         out.data = NULL;
         out.size = out.shared->size;
     }
-    (void)send_to_link(d, &out);
+    if ((message->shape & TRP_SHAPE_HEADERS) != 0) {
+        send_with_headers(d, &out, trp_message_headers(message));
+    } else {
+        (void)send_to_link(d, &out);
+    }
     trp_message_free(&d->pool, message);
 }
 

@@ -122,14 +122,23 @@ void trp_body_unref(trp_body_t *body)
     }
 }
 
-trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size)
+trp_body_t *trp_body_with_headers(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
+                                  trp_view_t headers)
 {
-    trp_body_t *body = trp_body_new(depot, size, false);
+    trp_body_t *body = trp_body_new(depot, bytes.size + headers.size, false);
     if (body != NULL) {
         body->type = type;
-        trp_copy(body->data, data, size);
+        body->size = bytes.size;
+        body->headers_size = headers.size;
+        trp_copy(body->data, bytes.data, bytes.size);
+        trp_copy(body->data + bytes.size, headers.data, headers.size);
     }
     return body;
+}
+
+trp_body_t *trp_body_copy(trp_depot_t *depot, uint16_t type, const void *data, size_t size)
+{
+    return trp_body_with_headers(depot, type, trp_view_make(data, size), trp_view_make(NULL, 0));
 }
 
 TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)

@@ -31,6 +31,11 @@ typedef struct trp_link trp_link_t;
 #define TRP_LINK_ROUTE_TRAILER 4u
 #define TRP_LINK_ROUTE_NO_TRAILER 2u
 
+typedef struct trp_link_trailer {
+    trp_view_t keys; /* The keys of groups, 8 bytes each. */
+    trp_view_t headers;
+} trp_link_trailer_t;
+
 /* A name with this node's id for it. */
 typedef struct trp_link_name {
     uint32_t id;         /* Below TRP_LINK_NAMES_MAX. */
@@ -46,8 +51,9 @@ typedef struct trp_link_publish {
     uint8_t route;
     bool has_token;
     bool is_priority;
-    uint64_t token;      /* For the receiving room. */
-    trp_outgoing_t body; /* sender, data or shared, size, type; `to` is not used. */
+    uint64_t token;             /* For the receiving room. */
+    trp_outgoing_t body;        /* sender, data or shared, size, type; `to` is not used. */
+    trp_link_trailer_t trailer; /* Left out if it is empty, or if the peer takes none. */
 } trp_link_publish_t;
 
 /* Puts a publish into dispatcher `d`'s batch for node `uid`, in order with its other messages to that
@@ -98,7 +104,7 @@ typedef struct trp_link_topic_in {
     bool is_dropped; /* It can't be delivered: unknown type, bad body, lost ... (count a drop). */
     troupe_drop_t reason; /* Why. */
     trp_view_t body;      /* The bytes as they came. */
-    trp_view_t trailer;
+    trp_link_trailer_t trailer;
     trp_deadline_t deadline;
     /* Borrowed; reference it to keep it. Not NULL for large bodies, and for types with a codec: then it
      * holds the object that was decoded. NULL: `body` is the body. */

@@ -105,7 +105,8 @@ static void confirm_dropped(trp_confirm_t *confirm)
     trp_route_cache_topic_t *topic =
         trp_route_cache_at(&confirm->shard->cache, confirm->topic_id, confirm->topic_generation);
     trp_body_t *body = confirm->body;
-    trp_publication_t what = {confirm->actor, 0, NULL, body, (uint32_t)body->size, body->type, 0};
+    trp_publication_t what = {
+        .sender = confirm->actor, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     if (topic != NULL) {
         trp_publish_drop(confirm->shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
     }
@@ -598,8 +599,8 @@ static void confirm_resend(trp_confirm_t *confirm, const trp_confirm_answer_t *a
         return;
     }
     trp_body_t *body = confirm->body;
-    const trp_publication_t what = {confirm->actor,       0,          NULL, body,
-                                    (uint32_t)body->size, body->type, 0};
+    const trp_publication_t what = {
+        .sender = confirm->actor, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     trp_routing_words_t words;
     confirm_words(confirm, &words);
     words.route |= TRP_ROUTE_GROUP;
@@ -649,7 +650,8 @@ static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t
     trp_pubsub_shard_t *shard = confirm->shard;
     trp_body_t *body = confirm->body;
     uint32_t len = topic->targets->node_len + topic->targets->group_len;
-    trp_publication_t what = {confirm->actor, 0, NULL, body, (uint32_t)body->size, body->type, 0};
+    trp_publication_t what = {
+        .sender = confirm->actor, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     trp_routing_words_t words;
     troupe_err_t err = confirm_note_missing(confirm);
     err = err == TROUPE_OK ? trp_pending_acks_begin(&confirm->awaited, len) : err;

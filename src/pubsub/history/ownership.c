@@ -147,8 +147,10 @@ troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t nod
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_publication_t what = {history_owner->self->id, 0,          NULL, body,
-                              (uint32_t)body->size,    body->type, 0};
+    trp_publication_t what = {.sender = history_owner->self->id,
+                              .shared = body,
+                              .size = (uint32_t)body->size,
+                              .type = body->type};
     bool is_sent = trp_publish_remote(history_owner->shard, path, node, &what, NULL);
     return is_sent ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }

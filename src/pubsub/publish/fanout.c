@@ -335,10 +335,12 @@ static TRP_NOINLINE trp_publish_reach_t fanout_wide(trp_pubsub_shard_t *shard,
     trp_subscribers_t *list = fanout_list_of(shard, topic, pattern);
     trp_publish_reach_t reach = {list->len, list->len};
     trp_publication_t shared = *what;
+    const size_t size = trp_publication_space(what);
     trp_body_t *body = NULL;
-    if (what->size > FANOUT_COPY_SIZE_MAX && what->shared == NULL &&
-        (size_t)what->size * list->len > runtime->options.ceiling / FANOUT_COPIES_SHARE) {
-        shared.shared = body = trp_body_copy(runtime->depot, what->type, what->data, what->size);
+    if (size > FANOUT_COPY_SIZE_MAX &&
+        size * list->len > runtime->options.ceiling / FANOUT_COPIES_SHARE &&
+        trp_publication_share(shard->d, &shared)) {
+        body = shared.shared;
     }
     if ((shard->relayed.len == 0 &&
          trp_depot_used(runtime->depot) <= runtime->options.ceiling / 4) ||

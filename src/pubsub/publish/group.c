@@ -661,7 +661,8 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
     if (refusal != TROUPE_OK) {
         return refusal;
     }
-    trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type, 0};
+    trp_publication_t what = {
+        .sender = self->id, .shared = body, .size = (uint32_t)body->size, .type = body->type};
     trp_choice_t choice = {.routing = routing, .key = key};
     trp_publish_pace(shard, topic, TROUPE_TO_GROUPS, self->id);
     if (topic->targets->group_len == 0) {

@@ -12,43 +12,30 @@
 
 #define HEADER_FIXED_SIZE 3u
 
-static trp_body_t *headers_body(trp_depot_t *depot, uint16_t type, trp_view_t bytes, size_t size)
+troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
+                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
+                                        trp_view_t *ret_encoded)
 {
-    trp_body_t *body = trp_body_new(depot, bytes.size + size, false);
-    if (body != NULL) {
-        body->type = type;
-        body->size = bytes.size;
-        body->headers_size = size;
-        trp_copy(body->data, bytes.data, bytes.size);
-    }
-    return body;
-}
-
-trp_body_t *trp_publish_headers_body_copy(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
-                                          trp_view_t headers)
-{
-    trp_body_t *body = headers_body(depot, type, bytes, headers.size);
-    if (body != NULL) {
-        trp_copy(body->data + bytes.size, headers.data, headers.size);
-    }
-    return body;
-}
-
-static troupe_err_t headers_measure(const troupe_header_t *headers, size_t len, size_t *ret_size)
-{
-    *ret_size = 0;
+    size_t size = 0;
     for (size_t i = 0; i < len; i++) {
         if (headers == NULL || headers[i].name.data == NULL || headers[i].name.size == 0 ||
             headers[i].name.size > UINT8_MAX ||
             (headers[i].value.data == NULL && headers[i].value.size > 0)) {
             return TROUPE_EINVAL;
         }
-        *ret_size += HEADER_FIXED_SIZE + headers[i].name.size + headers[i].value.size;
-        if (headers[i].value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX ||
-            *ret_size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
+        const troupe_header_t header = headers[i];
+        uint8_t *at = buffer + size;
+        size += HEADER_FIXED_SIZE + header.name.size + header.value.size;
+        if (header.value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX ||
+            size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
             return TROUPE_ETOOBIG;
         }
+        at[0] = (uint8_t)header.name.size;
+        trp_store_le16(at + 1, (uint16_t)header.value.size);
+        trp_copy(at + HEADER_FIXED_SIZE, header.name.data, header.name.size);
+        trp_copy(at + HEADER_FIXED_SIZE + header.name.size, header.value.data, header.value.size);
     }
+    *ret_encoded = (trp_view_t){buffer, size};
     return TROUPE_OK;
 }
 
@@ -56,27 +43,14 @@ troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp
                                           const troupe_header_t *headers, size_t len,
                                           trp_body_t **ret_body)
 {
-    size_t size = 0;
-    troupe_err_t err = headers_measure(headers, len, &size);
+    uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    trp_view_t encoded;
+    troupe_err_t err = trp_publish_headers_encode(headers, len, buffer, &encoded);
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_body_t *body = headers_body(depot, type, bytes, size);
-    if (body == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
-    uint8_t *at = body->data + bytes.size;
-    for (size_t i = 0; i < len; i++) {
-        const troupe_header_t *header = &headers[i];
-        at[0] = (uint8_t)header->name.size;
-        trp_store_le16(at + 1, (uint16_t)header->value.size);
-        at += HEADER_FIXED_SIZE;
-        trp_copy(at, header->name.data, header->name.size);
-        trp_copy(at + header->name.size, header->value.data, header->value.size);
-        at += header->name.size + header->value.size;
-    }
-    *ret_body = body;
-    return TROUPE_OK;
+    *ret_body = trp_body_with_headers(depot, type, bytes, encoded);
+    return *ret_body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
 }
 
 bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
@@ -99,11 +73,7 @@ bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header)
 bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
                               troupe_header_t *ret_header)
 {
-    const trp_body_t *body = NULL;
-    if (message != NULL && (message->flags & TRP_MESSAGE_SHARED) != 0) {
-        memcpy(&body, trp_message_payload(message), sizeof(body));
-    }
-    trp_view_t rest = trp_publish_headers_of(body);
+    trp_view_t rest = message != NULL ? trp_message_headers(message) : trp_view_make(NULL, 0);
     troupe_header_t header;
     for (size_t i = 0; trp_publish_headers_next(&rest, &header); i++) {
         if (name != NULL

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Headers of a publish. They lie behind the bytes of a shared body, so a publish without headers pays nothing.
+/* The encoding of headers, in a cell, in a shared body and on the wire:
  *
  *     | name size u8 | value size u16 | name | value | ...
  *
@@ -15,21 +15,14 @@
 #include "actor/api/message.h"
 #include "base/view.h"
 
-/* A shared body with copies of both. NULL at the ceiling. */
-trp_body_t *trp_publish_headers_body_copy(trp_depot_t *depot, uint16_t type, trp_view_t body,
-                                          trp_view_t headers);
-/* The same from a program's headers. EINVAL, ETOOBIG, EOVERLOAD. */
+/* Encodes a program's headers into `buffer`. EINVAL, ETOOBIG. */
+troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t len,
+                                        uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
+                                        trp_view_t *ret_encoded);
+/* A shared body with copies of the bytes and of a program's headers. EINVAL, ETOOBIG, EOVERLOAD. */
 troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp_view_t body,
                                           const troupe_header_t *headers, size_t len,
                                           trp_body_t **ret_body);
-
-/* `body` may be NULL. */
-static inline trp_view_t trp_publish_headers_of(const trp_body_t *body)
-{
-    return body != NULL && !body->is_object
-               ? trp_view_make(body->data + body->size, body->headers_size)
-               : trp_view_make(NULL, 0);
-}
 
 /* Takes the first header off `rest`, which may be a peer's bytes. False: there is none. */
 bool trp_publish_headers_next(trp_view_t *rest, troupe_header_t *ret_header);

@@ -10,7 +10,6 @@
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/text.h"
-#include "pubsub/publish/headers.h"
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
@@ -18,8 +17,7 @@ trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t 
                                    uint32_t words, size_t spare)
 {
     const size_t ceiling = d->runtime->options.ceiling;
-    const size_t size = (what->shared != NULL ? sizeof(what->shared) : what->size) + spare +
-                        trp_deadline_size(what->deadline);
+    const size_t size = trp_publication_space(what) + spare;
     /* The other half of the reserve stays free for system messages. */
     trp_message_t *message =
         trp_budget_must_wait(d->runtime, TRP_BUDGET_INTAKE) &&
@@ -36,6 +34,14 @@ trp_message_t *trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t 
     return NULL;
 }
 
+bool trp_publication_share(trp_dispatcher_t *d, trp_publication_t *what)
+{
+    what->shared = trp_body_with_headers(d->runtime->depot, what->type,
+                                         trp_view_make(what->data, what->size), what->headers);
+    what->headers.size = what->shared != NULL ? 0 : what->headers.size;
+    return what->shared != NULL;
+}
+
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
                         trp_routing_words_t *ret_words)
 {
@@ -49,7 +55,9 @@ void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
     ret_what->size = message->size;
     ret_what->type = message->type;
     ret_what->deadline = trp_message_deadline(message);
+    ret_what->headers = trp_message_headers(message);
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
+        ret_what->headers.size = 0;
         memcpy(&ret_what->shared, ret_what->data, sizeof(ret_what->shared));
         ret_what->data = NULL;
         ret_what->size = (uint32_t)ret_what->shared->size;
@@ -205,26 +213,6 @@ static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic
     return true;
 }
 
-/*     | body | number of keys u32 | keys | headers | size of these three u32 |      NULL at the ceiling. */
-static trp_body_t *outgoing_with_trailer(trp_dispatcher_t *d, const trp_publication_t *what,
-                                         trp_view_t keys)
-{
-    trp_view_t headers = trp_publish_headers_of(what->shared);
-    size_t size = sizeof(uint32_t) + keys.size + headers.size;
-    trp_body_t *body = trp_body_new(d->runtime->depot, what->size + size + sizeof(uint32_t), false);
-    if (body != NULL) {
-        uint8_t *at = body->data + what->size;
-        body->type = what->type;
-        trp_copy(body->data, what->shared != NULL ? trp_body_bytes(what->shared) : what->data,
-                 what->size);
-        trp_store_le32(at, (uint32_t)(keys.size / sizeof(uint64_t)));
-        trp_copy(at + sizeof(uint32_t), keys.data, keys.size);
-        trp_copy(at + sizeof(uint32_t) + keys.size, headers.data, headers.size);
-        trp_store_le32(at + size, (uint32_t)size);
-    }
-    return body;
-}
-
 /* The long way: any body, sender and route. */
 static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
                                       const trp_route_cache_topic_t *topic, uint64_t node,
@@ -234,7 +222,6 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
     const trp_atom_t *group = NULL;
     trp_link_publish_t publish = {.is_priority = trp_topic_is_priority(topic)};
-    trp_body_t *extended = NULL;
     trp_link_t *link = shard->pubsub->link;
     outgoing_name(topic->name, &publish.topic);
     if (words != NULL) {
@@ -262,19 +249,12 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     publish.body.deadline = what->deadline;
     publish.body.is_lossy = (words != NULL && words->never_wait) ||
                             trp_snapshot_slow_node(topic->targets) != TROUPE_SLOW_NODE_PARK;
-    if (TRP_UNLIKELY(keys.size + trp_publish_headers_of(what->shared).size > 0) && link != NULL &&
-        (publish.route & TRP_ROUTE_CONFIRM) == 0 && trp_link_takes_trailers(shard->d, node)) {
-        extended = outgoing_with_trailer(shard->d, what, keys);
-        publish.route |= TRP_LINK_ROUTE_TRAILER;
-        publish.body.shared = extended;
-        publish.body.size = extended != NULL ? extended->size : 0;
-        verdict.reason = TROUPE_DROP_OVERLOAD;
-        link = extended != NULL ? link : NULL;
+    if ((publish.route & TRP_ROUTE_CONFIRM) == 0) {
+        publish.trailer = (trp_link_trailer_t){keys, trp_publication_headers(what)};
     }
     if (TRP_LIKELY(link != NULL)) {
         verdict = trp_link_publish(link, shard->d, node, &publish);
     }
-    troupe_body_unref(&extended);
     trp_intern_unref(&shard->pubsub->names, &group);
     return outgoing_done(shard, topic, what, verdict);
 }
@@ -284,7 +264,7 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         const trp_routing_words_t *words)
 {
     if (TRP_LIKELY(words == NULL && what->shared == NULL &&
-                   (what->sender_node | what->deadline) == 0 &&
+                   (what->sender_node | what->deadline | what->headers.size) == 0 &&
                    trp_publish_brief(shard->d, topic, node, what))) {
         return true;
     }

@@ -24,7 +24,16 @@ typedef struct trp_publication {
     uint32_t size;
     uint16_t type;
     trp_deadline_t deadline; /* Of a request. */
+    trp_view_t headers;      /* Empty with `shared`, which holds its own. */
 } trp_publication_t;
+
+static inline trp_view_t trp_publication_headers(const trp_publication_t *what)
+{
+    return what->shared != NULL ? trp_body_headers(what->shared) : what->headers;
+}
+
+/* Moves the bytes and headers into a shared body, which the caller must release. False at the ceiling. */
+bool trp_publication_share(trp_dispatcher_t *d, trp_publication_t *what);
 
 static inline troupe_ref_t trp_publication_sender(const trp_pubsub_shard_t *shard,
                                                   const trp_publication_t *what)
@@ -115,6 +124,20 @@ static inline uint32_t trp_published_id(trp_view_t name)
     (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 3) * sizeof(uint64_t) -     \
      TRP_PUBLISHED_NAME_EXTRA - TRP_ATOM_SIZE_MAX)
 
+/* The bytes that a cell needs for the publication. */
+static TRP_ALWAYS_INLINE size_t trp_publication_space(const trp_publication_t *what)
+{
+    return (what->shared != NULL ? sizeof(what->shared) : what->size) +
+           (what->headers.size > 0 ? trp_message_headers_space(what->headers.size)
+                                   : trp_deadline_size(what->deadline));
+}
+
+/* Shares a publication that is too large for a cell. False at the ceiling. */
+static inline bool trp_publication_fit(trp_dispatcher_t *d, trp_publication_t *what)
+{
+    return trp_publication_space(what) <= TRP_PUBLISH_INLINE_MAX || trp_publication_share(d, what);
+}
+
 /* The publication that a cell holds, and its routing words (all 0 for a plain one). */
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
                         trp_routing_words_t *ret_words);
@@ -196,10 +219,8 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
 {
     trp_dispatcher_t *d = shard->d;
     bool is_foreign = what->sender_node != 0;
-    size_t room = what->shared != NULL ? sizeof(what->shared) : what->size;
-    trp_message_t *message =
-        trp_message_take(&d->pool, words + (is_foreign ? 1 : 0),
-                         room + spare + trp_deadline_size(what->deadline), false);
+    trp_message_t *message = trp_message_take(&d->pool, words + (is_foreign ? 1 : 0),
+                                              trp_publication_space(what) + spare, false);
     if (TRP_UNLIKELY(message == NULL) &&
         (message = trp_publish_refused(d, what, words, spare)) == NULL) {
         return NULL;
@@ -208,6 +229,9 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     message->size = what->size;
     message->type = what->type;
     trp_message_set_deadline(message, what->deadline);
+    if (what->headers.size > 0) {
+        trp_message_set_headers(message, what->headers);
+    }
     if (TRP_UNLIKELY(is_foreign)) {
         message->flags |= TRP_MESSAGE_FOREIGN;
         trp_message_extension(message)[0] = what->sender_node;
@@ -238,7 +262,7 @@ static inline bool trp_topic_is_priority(const trp_route_cache_topic_t *topic)
     return atomic_load_explicit(&topic->targets->is_priority, memory_order_relaxed);
 }
 
-/* The short way to another node, for inline bytes from this node without a deadline. False: nothing was done. */
+/* The short way to another node, for inline bytes from this node without a deadline or headers. False: nothing was done. */
 static TRP_ALWAYS_INLINE bool trp_publish_brief(trp_dispatcher_t *d,
                                                 const trp_route_cache_topic_t *topic, uint64_t node,
                                                 const trp_publication_t *what)

@@ -92,15 +92,12 @@ static TRP_NOINLINE troupe_err_t publish_large(trp_pubsub_shard_t *shard,
                                                trp_route_cache_topic_t *topic,
                                                trp_publication_t *what)
 {
-    trp_body_t *body = trp_body_copy(shard->d->runtime->depot, what->type, what->data, what->size);
-    if (body == NULL) {
+    if (!trp_publication_share(shard->d, what)) {
         trp_events_overload(shard->d);
         return TROUPE_EOVERLOAD;
     }
-    what->data = NULL;
-    what->shared = body;
     publish_go(shard, topic, what);
-    trp_body_unref(body);
+    trp_body_unref(what->shared);
     return TROUPE_OK;
 }
 
@@ -116,7 +113,8 @@ static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe
     if (refusal != TROUPE_OK) {
         return refusal;
     }
-    trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id, 0};
+    trp_publication_t what = {
+        .sender = self->id, .data = body.data, .size = (uint32_t)body.size, .type = type.id};
     if (TRP_UNLIKELY(body.size > TRP_PUBLISH_INLINE_MAX)) {
         return publish_large(shard, topic, &what);
     }
@@ -149,7 +147,8 @@ static TRP_NOINLINE TRP_FLATTEN troupe_err_t publish_far(troupe_actor_t *self,
                                                          size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    const trp_publication_t what = {self->id, 0, body, NULL, (uint32_t)size, type.id, 0};
+    const trp_publication_t what = {
+        .sender = self->id, .data = body, .size = (uint32_t)size, .type = type.id};
     if (TRP_LIKELY(body != NULL && size <= TRP_PUBLISH_INLINE_MAX &&
                    trp_types_fits(d->types, type, size) && !trp_send_is_closed(d) &&
                    trp_publish_brief(d, topic, topic->targets->nodes[0], &what))) {
@@ -283,7 +282,8 @@ troupe_err_t troupe_publish_shared(troupe_actor_t *self, troupe_topic_t handle, 
         err = trp_publish_admit(shard, topic, trp_body_weight(body));
     }
     if (err == TROUPE_OK) {
-        trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type, 0};
+        trp_publication_t what = {
+            .sender = self->id, .shared = body, .size = (uint32_t)body->size, .type = body->type};
         publish_go(shard, topic, &what);
     }
     return err;

@@ -51,7 +51,7 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     }
 }
 
-/* Checks the body, and copies it into a shared one if it has headers or is large. */
+/* Checks the body, and copies it into a shared one if it is large. */
 static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                     const troupe_publish_options_t *options,
                                     const trp_letter_spec_t *spec)
@@ -66,19 +66,20 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
         return refusal;
     }
     const trp_choice_t choice = {options->routing, options->never_wait, options->key};
-    trp_publication_t what = {spec->sender,  0, spec->body, NULL, (uint32_t)spec->size,
-                              spec->type.id, 0};
+    trp_publication_t what = {.sender = spec->sender,
+                              .data = spec->body,
+                              .size = (uint32_t)spec->size,
+                              .type = spec->type.id};
     what.deadline = trp_id_is_ask(spec->sender) ? trp_ask_deadline(d, spec->sender) : 0;
-    if (options->headers_len > 0 || spec->size > TRP_PUBLISH_INLINE_MAX) {
-        troupe_err_t err = trp_publish_headers_body_new(
-            d->runtime->depot, what.type, trp_view_make(spec->body, spec->size), options->headers,
-            options->headers_len, &what.shared);
-        if (err == TROUPE_EOVERLOAD) {
-            trp_events_overload(d);
-        }
-        if (err != TROUPE_OK) {
-            return err;
-        }
+    uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    const troupe_err_t err =
+        trp_publish_headers_encode(options->headers, options->headers_len, headers, &what.headers);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!trp_publication_fit(d, &what)) {
+        trp_events_overload(d);
+        return TROUPE_EOVERLOAD;
     }
     if (!options->never_wait) {
         trp_publish_pace(shard, topic, options->to, what.sender);

@@ -18,12 +18,17 @@
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
+typedef struct port_options {
+    trp_port_extra_t extra;
+    trp_view_t headers;
+} port_options_t;
+
 typedef struct port_publish {
     trp_view_t name; /* Empty: by handle. */
     troupe_topic_t handle;
     troupe_type_t type;
     trp_view_t body;
-    trp_port_extra_t *extra; /* NULL: none. */
+    const port_options_t *options; /* NULL: none. */
     trp_port_publisher_t *publisher;
 } port_publish_t;
 
@@ -64,7 +69,7 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
                                           const port_publish_t *publish, bool with_name)
 {
     trp_port_buffer_t *buffer = publisher->filling;
-    const trp_port_extra_t *extra = publish->extra;
+    const trp_port_extra_t *extra = publish->options != NULL ? &publish->options->extra : NULL;
     const trp_port_record_t record = {
         (uint32_t)publish->body.size,
         (uint16_t)(publish->type.id | (extra != NULL ? TRP_PORT_EXTRA : 0)),
@@ -74,7 +79,8 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
     memcpy(begin, &record, sizeof(record));
     if (extra != NULL) {
         memcpy(at, extra, sizeof(*extra));
-        at += sizeof(*extra);
+        trp_copy(at + sizeof(*extra), publish->options->headers.data, extra->headers_size);
+        at += sizeof(*extra) + trp_port_pad(extra->headers_size);
     }
     if (extra != NULL && extra->shared != NULL) {
         buffer->weight +=
@@ -97,7 +103,8 @@ static TRP_NOINLINE troupe_err_t port_pace(const port_publish_t *publish, uint64
                                            bool is_refused)
 {
     trp_port_publisher_t *publisher = publish->publisher;
-    const trp_port_extra_t extra = publish->extra != NULL ? *publish->extra : (trp_port_extra_t){0};
+    const trp_port_extra_t extra =
+        publish->options != NULL ? publish->options->extra : (trp_port_extra_t){0};
     trp_pubsub_t *pubsub = publisher->runtime->topics.context;
     const trp_atom_t *interned = NULL;
     troupe_err_t err = TROUPE_OK;
@@ -220,13 +227,16 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
         (!troupe_ref_is_none(options->from) && options->from.node != runtime->uid)) {
         return TROUPE_EINVAL;
     }
-    trp_port_extra_t extra = {NULL,
-                              options->from.id,
-                              {options->routing, options->never_wait, options->key},
-                              options->to,
-                              *request};
-    troupe_err_t err = TROUPE_OK;
-    if (options->headers_len > 0 || publish.body.size > TRP_PORT_INLINE_MAX) {
+    port_options_t with = {
+        .extra = {.sender = options->from.id,
+                  .choice = {options->routing, options->never_wait, options->key},
+                  .to = options->to,
+                  .request = *request}};
+    uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
+    troupe_err_t err =
+        trp_publish_headers_encode(options->headers, options->headers_len, headers, &with.headers);
+    if (err == TROUPE_OK &&
+        publish.body.size + trp_port_pad(with.headers.size) > TRP_PORT_INLINE_MAX) {
         if (trp_is_throttled(runtime) && !options->never_wait) {
             const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
             err = trp_handle_try(&port->handle, timeout_ms, port_await_memory, &publish);
@@ -236,13 +246,16 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
             (void)!port_pace(&publish, 0, true);
             return err;
         }
-        err = trp_publish_headers_body_new(runtime->depot, publish.type.id, publish.body,
-                                           options->headers, options->headers_len, &extra.shared);
+        with.extra.shared =
+            trp_body_with_headers(runtime->depot, publish.type.id, publish.body, with.headers);
+        err = with.extra.shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
+    } else {
+        with.extra.headers_size = (uint32_t)with.headers.size;
     }
-    publish.extra = &extra;
+    publish.options = &with;
     err = err == TROUPE_OK ? port_send(port, &publish, timeout_ms) : err;
     if (err != TROUPE_OK) {
-        troupe_body_unref(&extra.shared);
+        troupe_body_unref(&with.extra.shared);
     }
     return err;
 }
@@ -443,8 +456,8 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
     if (err == TROUPE_OK) {
         uint32_t timeout_ms =
             options->timeout_ms != 0 ? options->timeout_ms : PORT_CONFIRM_TIMEOUT_MS;
-        trp_port_extra_t extra = {.to = options->to_groups ? TROUPE_TO_GROUPS
-                                                           : TROUPE_TO_SUBSCRIBERS};
+        const port_options_t with = {.extra.to = options->to_groups ? TROUPE_TO_GROUPS
+                                                                    : TROUPE_TO_SUBSCRIBERS};
         port_call_t call = {topic, options, .type = type, .body = {body, size}};
         trp_thread_ask_t ask = {.start = port_confirm_start,
                                 .context = &call,
@@ -453,7 +466,7 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
                                 .replies_max = 1};
         ask.deadline_ns = trp_clock_now() + trp_clock_from_ms((uint64_t)timeout_ms +
                                                               options->wait_ms + PORT_GRACE_MS);
-        publish.extra = &extra;
+        publish.options = &with;
         if (trp_is_throttled(port->runtime)) {
             err = trp_handle_try(&port->handle, timeout_ms, port_pace_confirmed, &publish);
             err = err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;

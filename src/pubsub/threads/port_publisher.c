@@ -122,11 +122,16 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
         at += sizeof(record);
         if (TRP_UNLIKELY((record.type & TRP_PORT_EXTRA) != 0)) {
             extra = (const trp_port_extra_t *)(const void *)at;
-            at += sizeof(*extra);
+            at += sizeof(*extra) + trp_port_pad(extra->headers_size);
         }
-        const trp_publication_t what = {
-            extra->sender != 0 ? extra->sender : actor, 0, at, extra->shared, record.size,
-            (uint16_t)(record.type & ~TRP_PORT_EXTRA),  0};
+        const trp_publication_t what = {extra->sender != 0 ? extra->sender : actor,
+                                        0,
+                                        at,
+                                        extra->shared,
+                                        record.size,
+                                        (uint16_t)(record.type & ~TRP_PORT_EXTRA),
+                                        0,
+                                        {(const uint8_t *)(extra + 1), extra->headers_size}};
         at += extra->shared == NULL ? trp_port_pad(record.size) : 0;
         if (record.name_size > 0 && self != NULL) {
             buffer->topic = trp_view_make(at, record.name_size);
@@ -136,7 +141,7 @@ static void port_publish_buffer(trp_dispatcher_t *d, troupe_actor_t *self,
         if (TRP_UNLIKELY(topic == NULL)) {
             port_drop(d, &what, extra, self == NULL ? TROUPE_DROP_STOPPED : TROUPE_DROP_OVERLOAD);
         } else if (TRP_LIKELY(extra->to == TROUPE_TO_SUBSCRIBERS && !extra->choice.never_wait)) {
-            if (!trp_topic_has_one_node(topic) || what.shared != NULL ||
+            if (!trp_topic_has_one_node(topic) || what.shared != NULL || what.headers.size > 0 ||
                 !trp_publish_brief(d, topic, topic->targets->nodes[0], &what)) {
                 trp_publish_all(shard, topic, &what, TRP_SCOPE_ALL);
             }

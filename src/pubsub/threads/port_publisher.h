@@ -9,7 +9,7 @@
  * It stops in the middle of its buffer, because the buffers of many ports together would overflow a link's queue. The
  * other buffer then fills, and the threads wait. For a slow subscriber they wait before they write.
  *
- *     record: | size u32 | type u16 | name size u16 | [ trp_port_extra_t ] | body | name |     each part padded to 8
+ *     record: | size u32 | type u16 | name size u16 | [ trp_port_extra_t | headers ] | body | name |   each padded to 8
  *
  * A name size of 0 means the topic of the record before.
  *
@@ -27,7 +27,7 @@
 
 #define TRP_PORT_BUFFER_SIZE (64u * 1024u) /* A buffer with so many bytes is full, */
 #define TRP_PORT_SHARED_FACTOR 16u         /* or with so many times that in shared bodies. */
-#define TRP_PORT_INLINE_MAX (8u * 1024u)   /* Larger bodies are shared ones. */
+#define TRP_PORT_INLINE_MAX (8u * 1024u)   /* A larger body, with its headers, is shared. */
 #define TRP_PORT_FLOOD_SIZE 1024u          /* A buffer with this weight is part of a flood. */
 #define TRP_PORT_EXTRA 0x8000u             /* Bit of a record's type. */
 
@@ -44,6 +44,7 @@ typedef struct trp_port_extra {
     uint64_t sender;    /* 0: the port's actor. */
     trp_choice_t choice;
     troupe_publish_to_t to;
+    uint32_t headers_size;      /* 0 with `shared`. */
     trp_port_request_t request; /* Without an inbox: it is none. */
 } trp_port_extra_t;
 

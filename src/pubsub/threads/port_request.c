@@ -21,8 +21,11 @@ static trp_message_t *answer_make(trp_dispatcher_t *d, trp_message_t *message,
     trp_body_t *body = NULL;
     if (message != NULL && (message->flags & TRP_MESSAGE_SHARED) != 0) {
         body = trp_body_ref(trp_message_body(message));
-    } else if (reply->size > TRP_PUBLISH_INLINE_MAX) {
-        body = trp_body_copy(d->runtime->depot, reply->type.id, reply->body, reply->size);
+    } else if (message != NULL &&
+               (reply->size > TRP_PUBLISH_INLINE_MAX || trp_message_headers(message).size > 0)) {
+        body = trp_body_with_headers(d->runtime->depot, reply->type.id,
+                                     trp_view_make(reply->body, reply->size),
+                                     trp_message_headers(message));
         if (body == NULL) {
             return NULL;
         }

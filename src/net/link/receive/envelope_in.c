@@ -10,6 +10,7 @@
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
+#include "net/link/wire/trailer.h"
 
 /* ---- one envelope ---------------------------------------------------------------------------- */
 
@@ -154,20 +155,6 @@ trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming)
     };
 }
 
-/* False: the body is too short for its trailer. */
-static bool incoming_split(trp_envelope_in_t *incoming, trp_view_t *ret_trailer)
-{
-    trp_view_t *body = &incoming->body;
-    size_t size = body->size >= sizeof(uint32_t) ? body->size - sizeof(uint32_t) : 0;
-    if (size == 0 || trp_load_le32(body->data + size) > size) {
-        return incoming->is_lost;
-    }
-    body->size = size - trp_load_le32(body->data + size);
-    *ret_trailer = trp_view_make(body->data + body->size, size - body->size);
-    incoming->shared = NULL;
-    return true;
-}
-
 /* Returns true if a subscriber here took the publish, or it was otherwise counted. */
 static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
 {
@@ -176,7 +163,8 @@ static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
     bool is_sound = true;
     if (TRP_UNLIKELY((in.route & (TRP_LINK_ROUTE_TRAILER | TRP_LINK_ROUTE_NO_TRAILER)) ==
                      TRP_LINK_ROUTE_TRAILER)) {
-        is_sound = incoming_split(&incoming, &in.trailer);
+        is_sound = trp_wire_take_trailer(&incoming.body, &in.trailer) || incoming.is_lost;
+        incoming.shared = NULL;
         in.body = incoming.body;
         in.route &= (uint8_t)~TRP_LINK_ROUTE_TRAILER;
     }

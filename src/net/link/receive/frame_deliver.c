@@ -11,10 +11,12 @@
 #include "base/copy.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/wire/run.h"
+#include "net/link/wire/trailer.h"
 
 /* Receivers run after each group of messages, for at most one time slice per frame. */
 #define DELIVER_GROUP 128u
 #define DELIVER_SLICE_NS (UINT64_C(100) * TRP_NS_PER_US)
+#define DELIVER_NO_HEADERS ((trp_view_t){NULL, 0})
 
 /* One dispatcher's work on one frame. */
 typedef struct deliver_state {
@@ -106,11 +108,16 @@ static TRP_ALWAYS_INLINE bool deliver_is_plain(const deliver_state_t *delivery, 
 /* Builds the message like trp_deliver_user, without its special cases. NULL without memory. */
 static TRP_ALWAYS_INLINE trp_message_t *deliver_message(const deliver_state_t *delivery,
                                                         const uint8_t *at, uint64_t target,
-                                                        trp_view_t body)
+                                                        trp_view_t body, trp_view_t headers)
 {
-    trp_message_t *message = trp_message_take(&delivery->d->pool, 1, body.size, false);
+    const size_t space = headers.size > 0 ? trp_message_headers_space(headers.size) : 0;
+    trp_message_t *message = trp_message_take(&delivery->d->pool, 1, body.size + space, false);
     if (TRP_UNLIKELY(message == NULL)) {
         return NULL;
+    }
+    if (headers.size > 0) {
+        message->size = (uint32_t)body.size;
+        trp_message_set_headers(message, headers);
     }
     message->flags = TRP_MESSAGE_FOREIGN;
     message->type = trp_load_le16(at + 6);
@@ -126,7 +133,8 @@ static TRP_ALWAYS_INLINE bool deliver_tell(const deliver_state_t *delivery, cons
                                            trp_view_t body)
 {
     trp_dispatcher_t *d = delivery->d;
-    trp_message_t *message = deliver_message(delivery, at, trp_load_le64(at + 8), body);
+    trp_message_t *message =
+        deliver_message(delivery, at, trp_load_le64(at + 8), body, DELIVER_NO_HEADERS);
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
@@ -154,9 +162,11 @@ static TRP_ALWAYS_INLINE troupe_actor_t *deliver_subscriber(const deliver_state_
 }
 
 static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, const uint8_t *at,
-                                              troupe_actor_t *cell, trp_view_t body)
+                                              troupe_actor_t *cell, trp_view_t body,
+                                              trp_view_t headers)
 {
-    trp_message_t *message = cell != NULL ? deliver_message(delivery, at, cell->id, body) : NULL;
+    trp_message_t *message =
+        cell != NULL ? deliver_message(delivery, at, cell->id, body, headers) : NULL;
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
@@ -164,6 +174,17 @@ static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, c
     trp_balance_enter(delivery->d, TRP_USER, TRP_MADE);
     trp_mailbox_append(delivery->d, cell, message);
     return true;
+}
+
+static TRP_NOINLINE void deliver_with_trailer(deliver_state_t *delivery, const uint8_t *at,
+                                              trp_view_t body)
+{
+    trp_link_trailer_t trailer;
+    if (body.size > TRP_ENVELOPE_IN_INLINE_MAX || !trp_wire_take_trailer(&body, &trailer) ||
+        !deliver_is_plain(delivery, at, body.size) ||
+        !deliver_publish(delivery, at, deliver_subscriber(delivery, at), body, trailer.headers)) {
+        deliver_other(delivery, at);
+    }
 }
 
 static TRP_NOINLINE void deliver_once(deliver_state_t *delivery, const uint8_t *at, trp_view_t body)
@@ -204,7 +225,7 @@ static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
                              : 0;
     if (len == 0) {
         return is_tell ? deliver_tell(delivery, at, body)
-                       : deliver_publish(delivery, at, cell, body);
+                       : deliver_publish(delivery, at, cell, body, DELIVER_NO_HEADERS);
     }
     if (!is_tell) {
         trp_balance_expand_many(d, len);
@@ -264,12 +285,18 @@ static TRP_ALWAYS_INLINE void deliver_one(deliver_state_t *delivery, const uint8
         } else if (TRP_UNLIKELY(!deliver_is_plain(delivery, at, body.size)) ||
                    !(kind == TRP_ENVELOPE_USER
                          ? deliver_tell(delivery, at, body)
-                         : deliver_publish(delivery, at, deliver_subscriber(delivery, at), body))) {
+                         : deliver_publish(delivery, at, deliver_subscriber(delivery, at), body,
+                                           DELIVER_NO_HEADERS))) {
             deliver_other(delivery, at);
         }
     } else if ((kind & TRP_ENVELOPE_RUN) != 0) {
         deliver_run(delivery, at);
         return;
+    } else if (at[4] == TRP_ENVELOPE_PLACED) {
+        if (trp_id_dispatcher(trp_load_le64(at + 8)) != delivery->d->index) {
+            return;
+        }
+        deliver_with_trailer(delivery, at, body);
     } else if (kind == TRP_ENVELOPE_NAME) {
         return;
     } else {

@@ -13,6 +13,7 @@
 #include "base/attr.h"
 #include "base/clock.h"
 #include "net/link/wire/run.h"
+#include "net/link/wire/trailer.h"
 
 #define TRP_FRAME_SCAN_SENDER_OFFSET 16u /* In an envelope. */
 #define TRP_FRAME_SCAN_TIME_OFFSET 8u    /* Offset of a timed type's time in the body. */
@@ -118,7 +119,7 @@ static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *scan, uint64_t tar
     return len;
 }
 
-/* A publish without flags. False: its topic has not been placed in this frame. */
+/* A publish with no flag but that of a trailer. False: its topic has not been placed in this frame. */
 static inline bool frame_scan_placed(trp_frame_scan_t *scan, uint8_t *at)
 {
     const uint64_t from = trp_load_le64(at + 8);
@@ -153,7 +154,7 @@ static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         scan->mask[word] |= found[word];
     }
-    if (len == 1 && group == 0 && at[5] == 0) {
+    if (len == 1 && group == 0 && (at[5] & ~TRP_WIRE_TRAILER_FLAG) == 0) {
         scan->placed[target % TRP_FRAME_SCAN_PLACED_LEN].from = target;
         scan->placed[target % TRP_FRAME_SCAN_PLACED_LEN].to =
             trp_frame_scan_place(topic, trp_frame_scan_first(found));
@@ -324,7 +325,8 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t 
         }
         if (TRP_LIKELY(at[4] == TRP_ENVELOPE_USER && at[5] == 0)) {
             frame_scan_message(scan, at, true);
-        } else if (TRP_UNLIKELY(at[4] != TRP_ENVELOPE_TOPIC || at[5] != 0 ||
+        } else if (TRP_UNLIKELY(at[4] != TRP_ENVELOPE_TOPIC ||
+                                (at[5] & ~TRP_WIRE_TRAILER_FLAG) != 0 ||
                                 !frame_scan_placed(scan, at))) {
             troupe_err_t err = frame_scan_other(scan, at, body_size);
             if (err != TROUPE_OK) {

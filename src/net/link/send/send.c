@@ -12,6 +12,7 @@
 #include "net/link/send/priority.h"
 #include "net/link/wire/ids_out.h"
 #include "net/link/wire/system_code.h"
+#include "net/link/wire/trailer.h"
 
 /* The queue limit for system messages, as a multiple of the limit for user messages. */
 #define SEND_SYSTEM_SHARE 4u
@@ -474,7 +475,8 @@ static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_pu
     if (body->shared != NULL) {
         *ret_bytes = trp_view_make(trp_body_bytes(body->shared), body->shared->size);
     }
-    return out->frame != NULL && ret_bytes->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
+    return out->frame != NULL && !publish->is_priority &&
+           ret_bytes->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
            (body->shared == NULL || !body->shared->is_object) &&
            send_knows_name(out, &publish->topic) && send_knows_name(out, &publish->group) &&
            trp_ids_out_knows_type(out, body->type);
@@ -497,6 +499,51 @@ static TRP_NOINLINE trp_remote_verdict_t send_priority(trp_outbox_t *outbox, trp
         verdict.parking = NULL;
     }
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+static trp_remote_verdict_t send_publish_slow(trp_outbox_t *outbox, trp_out_t *out,
+                                              const trp_link_publish_t *publish,
+                                              trp_envelope_t *envelope,
+                                              trp_remote_verdict_t verdict)
+{
+    if (publish->is_priority) {
+        return send_priority(outbox, out, publish, envelope, verdict);
+    }
+    const troupe_drop_t reason = send_any(outbox, out, &publish->body, publish, envelope);
+    return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+/* Writes body and trailer straight into the frame if possible, and otherwise joins them first. */
+static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *out,
+                                              const trp_link_publish_t *publish,
+                                              trp_envelope_t *envelope,
+                                              trp_remote_verdict_t verdict)
+{
+    trp_view_t bytes;
+    const bool is_plain = send_is_plain_publish(out, publish, &bytes);
+    const size_t size = bytes.size + trp_wire_trailer_size(&publish->trailer);
+    envelope->flags |= TRP_WIRE_TRAILER_FLAG;
+    if (is_plain && size <= TRP_LINK_ORDINARY_SIZE_MAX) {
+        envelope->size = (uint32_t)size;
+        uint8_t *to = trp_wire_put_envelope(out->frame->data + out->frame->size, envelope);
+        trp_store_le64(to + trp_wire_pad(size) - TRP_WIRE_ALIGN, 0);
+        trp_wire_put_with_trailer(to, bytes, &publish->trailer);
+        trp_outbox_wrote(outbox, out, trp_wire_envelope_size(envelope->flags, size), false);
+        return verdict;
+    }
+    trp_link_publish_t joined = *publish;
+    joined.body.size = size;
+    joined.body.shared = trp_body_new(outbox->link->runtime->depot, size, false);
+    if (joined.body.shared == NULL) {
+        return send_refused(TROUPE_DROP_OVERLOAD);
+    }
+    trp_wire_put_with_trailer(joined.body.shared->data, bytes, &publish->trailer);
+    /* The trailer may have moved the publish to the bulk lane. */
+    if (size <= TRP_LINK_ORDINARY_SIZE_MAX || send_admit(outbox, out, &joined.body, &verdict)) {
+        verdict = send_publish_slow(outbox, out, &joined, envelope, verdict);
+    }
+    trp_body_unref(joined.body.shared);
+    return verdict;
 }
 
 static const trp_out_t *send_find(trp_dispatcher_t *d, uint64_t uid)
@@ -571,16 +618,16 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
     };
     send_set_sender(outbox, &envelope, publish->body.sender);
     send_set_deadline(outbox, out, &envelope, publish->body.deadline);
-    if (TRP_UNLIKELY(publish->is_priority)) {
-        return send_priority(outbox, out, publish, &envelope, verdict);
+    if (publish->trailer.keys.size + publish->trailer.headers.size > 0 &&
+        atomic_load(&out->peer->takes_trailers)) {
+        return send_with_trailer(outbox, out, publish, &envelope, verdict);
     }
     trp_view_t bytes;
     if (TRP_LIKELY(send_is_plain_publish(out, publish, &bytes))) {
         send_finish(outbox, out, out->frame->data + out->frame->size, &envelope, bytes);
         return verdict;
     }
-    reason = send_any(outbox, out, &publish->body, publish, &envelope);
-    return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+    return send_publish_slow(outbox, out, publish, &envelope, verdict);
 }
 
 bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_brief_t *brief)
