@@ -99,6 +99,20 @@ typedef struct trp_inbox_reader {
 
 extern TRP_THREAD_LOCAL trp_inbox_reader_t trp_inbox_reader;
 
+/* ---- batches --------------------------------------------------------------------------------- */
+
+/* While a thread works off a batch of letters, its replies and asynchronous requests collect in the links' open frames.
+ * They leave when the batch ends, or after about a millisecond if the thread is held up. */
+
+/* Says how many sends the thread is expected to make. */
+void trp_send_batch_begin(uint32_t len);
+bool trp_send_batch_is_open(void);
+/* These replace trp_dispatcher_borrow_to_send and trp_dispatcher_give_back. With `may_wait`, the send may wait for others. */
+trp_dispatcher_t *trp_send_batch_borrow(trp_runtime_t *runtime, uint32_t index, bool may_wait);
+void trp_send_batch_give_back(trp_dispatcher_t *d, bool may_wait);
+/* Sends what has collected on that node. */
+void trp_send_batch_end(trp_runtime_t *runtime);
+
 /* ---- asking ---------------------------------------------------------------------------------- */
 
 /* Polled ten times a second while the thread waits. */

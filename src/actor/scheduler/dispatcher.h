@@ -95,6 +95,10 @@ typedef struct trp_dispatcher_core {
     int borrower_cancel_state;
     _Atomic uint64_t sent_at; /* When a borrower last sent. */
     bool is_sending;
+    /* threads/send_batch.c */
+    bool keeps_frames_open; /* The borrower will send more. */
+    uint64_t batched_at;    /* When it last did so; 0: `flush` is not set. */
+    trp_alarm_t flush;
     trp_flow_control_t flow;
     trp_mailbox_depths_t gauges;
     trp_injector_t injector;

@@ -658,10 +658,11 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     }
 }
 
-void trp_dispatcher_run_only(trp_dispatcher_t *d, uint64_t actor)
+void trp_dispatcher_run_helpers(trp_dispatcher_t *d)
 {
-    for (uint32_t i = 0; i < BORROW_TURNS && d->run_first != NULL && d->run_first->id == actor &&
-                         d->run_first->urgent == NULL;
+    for (uint32_t i = 0;
+         i < BORROW_TURNS && d->run_first != NULL &&
+         (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 && d->run_first->urgent == NULL;
          i++) {
         trp_activation_run(d);
     }
@@ -674,8 +675,9 @@ void trp_dispatcher_give_back(trp_dispatcher_t *d)
     trp_waker_t *waker = &core->channel_set.waker;
     dispatcher_publish(d);
     trp_channel_set_settle(&core->channel_set);
-    bool must_wake =
-        runtime->remote.flush != NULL && runtime->remote.flush(runtime->remote.context, d);
+    bool must_wake = !core->keeps_frames_open && runtime->remote.flush != NULL &&
+                     runtime->remote.flush(runtime->remote.context, d);
+    core->keeps_frames_open = false;
     trp_here = core->borrower_here;
     core->borrower_here = NULL;
     core->is_in_task = false;

@@ -124,29 +124,49 @@ static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     remote_end(d->runtime, &request);
 }
 
+/* Takes the request over, unless it fails. */
+static troupe_err_t external_send_body(trp_runtime_t *runtime, uint32_t index,
+                                       remote_request_t *request, bool may_borrow, bool is_reply)
+{
+    trp_dispatcher_t *d = may_borrow ? trp_send_batch_borrow(runtime, index, is_reply) : NULL;
+    if (d == NULL) {
+        return trp_runtime_post_task(
+            runtime, index, &(trp_task_t){remote_task, remote_abandon, request, sizeof(*request)});
+    }
+    remote_task(d, request, sizeof(*request));
+    trp_send_batch_give_back(d, is_reply);
+    return TROUPE_OK;
+}
+
 static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
-                                         const trp_external_letter_t *letter)
+                                         const trp_external_letter_t *letter, bool is_reply)
 {
     const trp_remote_port_t *remote = &runtime->remote;
-    remote_request_t request = {letter->to, letter->from.id, external_body(runtime, letter), NULL};
-    if (request.body == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
-    troupe_err_t err = TROUPE_OK;
-    if (remote->reserve != NULL) {
-        err = remote->reserve(remote->context, letter->to.node, letter->size, letter->deadline_ns,
-                              &request.reservation);
-    }
-    trp_dispatcher_t *d = err == TROUPE_OK ? trp_dispatcher_borrow_to_send(runtime, index) : NULL;
+    remote_request_t request = {letter->to, letter->from.id, NULL, NULL};
+    troupe_err_t err = remote->reserve == NULL
+                           ? TROUPE_OK
+                           : remote->reserve(remote->context, letter->to.node, letter->size,
+                                             letter->deadline_ns, &request.reservation);
+    /* A large body is copied before the dispatcher is borrowed, and a small one straight into the frame. */
+    const bool is_small = letter->shared == NULL && letter->size <= TRP_INLINE_SIZE_MAX;
+    trp_dispatcher_t *d =
+        err == TROUPE_OK && is_small ? trp_send_batch_borrow(runtime, index, is_reply) : NULL;
     if (d != NULL) {
-        remote_task(d, &request, sizeof(request));
-        trp_dispatcher_give_back(d);
+        err = trp_send(d, &(trp_letter_spec_t){letter->to, letter->from.id, letter->type,
+                                               letter->body, letter->size});
+        trp_send_batch_give_back(d, is_reply);
     } else if (err == TROUPE_OK) {
-        trp_task_t task = {remote_task, remote_abandon, &request, sizeof(request)};
-        err = trp_runtime_post_task(runtime, index, &task);
+        request.body = external_body(runtime, letter);
+        err = request.body != NULL
+                  ? external_send_body(runtime, index, &request, !is_small, is_reply)
+                  : TROUPE_EOVERLOAD;
+        if (err == TROUPE_OK) {
+            return TROUPE_OK;
+        }
+        trp_body_unref(request.body);
     }
-    if (err != TROUPE_OK) {
-        remote_end(runtime, &request);
+    if (request.reservation != NULL) {
+        remote->vacate(request.reservation, letter->size);
     }
     return err;
 }
@@ -229,7 +249,8 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
         return err;
     }
     err = is_local ? external_send_local(runtime, index, letter)
-                   : external_send_remote(runtime, index, letter);
+                   : external_send_remote(runtime, index, letter,
+                                          is_reply || trp_id_is_ask(letter->to.id));
     if (err == TROUPE_OK && is_reply) {
         trp_external_charge_reply(runtime, letter->to);
     }

@@ -534,6 +534,11 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
             trp_runtime_unref_letters(runtime, 1);
         }
     }
+    uint32_t requests = 0;
+    for (size_t i = 0; i < *len; i++) {
+        requests += trp_id_is_ask(ret_letters[i]->message->sender) ? 1 : 0;
+    }
+    trp_send_batch_begin(requests);
     return err;
 }
 
@@ -554,6 +559,7 @@ typedef struct inbox_batch {
 static void inbox_batch_end(inbox_batch_t *batch)
 {
     trp_block_t blocks[TRP_LETTER_BATCH];
+    trp_send_batch_end(batch->inbox->runtime);
     for (uint32_t i = 0; i < batch->taken; i++) {
         blocks[i] = trp_letter_release(batch->messages[i]);
     }
@@ -586,6 +592,7 @@ static bool inbox_run_batch(troupe_inbox_t *inbox, troupe_letter_fn fn, void *co
     queue->batches++;
     queue->reader = pthread_self();
     pthread_mutex_unlock(&queue->mutex);
+    trp_send_batch_begin(copied);
     bool goes_on = true;
     for (uint32_t at = 0; goes_on && at < copied && !inbox_is_closed(inbox) &&
                           trp_letter_queue_claim(queue, first + at, 1);

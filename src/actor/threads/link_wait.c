@@ -71,7 +71,7 @@ void trp_link_wait_read(trp_runtime_t *runtime, uint64_t actor)
     }
     pthread_mutex_unlock(&wait->mutex);
     if (d != NULL) {
-        trp_dispatcher_run_only(d, actor);
+        trp_dispatcher_run_helpers(d);
         trp_dispatcher_give_back(d);
     }
 }

@@ -148,9 +148,11 @@ static TRP_NOINLINE troupe_err_t port_write_first(trp_port_publisher_t *publishe
                                                   const port_publish_t *publish)
 {
     uint64_t actor = trp_port_actor(publisher);
+    const bool may_wait = publish->options != NULL && publish->options->extra.request.inbox != 0 &&
+                          trp_send_batch_is_open();
     trp_dispatcher_t *d =
-        actor != 0 && !publisher->is_flooded
-            ? trp_dispatcher_borrow_to_send(publisher->runtime, trp_id_dispatcher(actor))
+        actor != 0 && (may_wait || !publisher->is_flooded)
+            ? trp_send_batch_borrow(publisher->runtime, trp_id_dispatcher(actor), may_wait)
             : NULL;
     const troupe_err_t err = actor == 0 || d != NULL
                                  ? TROUPE_OK
@@ -163,7 +165,7 @@ static TRP_NOINLINE troupe_err_t port_write_first(trp_port_publisher_t *publishe
     pthread_mutex_unlock(&publisher->mutex);
     if (d != NULL) {
         trp_port_on_records(d, &actor, sizeof(actor));
-        trp_dispatcher_give_back(d);
+        trp_send_batch_give_back(d, may_wait);
     }
     return err;
 }
@@ -327,7 +329,11 @@ troupe_err_t troupe_port_request(troupe_port_t *port, troupe_inbox_t *inbox, con
                                            .from = troupe_inbox_ref(inbox)};
     const trp_port_request_t request = {
         with.from.id, options->tag, trp_clock_now() + trp_clock_from_ms(timeout_ms), options->many};
-    troupe_err_t err = port_check(port, &publish);
+    /* Replies pass the port's actor. A new one starts on the inbox's dispatcher, which saves a wake-up. */
+    const bool is_same_node = port != NULL && port->runtime == trp_inbox_runtime(inbox);
+    troupe_err_t err = trp_port_get_at(
+        port, is_same_node ? TROUPE_PLACE(trp_id_dispatcher(with.from.id)) : 0, &publish.publisher);
+    err = err == TROUPE_OK ? port_check(port, &publish) : err;
     return err == TROUPE_OK ? port_send_extra(port, publish, &with, &request, 0) : err;
 }
 

@@ -388,7 +388,7 @@ static void port_refuse_tell(void *publisher, const trp_external_letter_t *lette
 
 static const trp_port_hooks_t port_hooks = {port_close, port_unref, port_refuse_tell};
 
-static troupe_err_t port_open(troupe_port_t *port)
+static troupe_err_t port_open(troupe_port_t *port, uint32_t place)
 {
     trp_runtime_t *runtime = port->runtime;
     trp_port_publisher_t *publisher = trp_calloc(1, sizeof(*publisher));
@@ -408,6 +408,7 @@ static troupe_err_t port_open(troupe_port_t *port)
     publisher->filling = buffers;
     publisher->self = publisher;
     publisher->spawn = TRP_SPAWN_WITH(publisher->self);
+    publisher->spawn.place = place;
     publisher->waiter.on_done = port_on_spawned;
     publisher->fd = -1;
     publisher->look.fn = port_look;
@@ -429,13 +430,13 @@ static troupe_err_t port_open(troupe_port_t *port)
     return TROUPE_OK;
 }
 
-troupe_err_t trp_port_first_use(troupe_port_t *port)
+troupe_err_t trp_port_first_use(troupe_port_t *port, uint32_t place)
 {
     if (port->runtime->topics.context == NULL || trp_handle_is_closed(&port->handle)) {
         return trp_handle_is_closed(&port->handle) ? TROUPE_ESTOPPED : TROUPE_ENOTREADY;
     }
     trp_tsan_hide(true); /* Instead of a mark, which every publish would pay for. */
-    troupe_err_t err = port_open(port);
+    troupe_err_t err = port_open(port, place);
     trp_tsan_hide(false);
     return err;
 }

@@ -104,10 +104,11 @@ static inline uint64_t trp_port_actor(const trp_port_publisher_t *publisher)
     return atomic_load_explicit(&publisher->actor, memory_order_relaxed);
 }
 
-/* Makes the publisher, and begins to spawn its actor. */
-troupe_err_t trp_port_first_use(troupe_port_t *port);
+/* Makes the publisher, and begins to spawn its actor at that TROUPE_PLACE_*. */
+troupe_err_t trp_port_first_use(troupe_port_t *port, uint32_t place);
 
-static inline troupe_err_t trp_port_get(troupe_port_t *port, trp_port_publisher_t **ret_publisher)
+static inline troupe_err_t trp_port_get_at(troupe_port_t *port, uint32_t place,
+                                           trp_port_publisher_t **ret_publisher)
 {
     if (TRP_UNLIKELY(port == NULL || *trp_here != NULL) ||
         trp_runtime_is_inherited(port->runtime)) {
@@ -117,9 +118,14 @@ static inline troupe_err_t trp_port_get(troupe_port_t *port, trp_port_publisher_
     if (TRP_LIKELY(*ret_publisher != NULL)) {
         return TROUPE_OK;
     }
-    troupe_err_t err = trp_port_first_use(port);
+    troupe_err_t err = trp_port_first_use(port, place);
     *ret_publisher = atomic_load_explicit(&port->publisher, memory_order_acquire);
     return err;
+}
+
+static inline troupe_err_t trp_port_get(troupe_port_t *port, trp_port_publisher_t **ret_publisher)
+{
+    return trp_port_get_at(port, 0, ret_publisher);
 }
 
 /* The task for a buffer's first record, and for the close. Its payload is the actor's id. */
