@@ -662,7 +662,8 @@ void trp_dispatcher_run_helpers(trp_dispatcher_t *d)
 {
     for (uint32_t i = 0;
          i < BORROW_TURNS && d->run_first != NULL &&
-         (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 && d->run_first->urgent == NULL;
+         (d->run_first->flags & TRP_CELL_UNPAUSABLE) != 0 &&
+         d->run_first->parent == d->runtime->guardian_user && d->run_first->urgent == NULL;
          i++) {
         trp_activation_run(d);
     }

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "actor/api/mailbox.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "support/runtime.h"
@@ -271,11 +272,53 @@ static void a_long_activation_is_many_turns_to_the_watchdog(void)
     stage_close(&stage);
 }
 
+/* ---- overtime -------------------------------------------------------------------------------- */
+
+#define BURST_LEN 300u
+
+static troupe_err_t note_taken(troupe_actor_t *self TRP_UNUSED, probe_t *probe,
+                               void *argument TRP_UNUSED)
+{
+    atomic_store(&probe->number, probe_count(&slow, PROBE_MESSAGE));
+    return TROUPE_OK;
+}
+
+static troupe_err_t send_burst(troupe_actor_t *self, probe_t *probe TRP_UNUSED,
+                               void *argument TRP_UNUSED)
+{
+    troupe_actor_t *receiver = trp_cell_find(self->dispatcher, slow_ref.id);
+    receiver->flags &= ~(uint32_t)TRP_CELL_TIMED; /* Its init may have been preempted. */
+    for (uint64_t i = 0; i < BURST_LEN; i++) {
+        CHECK_OK(puppet_tell(self, slow_ref, i));
+    }
+    puppet_post(self, other_ref, note_taken, NULL);
+    return TROUPE_OK;
+}
+
+static uint64_t first_turn_len(uint32_t throughput)
+{
+    begin(&(trp_runtime_options_t){
+        .dispatchers = 1, .throughput = throughput, .slice_ns = 10 * TRP_NS_PER_S});
+    CHECK_OK(stage_do(&stage, other_ref, note_taken, NULL));
+    CHECK_OK(stage_do(&stage, starter_ref, note_taken, NULL));
+    CHECK_OK(stage_do(&stage, starter_ref, send_burst, NULL));
+    CHECK_EVENTUALLY(atomic_load(&other.number) > 0, STAGE_PATIENCE_MS);
+    stage_close(&stage);
+    return atomic_load(&other.number);
+}
+
+static void a_quick_actor_takes_a_whole_burst_unless_the_throughput_is_set(void)
+{
+    CHECK_EQ_U64(first_turn_len(0), BURST_LEN);
+    CHECK_EQ_U64(first_turn_len(64), 64);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(others_have_their_turn_after_each_message_of_a_slow_actor),
     CHECK_CASE(a_dispatcher_of_slow_actors_listens_to_the_others),
     CHECK_CASE(answers_to_an_actor_that_holds_have_no_more_than_a_turn),
     CHECK_CASE(a_long_activation_is_many_turns_to_the_watchdog),
+    CHECK_CASE(a_quick_actor_takes_a_whole_burst_unless_the_throughput_is_set),
 };
 
 CHECK_MAIN("actor.slice", cases)
