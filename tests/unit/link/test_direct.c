@@ -207,6 +207,28 @@ static void a_silent_lane_is_given_up_before_the_session(void)
     finish();
 }
 
+static void a_silent_lane_is_given_up_before_a_stall_drops_messages(void)
+{
+    prepare(false);
+    a.end.options.window = 65536;
+    a.end.options.silent_ms = 60000;
+    start();
+    REQUIRE(CHECK_WAIT(info().is_direct, PAIR_WAIT_MS));
+    hold();
+    send_more(2, 40000);
+    REQUIRE(CHECK_WAIT(info().messages_out == flow.plan.len, PAIR_WAIT_MS));
+    for (uint32_t i = 0; i < PAIR_WAIT_MS && !CHECK_WAIT(info().direct_fallbacks > 0, 5); i += 5) {
+        trp_peer_t *peer = enter(&a);
+        if (atomic_load(&peer->is_direct)) {
+            peer->session.credit_ns[TRP_PARK_FRAMES] = a.end.link->now - a.end.link->stall_ns;
+            trp_timer_set(a.end.link, &peer->stall_timer, 0);
+        }
+        leave(&a, peer);
+    }
+    CHECK_EQ_U64(pair_events(&a.end, TRP_LINK_EVENT_STALLED), 0);
+    finish();
+}
+
 static void a_peer_without_the_option_is_not_asked(void)
 {
     prepare(false);
@@ -224,9 +246,9 @@ static void a_lane_without_memory_falls_back(void)
     trp_peer_t *peer = enter(&b);
     b.end.link->direct->charged_size += b.end.link->runtime->options.ceiling;
     leave(&b, peer);
-    atomic_store(&proxy.allowed, 1); /* A part of the frame must be kept. */
+    atomic_store(&proxy.allowed, 1000); /* A part of the frame must be kept. */
     send_more(3, 60000);
-    CHECK_EVENTUALLY(state(&b).in == NULL, PAIR_WAIT_MS);
+    CHECK_EVENTUALLY(state(&b).in == NULL && atomic_load(&proxy.is_held), PAIR_WAIT_MS);
     atomic_store(&proxy.is_held, false);
     finish();
 }
@@ -393,6 +415,7 @@ static void tls_changes_its_keys_on_a_long_lived_lane(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_lane_that_is_late_full_and_cut_loses_and_repeats_nothing),
     CHECK_CASE(a_silent_lane_is_given_up_before_the_session),
+    CHECK_CASE(a_silent_lane_is_given_up_before_a_stall_drops_messages),
     CHECK_CASE(a_peer_without_the_option_is_not_asked),
     CHECK_CASE(a_lane_without_memory_falls_back),
     CHECK_CASE(bad_bytes_end_only_the_lane),

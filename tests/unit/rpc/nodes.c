@@ -5,6 +5,7 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@ troupe_node_t *node_up_at(const char *seed)
     options.bind = "127.0.0.1:0";
     options.dispatchers = 1;
     options.stable_after_ms = 1000;
+    options.link_direct = getenv("TROUPE_TEST_DIRECT") != NULL;
     options.seeds = (troupe_string_list_t){&seed, seed != NULL};
     REQUIRE_OK(troupe_node_create(&options, &node));
     REQUIRE_OK(troupe_node_start(node));

@@ -71,6 +71,9 @@ static void direct_fail(trp_link_t *link, trp_direct_lane_t *lane, const char *p
         trp_direct_session_t *own = &peer->session.direct;
         own->failures = link->now - lane->opened_ns < DIRECT_RETRY_MAX_NS ? own->failures : 0;
         own->must_repeat = true;
+        /* A stall drops messages, so ZeroMQ gets at least half of the stall timeout. */
+        uint64_t *credit_ns = &peer->session.credit_ns[TRP_PARK_FRAMES];
+        *credit_ns = link->now - trp_min(link->now - *credit_ns, link->stall_ns / 2);
         trp_counter_add(&peer->direct_fallbacks, 1);
         trp_list_unlink(&peer->transmit);
         trp_list_push_back(&link->transmit, &peer->transmit);
@@ -198,6 +201,15 @@ void trp_direct_check(trp_link_t *link, trp_peer_t *peer)
                peer->silence.lanes[TRP_LANE_ORDINARY].silent_ns > link->silent_ns / 2) {
         /* ZeroMQ gets its chance before the silence ends the session. */
         direct_fail(link, own->out, "the peer receives nothing on it");
+    }
+}
+
+void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer)
+{
+    /* If the peer has acknowledged every frame, only its actors are slow. */
+    if (trp_direct_is_used(peer) && peer->ordinary.sent_len > 0 &&
+        link->now - peer->session.credit_ns[TRP_PARK_FRAMES] >= link->stall_ns / 2) {
+        direct_fail(link, peer->session.direct.out, "the peer receives nothing on it");
     }
 }
 

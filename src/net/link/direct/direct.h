@@ -27,6 +27,8 @@ void trp_direct_close(trp_link_t *link);
 
 /* Call it when a session begins, and after each check for silence. Asks for a lane, or gives up a silent one. */
 void trp_direct_check(trp_link_t *link, trp_peer_t *peer);
+/* Call it while senders wait for credit. Gives up a silent lane before the peer counts as stalled. */
+void trp_direct_check_stall(trp_link_t *link, trp_peer_t *peer);
 void trp_direct_end_session(trp_link_t *link, trp_peer_t *peer);
 /* Handles ASK or OFFER. EPROTOCOL: it was not expected. */
 troupe_err_t trp_direct_on_control(trp_link_t *link, trp_peer_t *peer,

@@ -395,6 +395,9 @@ static bool credit_check_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wa
     if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
         return false;
     }
+    if (wait == TRP_PARK_FRAMES) {
+        trp_direct_check_stall(link, peer);
+    }
     if (link->now - peer->session.credit_ns[wait] >= link->stall_ns) {
         credit_stall(link, peer, wait);
         return false;
