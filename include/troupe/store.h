@@ -102,8 +102,8 @@ typedef struct troupe_store_visitor {
 typedef bool (*troupe_store_cancel_fn)(void *context);
 
 /* The first member of an engine's own struct. One thread at a time calls it. Each call blocks, but gives up with
- * EUNREACHABLE when a server has been silent for 3 s. After any error the engine stays usable, and connects again in
- * the next call. A callback may have run before an error.
+ * EUNREACHABLE when a server has been silent for 3 s, or for longer if it is known to be slow. After any error the
+ * engine stays usable, and connects again in the next call. A callback may have run before an error.
  *
  * Errors of all calls: EUNREACHABLE: no answer, so a change may or may not have happened; EFULL: the disk is full;
  * EPERM: the database is read-only or forbidden; EAUTH: wrong credentials; EBODY: the database is corrupt, or was

@@ -103,6 +103,8 @@ run 0 pg_restore --clean --if-exists --single-transaction -d "${URL%/*}/empty" "
 run 0 pg_restore --clean --if-exists --single-transaction -d "$URL" "$WORK/shop.dump"
 wait_line "$WORK/shop.log" store.commits_lost
 stop_node
+# This leaves an empty search_path in the pooler's session.
+run 0 pg_restore --clean --if-exists --single-transaction -d "$POOLED" "$WORK/shop.dump"
 start_node shop "--store.url=$POOLED"
 publish 1203
 stop_node

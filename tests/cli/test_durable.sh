@@ -111,6 +111,11 @@ durable 0
 lacks OUT missing
 run 1 grep entity.failed "$WORK/a.log"
 
+durable 1 misspelt
+run 0 "$TROUPE" entities --json "${at[@]}"
+has OUT '"topic":"gap"'
+lacks OUT misspelt
+
 # The database goes back.
 run 0 sqlite3 "$WORK/store.db" '.timeout 20000' "UPDATE troupe_writers SET turn = 1"
 wait_line "$WORK/a.log" store.commits_lost

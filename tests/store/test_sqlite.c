@@ -229,6 +229,19 @@ static void a_look_at_the_files_loses_no_commit(void)
     CHECK_EQ_I64(unlink("copy.db"), 0);
 }
 
+/* A checkpoint writes the header first, with the new number of pages. */
+static void a_checkpoint_that_is_under_way_is_no_restore(void)
+{
+    static const char body[100000];
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1, .body = {body, sizeof(body)}))));
+    const int fd = open(PATH, O_WRONLY | O_CLOEXEC);
+    CHECK(pwrite(fd, (uint8_t[]){0, 0, 0, 35}, 4, 28) == 4);
+    CHECK(futimens(fd, (struct timespec[]){{1, 0}, {1, 0}}) == 0 && close(fd) == 0);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))));
+    writer.store->destroy(writer.store);
+}
+
 static void a_node_backs_its_store_up_to_a_new_file(void)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
@@ -386,6 +399,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_deleted_file_confirms_nothing),
     CHECK_CASE(a_file_is_busy_until_its_process_ends),
     CHECK_CASE(a_look_at_the_files_loses_no_commit),
+    CHECK_CASE(a_checkpoint_that_is_under_way_is_no_restore),
     CHECK_CASE(a_node_backs_its_store_up_to_a_new_file),
     CHECK_CASE(an_engine_of_release_0_2_lacks_only_backups_and_lists),
     CHECK_CASE(the_wal_stays_small_and_freed_space_is_returned),

@@ -126,11 +126,22 @@ static troupe_err_t topic_restore_mark(trp_durable_topic_t *topic, trp_view_t na
 
 /* ---- staying visible ------------------------------------------------------------------------- */
 
+/* A request for any name starts a topic, and must not add a series to the metrics. */
+static void topic_show_gauge(trp_durable_topic_t *topic)
+{
+    if (!topic->has_gauge &&
+        (topic->entries.last > topic->deleted_last || topic->cursors_len > 0)) {
+        topic->has_gauge = true;
+        trp_durable_add_gauge(troupe_actor_node(topic->self), &topic->gauge);
+    }
+}
+
 /* Only a topic that runs has gauges. So while it has lag or dead letters, a timer starts it after a move, and keeps it
  * from being idle. */
 static troupe_err_t topic_watch(trp_durable_topic_t *topic)
 {
     uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX];
+    topic_show_gauge(topic);
     if (troupe_entity_timer_is_active(topic->self, TRP_DURABLE_TIMER_WATCH) ||
         (topic->dead.last == topic->dead.expired && !trp_durable_cursors_lag(topic))) {
         return TROUPE_OK;
@@ -498,7 +509,6 @@ static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *ar
     trp_list_init(&topic->id_blocks);
     topic->dead.is_dead = true;
     topic->gauge.topic = trp_durable_view(troupe_entity_self(self).key);
-    trp_durable_add_gauge(troupe_actor_node(self), &topic->gauge);
     trp_buf_init(&topic->bad_cells, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&topic->new_ids, TRP_DURABLE_FRAME_SIZE_MAX);
     trp_buf_init(&topic->out, TRP_DURABLE_FRAME_SIZE_MAX);
@@ -564,6 +574,7 @@ static troupe_err_t topic_start(troupe_actor_t *self, void *state)
     if (topic->bad_cells.size > 0) {
         return TROUPE_OK;
     }
+    topic_show_gauge(topic);
     troupe_err_t err = topic->dead.counted < topic->dead.last
                            ? trp_durable_log_trim(topic, &topic->dead)
                            : TROUPE_OK;

@@ -17,16 +17,20 @@
 #include "base/bytes.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "store/engine.h"
 
 #define PG_SILENCE_NS (3 * TRP_NS_PER_S)
+#define PG_SILENCE_MAX_NS (24 * TRP_NS_PER_S)
+#define PG_LOGIN_MAX_S 3600u
 #define PG_OPTIONS_LEN_MAX 96 /* libpq has about 50. */
 
 #define PG_SLICES_MAX 10u
 
 /* The planner's settings keep every statement on its index, also if it was prepared while the table was small.
- * Only a warning tells of a cancelled wait for the standby. $2 keeps the settings within the transaction. */
+ * Only a warning tells of a cancelled wait for the standby. pg_dump and pg_restore leave an empty search_path in a
+ * pooler's session, which NULL resets. $2 keeps the settings within the transaction. */
 static const char pg_settings[] =
     "SELECT set_config(name, value, $2::int8 > 0) FROM (VALUES ('application_name', $1::text),"
     " ('synchronous_commit',"
@@ -34,6 +38,7 @@ static const char pg_settings[] =
     "  ELSE 'on' END),"
     " ('default_transaction_isolation', 'read committed'), ('lock_timeout', '2s'),"
     " ('client_min_messages', 'warning'),"
+    " ('search_path', nullif(nullif(current_setting('search_path'), ''), '\"\"')),"
     " ('tcp_keepalives_idle', '60'), ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'),"
     " ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'),"
     " ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'), ('enable_material', 'off'),"
@@ -116,17 +121,26 @@ static bool pg_poll(trp_pg_t *pg, int fd, short events, uint64_t deadline_ns)
     return ready > 0 && fds[1].revents == 0;
 }
 
+void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns)
+{
+    pg->silence_ns = trp_min(trp_max(2 * duration_ns, PG_SILENCE_NS), PG_SILENCE_MAX_NS);
+}
+
 /* Returns false if the server stays silent. The next host is then the first to try. */
 static bool pg_wait(trp_pg_t *pg, short events)
 {
-    const bool is_ready = pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + PG_SILENCE_NS);
+    const uint64_t wait_ns = pg->login_ns != 0 ? pg->login_ns : pg->silence_ns;
+    const bool is_ready = pg_poll(pg, PQsocket(pg->conn), events, trp_clock_now() + wait_ns);
     if (!is_ready) {
         char text[TROUPE_STORE_PROBLEM_SIZE];
-        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for 3 s%s",
-                        PQhost(pg->conn), PQport(pg->conn),
+        trp_text_format(text, sizeof(text), "the server at %s, port %s, was silent for %u s%s",
+                        PQhost(pg->conn), PQport(pg->conn), (unsigned)(wait_ns / TRP_NS_PER_S),
                         pg->lacks_standby ? "; it waits for its synchronous standby" : "");
         pg_fail(pg, NULL, text);
         pg->host = (pg->host + 1) % pg->hosts_len;
+        if (pg->login_ns == 0) { /* A server that is only slow must get the time to finish. */
+            trp_pg_note_commit(pg, wait_ns);
+        }
     }
     return is_ready;
 }
@@ -142,8 +156,9 @@ static bool pg_url_is_clear(const char *url)
         return strchr(url, '=') != NULL; /* The form host=... has no encoding. */
     }
     authority += strlen("://");
-    const char *at = strrchr(authority, '@');
-    return at == NULL || at == authority + strcspn(authority, "@/?");
+    /* libpq takes an @ before the first slash for the end of the password, even inside a parameter. */
+    const char *rest = authority + strcspn(authority, "@/?");
+    return *rest == '\0' || rest[1 + strcspn(rest + 1, *rest == '?' ? "@" : "@?")] != '@';
 }
 
 /* Whether each element of a list of ports or of addresses is one, or is empty. */
@@ -176,7 +191,7 @@ static bool pg_option_is_clear(const PQconninfoOption *option)
     /* libpq checks these only when it connects, and then fails as if the server were unreachable. */
     static const char *const patterns[][2] = {
         {"^port$", "^[0-9,]*$"},
-        {"^(keepalives.*|tcp_user_timeout)$", "^( *[-+]?[0-9]+ *)?$"},
+        {"^(keepalives.*|tcp_user_timeout|connect_timeout)$", "^( *[-+]?[0-9]+ *)?$"},
         {"^sslmode$", "^(disable|allow|prefer|require|verify-ca|verify-full)?$"},
         {"^(gssencmode|channel_binding)$", "^(disable|prefer|require)?$"},
         {"^ssl_(min|max)_protocol_version$", "^([Tt][Ll][Ss][Vv]1([.][1-3])?)?$"},
@@ -197,8 +212,11 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
         return TROUPE_EINVAL;
     }
     char *message = NULL; /* It quotes the URL. */
-    *pg = (trp_pg_t){
-        .store = store, .options = PQconninfoParse(url, &message), .hosts_len = 1, .stop_fd = -1};
+    *pg = (trp_pg_t){.store = store,
+                     .options = PQconninfoParse(url, &message),
+                     .hosts_len = 1,
+                     .silence_ns = PG_SILENCE_NS,
+                     .stop_fd = -1};
     troupe_err_t err = pg->options != NULL ? TROUPE_OK
                        : message != NULL   ? TROUPE_EINVAL
                                            : TROUPE_ENOMEM;
@@ -273,11 +291,12 @@ static trp_pg_start_t *pg_start(const trp_pg_t *pg)
             }
         }
     }
-    /* The last value of a keyword counts. */
+    /* The last value of a keyword counts. libpq would judge a server by the parameters of the handshake, which a pooler
+ * repeats from before a promotion. So pg_take_session judges it. */
     keywords[len] = "application_name";
     values[len] = "troupe";
     keywords[len + 1] = "target_session_attrs";
-    values[len + 1] = "read-write";
+    values[len + 1] = "any";
     return trp_pg_start_create(keywords, values);
 }
 
@@ -313,8 +332,34 @@ static bool pg_look_up(trp_pg_t *pg)
         return true;
     }
     pg_fail(pg, NULL, "the lookup of the server's name had no answer for 3 s");
-    pg->host = (pg->host + 1) % pg->hosts_len;
     return false;
+}
+
+/* libpq leaves connect_timeout to a caller that polls. The value may also come from the environment or a service. */
+static uint64_t pg_login_ns(PGconn *conn)
+{
+    PQconninfoOption *options = PQconninfo(conn);
+    long seconds = 0;
+    for (const PQconninfoOption *at = options; at != NULL && at->keyword != NULL; at++) {
+        if (at->val != NULL && strcmp(at->keyword, "connect_timeout") == 0) {
+            seconds = strtol(at->val, NULL, 10);
+        }
+    }
+    PQconninfoFree(options);
+    return seconds > 0 ? trp_min((uint64_t)seconds, PG_LOGIN_MAX_S) * TRP_NS_PER_S : PG_SILENCE_NS;
+}
+
+/* A pooler makes up the process id that it tells its client. */
+static void pg_take_session(void *context, const PGresult *result)
+{
+    trp_pg_t *pg = context;
+    pg->is_pooled = trp_pg_number(result, 0, 0) != (uint64_t)PQbackendPID(pg->conn);
+    if (trp_pg_number(result, 0, 1) != 0) {
+        char text[TROUPE_STORE_PROBLEM_SIZE];
+        trp_text_format(text, sizeof(text), "the server at %s, port %s, is read-only",
+                        PQhost(pg->conn), PQport(pg->conn));
+        pg_fail(pg, NULL, text);
+    }
 }
 
 /* Tries the current host. Returns false if it was silent. */
@@ -323,6 +368,7 @@ static bool pg_try_host(trp_pg_t *pg)
     if (!pg_look_up(pg)) {
         return false;
     }
+    pg->login_ns = pg_login_ns(pg->conn);
     (void)PQsetNoticeReceiver(pg->conn, pg_on_notice, pg);
     (void)PQsetErrorVerbosity(pg->conn, PQERRORS_VERBOSE);
     PostgresPollingStatusType status =
@@ -336,16 +382,15 @@ static bool pg_try_host(trp_pg_t *pg)
     if (status != PGRES_POLLING_OK || PQsetnonblocking(pg->conn, 1) != 0 ||
         !PQenterPipelineMode(pg->conn)) {
         pg_fail_to_connect(pg);
-        pg->host = (pg->host + 1) % pg->hosts_len;
+        return true;
     }
-    return true;
-}
-
-/* A pooler makes up the process id that it tells its client. */
-static void pg_take_pid(void *context, const PGresult *result)
-{
-    trp_pg_t *pg = context;
-    pg->is_pooled = trp_pg_number(result, 0, 0) != (uint64_t)PQbackendPID(pg->conn);
+    const uint64_t silent_at = trp_clock_now() + pg->login_ns;
+    trp_pg_query(pg,
+                 "SELECT pg_backend_pid()::int8,"
+                 " current_setting('transaction_read_only')::bool::int::int8",
+                 NULL);
+    pg->err = trp_pg_sync(pg, pg_take_session, pg);
+    return trp_clock_now() < silent_at;
 }
 
 troupe_err_t trp_pg_connect(trp_pg_t *pg)
@@ -356,9 +401,12 @@ troupe_err_t trp_pg_connect(trp_pg_t *pg)
     troupe_err_t err = TROUPE_EUNREACHABLE;
     bool has_answered = true;
     for (size_t i = 0; i < pg->hosts_len && err == TROUPE_EUNREACHABLE && has_answered; i++) {
+        const size_t next = (pg->host + 1) % pg->hosts_len;
         has_answered = pg_try_host(pg);
+        pg->login_ns = 0;
         err = pg_take_error(pg);
         if (err != TROUPE_OK) {
+            pg->host = next;
             trp_pg_disconnect(pg);
         }
         /* That a standby is read-only must not hide why the primary has failed. */
@@ -367,11 +415,6 @@ troupe_err_t trp_pg_connect(trp_pg_t *pg)
         }
         trp_text_copy(earlier, sizeof(earlier), problem);
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    trp_pg_query(pg, "SELECT pg_backend_pid()::int8", NULL);
-    err = trp_pg_sync(pg, pg_take_pid, pg);
     return err == TROUPE_OK ? trp_pg_configure(pg) : err;
 }
 

@@ -29,6 +29,8 @@ typedef struct trp_pg {
     size_t hosts_len;
     trp_pg_start_t **starts; /* By host: one that has outlasted its call, or NULL. */
     int stop_fd;             /* Readable after an interrupt. */
+    uint64_t login_ns;       /* The silence that ends a login; 0: no login is under way. */
+    uint64_t silence_ns;     /* The same for statements. It grows while the server is slow. */
     bool is_pooled;
     bool has_begun;     /* A pooled transaction is queued. */
     bool lacks_standby; /* An earlier session was found waiting for the synchronous standby. */
@@ -51,6 +53,9 @@ typedef void (*trp_pg_rows_fn)(void *context, const PGresult *result);
 /* Parses the URL. EINVAL, ENOMEM. After an error, no fini is needed. */
 troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url);
 void trp_pg_fini(trp_pg_t *pg);
+
+/* A commit has taken that long. Later statements may take twice as long. */
+void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns);
 
 /* Connects to a host that accepts writes. Gives up at a silent host; the next call begins with the host after it. */
 troupe_err_t trp_pg_connect(trp_pg_t *pg);

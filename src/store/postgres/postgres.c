@@ -5,6 +5,7 @@
  * one Sync. A statement gets its rows as one array for each column. */
 
 #include "base/bytes.h"
+#include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -433,7 +434,8 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
         self->tried = 0;
         *ret_id = self->id;
     }
-    return postgres_finish(self, err);
+    /* A lock on a table passes as an outage does. EBUSY would say that the database is another node's. */
+    return postgres_finish(self, err == TROUPE_EBUSY ? TROUPE_EUNREACHABLE : err);
 }
 
 static void postgres_take_turn(void *context, const PGresult *result)
@@ -499,8 +501,10 @@ static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_ba
     for (size_t i = 0; i < TRP_ARRAY_LEN(postgres_order); i++) {
         postgres_queue_rows(self, &postgres_changes[postgres_order[i]], batch, postgres_order[i]);
     }
+    const uint64_t sent_ns = trp_clock_now();
     err = trp_pg_sync(pg, postgres_take_places, self);
     if (err == TROUPE_OK) {
+        trp_pg_note_commit(pg, trp_clock_now() - sent_ns);
         postgres_raise_floors(self, batch);
     } else if (err == TROUPE_EREFUSED) {
         err = postgres_sync_turn(pg, batch->writer, ret_turn);

@@ -22,6 +22,7 @@
 #define FILE_SHARED_SIZE 510
 #define FILE_NODE_AT (FILE_SHARED_AT + FILE_SHARED_SIZE)
 #define FILE_SHM_IN_USE_AT 128
+#define FILE_READS_MAX 3u
 #define FILE_GROWTH_SIZE (UINT64_C(128) * 1024)
 
 static int file_lock(int fd, short type, off_t at, off_t size)
@@ -162,13 +163,18 @@ bool trp_sqlite_file_has_changed(trp_sqlite_file_t *file)
     return true;
 }
 
-bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn)
+static bool file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn)
 {
     char text[128];
     sqlite3 *db = NULL;
     sqlite3_stmt *statement = NULL;
     trp_text_format(text, sizeof(text), "file:/proc/self/fd/%d?immutable=1", file->fd);
     int code = sqlite3_open_v2(text, &db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, NULL);
+    if (code == SQLITE_OK) {
+        /* In another program's checkpoint, the header can count pages that the file does not have yet. With this
+         * setting, SQLite reads such a file. The schema and the one page of the writers are always there. */
+        code = sqlite3_db_config(db, SQLITE_DBCONFIG_WRITABLE_SCHEMA, 1, NULL);
+    }
     trp_text_format(text, sizeof(text),
                     "SELECT 1 FROM troupe_writers WHERE id = %llu AND turn >= %llu",
                     (unsigned long long)writer, (unsigned long long)turn);
@@ -178,6 +184,17 @@ bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, 
     (void)sqlite3_close(db);
     return code == SQLITE_DONE || code == SQLITE_ERROR || code == SQLITE_CORRUPT ||
            code == SQLITE_NOTADB;
+}
+
+/* No lock protects the read, so it can meet a page that a checkpoint has half written. */
+bool trp_sqlite_file_lacks_turn(const trp_sqlite_file_t *file, uint64_t writer, uint64_t turn)
+{
+    for (unsigned i = 0; i < FILE_READS_MAX; i++) {
+        if (!file_lacks_turn(file, writer, turn)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static int file_sync(const char *path)

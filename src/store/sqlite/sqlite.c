@@ -450,8 +450,8 @@ static troupe_err_t sqlite_begin(sqlite_store_t *self)
         (void)sqlite3_db_config(self->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
         return trp_engine_fail(
             &self->base, TROUPE_EBODY,
-            "the file was deleted or replaced; stop the node, and remove the old "
-            "files that end in -wal and -shm");
+            "the file was deleted or replaced; stop the node, move the file and those that "
+            "end in -wal and -shm to a safe place, and restore a backup");
     }
     return sqlite_run(self, SQLITE_SQL_BEGIN, 0, &sqlite_no_row);
 }

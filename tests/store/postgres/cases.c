@@ -201,6 +201,14 @@ static void a_reconnect_notices_another_database(void)
 
 /* ---- servers that refuse --------------------------------------------------------------------- */
 
+static void a_locked_table_is_an_outage(void)
+{
+    load_version_1();
+    sql("BEGIN; LOCK troupe_writers");
+    check_refusal(create(server_url), TROUPE_EUNREACHABLE, "");
+    sql("ROLLBACK");
+}
+
 static void each_refusal_has_its_error(void)
 {
     load_version_1();
@@ -307,6 +315,16 @@ static void a_silent_host_is_passed_over(void)
     CHECK_NOT_NULL(strstr(store->problem, "silent"));
     CHECK_OK(try_open(store));
     store->destroy(store);
+    (void)close(silent);
+}
+
+static void a_login_takes_as_long_as_connect_timeout_allows(void)
+{
+    char parameters[64];
+    uint16_t silent_port = 0;
+    const int silent = proxy_bind(true, &silent_port);
+    trp_text_format(parameters, sizeof(parameters), "port=%u&connect_timeout=1", silent_port);
+    check_refusal(create_with(parameters), TROUPE_EUNREACHABLE, "silent for 1 s");
     (void)close(silent);
 }
 
@@ -465,6 +483,7 @@ static void opens_that_wait_for_the_standby_hold_one_session(void)
     CHECK_EVENTUALLY(store->open(store, writer++, 0, &id) == TROUPE_EUNREACHABLE, WAIT_MS);
     CHECK_ERR(store->open(store, writer, 0, &id), TROUPE_EUNREACHABLE);
     CHECK_NOT_NULL(strstr(store->problem, "synchronous standby"));
+    CHECK_NOT_NULL(strstr(store->problem, "silent for 6 s")); /* A slow commit would have ended. */
     CHECK_STR(sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"), "1");
     sql("ALTER SYSTEM RESET synchronous_standby_names");
     sql("SELECT pg_reload_conf()");
@@ -501,11 +520,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failed_migration_leaves_nothing),
     CHECK_CASE(nodes_may_create_the_schema_at_once),
     CHECK_CASE(a_reconnect_notices_another_database),
+    CHECK_CASE(a_locked_table_is_an_outage),
     CHECK_CASE(each_refusal_has_its_error),
     CHECK_CASE(a_full_disk_loses_nothing),
     CHECK_CASE(weaker_settings_are_overridden_and_notices_stay_unseen),
     CHECK_CASE(batches_scan_no_table_and_cost_no_more_beside_a_long_snapshot),
     CHECK_CASE(a_silent_host_is_passed_over),
+    CHECK_CASE(a_login_takes_as_long_as_connect_timeout_allows),
     CHECK_CASE(an_interrupt_ends_the_wait_for_a_silent_host),
     CHECK_CASE(nobody_waits_for_a_start_that_libpq_blocks_in),
     CHECK_CASE(a_server_that_stops_reading_blocks_nobody),

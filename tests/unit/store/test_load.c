@@ -28,6 +28,7 @@ static void the_url_chooses_the_engine(void)
     CHECK_OK(load("./file:orders", NULL));
     CHECK_OK(load("host = db user=ann password='a b;c://d@e@f'", NULL));
     CHECK_OK(load("postgresql://user@host/orders", NULL));
+    CHECK_OK(load("postgresql://host/orders?user=ann@shop", NULL));
     CHECK_OK(load("postgres://user:p%40ss@one:1,[::1]:2/orders?sslmode=require", NULL));
 }
 
@@ -52,6 +53,8 @@ static void a_wrong_url_is_refused_without_its_password(void)
         "postgresql://user:secret@host:270010/orders",
         "postgresql://user:secret@host/orders?hostaddr=db",
         "postgresql://user:secret@host/orders?keepalives_idle=5s",
+        "postgresql://user:secret@host/orders?connect_timeout=5s",
+        "postgresql://user:1/a?secret@host/orders",
         "postgresql://host?password=secret@a",
         "postgresql://host/orders&password=secret",
         "postgresql://host/orders?pasword=secret",
