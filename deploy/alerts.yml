@@ -112,6 +112,10 @@ groups:
         expr: troupe_store_full == 1
         labels: {severity: critical}
         annotations: {summary: "The store of {{ $labels.instance }} is full, and takes no new data."}
+      - alert: TroupeStoreLostCommits
+        expr: increase(troupe_store_losses_total[1h]) > 0
+        labels: {severity: critical}
+        annotations: {summary: "The database has lost commits that {{ $labels.instance }} had confirmed."}
       - alert: TroupeStoreSlow
         expr: rate(troupe_store_commit_seconds_total[5m]) / rate(troupe_store_commits_total[5m]) > 0.25
         for: 10m

@@ -188,6 +188,10 @@ typedef struct troupe_store_info {
     bool is_full; /* The store takes no new data. Reading, retention and deletion go on. */
     bool
         has_failed; /* The database has lost commits, is corrupt, or is not this cluster's. /ready fails. */
+    /* Since 0.4. */
+    uint64_t losses; /* How often the database has lost commits that this node had confirmed. */
+    bool
+        is_unverified; /* An older member has yet to confirm that it has the same database. /ready fails. */
 } troupe_store_info_t;
 
 /* ENOENT: the node has no store; EINVAL. */
@@ -197,6 +201,14 @@ TROUPE_API troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info
  * the call. Blocks, so an actor must offload it. ENOENT: the node has no store, or the folder is missing; EEXIST: the
  * file exists; EPERM: the engine makes no backups, or the folder is forbidden; EFULL; EINVAL. Since 0.3. */
 TROUPE_API troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path);
+
+/* Lets nodes that have stopped after lost commits go on with the data that the database has now. It applies to this node
+ * and to each member with a link to it, and does not wait. Any thread. EINVAL, ENOMEM, ESTOPPED. Since 0.4. */
+TROUPE_API troupe_err_t troupe_store_resume(troupe_node_t *node);
+
+/* Gives each entity that is quarantined for crashing its process one more try. Otherwise as troupe_store_resume.
+ * Since 0.4. */
+TROUPE_API troupe_err_t troupe_entities_resume(troupe_node_t *node);
 
 /* ---- stored entities: any thread but a dispatcher; since 0.3 --------------------------------- */
 

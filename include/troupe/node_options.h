@@ -196,6 +196,12 @@ typedef struct troupe_node_options {
     uint32_t link_direct_port; /* 0: any free port. Since 0.4. */
     bool link_direct;          /* Direct lanes, for lower latency between nodes. Since 0.4. */
     uint8_t link_reserved[3];
+
+    /* The file that `store_url` was read from, or NULL. The node reads it again before it connects to PostgreSQL, so
+     * clear this field if you replace `store_url`. Since 0.4. */
+    const char *store_url_file;
+    bool store_resume_after_loss; /* As troupe_store_resume after each loss. Since 0.4. */
+    uint8_t store_reserved[7];
 } troupe_node_options_t;
 
 #ifdef __cplusplus

@@ -142,6 +142,10 @@ struct troupe_store {
      * that is not open. EEXIST: the file exists; ECANCELED. After an error, no new file is left. */
     troupe_err_t (*backup)(troupe_store_t *store, const char *path,
                            troupe_store_cancel_fn is_cancelled, void *context);
+
+    /* Since 0.4, and optional. Later connections use this URL, for example with a new password. They must find the same
+     * database. EINVAL, ENOMEM: the old URL stays. */
+    troupe_err_t (*set_url)(troupe_store_t *store, const char *url);
 };
 
 /* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */

@@ -201,14 +201,19 @@ static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
     trp_placement_on_poke(d, payload, size);
 }
 
-troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url, const char *cluster,
-                                     troupe_store_create_fn create,
+troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
                                      char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
-    const trp_writer_options_t options = {entities->runtime, url,
-                                          cluster,           create,
-                                          &entities->store,  trp_transaction_on_confirmed,
-                                          entities_on_store, entities->outbox_fn};
+    const trp_writer_options_t options = {.runtime = entities->runtime,
+                                          .url = own->store_url,
+                                          .url_file = own->store_url_file,
+                                          .resumes_after_loss = own->store_resume_after_loss,
+                                          .cluster = own->cluster_name,
+                                          .create = own->store_create,
+                                          .status = &entities->store,
+                                          .on_confirmed = trp_transaction_on_confirmed,
+                                          .on_change = entities_on_store,
+                                          .on_outbox = entities->outbox_fn};
     trp_writer_t *writer = NULL;
     troupe_err_t err = trp_writer_start(&options, &writer, problem);
     atomic_store(&entities->writer, writer);
@@ -309,6 +314,27 @@ troupe_err_t troupe_store_backup(troupe_node_t *node, const char *path)
                              problem);
 }
 
+static troupe_err_t entities_resume(troupe_node_t *node, uint8_t flags)
+{
+    TRP_DEFER_CANCEL();
+    if (!trp_node_is_usable(node)) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    return trp_runtime_post(runtime, trp_runtime_system_index(runtime), trp_placement_on_resume,
+                            &flags, sizeof(flags));
+}
+
+troupe_err_t troupe_store_resume(troupe_node_t *node)
+{
+    return entities_resume(node, TRP_RESUME_STORE);
+}
+
+troupe_err_t troupe_entities_resume(troupe_node_t *node)
+{
+    return entities_resume(node, TRP_RESUME_ENTITIES);
+}
+
 troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info)
 {
     if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
@@ -321,8 +347,10 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     }
     troupe_store_info_t info;
     trp_writer_info(writer, &info);
+    info.is_unverified = atomic_load(&entities->is_store_unverified);
     if (atomic_load(&entities->is_store_refused)) {
         info.is_available = false;
+        info.has_failed = true;
         trp_text_copy(info.problem, sizeof(info.problem),
                       "an older member has another store, or a copy");
     }

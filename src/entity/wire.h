@@ -8,7 +8,7 @@
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
  *
- * Nodes place kinds with control messages: status, heard, ping, pong, claim, grant, challenge and proof.
+ * Nodes place kinds with control messages: status, heard, ping, pong, claim, grant, challenge, proof and resume.
  *
  * Thread rule: pure functions. */
 
@@ -109,12 +109,17 @@ typedef enum trp_control_kind {
     TRP_CONTROL_HEARD = 6,
     TRP_CONTROL_CHALLENGE = 7,
     TRP_CONTROL_PROOF = 8,
+    TRP_CONTROL_RESUME = 9,
 } trp_control_kind_t;
 
+/* The flags of a RESUME. */
+enum { TRP_RESUME_STORE = 1 << 0, TRP_RESUME_ENTITIES = 1 << 1 };
+
 enum {
-    TRP_STATUS_LEASED = 1 << 0, /* The node may run entities on a lease from its peers. */
-    TRP_STATUS_WRITES = 1 << 1, /* Its writer must not be ended. */
-    TRP_STATUS_PROVES = 1 << 2, /* It answers a CHALLENGE. */
+    TRP_STATUS_LEASED = 1 << 0,  /* The node may run entities on a lease from its peers. */
+    TRP_STATUS_WRITES = 1 << 1,  /* Its writer must not be ended. */
+    TRP_STATUS_PROVES = 1 << 2,  /* It answers a CHALLENGE. */
+    TRP_STATUS_STOPPED = 1 << 3, /* Its writer has failed, and waits for a RESUME. */
 };
 
 enum {

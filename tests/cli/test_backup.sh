@@ -109,6 +109,17 @@ start_node shop "--store.url=$POOLED"
 publish 1203
 stop_node
 
+# ---- a rotated password
+run 0 psql -X -c "CREATE ROLE shop SUPERUSER LOGIN PASSWORD 'spring'" "$URL"
+(umask 077 && echo "postgresql://shop:spring@${URL#*@}" >"$WORK/url")
+start_node shop "--store.url_file=$WORK/url"
+publish 1204
+echo "postgresql://shop:summer@${URL#*@}" >"$WORK/url"
+run 0 psql -X -c "ALTER ROLE shop PASSWORD 'summer'" \
+    -c "SELECT pg_terminate_backend(pid, 20000) FROM pg_stat_activity WHERE usename = 'shop'" "$URL"
+publish 1205
+stop_node
+
 # ---- behind a TLS proxy, with answers that end in the second half of a record
 run 0 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db -days 1 \
     -keyout "$WORK/key.pem" -out "$WORK/certificate.pem"

@@ -121,6 +121,12 @@ run 0 sqlite3 "$WORK/store.db" '.timeout 20000' "UPDATE troupe_writers SET turn 
 wait_line "$WORK/a.log" store.commits_lost
 durable 1
 has ERR "lost commits"
+run 2 "$TROUPE" resume everything "${at[@]}"
+has ERR "store or entities"
+run 0 "$TROUPE" resume entities "${at[@]}"
+run 0 "$TROUPE" resume store "${at[@]}"
+wait_line "$WORK/a.log" store.resumed
+run 0 "$TROUPE" pub "${at[@]}" --durable --timeout 20000 gap tea
 kill -TERM "$PID"
 ended 0 "$PID"
 

@@ -31,6 +31,7 @@ typedef struct scene {
     troupe_kind_options_t kind;
     troupe_sim_t *sim;
     troupe_split_policy_t policy;
+    bool resumes_after_loss;
     uint32_t apart; /* This node and later ones each found a cluster of their own; 0: none. */
     const char *clusters[NODES_MAX]; /* Their names; NULL: the default. */
     troupe_kind_t *kinds[NODES_MAX];
@@ -178,6 +179,7 @@ static inline void scene_configure(uint32_t index, troupe_node_options_t *option
     options->dispatchers = 2;
     options->split_policy = scene.policy;
     options->log = scene_log;
+    options->store_resume_after_loss = scene.resumes_after_loss;
     options->cluster_name = scene.clusters[index];
     options->seeds.len = scene.apart == 0 ? options->seeds.len : index < scene.apart;
 }

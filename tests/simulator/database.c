@@ -241,12 +241,13 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
     if (trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
         troupe_kinds(node, database_check_kind, life);
     }
-    has_given_up[life->index] = info.has_failed || strstr(info.problem, "older member") != NULL;
+    has_given_up[life->index] = info.has_failed;
     /* A node must give up a copy, and a store that has lost the node's commits. */
     const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
     const bool must_give_up =
         life->began_ms < record.restored_ms ||
-        (!info.has_failed && database_has_elder_on_copy(life)) ||
+        (info.losses == 0 && strstr(info.problem, "older member") != NULL &&
+         database_has_elder_on_copy(life)) ||
         (database_has_copy(index) && life->began_ms <= copy->at_ms + copy->duration_ms);
     if (record_check("refused", has_given_up[life->index] && !must_give_up, database_may_lose())) {
         record_fail("refused", "node %u has given its store up: %s", index, info.problem);

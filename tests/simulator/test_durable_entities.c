@@ -177,6 +177,55 @@ static void every_restore_stops_the_running_node(void)
     }
 }
 
+/* The database goes back by 3 s. The key that is returned keeps one addition, and may lose a second. */
+static const char *fail_over(bool loses_data, bool resumes)
+{
+    scene_prepare(3, true);
+    scene.resumes_after_loss = resumes;
+    scene_begin();
+    const char *key = scene_key_on(2);
+    (void)scene_do(0, key, "add?");
+    REQUIRE_OK(troupe_sim_store_backup(scene.sim));
+    (void)scene_do(0, key, loses_data ? "add?" : "get?");
+    troupe_sim_sleep(scene.sim, 3000);
+    REQUIRE_OK(troupe_sim_store_restore(scene.sim));
+    troupe_sim_sleep(scene.sim, 1500);
+    return key;
+}
+
+static void check_resumed(const char *key, uint64_t losses)
+{
+    answer_t answer = {0};
+    CHECK_OK(scene_ask(0, key, "add?", 1000, &answer));
+    CHECK_EQ_U64(answer.count, 2);
+    troupe_sim_sleep(scene.sim, 10000);
+    for (uint32_t node = 0; node < 3; node++) {
+        CHECK(store_info(node).is_available && !store_info(node).has_failed);
+        CHECK_EQ_U64(store_info(node).losses, node == 2 ? losses : 0);
+    }
+    scene_end();
+}
+
+static void lost_heartbeats_stop_nothing(void)
+{
+    check_resumed(fail_over(false, false), 0);
+}
+
+static void keys_with_lost_commits_wait_for_a_resume_on_any_node(void)
+{
+    const char *key = fail_over(true, false);
+    CHECK_ERR(scene_ask(0, key, "get?", 20000, NULL), TROUPE_ETIMEOUT);
+    CHECK_NOT_NULL(strstr(scene.errors, "troupe resume store"));
+    CHECK_ERR(troupe_store_resume(NULL), TROUPE_EINVAL);
+    CHECK_OK(troupe_store_resume(troupe_sim_node(scene.sim, 1)));
+    check_resumed(key, 1);
+}
+
+static void an_option_resumes_after_lost_commits(void)
+{
+    check_resumed(fail_over(true, true), 1);
+}
+
 /* The backup has the last commit of the node that is cut off, so its fence alone cannot show the restore. */
 static void a_restore_does_not_undo_a_takeover(void)
 {
@@ -235,6 +284,12 @@ static void a_member_whose_database_becomes_a_copy_is_refused(void)
     CHECK_NOT_NULL(strstr(scene.errors, "store.refused"));
     CHECK_EQ_U64(scene_info(2).shards, 0);
     CHECK_EQ_U64(scene_info(0).shards + scene_info(1).shards, TROUPE_KIND_SHARDS);
+    CHECK(store_info(2).has_failed);
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 2, false));
+    troupe_sim_sleep(scene.sim, 2000);
+    CHECK_OK(troupe_store_resume(troupe_sim_node(scene.sim, 2)));
+    troupe_sim_sleep(scene.sim, 6000);
+    CHECK(!store_info(2).has_failed && scene_info(2).shards > 0);
     scene_end();
 }
 
@@ -558,6 +613,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_bad_row_fails_only_its_entity_and_the_writes_after_it),
     CHECK_CASE(a_full_store_still_reads_compacts_and_deletes),
     CHECK_CASE(every_restore_stops_the_running_node),
+    CHECK_CASE(lost_heartbeats_stop_nothing),
+    CHECK_CASE(keys_with_lost_commits_wait_for_a_resume_on_any_node),
+    CHECK_CASE(an_option_resumes_after_lost_commits),
     CHECK_CASE(a_restore_does_not_undo_a_takeover),
     CHECK_CASE(a_node_that_joins_with_a_copy_never_owns_a_shard),
     CHECK_CASE(a_member_whose_database_becomes_a_copy_is_refused),

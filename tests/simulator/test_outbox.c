@@ -303,8 +303,9 @@ static troupe_err_t poisoned_apply(troupe_actor_t *self, void *state, const trou
     return counter_apply(self, state, event);
 }
 
-static void an_event_that_crashes_the_process_stops_only_its_entity(void)
+static void crash_into_quarantine(void)
 {
+    crashes = 0;
     prepare(1, true);
     scene.kind.apply = poisoned_apply;
     scene_begin();
@@ -328,6 +329,20 @@ static void an_event_that_crashes_the_process_stops_only_its_entity(void)
                   key == 2 ? TROUPE_EBODY : TROUPE_OK);
     }
     is_poisoned = false;
+}
+
+static void a_resume_lifts_the_quarantine(void)
+{
+    crash_into_quarantine();
+    CHECK_OK(troupe_entities_resume(troupe_sim_node(scene.sim, 0)));
+    troupe_sim_sleep(scene.sim, 100);
+    CHECK_EQ_U64(scene_do(0, "c", "get?").count, 1);
+    scene_end();
+}
+
+static void an_event_that_crashes_the_process_stops_only_its_entity(void)
+{
+    crash_into_quarantine();
     troupe_inbox_close(&scene.inboxes[0]); /* The restart opens another. */
     CHECK_OK(troupe_sim_crash(scene.sim, 0));
     troupe_sim_sleep(scene.sim, 900000);
@@ -479,6 +494,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_topic_does_not_read_what_it_has_taken_again),
     CHECK_CASE(a_restore_of_what_a_topic_has_only_read_is_noticed),
     CHECK_CASE(a_failing_timer_leaves_room_for_mail_and_other_timers),
+    CHECK_CASE(a_resume_lifts_the_quarantine),
     CHECK_CASE(an_event_that_crashes_the_process_stops_only_its_entity),
     CHECK_CASE(an_entity_that_only_waits_does_not_hold_up_its_shard),
     CHECK_CASE(events_are_not_skipped_for_lack_of_apply),

@@ -44,6 +44,15 @@ tool_exit_t tool_run_found(const tool_args_t *args)
     return control_finish(args, tool_request("found"));
 }
 
+tool_exit_t tool_run_resume(const tool_args_t *args)
+{
+    cJSON *request = tool_request("resume");
+    if (request != NULL) {
+        tool_request_add(request, "target", args->items[0], strlen(args->items[0]));
+    }
+    return control_finish(args, request);
+}
+
 tool_exit_t tool_run_log(const tool_args_t *args)
 {
     cJSON *request = tool_request("log");

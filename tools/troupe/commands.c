@@ -274,6 +274,10 @@ const tool_command_t tool_commands[] = {
      "into an empty database. adopt hands the database to the cluster of cluster.name. Stop the\n"
      "nodes that use FILE or the database first.\n",
      1, 2, tool_store_flags, true, true, IF_WHOLE(tool_run_store)},
+    {"resume", "WHAT", "go on after an alarm, in the whole cluster: store, entities",
+     "store lets nodes that have stopped after lost commits go on with the database as it is.\n"
+     "entities gives quarantined entities one more try.\n",
+     1, 1, tool_no_flags, false, false, tool_run_resume},
     {"durable", "[TOPIC [ACTION]]", "durable topics, their consumers and dead letters",
      "Lists the topics, or shows one with its consumers. The actions read and dead print entries\n"
      "and dead letters. resend gives dead letters to their consumers again. seek, retain, purge,\n"

@@ -136,6 +136,7 @@ tool_exit_t tool_run_store(const tool_args_t *args);
 tool_exit_t tool_run_durable(const tool_args_t *args);
 tool_exit_t tool_run_leave(const tool_args_t *args);
 tool_exit_t tool_run_found(const tool_args_t *args);
+tool_exit_t tool_run_resume(const tool_args_t *args);
 tool_exit_t tool_run_down(const tool_args_t *args);
 tool_exit_t tool_run_log(const tool_args_t *args);
 

@@ -119,6 +119,7 @@ static void commit_landed(trp_writer_t *writer)
     writer->landed = batch->position;
     writer->backlog_at += batch->size;
     writer->is_unmarked |= batch->appends > 0;
+    writer->data_turn = batch->appends > 0 ? writer->turn : writer->data_turn;
     trp_outbox_landed(writer);
     trp_trims_landed(writer);
     trp_rejects_landed(writer);
@@ -176,20 +177,65 @@ static void commit_end_generation(trp_writer_t *writer)
     trp_writer_tell_change(writer);
 }
 
+/* The database may lack the writer's own records, and that must not count as another loss. */
+static void commit_forget_records(trp_writer_t *writer)
+{
+    writer->mark = (trp_writer_mark_t){0};
+    writer->was_ended = false;
+    writer->outbox.ceiling = 0;
+    writer->look_at = 0;
+}
+
 static void commit_fail(trp_writer_t *writer, const char *event, const char *problem)
 {
     pthread_mutex_lock(&writer->mutex);
     trp_text_copy(writer->failure, sizeof(writer->failure), problem);
-    pthread_mutex_unlock(&writer->mutex);
+    writer->must_resume = false;
     atomic_store(&writer->options.status->has_failed, true);
+    pthread_mutex_unlock(&writer->mutex);
     TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, event,
-            "problem=%s text=%s", problem, "durable kinds stay stopped until the node restarts");
+            "problem=%s text=%s", problem,
+            "durable kinds are stopped; once the database is the one to keep, run `troupe resume "
+            "store`");
     commit_end_generation(writer);
+}
+
+void trp_commit_resume(trp_writer_t *writer)
+{
+    commit_forget_records(writer);
+    pthread_mutex_lock(&writer->mutex);
+    writer->failure[0] = '\0';
+    atomic_store(&writer->options.status->has_failed, false);
+    pthread_mutex_unlock(&writer->mutex);
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.resumed",
+            "text=%s", "the node goes on with the data that the database has now");
 }
 
 static void commit_lost(trp_writer_t *writer)
 {
-    commit_fail(writer, "store.commits_lost", "the database has lost commits, as after a restore");
+    static const char problem[] = "the database has lost commits, as after a restore";
+    pthread_mutex_lock(&writer->mutex);
+    writer->info.losses++;
+    pthread_mutex_unlock(&writer->mutex);
+    if (!writer->options.resumes_after_loss) {
+        commit_fail(writer, "store.commits_lost", problem);
+        return;
+    }
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.commits_lost",
+            "problem=%s text=%s", problem,
+            "the node goes on, because store.resume_after_loss is set");
+    commit_forget_records(writer);
+    commit_end_generation(writer);
+}
+
+/* The old writer cannot go on: its turns would repeat, and the lost commits may include its takeover. */
+static void commit_lost_heartbeats(trp_writer_t *writer)
+{
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.went_back",
+            "text=%s", "the database has gone back, but has all data that this node has stored");
+    atomic_store(&writer->options.status->has_gone_back, true);
+    commit_forget_records(writer);
+    commit_end_generation(writer);
 }
 
 static void commit_refused(trp_writer_t *writer, uint64_t turn)
@@ -201,6 +247,8 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
     } else if (turn == 0) { /* The check after the next open tells a takeover from a restore. */
         writer->was_ended = true;
         commit_end_generation(writer);
+    } else if (turn >= writer->data_turn && turn < writer->turn) {
+        commit_lost_heartbeats(writer);
     } else {
         commit_lost(writer);
     }
@@ -280,6 +328,7 @@ static troupe_err_t commit_add_writer(trp_writer_t *writer)
     if (err == TROUPE_OK) {
         writer->id = id;
         writer->turn = 1;
+        writer->data_turn = 1;
         writer->commit_at = 0;
         writer->is_checked = false;
         writer->is_unmarked = true;
@@ -318,6 +367,9 @@ troupe_err_t trp_commit_open(trp_writer_t *writer)
     }
     if (unused != 0) {
         (void)!writer->store->end(writer->store, unused, 1);
+    }
+    if (!atomic_load(&writer->options.status->has_failed)) {
+        return TROUPE_OK; /* The next call adds another writer. */
     }
     return verdict == TRP_RECORDS_WENT_BACK ? TROUPE_EBODY : TROUPE_ECLUSTER;
 }

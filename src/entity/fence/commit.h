@@ -11,7 +11,7 @@
 #include "entity/fence/state.h"
 
 /* Registers a new writer if there is none, and checks the database if that is due. The store's errors; ECLUSTER, EBODY:
- * the check has failed the writer for good. */
+ * the check has failed the writer. */
 troupe_err_t trp_commit_open(trp_writer_t *writer);
 
 /* Whether appends wait for their confirmation. */
@@ -19,5 +19,8 @@ bool trp_commit_has_work(trp_writer_t *writer);
 
 /* Sends the open batch again, or else the next one, which may be empty. After an error, call it again. */
 troupe_err_t trp_commit_next(trp_writer_t *writer);
+
+/* Lets a writer that has failed begin again, with the database as it is. */
+void trp_commit_resume(trp_writer_t *writer);
 
 #endif

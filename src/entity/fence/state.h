@@ -83,9 +83,10 @@ struct trp_writer {
     trp_buf_t spared; /* Uids. */
     bool is_spared_new;
     bool is_stopping;
+    bool must_resume;
     uint64_t stop_by_ns;
     troupe_store_info_t info;
-    char failure[TROUPE_STORE_PROBLEM_SIZE]; /* Why the writer has failed for good. */
+    char failure[TROUPE_STORE_PROBLEM_SIZE]; /* Why the writer has failed. */
     uint64_t shown_id;                       /* `id` and `turn`, for other threads. */
     uint64_t shown_turn;
     trp_map_t rejections[TRP_DISPATCHERS_MAX]; /* By owner, until its dispatcher takes them. */
@@ -94,6 +95,9 @@ struct trp_writer {
     uint64_t id; /* 0: the store must be opened. */
     uint64_t turn;
     uint64_t store_id;
+    uint64_t
+        data_turn; /* The turn after the last batch with appends. Later batches are heartbeats. */
+    uint64_t url_hash; /* Of the URL that the engine was last given. */
     trp_buf_t backlog; /* A queue that was taken over, */
     size_t backlog_at; /* of which so much is stored. */
     uint64_t

@@ -48,12 +48,18 @@ typedef struct trp_writer_status {
     _Atomic bool has_diverged;  /* This node's database still had it afterwards. */
     _Atomic uint32_t rejecting; /* Dispatchers that have rejections to take. */
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
-    _Atomic bool has_failed; /* For good: the database has lost commits, or is another cluster's. */
+    _Atomic bool
+        has_failed; /* Until a resume: the database has lost commits, or is another cluster's. */
+    _Atomic bool has_gone_back; /* The database has once lost heartbeats of this node. */
+    _Atomic uint64_t
+        released; /* Set by the node: no entity of an earlier generation than this runs. */
 } trp_writer_status_t;
 
 typedef struct trp_writer_options {
     trp_runtime_t *runtime;
     const char *url;
+    const char *url_file; /* May be NULL. */
+    bool resumes_after_loss;
     const char *cluster;
     troupe_store_create_fn create;
     trp_writer_status_t *status; /* Zeroed; outlives the writer. */

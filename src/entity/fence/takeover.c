@@ -2,6 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "entity/fence/takeover.h"
+#include "base/number.h"
+
+#define TAKEOVER_OWN_NS (100 * TRP_NS_PER_MS) /* Between looks at an earlier writer of this node. */
 
 typedef struct takeover_other {
     uint64_t id;
@@ -69,6 +72,20 @@ static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *o
     return err == TROUPE_EREFUSED ? TROUPE_OK : err;
 }
 
+/* This node need not wait out its own earlier lease, once the entities that ran on it have stopped. */
+static uint64_t takeover_end_at(const trp_writer_t *writer, const takeover_other_t *other,
+                                uint64_t now)
+{
+    const trp_writer_status_t *status = writer->options.status;
+    const uint64_t end_at = other->since_ns + TRP_LEASE_WAIT_NS;
+    if (other->node != writer->options.runtime->uid) {
+        return end_at;
+    }
+    return atomic_load(&status->released) == trp_writer_generation(status)
+               ? now
+               : trp_min(end_at, now + TAKEOVER_OWN_NS);
+}
+
 troupe_err_t trp_takeover_look(trp_writer_t *writer)
 {
     takeover_look_t look = {.writer = writer};
@@ -81,7 +98,7 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer)
     writer->look_at = now + TRP_LEASE_RENEW_NS;
     for (size_t i = 0; i < look.others.size / sizeof(*others) && err == TROUPE_OK; i++) {
         others[i].since_ns = takeover_since(writer, &others[i], now);
-        uint64_t end_at = others[i].since_ns + TRP_LEASE_WAIT_NS;
+        uint64_t end_at = takeover_end_at(writer, &others[i], now);
         if (takeover_spares(writer, others[i].node)) {
             continue;
         }

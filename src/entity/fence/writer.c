@@ -3,10 +3,14 @@
 
 #include "entity/fence/writer.h"
 
+#include <sys/stat.h>
+
 #include "base/backoff.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
 #include "entity/fence/outbox.h"
@@ -15,6 +19,7 @@
 #include "entity/fence/takeover.h"
 #include "store/load.h"
 
+#define WRITER_URL_FILE_SIZE_MAX 65536u
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
 #define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS) /* To free the shards, even after the deadline. */
@@ -48,12 +53,44 @@ static void writer_report(trp_writer_t *writer, troupe_err_t err)
     }
 }
 
+static uint64_t writer_hash_url(const char *url)
+{
+    return trp_hash_bytes(url, strlen(url), 0);
+}
+
+/* A password may have been rotated. If the file is of no use, the last URL stays. A pipe can be read only once. */
+static void writer_read_url(trp_writer_t *writer)
+{
+    struct stat status;
+    if (writer->options.url_file == NULL || TRP_STORE_OPTIONAL(writer->store, set_url) == NULL ||
+        stat(writer->options.url_file, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return;
+    }
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err =
+        trp_text_file_read_secret(&file, writer->options.url_file, WRITER_URL_FILE_SIZE_MAX);
+    const char *url = trp_text_file_next_line(&file);
+    const uint64_t hash = writer_hash_url(url != NULL ? url : "");
+    if (hash == writer->url_hash) {
+        return;
+    }
+    if (err == TROUPE_OK) {
+        err = url != NULL ? writer->store->set_url(writer->store, url) : TROUPE_EINVAL;
+    }
+    writer->url_hash = err != TROUPE_ENOMEM ? hash : 0;
+    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY,
+            err == TROUPE_OK ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "store.url_changed",
+            "result=%s problem=%s", troupe_err_name(err),
+            err == TROUPE_EINVAL ? "the URL is malformed" : file.problem);
+}
+
 /* Does one piece of each kind of work that is due, so that none starves. */
 static troupe_err_t writer_work(trp_writer_t *writer)
 {
     writer->store->problem[0] = '\0';
     troupe_err_t err = trp_commit_open(writer);
-    if (err == TROUPE_OK && (trp_commit_has_work(writer) || trp_clock_now() >= writer->commit_at)) {
+    if (err == TROUPE_OK && writer->id != 0 &&
+        (trp_commit_has_work(writer) || trp_clock_now() >= writer->commit_at)) {
         err = trp_commit_next(writer);
     }
     if (err == TROUPE_OK && writer->id != 0 && trp_reads_are_ready(writer)) {
@@ -67,6 +104,7 @@ static troupe_err_t writer_work(trp_writer_t *writer)
     }
     if (err != TROUPE_OK) {
         trp_takeover_forget(writer);
+        writer_read_url(writer);
     }
     writer_report(writer, err);
     return err;
@@ -80,10 +118,14 @@ static bool writer_goes_on(trp_writer_t *writer)
     writer->look_at = writer->is_spared_new ? 0 : writer->look_at;
     writer->is_spared_new = false;
     bool is_stopping = writer->is_stopping;
+    bool must_resume = writer->must_resume;
     bool is_late = trp_clock_now() >= writer->stop_by_ns;
     pthread_mutex_unlock(&writer->mutex);
-    return !atomic_load(&writer->options.status->has_failed) &&
-           (!is_stopping || (!is_late && trp_commit_has_work(writer)));
+    const bool has_failed = atomic_load(&writer->options.status->has_failed);
+    if (has_failed && must_resume) {
+        trp_commit_resume(writer);
+    }
+    return !is_stopping || (!has_failed && !is_late && trp_commit_has_work(writer));
 }
 
 static void *writer_run(void *context)
@@ -95,7 +137,9 @@ static void *writer_run(void *context)
     trp_backoff_init(&backoff, WRITER_RETRY_MIN_NS, WRITER_RETRY_MAX_NS, 0.5);
     trp_random_seed(&random, writer->options.runtime->uid);
     while (writer_goes_on(writer)) {
-        if (trp_clock_now() < retry_at) {
+        if (atomic_load(&writer->options.status->has_failed)) {
+            (void)trp_latch_wait(&writer->wake, TRP_CLOCK_NEVER);
+        } else if (trp_clock_now() < retry_at) {
             (void)trp_latch_wait(&writer->wake, retry_at);
         } else if (writer_work(writer) != TROUPE_OK) {
             retry_at = trp_clock_now() + trp_backoff_next(&backoff, &random);
@@ -133,6 +177,8 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
         return err;
     }
     writer->has_backups = TRP_STORE_OPTIONAL(writer->store, backup) != NULL;
+    writer->url_hash = writer_hash_url(writer->options.url);
+    writer_read_url(writer); /* A node that rejoins has the options of its first start. */
     err = trp_commit_open(writer);
     trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                   err == TROUPE_ECLUSTER ? writer->failure : trp_writer_problem(writer, err));
@@ -309,6 +355,14 @@ void trp_writer_abandon(trp_writer_t *writer, trp_read_t *read)
     if (!is_in_use) {
         trp_read_destroy(read);
     }
+}
+
+void trp_writer_resume(trp_writer_t *writer)
+{
+    pthread_mutex_lock(&writer->mutex);
+    writer->must_resume = true;
+    pthread_mutex_unlock(&writer->mutex);
+    writer_wake(writer);
 }
 
 troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len)

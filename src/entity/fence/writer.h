@@ -44,6 +44,9 @@ void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read
 /* For a thread that waits for a read no longer. The read is destroyed, now or later. */
 void trp_writer_abandon(trp_writer_t *writer, trp_read_t *read);
 
+/* Does nothing unless the writer has failed. */
+void trp_writer_resume(trp_writer_t *writer);
+
 /* Names the nodes whose writers must not be ended. No writer is ended before the first call. ENOMEM. */
 troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len);
 

@@ -164,9 +164,13 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
 {
     uint64_t now = trp_clock_now();
     bool is_done = true;
+    uint64_t released = trp_writer_generation(&entities->store);
     TRP_KINDS_FOREACH (kind, entities) {
         is_done = placement_release(entities, kind) && is_done;
+        released =
+            (kind->mode & TRP_OFFER_DURABLE) != 0 ? trp_min(released, kind->generation) : released;
     }
+    atomic_store(&entities->store.released, released);
     uint64_t next = trp_proof_step(entities, now);
     is_done = trp_status_step(entities, now) && is_done;
     trp_status_spare_writers(entities);
@@ -232,6 +236,30 @@ void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_ev
     }
 }
 
+static void placement_resume(trp_entities_t *entities, uint8_t flags)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if ((flags & TRP_RESUME_STORE) != 0 && writer != NULL) {
+        trp_writer_resume(writer);
+    }
+    if ((flags & TRP_RESUME_ENTITIES) != 0) {
+        atomic_store(&entities->resumed_ms, trp_clock_wall_ms());
+    }
+}
+
+void trp_placement_on_resume(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_entities_t *entities = d->runtime->entities.context;
+    const uint8_t flags = TRP_PAYLOAD(uint8_t, payload, size);
+    placement_resume(entities, flags);
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->state != 0 && peer->has_entities) {
+            trp_peers_send(entities, peer->uid,
+                           &(trp_control_t){.kind = TRP_CONTROL_RESUME, .flags = flags});
+        }
+    }
+}
+
 void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
     trp_entities_t *entities = context;
@@ -265,6 +293,9 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
             break;
         case TRP_CONTROL_PROOF:
             trp_proof_on_proof(entities, peer, &control);
+            break;
+        case TRP_CONTROL_RESUME:
+            placement_resume(entities, peer->state != 0 ? control.flags : 0);
             break;
         case TRP_CONTROL_GRANT:
             trp_claim_on_grant(entities, peer, &control);

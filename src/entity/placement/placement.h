@@ -15,6 +15,9 @@
 /* A task without a payload. */
 void trp_placement_on_poke(trp_dispatcher_t *d, void *payload, size_t size);
 
+/* A task with the flags of a RESUME, in one byte. It obeys them, and sends them to all members. */
+void trp_placement_on_resume(trp_dispatcher_t *d, void *payload, size_t size);
+
 /* The link's hooks. `context` is the module. */
 void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_event_t *event);
 void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data);

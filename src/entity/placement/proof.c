@@ -18,8 +18,8 @@ static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer
     if (!atomic_exchange(&entities->is_store_refused, true)) {
         TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.refused",
                 "member=%s problem=%s text=%s", peer != NULL ? peer->address : "", text,
-                "this node runs no durable kind; all nodes of a cluster need the same PostgreSQL "
-                "database");
+                "this node runs no durable kind and is not ready; restart it with that member's "
+                "store.url");
     }
 }
 
@@ -34,8 +34,10 @@ static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uin
         }
         if (peer->store_id != 0 && peer->store_id != store_id) {
             proof_refuse(entities, peer, "that member has another store");
-        } else if (!peer->is_unreachable && !peer->is_old && trp_peer_is_older(peer, witness) &&
-                   (!peer->is_heard || (peer->flags & needed) == needed)) {
+            return NULL;
+        }
+        if (!peer->is_unreachable && !peer->is_old && trp_peer_is_older(peer, witness) &&
+            (!peer->is_heard || (peer->flags & needed) == needed)) {
             witness = peer;
         }
     }
@@ -45,7 +47,8 @@ static const trp_entity_peer_t *proof_find_witness(trp_entities_t *entities, uin
 /* While the oldest member has no lease, a younger one may end its writer, and a restore may bring that writer back. */
 static const trp_entity_peer_t *proof_find_successor(trp_entities_t *entities)
 {
-    if (trp_clock_boot() < atomic_load(&entities->store.lease_until)) {
+    if (trp_clock_boot() < atomic_load(&entities->store.lease_until) ||
+        atomic_load(&entities->is_store_refused)) {
         return NULL;
     }
     TRP_PEERS_FOREACH (peer, entities) {
@@ -61,7 +64,7 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
     trp_proof_t *proof = &entities->proof;
     trp_writer_t *writer = atomic_load(&entities->writer);
     const uint64_t store_id = atomic_load(&entities->store.store_id);
-    if (writer == NULL || store_id == 0 || atomic_load(&entities->is_store_refused) ||
+    if (writer == NULL || store_id == 0 ||
         (entities->link != NULL && entities->self.up_number == 0)) {
         return TRP_CLOCK_NEVER;
     }
@@ -78,6 +81,7 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
         return now + PROOF_FIRST_NS;
     }
     proof->is_admitted |= witness == NULL;
+    atomic_store(&entities->is_store_unverified, !proof->is_admitted);
     witness = witness != NULL ? witness : proof_find_successor(entities);
     if (witness == NULL || !witness->is_heard || challenge.id == 0) {
         return TRP_CLOCK_NEVER;
@@ -142,6 +146,15 @@ void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
     if (peer->uid != proof->witness || answer->id != id ||
         id == atomic_load(&entities->store.denied_id)) {
         return;
+    }
+    if (atomic_load(&entities->is_store_refused)) {
+        if (answer->flags == 0 || !trp_peer_is_older(peer, &entities->self)) {
+            proof->ask_at = trp_clock_now() + PROOF_AGAIN_NS;
+            return;
+        }
+        atomic_store(&entities->is_store_refused, false);
+        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.accepted", "member=%s",
+                peer->address);
     }
     proof->denials = answer->flags != 0 ? 0 : proof->denials + 1;
     proof->is_admitted |= answer->flags != 0;

@@ -79,6 +79,7 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
                             .flags =
                                 status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
                             .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
+    status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
     troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {
         err = err == TROUPE_OK ? status_write_offer(entities, kind, out, &status.flags) : err;
@@ -145,10 +146,12 @@ void trp_status_spare_writers(trp_entities_t *entities)
     if (nodes == NULL) {
         return;
     }
+    /* If this database has lost a member's commits, that member's keys must wait for the operator. */
+    const uint8_t spared =
+        TRP_STATUS_WRITES | (atomic_load(&entities->store.has_gone_back) ? TRP_STATUS_STOPPED : 0);
     size_t len = 0;
     TRP_PEERS_FOREACH (peer, entities) {
-        if (trp_peer_counts(entities, peer) &&
-            (!peer->is_heard || (peer->flags & TRP_STATUS_WRITES) != 0)) {
+        if (trp_peer_counts(entities, peer) && (!peer->is_heard || (peer->flags & spared) != 0)) {
             nodes[len++] = peer->uid;
         }
     }

@@ -50,10 +50,12 @@ static troupe_err_t guard_write(const trp_entity_t *entity, uint64_t tries)
 static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t *guard)
 {
     trp_entities_t *entities = trp_entity_config(entity)->kind->entities;
-    if (guard->seq >= GUARD_TRIES_MAX && trp_clock_wall_ms() - guard->version < GUARD_PAUSE_MS) {
+    if (guard->seq >= GUARD_TRIES_MAX && trp_clock_wall_ms() - guard->version < GUARD_PAUSE_MS &&
+        guard->version >= atomic_load(&entities->resumed_ms)) {
         trp_stored_log(
             entity, TROUPE_LOG_ERROR, "entity.quarantined",
-            "its last starts have crashed the process; it gets a new try after 15 minutes");
+            "its last starts have crashed the process; it gets a new try after 15 minutes, "
+            "or after `troupe resume entities`");
         return TROUPE_EFAILED;
     }
     if (trp_entity_extra(entity) == NULL) {

@@ -50,6 +50,7 @@
     X(ENTITY_ROWS, "entity_rows", TRP_ADMIN_HAS_TARGET)                                            \
     X(ENTITY_DELETE, "entity_delete", TRP_ADMIN_HAS_TARGET)                                        \
     X(BACKUP, "backup", TRP_ADMIN_HAS_TARGET)                                                      \
+    X(RESUME, "resume", TRP_ADMIN_HAS_TARGET)                                                      \
     X(DURABLE, "durable", 0)                                                                       \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \

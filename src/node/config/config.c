@@ -160,6 +160,7 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
     trp_config_mark_t *mark = &config->marks[trp_option_index(trp_option_find("store.url"))];
     trp_option_values_t *values = &config->values;
     char problem[TRP_OPTION_PROBLEM_SIZE];
+    values->node.store_url_file = NULL;
     if (values->store_url_file == NULL && values->node.store_url == config->url_of_file) {
         values->node.store_url = NULL; /* A stronger source has emptied store.url_file. */
     }
@@ -171,6 +172,7 @@ static troupe_err_t config_read_url_file(troupe_config_t *config)
     if (err == TROUPE_OK) {
         mark->source = place.source;
         config->url_of_file = values->node.store_url;
+        values->node.store_url_file = values->store_url_file;
         config_warn_of_secret(config, &place, "store.url_file", values->node.store_url);
     }
     return err == TROUPE_ECONFIG

@@ -32,7 +32,10 @@
       "Database of durable entities and topics: the path of a SQLite file for a single node, or "  \
       "a URL such as `postgresql://user@host/orders` for a cluster.")                              \
     X("store.url_file", PATH, store_url_file, "", 0, 0, "",                                        \
-      "File with the value of store.url, which other users must not be able to read.")
+      "File with the value of store.url, which other users must not be able to read. The node "    \
+      "reads it again before it reconnects.")                                                      \
+    X("store.resume_after_loss", BOOL, node.store_resume_after_loss, "false", 0, 1, "",            \
+      "If the database has lost confirmed commits, go on without `troupe resume store`.")
 
 #define TRP_OPTION_TABLE_MONITOR(X)                                                                \
     X("monitor.address", ADDRESS, node.monitor_address, "", 0, 0, "",                              \

@@ -32,6 +32,13 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
                                   "the size is none that this version knows");
     }
     settings->values.node = from.node;
+    if (from.node.store_url_file != NULL) {
+        settings->values.node.store_url_file = trp_arena_keep(
+            &settings->arena, from.node.store_url_file, strlen(from.node.store_url_file));
+        if (settings->values.node.store_url_file == NULL) {
+            return TROUPE_ENOMEM;
+        }
+    }
     for (size_t i = 0; i < trp_option_len(); i++) {
         const trp_option_t *option = trp_option_at(i);
         char problem[TRP_OPTION_PROBLEM_SIZE];

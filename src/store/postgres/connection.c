@@ -258,6 +258,25 @@ void trp_pg_fini(trp_pg_t *pg)
     PQconninfoFree(pg->options);
 }
 
+troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url)
+{
+    trp_pg_t next;
+    const troupe_err_t err = trp_pg_init(&next, pg->store, url);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_pg_t old = {.options = pg->options,
+                    .hosts_len = pg->hosts_len,
+                    .starts = pg->starts,
+                    .stop_fd = next.stop_fd};
+    pg->options = next.options;
+    pg->hosts_len = next.hosts_len;
+    pg->starts = next.starts;
+    pg->host = 0;
+    trp_pg_fini(&old);
+    return TROUPE_OK;
+}
+
 void trp_pg_interrupt(const trp_pg_t *pg)
 {
     (void)eventfd_write(pg->stop_fd, 1);
@@ -292,7 +311,7 @@ static trp_pg_start_t *pg_start(const trp_pg_t *pg)
         }
     }
     /* The last value of a keyword counts. libpq would judge a server by the parameters of the handshake, which a pooler
- * repeats from before a promotion. So pg_take_session judges it. */
+     * repeats from before a promotion. So pg_take_session judges it. */
     keywords[len] = "application_name";
     values[len] = "troupe";
     keywords[len + 1] = "target_session_attrs";

@@ -54,6 +54,9 @@ typedef void (*trp_pg_rows_fn)(void *context, const PGresult *result);
 troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url);
 void trp_pg_fini(trp_pg_t *pg);
 
+/* Replaces the URL for later connections. EINVAL, ENOMEM. */
+troupe_err_t trp_pg_set_url(trp_pg_t *pg, const char *url);
+
 /* A commit has taken that long. Later statements may take twice as long. */
 void trp_pg_note_commit(trp_pg_t *pg, uint64_t duration_ns);
 

@@ -623,6 +623,11 @@ static void postgres_interrupt(troupe_store_t *store)
     trp_pg_interrupt(&((postgres_store_t *)store)->pg);
 }
 
+static troupe_err_t postgres_set_url(troupe_store_t *store, const char *url)
+{
+    return url != NULL ? trp_pg_set_url(&((postgres_store_t *)store)->pg, url) : TROUPE_EINVAL;
+}
+
 static void postgres_destroy(troupe_store_t *store)
 {
     trp_pg_fini(&((postgres_store_t *)store)->pg);
@@ -649,7 +654,8 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .destroy = postgres_destroy,
                                   .range_max = TROUPE_STORE_KEYS,
                                   .schema = trp_pg_schema_script,
-                                  .interrupt = postgres_interrupt};
+                                  .interrupt = postgres_interrupt,
+                                  .set_url = postgres_set_url};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

@@ -43,6 +43,8 @@ static const trp_field_t store_counters[] = {
     TRP_SUM(rows, "rows", "store_rows_total", "Rows that were committed."),
     TRP_SUM(reads, "reads", "store_reads_total", "Reads from the store."),
     TRP_SUM(errors, "errors", "store_errors_total", "Calls to the store that failed."),
+    TRP_SUM(losses, "losses", "store_losses_total",
+            "Times that the database lost confirmed commits."),
     TRP_SUM(queued_bytes, "queue_bytes", "store_queue_bytes",
             "Written by entities, and not yet committed."),
     {0},
@@ -309,6 +311,21 @@ static troupe_err_t admin_backup(trp_admin_session_t *session, const trp_admin_r
     return trp_admin_reply_send(session, false);
 }
 
+static troupe_err_t admin_resume(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    const bool is_store = strcmp(request->target, "store") == 0;
+    if (!is_store && strcmp(request->target, "entities") != 0) {
+        return trp_admin_refuse(session, TROUPE_EINVAL, "give store or entities");
+    }
+    const troupe_err_t err =
+        (is_store ? troupe_store_resume : troupe_entities_resume)(&session->node->base);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, NULL);
+    }
+    trp_admin_reply_begin(session);
+    return trp_admin_reply_send(session, false);
+}
+
 static troupe_err_t admin_entities(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     if (request->target != NULL) {
@@ -363,9 +380,7 @@ static troupe_err_t entity_open_store(trp_node_t *node)
     if (own->store_url == NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err =
-        trp_entities_open_store(node->modules.entities, own->store_url, own->cluster_name,
-                                own->store_create, node->start_problem);
+    troupe_err_t err = trp_entities_open_store(node->modules.entities, own, node->start_problem);
     node->failed_option = err != TROUPE_OK ? "store.url" : NULL;
     return err;
 }
@@ -420,6 +435,7 @@ const trp_module_t trp_entity_module = {
     .admin_ops[TRP_ADMIN_ENTITY_ROWS] = admin_stored,
     .admin_ops[TRP_ADMIN_ENTITY_DELETE] = admin_stored,
     .admin_ops[TRP_ADMIN_BACKUP] = admin_backup,
+    .admin_ops[TRP_ADMIN_RESUME] = admin_resume,
     .write_report = entity_write_report,
     .write_metrics = entity_write_metrics,
 };

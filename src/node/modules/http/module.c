@@ -222,7 +222,10 @@ static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
     }
     troupe_store_info_t store = {.size = sizeof(store)};
     if (troupe_store_info(&node->base, &store) == TROUPE_OK && store.has_failed) {
-        return "store: the database has lost commits, is corrupt, or is another cluster's";
+        return "store: the database has lost commits, is corrupt, or is not this cluster's";
+    }
+    if (store.is_unverified) {
+        return "store: no older member has confirmed the database yet";
     }
     for (uint32_t i = 0; i < group->len; i++) {
         char path[TROUPE_PATH_SIZE_MAX]; /* Not told: the probe needs no token. */
