@@ -10,7 +10,8 @@
  * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. If the producer gives
  * up, it is the error in 1 byte.
  *
- * A durable entity needs no producer: it writes its entries to the outbox (entity/fence/outbox.h). */
+ * A durable entity needs no producer: it writes its entries to the outbox (entity/fence/outbox.h). Beside a member of
+ * release 0.2, whose topics do not read the outbox, it asks its producer as any actor does. */
 
 #include "durable/producer.h"
 
@@ -349,7 +350,8 @@ troupe_err_t troupe_producer_ask_with(troupe_actor_t *self, troupe_ref_t produce
     troupe_ref_t asker = {self->dispatcher->uid, 0};
     troupe_err_t err = trp_durable_type(node, &own);
     if (!trp_cell_is_stateful(self) || (self->flags & TRP_CELL_LOADING) != 0 ||
-        !trp_entity_config(trp_entity_of(self))->options.is_durable) {
+        !trp_entity_config(trp_entity_of(self))->options.is_durable ||
+        atomic_load(&local->entities->has_old_topics)) {
         trp_buf_clear(&local->entry);
         err = err == TROUPE_OK
                   ? producer_encode(node, options, &typed, &local->scratch, &local->entry)

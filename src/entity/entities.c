@@ -240,6 +240,13 @@ void trp_entities_leave(trp_entities_t *entities)
     trp_entities_poke(entities);
 }
 
+void trp_entities_drain(trp_entities_t *entities)
+{
+    uint32_t leaving = TRP_ENTITIES_LEAVING;
+    (void)atomic_compare_exchange_strong(&entities->phase, &leaving, TRP_ENTITIES_DRAINING);
+    trp_entities_poke(entities);
+}
+
 void trp_entities_withdraw(trp_entities_t *entities)
 {
     atomic_store(&entities->phase, TRP_ENTITIES_WITHDRAWN);
@@ -251,10 +258,13 @@ bool trp_entities_may_go(trp_entities_t *entities)
     uint32_t len = 0;
     pthread_mutex_lock(&entities->mutex);
     TRP_KINDS_FOREACH (kind, entities) {
-        len += trp_shard_set_len(&kind->held) + trp_shard_set_len(&kind->wanted);
+        if (trp_kind_is_withdrawn(kind)) {
+            len += trp_shard_set_len(&kind->held) + trp_shard_set_len(&kind->wanted);
+        }
     }
     pthread_mutex_unlock(&entities->mutex);
-    return len == 0 && atomic_load(&entities->routes_waiting) == 0;
+    return len == 0 && (atomic_load(&entities->phase) != TRP_ENTITIES_WITHDRAWN ||
+                        atomic_load(&entities->routes_waiting) == 0);
 }
 
 /* ---- public ---------------------------------------------------------------------------------- */

@@ -37,9 +37,16 @@ void trp_entities_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
 
 /* Gives shards to other nodes that offer their kinds, and keeps running the rest. */
 void trp_entities_leave(trp_entities_t *entities);
+/* Gives up the shards of all kinds but durable topics. */
+void trp_entities_drain(trp_entities_t *entities);
+
+/* Tells topics of their cells in the outbox. OK: it is empty, or other nodes run the topics; EAGAIN: it has cells; or
+ * the error of the read. Blocks. */
+troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms);
+
 /* Gives up all shards. */
 void trp_entities_withdraw(trp_entities_t *entities);
-/* Whether the node holds no shard, and no mail that waits for an owner. */
+/* Whether the node holds no shard that it is giving up, and after the withdrawal no mail that waits for an owner. */
 bool trp_entities_may_go(trp_entities_t *entities);
 
 #endif

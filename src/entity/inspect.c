@@ -1,13 +1,18 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a program or an operator does to stored entities from outside: list, show and delete them. */
+/* What a program or an operator does to stored entities from outside: list, show and delete them. A node that stops
+ * reads the outbox in the same way. */
 
 #include "actor/api/threads.h"
 #include "base/cancel.h"
 #include "base/number.h"
+#include "entity/entities.h"
+#include "entity/fence/outbox.h"
 #include "entity/fence/rows.h"
+#include "entity/kind.h"
 #include "entity/state.h"
+#include "store/rows.h"
 
 #define INSPECT_PAGE_LEN 256u
 #define INSPECT_PAGE_SIZE (256u * 1024u)
@@ -146,5 +151,47 @@ troupe_err_t troupe_inbox_entity_delete(troupe_inbox_t *inbox, troupe_entity_t e
             : troupe_inbox_entity_ask(inbox, entity, entity.kind->entities->delete_type, NULL, 0,
                                       timeout_ms, &reply);
     troupe_letter_free(&reply);
+    return err;
+}
+
+static bool inspect_wants_topics(trp_entities_t *entities)
+{
+    bool wants = false;
+    pthread_mutex_lock(&entities->mutex);
+    TRP_KINDS_FOREACH (kind, entities) {
+        wants |= trp_kind_has_topics(kind) && trp_shard_set_len(&kind->wanted) > 0;
+    }
+    pthread_mutex_unlock(&entities->mutex);
+    return wants;
+}
+
+troupe_err_t trp_entities_flush_outbox(trp_entities_t *entities, uint32_t timeout_ms)
+{
+    const troupe_store_query_t query = {
+        TROUPE_STORE_DUE, {.shard = TRP_STORE_OUTBOX_SHARD, .time_ms = 1}, INSPECT_PAGE_LEN, 1};
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    troupe_store_info_t info;
+    trp_read_t *read = NULL;
+    if (writer == NULL || !inspect_wants_topics(entities)) {
+        return TROUPE_OK;
+    }
+    trp_writer_info(writer, &info);
+    troupe_err_t err =
+        info.problem[0] != '\0'
+            ? TROUPE_EUNREACHABLE
+            : inspect_read(&(inspect_walk_t){entities, .timeout_ms = timeout_ms}, &query, &read);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    troupe_store_row_t cell;
+    troupe_text_t topic = {"", 0};
+    for (trp_view_t rows = trp_buf_view(&read->rows); trp_rows_take(&rows, &cell);
+         topic = cell.key) {
+        if (cell.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX && !troupe_text_equal(cell.key, topic)) {
+            trp_outbox_report(writer, &cell);
+        }
+    }
+    err = read->len > 0 ? TROUPE_EAGAIN : read->error;
+    trp_read_destroy(read);
     return err;
 }

@@ -8,6 +8,8 @@
 #ifndef TROUPE_ENTITY_KIND_H
 #define TROUPE_ENTITY_KIND_H
 
+#include <troupe/durable.h>
+
 #include "entity/state.h"
 
 /* Finds or adds a kind. EFULL, ENOMEM; EEXIST: another name has the same id. */
@@ -20,6 +22,20 @@ static inline trp_offer_t *trp_kind_offers(const troupe_kind_t *kind, size_t *re
 {
     *ret_len = kind->offers.size / sizeof(trp_offer_t);
     return (void *)kind->offers.data;
+}
+
+/* Every node with a store offers this kind. */
+static inline bool trp_kind_has_topics(const troupe_kind_t *kind)
+{
+    return strcmp(kind->name, TROUPE_DURABLE_KIND) == 0;
+}
+
+/* Topics go last, so that they can take what other entities have published. */
+static inline bool trp_kind_is_withdrawn(const troupe_kind_t *kind)
+{
+    const uint32_t phase = atomic_load(&kind->entities->phase);
+    return phase == TRP_ENTITIES_WITHDRAWN ||
+           (phase == TRP_ENTITIES_DRAINING && !trp_kind_has_topics(kind));
 }
 
 /* The offer that wants the shard; NULL: none does. Locked, or on the system dispatcher. */

@@ -131,6 +131,8 @@ typedef struct trp_entity_peer {
     bool is_challenging; /* The store is being asked for its writer. */
     uint8_t flags;       /* Of its status, as is the next. */
     uint64_t store_id;
+    uint64_t
+        counts_at; /* Of release 0.2: its offer of topics counts from then on. 0: it is not known to be. */
     uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
     uint64_t acked;          /* The last ping that it has answered. */
@@ -146,6 +148,7 @@ typedef struct trp_routes_change {
 typedef enum trp_entities_phase {
     TRP_ENTITIES_RUNNING = 0,
     TRP_ENTITIES_LEAVING,   /* Gives shards to those who want them. */
+    TRP_ENTITIES_DRAINING,  /* Gives up all shards, except for those of durable topics. */
     TRP_ENTITIES_WITHDRAWN, /* Gives up all shards. */
 } trp_entities_phase_t;
 
@@ -178,6 +181,7 @@ struct trp_entities {
     trp_writer_status_t store;
     _Atomic uint64_t lease_until; /* For kinds without a store; of trp_clock_boot. */
     _Atomic uint32_t phase;
+    _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
     _Atomic bool is_poked;
     _Atomic bool has_suspect;                     /* One is starting (state/guard.h). */
     _Atomic bool is_store_refused;                /* An older member has another one. */

@@ -3,6 +3,7 @@
 
 /* Entities that publish to durable topics, and single items that fail, on whole nodes in virtual time. */
 
+#include "entity/placement/peers.h"
 #include "simulator/counter.h"
 #include "store/rows.h"
 
@@ -120,6 +121,60 @@ static void an_entry_appears_if_and_only_if_its_write_commits(void)
     CHECK_EQ_U64(receipt, 7);
     scene_check_balance(0);
     scene_end();
+}
+
+static void count_stored(void *len, size_t index TRP_UNUSED,
+                         const troupe_store_row_t *row TRP_UNUSED)
+{
+    ++*(uint64_t *)len;
+}
+
+/* Each node gets the status of a member of release 0.2. The outbox's first use would store its clock. */
+static void beside_release_0_2_a_producer_does_not_use_the_outbox(void)
+{
+    const troupe_store_query_t query = {TROUPE_STORE_DUE, {.shard = TRP_STORE_CLOCK_SHARD}, 1, 1};
+    const trp_control_t status = {.kind = TRP_CONTROL_STATUS, .flags = TRP_STATUS_WRITES};
+    uint64_t clocks = 0;
+    prepare(2, true);
+    scene_begin();
+    for (uint32_t node = 0; node < 2; node++) {
+        trp_entities_t *entities = scene.kinds[node]->entities;
+        trp_entity_peer_t *peer = trp_peers_add(entities, 1);
+        peer->state = TROUPE_MEMBER_UP;
+        REQUIRE_OK(trp_peers_take_status(entities, peer, &status));
+    }
+    troupe_sim_sleep(scene.sim, 2000);
+    (void)scene_do(0, "a", "add&?");
+    troupe_sim_sleep(scene.sim, 200);
+    read_changes(1);
+    troupe_store_t *store = troupe_sim_store(scene.sim);
+    CHECK_OK(store->read(store, &query, 1, count_stored, &clocks));
+    CHECK(published[0] == 1 && clocks == 0);
+    scene_end();
+}
+
+static void an_orderly_stop_leaves_the_outbox_empty(void)
+{
+    const troupe_store_query_t query = {TROUPE_STORE_DUE, {.shard = TRP_STORE_OUTBOX_SHARD}, 1, 1};
+    for (uint32_t nodes = 1; nodes <= 3; nodes++) {
+        uint64_t left = 0;
+        prepare(nodes, true);
+        scene_begin();
+        REQUIRE_OK(troupe_sim_store_delay(scene.sim, TROUPE_SIM_ALL, 20));
+        for (uint64_t key = 0; key < KEYS; key++) {
+            scene_tell(0, key_of(key), "add!");
+        }
+        troupe_sim_sleep(scene.sim, 10);
+        for (uint32_t node = 0; node < nodes; node++) {
+            REQUIRE_OK(troupe_sim_stop(scene.sim, node));
+        }
+        troupe_sim_sleep(scene.sim, 20000);
+        troupe_store_t *store = troupe_sim_store(scene.sim);
+        CHECK_OK(store->read(store, &query, 1, count_stored, &left));
+        CHECK_GT_U64(scene.taken, 0);
+        CHECK_EQ_U64(left, 0);
+        scene_end();
+    }
 }
 
 static void only_a_durable_entity_has_an_outbox(void)
@@ -487,6 +542,8 @@ static void mail_by_reference_keeps_an_entity(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(an_entry_appears_if_and_only_if_its_write_commits),
+    CHECK_CASE(beside_release_0_2_a_producer_does_not_use_the_outbox),
+    CHECK_CASE(an_orderly_stop_leaves_the_outbox_empty),
     CHECK_CASE(only_a_durable_entity_has_an_outbox),
     CHECK_CASE(entries_keep_their_order_across_crashes_and_moves),
     CHECK_CASE(the_outbox_of_a_crashed_node_is_found),

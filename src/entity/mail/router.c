@@ -214,8 +214,8 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     bool is_needless = !search->is_flushing && !search->has_states &&
                        search->returned.first == NULL && search->waiting.first == NULL;
-    bool is_hopeless = troupe_ref_is_none(search->asked) &&
-                       atomic_load(&local->entities->phase) == TRP_ENTITIES_WITHDRAWN;
+    bool is_hopeless =
+        troupe_ref_is_none(search->asked) && trp_kind_is_withdrawn(search->routes->kind);
     if (is_needless || is_hopeless || d->now >= search->until_ns) {
         router_end_search(local, search, troupe_ref_none(), 0);
         return;

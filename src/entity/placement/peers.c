@@ -7,6 +7,9 @@
 #include "entity/kind.h"
 #include "net/link/link.h"
 
+/* When a node of release 0.2 joins, topics get this long to empty the outbox before they move to it. */
+#define PEERS_OUTBOX_NS (2 * TRP_NS_PER_S)
+
 trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
 {
     if (uid == entities->self.uid) {
@@ -97,6 +100,10 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
     peer->is_heard = true;
     peer->flags = status->flags;
     peer->store_id = status->id;
+    if (peer->counts_at == 0 &&
+        (status->flags & (TRP_STATUS_WRITES | TRP_STATUS_PROVES)) == TRP_STATUS_WRITES) {
+        peer->counts_at = trp_clock_now() + (entities->proof.is_admitted ? PEERS_OUTBOX_NS : 0);
+    }
     if ((status->flags & TRP_STATUS_LEASED) == 0) {
         peer->promised_until = 0;
     }

@@ -19,14 +19,15 @@
 /* ---- what is wanted -------------------------------------------------------------------------- */
 
 /* Locked. Brings the offers up to date with the membership, and returns their digest, which ignores their order. */
-static uint64_t placement_digest(trp_entities_t *entities, troupe_kind_t *kind)
+static uint64_t placement_digest(trp_entities_t *entities, troupe_kind_t *kind, uint64_t now)
 {
     size_t len = 0;
     trp_offer_t *offers = trp_kind_offers(kind, &len);
     uint64_t digest = 0;
     for (size_t i = 0; i < len; i++) {
         const trp_entity_peer_t *peer = trp_peers_find(entities, offers[i].node);
-        offers[i].counts = trp_peer_counts(entities, peer);
+        offers[i].counts = trp_peer_counts(entities, peer) &&
+                           (now >= peer->counts_at || !trp_kind_has_topics(kind));
         offers[i].up_number = peer->up_number;
         uint64_t age = (offers[i].flags & TRP_OFFER_SINGLETON) != 0 ? peer->up_number : 0;
         digest += offers[i].counts
@@ -39,7 +40,7 @@ static uint64_t placement_digest(trp_entities_t *entities, troupe_kind_t *kind)
 static void placement_update_wanted(trp_entities_t *entities, troupe_kind_t *kind, uint64_t now)
 {
     pthread_mutex_lock(&entities->mutex);
-    uint64_t digest = placement_digest(entities, kind);
+    uint64_t digest = placement_digest(entities, kind, now);
     bool was_offered = kind->epochs != NULL;
     pthread_mutex_unlock(&entities->mutex);
     if (digest == kind->digest) {
@@ -88,7 +89,7 @@ static uint64_t placement_close(trp_entities_t *entities, troupe_kind_t *kind, u
         return TRP_CLOCK_NEVER;
     }
     bool is_forced = is_lost || kind->config == NULL || kind->lanes_running < kind->lane_len ||
-                     atomic_load(&entities->phase) == TRP_ENTITIES_WITHDRAWN;
+                     trp_kind_is_withdrawn(kind);
     uint64_t at = is_forced ? 0 : kind->claim.since_ns + kind->config->extension.linger_ns;
     if (now < at || (!is_forced && !placement_may_move(entities, kind))) {
         return now < at ? at : TRP_CLOCK_NEVER;
@@ -158,6 +159,15 @@ static uint64_t placement_step_kind(trp_entities_t *entities, troupe_kind_t *kin
     return is_ours ? trp_min(next, now + PLACEMENT_STEP_NS) : next;
 }
 
+static void placement_note_releases(trp_entities_t *entities)
+{
+    bool has_old_topics = false;
+    TRP_PEERS_FOREACH (peer, entities) {
+        has_old_topics |= peer->counts_at != 0 && peer->state != 0;
+    }
+    atomic_store(&entities->has_old_topics, has_old_topics);
+}
+
 static void placement_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
 
 static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
@@ -171,6 +181,7 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
             (kind->mode & TRP_OFFER_DURABLE) != 0 ? trp_min(released, kind->generation) : released;
     }
     atomic_store(&entities->store.released, released);
+    placement_note_releases(entities);
     uint64_t next = trp_proof_step(entities, now);
     is_done = trp_status_step(entities, now) && is_done;
     trp_status_spare_writers(entities);

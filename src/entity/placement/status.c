@@ -46,7 +46,7 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
     pthread_mutex_lock(&entities->mutex);
     const trp_wire_offer_t offer = {trp_view_from_string(kind->name), (uint16_t)kind->index,
                                     kind->mode |
-                                        (phase == TRP_ENTITIES_LEAVING ? TRP_OFFER_LEAVING : 0),
+                                        (phase != TRP_ENTITIES_RUNNING ? TRP_OFFER_LEAVING : 0),
                                     (uint8_t)kind->lane_first, (uint8_t)kind->lane_len};
     bool runs = kind->config != NULL && kind->lanes_running == kind->lane_len;
     bool holds = trp_shard_set_len(&kind->held) > 0;
@@ -55,7 +55,7 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
     if (runs) {
         status_check_mode(entities, kind);
     }
-    bool is_offered = runs && !kind->is_conflicting && phase != TRP_ENTITIES_WITHDRAWN &&
+    bool is_offered = runs && !kind->is_conflicting && !trp_kind_is_withdrawn(kind) &&
                       entities->self.state == TROUPE_MEMBER_UP &&
                       (!is_durable || (status_writes(entities) && entities->proof.is_admitted));
     *flags |= !is_durable && (is_offered || holds) ? TRP_STATUS_LEASED : 0;

@@ -16,6 +16,7 @@
 #include "store/load.h"
 
 #define ENTITY_REPORT_KINDS_LEN 32u
+#define ENTITY_FLUSH_MS 5000u
 
 /* ---- reports --------------------------------------------------------------------------------- */
 
@@ -392,14 +393,41 @@ static troupe_err_t entity_refuse_work(trp_node_t *node, uint64_t deadline_ns)
     return TROUPE_OK;
 }
 
-static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
+static troupe_err_t entity_await_shards(trp_node_t *node, uint64_t deadline_ns)
 {
     troupe_err_t err = TROUPE_OK;
-    trp_entities_withdraw(node->modules.entities);
     while (err == TROUPE_OK && !trp_entities_may_go(node->modules.entities)) {
         err = trp_node_rest(node, deadline_ns);
     }
     return err;
+}
+
+/* The next node on this database may be of release 0.2, which does not read the outbox. */
+static void entity_flush_outbox(trp_node_t *node, uint64_t deadline_ns)
+{
+    trp_entities_t *entities = node->modules.entities;
+    const uint64_t until_ns =
+        trp_clock_now() +
+        trp_clock_from_ms(trp_min(trp_clock_left_ms(deadline_ns) / 2, ENTITY_FLUSH_MS));
+    troupe_err_t err = TROUPE_OK;
+    do {
+        err = trp_entities_flush_outbox(entities, (uint32_t)trp_clock_left_ms(until_ns));
+    } while (err == TROUPE_EAGAIN && trp_node_rest(node, until_ns) == TROUPE_OK);
+    TRP_LOG(
+        err != TROUPE_OK ? entities->log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_WARN,
+        "outbox.not_flushed", "error=%s text=%s", troupe_err_name(err),
+        "entries may wait in the outbox until a node of release 0.3 or later runs their topics");
+}
+
+static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
+{
+    if (node->settings.values.node.store_url != NULL) {
+        trp_entities_drain(node->modules.entities);
+        (void)!entity_await_shards(node, deadline_ns);
+        entity_flush_outbox(node, deadline_ns);
+    }
+    trp_entities_withdraw(node->modules.entities);
+    return entity_await_shards(node, deadline_ns);
 }
 
 static troupe_err_t entity_close_store(trp_node_t *node, uint64_t deadline_ns)
