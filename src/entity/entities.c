@@ -70,6 +70,7 @@ static troupe_err_t entities_attach(void *context, trp_dispatcher_t *d)
     trp_list_init(&local->loads);
     trp_list_init(&local->loaded);
     trp_list_init(&local->retries);
+    trp_list_init(&local->due_pages);
     d->ext[TRP_EXT_ENTITY] = local;
     return TROUPE_OK;
 }

@@ -209,6 +209,14 @@ typedef struct trp_local {
     trp_alarm_t load_alarm;
     trp_list_t retries; /* Of entities whose predecessors have failed. */
     trp_alarm_t retry_alarm;
+    uint64_t loads_begun; /* Of durable entities, since the start. */
+    uint64_t loads_done;
+
+    /* wake.c */
+    trp_list_t due_pages; /* Pages of due timers that wait, */
+    uint64_t due_after;   /* until `loads_done` has reached this. */
+    uint32_t due_len;     /* Entities that were started since `due_after` was set. */
+    trp_alarm_t due_alarm;
 
     struct {
         trp_routes_t *routes;

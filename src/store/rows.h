@@ -17,6 +17,7 @@
 /* The outbox of durable topics, and its clock (entity/fence/outbox.h). */
 #define TRP_STORE_OUTBOX_SHARD (TRP_STORE_OWN_SHARD + 1)
 #define TRP_STORE_CLOCK_SHARD (TRP_STORE_OWN_SHARD + 2)
+#define TRP_STORE_TRIMS_SHARD (TRP_STORE_OWN_SHARD + 3) /* See entity/fence/trims.h. */
 
 #define TRP_STORE_OUTBOX_NAME_SIZE 24u
 
@@ -62,7 +63,7 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
         if (row->op == TROUPE_STORE_APPEND || trp_store_row_fills_outbox(row)) {
             return true;
         }
-        has_trim |= row->op == TROUPE_STORE_TRIM;
+        has_trim |= row->op == TROUPE_STORE_TRIM || row->shard == TRP_STORE_TRIMS_SHARD;
         has_state |= row->op == TROUPE_STORE_PUT && row->name.size == 0 && row->body.size > 0 &&
                      row->shard < TRP_STORE_OWN_SHARD;
     }

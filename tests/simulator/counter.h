@@ -118,6 +118,10 @@ static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count,
         return troupe_entity_delete(self);
     } else if (is_command(message, "corrupt")) {
         return troupe_entity_save(self, TROUPE_TYPE_BYTES, "?", 1);
+    } else if (is_command(message, "bloat")) {
+        return troupe_entity_save(self, TROUPE_TYPE_BLOB, large, sizeof(large) / 4);
+    } else if (is_command(message, "alarm")) {
+        return troupe_entity_timer_once(self, 0, 60000, TROUPE_TYPE_TEXT, "tick0", 5);
     } else if (is_command(message, "oversize")) {
         CHECK_ERR(troupe_entity_save(self, TROUPE_TYPE_BYTES, large, sizeof(large)),
                   TROUPE_ETOOBIG);

@@ -441,6 +441,31 @@ static void a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time(void)
     scene_end();
 }
 
+static void commits_go_on_between_the_loads_of_large_states(void)
+{
+    char key[16];
+    scene_prepare(0, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 64; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        (void)scene_do(0, key, "bloat?");
+    }
+    restart(1, 0);
+    (void)scene_do(0, "ann", "add?");
+    troupe_sim_sleep(scene.sim, 1000);
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 20));
+    for (uint32_t i = 0; i < 64; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        scene_tell(0, key, "get");
+    }
+    for (uint32_t i = 0; i < 20; i++) {
+        const uint64_t before = store_info(0).reads;
+        (void)scene_do(0, "ann", "add?");
+        CHECK_LE_U64(store_info(0).reads - before, 20);
+    }
+    scene_end();
+}
+
 static void numbers_go_on_after_all_events_were_removed(void)
 {
     scene_prepare(0, true);
@@ -555,6 +580,27 @@ static void an_entity_that_cannot_load_is_shown_and_deleted(void)
     scene_end();
 }
 
+static void a_long_trim_goes_in_steps_and_outlives_its_node(void)
+{
+    uint64_t lens[TROUPE_STORE_PUT + 1] = {0};
+    scene_prepare(0, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 40000; i++) {
+        scene_tell(0, "ann", "add");
+    }
+    (void)scene_do(0, "ann", "get?");
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 20));
+    (void)scene_do(0, "ann", "compact?");
+    restart(1, 0);
+    CHECK_EQ_U64(scene_do(0, "ann", "add?").count, 40001);
+    CHECK_OK(
+        troupe_entity_show(troupe_entity(scene.kinds[0], "ann"), PATIENCE_MS, count_row, lens));
+    CHECK_GT_U64(lens[TROUPE_STORE_APPEND], 1);
+    troupe_sim_sleep(scene.sim, 15000);
+    check_rows("ann", 1, 1);
+    scene_end();
+}
+
 static void a_deletion_from_outside_loses_no_mail(void)
 {
     scene_prepare(0, true);
@@ -584,6 +630,28 @@ static void a_deletion_from_outside_loses_no_mail(void)
 }
 
 /* ---- timers ---------------------------------------------------------------------------------- */
+
+static void a_request_does_not_wait_for_all_due_timers(void)
+{
+    char key[16];
+    scene_prepare(0, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 5000; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        scene_tell(0, key, "alarm");
+    }
+    troupe_sim_sleep(scene.sim, 2000);
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 5));
+    restart(1, 60000);
+    for (uint32_t i = 0; i < 1000 && scene.ticks[0] < 5000; i++) {
+        const uint64_t before = scene.ticks[0];
+        (void)snprintf(key, sizeof(key), "user%u", i);
+        (void)scene_do(0, key, "get?");
+        CHECK_LE_U64(scene.ticks[0] - before, 2000);
+    }
+    CHECK_EQ_U64(scene.ticks[0], 5000);
+    scene_end();
+}
 
 static void timers_that_were_missed_fire_once(void)
 {
@@ -626,11 +694,14 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_alone_loses_the_store_is_taken_over),
     CHECK_CASE(a_singleton_answers_again_after_its_stop_and_after_an_outage),
     CHECK_CASE(a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time),
+    CHECK_CASE(commits_go_on_between_the_loads_of_large_states),
     CHECK_CASE(numbers_go_on_after_all_events_were_removed),
     CHECK_CASE(an_unreadable_state_fails_its_entity_alone),
     CHECK_CASE(stored_keys_are_listed_page_by_page),
     CHECK_CASE(an_entity_that_cannot_load_is_shown_and_deleted),
+    CHECK_CASE(a_long_trim_goes_in_steps_and_outlives_its_node),
     CHECK_CASE(a_deletion_from_outside_loses_no_mail),
+    CHECK_CASE(a_request_does_not_wait_for_all_due_timers),
     CHECK_CASE(timers_that_were_missed_fire_once),
 };
 

@@ -80,6 +80,7 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         len = batch->rows.size / sizeof(troupe_store_row_t);
     }
     err = err == TROUPE_OK ? trp_outbox_join(writer) : err;
+    err = err == TROUPE_OK ? trp_trims_replace_long(writer) : err;
     len = batch->rows.size / sizeof(troupe_store_row_t);
     if (err == TROUPE_OK) {
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);

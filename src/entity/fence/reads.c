@@ -3,16 +3,22 @@
 
 #include "entity/fence/reads.h"
 
+#include "base/number.h"
 #include "entity/fence/rows.h"
 #include "store/load.h"
 
 #define READS_MAX 256u /* In one call of the store. */
+/* Commits wait for a call, and the size of a page is not known beforehand. So calls begin with few pages, and double
+ * while they bring fewer bytes than this. */
+#define READS_SIZE ((size_t)2 * 1024 * 1024)
+#define READS_FIRST_LEN 8u
 
 typedef struct reads_group {
     trp_writer_t *writer;
     trp_read_t *reads[READS_MAX];
     uint32_t len;
-    trp_map_t nodes; /* Of a look: by writer. */
+    uint32_t pages[TROUPE_STORE_LOG + 1]; /* With bodies, by range. */
+    trp_map_t nodes;                      /* Of a look: by writer. */
 } reads_group_t;
 
 /* Locked. */
@@ -37,6 +43,34 @@ static bool reads_is_look(const trp_read_t *read)
     return (int)read->query.range == 0;
 }
 
+/* False: the group has enough pages of this range. */
+static bool reads_count_page(reads_group_t *group, troupe_store_range_t range)
+{
+    if (range != TROUPE_STORE_CELLS && range != TROUPE_STORE_LOG) {
+        return true;
+    }
+    const bool fits =
+        group->pages[range] < trp_or(group->writer->pages_max[range], READS_FIRST_LEN);
+    group->pages[range] += fits;
+    return fits;
+}
+
+/* A call that has not used its limit lowers it slowly, because loads alternate between the ranges. */
+static void reads_adapt(const reads_group_t *group, troupe_store_range_t range)
+{
+    uint32_t *pages_max = &group->writer->pages_max[range];
+    const uint64_t len = group->pages[range];
+    size_t size = 1;
+    for (uint32_t i = 0; i < group->len; i++) {
+        size += group->reads[i]->query.range == range ? group->reads[i]->size : 0;
+    }
+    if (len > 0) {
+        const uint64_t by_len =
+            trp_max(trp_max(2 * len, *pages_max - *pages_max / 4), READS_FIRST_LEN);
+        *pages_max = (uint32_t)trp_min(by_len, 1 + len * READS_SIZE / size);
+    }
+}
+
 /* Pages go together, and a look goes alone. */
 static void reads_take(reads_group_t *group)
 {
@@ -45,7 +79,8 @@ static void reads_take(reads_group_t *group)
     trp_read_t *read = NULL;
     pthread_mutex_lock(&writer->mutex);
     while (group->len < len_max && (read = reads_first_ready(writer)) != NULL &&
-           (group->len == 0 || (!reads_is_look(read) && !reads_is_look(group->reads[0])))) {
+           (group->len == 0 || (!reads_is_look(read) && !reads_is_look(group->reads[0]))) &&
+           reads_count_page(group, read->query.range)) {
         trp_list_remove(&read->link);
         trp_buf_clear(&read->rows);
         read->len = 0;
@@ -199,6 +234,8 @@ troupe_err_t trp_reads_run(trp_writer_t *writer)
         err = TROUPE_OK;
     } else if (err == TROUPE_OK || is_bad) {
         writer->single_reads -= writer->single_reads > 0;
+        reads_adapt(&group, TROUPE_STORE_CELLS);
+        reads_adapt(&group, TROUPE_STORE_LOG);
         err = reads_answer(&group, err);
     }
     reads_put_back(&group);

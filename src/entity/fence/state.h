@@ -105,6 +105,7 @@ struct trp_writer {
     trp_commit_batch_t batch;
     uint64_t commit_at;    /* When to commit although nothing waits. */
     uint32_t single_reads; /* So many reads go alone, to find the one that fails. */
+    uint32_t pages_max[TROUPE_STORE_LOG + 1]; /* In one call, by range; 0: none was read yet. */
     trp_log_limit_t log_limit;
 
     /* rejects.c */
@@ -130,9 +131,13 @@ struct trp_writer {
     uint8_t mark_bytes[10]; /* The name and the body of the open batch's mark. */
 
     /* trims.c */
-    trp_buf_t trims;    /* Rows that were postponed, */
-    size_t trims_at;    /* of which so much is done. */
-    uint64_t trim_from; /* The first of the rest has no rows below this number. */
+    trp_buf_t trims;      /* Rows that were postponed, */
+    size_t trims_at;      /* of which so much is done. */
+    uint64_t trim_from;   /* The first of the rest has no rows below this number. */
+    bool are_trims_slow;  /* One has had no answer since the queue was last empty. */
+    uint64_t adopt_at;    /* When to look for stored trims that no writer works on. */
+    trp_buf_t trim_names; /* Of the open batch's stored trims. */
+    uint8_t step_name[2 * sizeof(uint64_t)];
 
     trp_writer_outbox_t outbox;
 

@@ -117,3 +117,13 @@ void trp_takeover_forget(trp_writer_t *writer)
 {
     trp_buf_clear(&writer->others);
 }
+
+bool trp_takeover_has_seen(const trp_writer_t *writer, uint64_t id)
+{
+    const takeover_other_t *others = (void *)writer->others.data;
+    bool has_seen = false;
+    for (size_t i = 0; i < writer->others.size / sizeof(*others); i++) {
+        has_seen |= others[i].id == id;
+    }
+    return has_seen;
+}

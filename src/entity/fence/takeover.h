@@ -16,4 +16,7 @@ troupe_err_t trp_takeover_look(trp_writer_t *writer);
 /* The store has failed. The others may have had the same outage, so they get a full wait again. */
 void trp_takeover_forget(trp_writer_t *writer);
 
+/* Whether the last look has shown that other writer. */
+bool trp_takeover_has_seen(const trp_writer_t *writer, uint64_t id);
+
 #endif

@@ -3,9 +3,113 @@
 
 #include "entity/fence/trims.h"
 
+#include "base/number.h"
 #include "entity/fence/rows.h"
+#include "entity/fence/takeover.h"
+#include "store/rows.h"
 
-#define TRIMS_STEP_LEN 256u /* Rows, of which each may have 2 MiB. */
+#define TRIMS_LONG_LEN 32768u /* Retention removes no more rows at a time. */
+#define TRIMS_STEP_LEN 2048u
+#define TRIMS_SLOW_STEP_LEN 256u                  /* Rows, of which each may have 2 MiB. */
+#define TRIMS_STEP_SIZE ((size_t)8 * 1024 * 1024) /* Judged by the step's first row. */
+#define TRIMS_PROBES_LEN 64u                      /* In one call of the store. */
+#define TRIMS_ADOPT_LEN 256u
+#define TRIMS_ADOPT_NS (10 * TRP_NS_PER_S)
+#define TRIMS_NAME_SIZE (2 * sizeof(uint64_t))
+
+static troupe_store_row_t trims_cell(const trp_writer_t *writer, const troupe_store_row_t *trim,
+                                     troupe_store_op_t op, uint8_t name[TRIMS_NAME_SIZE])
+{
+    trp_store_be64(name, trim->shard);
+    trp_store_be64(name + sizeof(uint64_t), trim->seq);
+    return (troupe_store_row_t){.op = op,
+                                .shard = TRP_STORE_TRIMS_SHARD,
+                                .key = trim->key,
+                                .name = {(const char *)name, TRIMS_NAME_SIZE},
+                                .time_ms = 1,
+                                .version = writer->id};
+}
+
+/* Without memory, the cell is found again later. */
+static void trims_queue_cell(trp_writer_t *writer, const troupe_store_row_t *cell)
+{
+    const troupe_store_row_t trim = {TROUPE_STORE_TRIM, trp_load_be64(cell->name.data), cell->key,
+                                     .seq = trp_load_be64(cell->name.data + sizeof(uint64_t))};
+    (void)!trp_rows_add(&writer->trims, &trim);
+}
+
+/* A log has no gaps. So a trim is long if the row exists that lies TRIMS_LONG_LEN before its end. */
+typedef struct trims_probes {
+    trp_writer_t *writer;
+    troupe_store_row_t *trims[TRIMS_PROBES_LEN];
+    troupe_store_query_t queries[TRIMS_PROBES_LEN];
+} trims_probes_t;
+
+static void trims_on_probe(void *context, size_t index, const troupe_store_row_t *row)
+{
+    trims_probes_t *probes = context;
+    trp_buf_t *names = &probes->writer->trim_names;
+    if (row->seq == probes->queries[index].from.seq) {
+        *probes->trims[index] = trims_cell(probes->writer, probes->trims[index], TROUPE_STORE_PUT,
+                                           names->data + names->size);
+        names->size += TRIMS_NAME_SIZE;
+    }
+}
+
+troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
+{
+    troupe_store_row_t *rows = (void *)writer->batch.rows.data;
+    const size_t rows_len = writer->batch.rows.size / sizeof(*rows);
+    trims_probes_t probes;
+    probes.writer = writer;
+    trp_buf_clear(&writer->trim_names);
+    troupe_err_t err = trp_buf_reserve(&writer->trim_names, rows_len * TRIMS_NAME_SIZE);
+    for (size_t i = 0; i < rows_len && err == TROUPE_OK;) {
+        size_t len = 0;
+        for (; i < rows_len && len < TRIMS_PROBES_LEN; i++) {
+            if (rows[i].op == TROUPE_STORE_TRIM && rows[i].seq > TRIMS_LONG_LEN) {
+                probes.trims[len] = &rows[i];
+                probes.queries[len++] =
+                    (troupe_store_query_t){TROUPE_STORE_LOG,
+                                           {.shard = rows[i].shard,
+                                            .key = rows[i].key,
+                                            .seq = rows[i].seq - TRIMS_LONG_LEN},
+                                           1,
+                                           1};
+            }
+        }
+        /* A bad page must not stop the commits. */
+        if (len > 0 && writer->store->read(writer->store, probes.queries, len, trims_on_probe,
+                                           &probes) == TROUPE_EUNREACHABLE) {
+            err = TROUPE_EUNREACHABLE;
+        }
+    }
+    return err;
+}
+
+static void trims_on_cell(void *writer, size_t index, const troupe_store_row_t *cell)
+{
+    (void)index;
+    if (cell->name.size == TRIMS_NAME_SIZE && !trp_takeover_has_seen(writer, cell->version)) {
+        trims_queue_cell(writer, cell);
+    }
+}
+
+/* Several writers may take the same trim, which only repeats some steps. */
+static troupe_err_t trims_adopt(trp_writer_t *writer)
+{
+    const troupe_store_query_t query = {
+        TROUPE_STORE_DUE, {.shard = TRP_STORE_TRIMS_SHARD, .time_ms = 1}, TRIMS_ADOPT_LEN, 1};
+    if (trp_clock_now() < writer->adopt_at) {
+        return TROUPE_OK;
+    }
+    const bool has_looked = writer->adopt_at != 0;
+    writer->adopt_at = trp_clock_now() + TRIMS_ADOPT_NS;
+    const troupe_err_t err =
+        has_looked ? writer->store->read(writer->store, &query, 1, trims_on_cell, writer)
+                   : TROUPE_OK;
+    return err == TROUPE_EUNREACHABLE ? err : TROUPE_OK;
+}
 
 bool trp_trims_postpone(trp_writer_t *writer)
 {
@@ -22,6 +126,7 @@ bool trp_trims_postpone(trp_writer_t *writer)
         }
     }
     batch->has_step = false;
+    writer->are_trims_slow |= batch->len < len;
     return batch->len < len;
 }
 
@@ -45,19 +150,21 @@ static void trims_drop_first(trp_writer_t *writer)
 static void trims_on_first(void *context, size_t index, const troupe_store_row_t *row)
 {
     (void)index;
-    *(uint64_t *)context = row->seq;
+    *(troupe_store_row_t *)context =
+        (troupe_store_row_t){.seq = row->seq, .body.size = row->body.size};
 }
 
 /* Looks at one trim for each batch, so that many of them do not delay the lease. */
 troupe_err_t trp_trims_add_step(trp_writer_t *writer)
 {
-    uint64_t first = UINT64_MAX;
+    troupe_store_row_t first = {.seq = UINT64_MAX};
     size_t end = 0;
     if (writer->trims_at == writer->trims.size) {
         trp_buf_clear(&writer->trims);
         writer->trims_at = 0;
         writer->trim_from = 0;
-        return TROUPE_OK;
+        writer->are_trims_slow = false;
+        return trims_adopt(writer);
     }
     troupe_store_row_t row = trims_first(writer, &end);
     const troupe_store_query_t query = {
@@ -70,8 +177,14 @@ troupe_err_t trp_trims_add_step(trp_writer_t *writer)
         trims_drop_first(writer);
         return TROUPE_OK;
     }
-    if (first <= row.seq && row.seq - first >= TRIMS_STEP_LEN) {
-        row.seq = first + TRIMS_STEP_LEN - 1;
+    /* A step is longer than the rest of its batch, or else a fast writer would outrun it. */
+    const uint64_t len = trp_min((writer->are_trims_slow ? TRIMS_SLOW_STEP_LEN : TRIMS_STEP_LEN) +
+                                     writer->batch.rows.size / sizeof(row),
+                                 TRIMS_STEP_SIZE / (first.body.size + 1));
+    if (first.seq <= row.seq) {
+        row.seq = trp_min(row.seq, first.seq + len);
+    } else {
+        row = trims_cell(writer, &row, TROUPE_STORE_DELETE, writer->step_name);
     }
     writer->batch.has_step = trp_buf_append(&writer->batch.rows, &row, sizeof(row)) == TROUPE_OK;
     return TROUPE_OK;
@@ -88,11 +201,14 @@ void trp_trims_landed(trp_writer_t *writer)
 {
     const trp_commit_batch_t *batch = &writer->batch;
     const troupe_store_row_t *rows = (void *)batch->rows.data;
-    size_t end = 0;
-    if (batch->has_step) {
+    if (batch->has_step && rows[batch->len - 1].op == TROUPE_STORE_DELETE) {
+        trims_drop_first(writer);
+    } else if (batch->has_step) {
         writer->trim_from = rows[batch->len - 1].seq + 1;
-        if (writer->trim_from > trims_first(writer, &end).seq) {
-            trims_drop_first(writer);
+    }
+    for (size_t i = 0; i < batch->len && writer->trim_names.size > 0; i++) {
+        if (rows[i].shard == TRP_STORE_TRIMS_SHARD && rows[i].op == TROUPE_STORE_PUT) {
+            trims_queue_cell(writer, &rows[i]);
         }
     }
     for (size_t i = batch->len; i < batch->rows.size / sizeof(*rows); i++) {

@@ -1,9 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Trims that may be too long for one batch. The writer cannot know how many rows a trim removes, and a server that needs
- * too long looks like one that is away. So a batch without an answer is sent again without its trims, and these follow
- * in small steps. A trim removes only rows that nobody reads again, so it may be late, or be forgotten.
+/* Trims that are too long for one batch. A trim removes only rows that nobody reads again, so it may be late.
+ *
+ * The writer replaces a trim of many rows with a cell, and removes the rows in steps, one with each batch. The last
+ * step deletes the cell. If the writer ends before that, another one finds the cell.
+ *
+ *     key: the log's     name: shard 8 | seq 8     version: the writer
+ *
+ * A trim of few rows can take too long as well, and then the server seems to be away. So a batch without an answer is
+ * sent again without its trims. These follow in steps too, but have no cell.
  *
  * Thread rule: the writer's thread. */
 
@@ -11,6 +17,9 @@
 #define TROUPE_ENTITY_FENCE_TRIMS_H
 
 #include "entity/fence/state.h"
+
+/* Replaces the long trims of the batch that is being formed with cells. EUNREACHABLE, ENOMEM. */
+troupe_err_t trp_trims_replace_long(trp_writer_t *writer);
 
 /* Leaves the trims out of the open batch. They are postponed once it has landed. False: it has none. */
 bool trp_trims_postpone(trp_writer_t *writer);

@@ -8,6 +8,9 @@
 #include "entity/state/timers.h"
 
 #define WAKE_PAGE_LEN 128u
+#define WAKE_FIRST_PAGE_LEN 16u /* All shards that open read theirs at once. */
+/* Timers start about so many entities at a time, so that a request finds few loads ahead of its own. */
+#define WAKE_LOADS_LEN 256u
 #define WAKE_RETRY_MS 1000u
 
 static void wake_at(trp_dispatcher_t *d, trp_shard_t *shard, uint64_t due_ms)
@@ -21,7 +24,8 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
 static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
 {
     troupe_kind_t *kind = shard->lane->config->kind;
-    troupe_store_query_t query = {TROUPE_STORE_DUE, *from, WAKE_PAGE_LEN, 1};
+    troupe_store_query_t query = {TROUPE_STORE_DUE, *from,
+                                  from->name.size > 0 ? WAKE_PAGE_LEN : WAKE_FIRST_PAGE_LEN, 1};
     query.from.shard = kind->id + shard->number;
     trp_read_t *read = trp_read_create(&query);
     shard->is_scanning = read != NULL;
@@ -52,6 +56,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
         if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
             trp_instance_find(shard->lane, row.key) == NULL) {
             err = trp_instance_start(local, shard, row.key, &entity);
+            local->due_len += err == TROUPE_OK;
         }
         if (entity != NULL && row.time_ms <= shard->opened_ms) {
             trp_guard_want(entity);
@@ -64,9 +69,8 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
     }
 }
 
-static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
+static void wake_use_page(trp_local_t *local, trp_read_t *read)
 {
-    trp_local_t *local = trp_local_of(d);
     trp_kind_lane_t *lane = local->kinds[((troupe_kind_t *)read->context)->index].lane;
     trp_shard_t *shard =
         lane != NULL ? trp_lane_shard(lane, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
@@ -75,6 +79,28 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
         trp_wake_due(local, shard);
     }
     trp_read_destroy(read);
+}
+
+static void wake_use_pages(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_local_t *local = trp_local_of(d);
+    (void)alarm;
+    while (local->loads_done >= local->due_after && !trp_list_is_empty(&local->due_pages)) {
+        wake_use_page(local,
+                      TRP_CONTAINER_OF(trp_list_pop_front(&local->due_pages), trp_read_t, link));
+        if (local->due_len >= WAKE_LOADS_LEN) {
+            local->due_len = 0;
+            local->due_after = local->loads_begun - WAKE_LOADS_LEN;
+        }
+    }
+}
+
+static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
+{
+    trp_local_t *local = trp_local_of(d);
+    local->due_alarm.fn = wake_use_pages;
+    trp_list_push_back(&local->due_pages, &read->link);
+    wake_use_pages(d, &local->due_alarm);
 }
 
 void trp_wake_due(trp_local_t *local, trp_shard_t *shard)

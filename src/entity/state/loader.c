@@ -217,6 +217,9 @@ static bool loader_try_page(trp_local_t *local, trp_read_t *read)
         loader_ask(local, page.next, read->owner);
     } else if (read->done != NULL) {
         local->loads_len--;
+        if (++local->loads_done == local->due_after && !trp_list_is_empty(&local->due_pages)) {
+            trp_alarm_set(local->d, &local->due_alarm, 0);
+        }
         if (!trp_list_is_empty(&local->loads)) {
             loader_wake(local, 0);
         }
@@ -256,6 +259,7 @@ static void loader_queue(trp_local_t *local, trp_read_t *read)
 {
     const troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
     bool is_durable = cell != NULL && trp_entity_config(trp_entity_of(cell))->options.is_durable;
+    local->loads_begun += is_durable;
     trp_list_push_back(is_durable ? &local->loads : &local->loaded, &read->link);
     loader_wake(local, 0);
 }
@@ -290,6 +294,8 @@ void trp_loader_fini(trp_local_t *local)
 {
     trp_alarm_cancel(local->d, &local->load_alarm);
     trp_alarm_cancel(local->d, &local->retry_alarm);
+    trp_alarm_cancel(local->d, &local->due_alarm);
+    trp_list_append(&local->loads, &local->due_pages);
     trp_list_append(&local->loads, &local->retries);
     trp_list_append(&local->loads, &local->loaded);
     while (!trp_list_is_empty(&local->loads)) {
