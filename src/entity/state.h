@@ -57,7 +57,8 @@ typedef struct trp_offer {
     uint8_t flags;
     uint8_t lane_first;
     uint8_t lane_len;
-    bool counts; /* Its node is a member. */
+    bool counts;     /* Its node is a member. */
+    bool is_leaving; /* As its node has last said. A missing link also sets the flag. */
 } trp_offer_t;
 
 /* A kind's claim of the shards that it wants and does not hold. */
@@ -124,6 +125,9 @@ typedef struct trp_entity_peer {
     uint64_t up_number;
     uint32_t state; /* troupe_member_state_t; 0: it is no member. */
     bool is_unreachable;
+    bool has_session;
+    bool
+        is_unlinked; /* Others reach it, but this node has long had no session. Of `self`: there is such a peer. */
     bool has_entities;   /* It has greeted with the capability, */
     bool is_old;         /* or without it. */
     bool is_heard;       /* It has sent its status. */
@@ -133,6 +137,8 @@ typedef struct trp_entity_peer {
     uint64_t store_id;
     uint64_t
         counts_at; /* Of release 0.2: its offer of topics counts from then on. 0: it is not known to be. */
+    uint64_t
+        unlinked_at; /* When it will count as unlinked; 0: it has a session, or is unreachable. */
     uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
     uint64_t acked;          /* The last ping that it has answered. */
@@ -160,6 +166,14 @@ typedef struct trp_proof {
     uint64_t ask_at;
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
 } trp_proof_t;
+
+/* See placement/notice.h. */
+typedef struct trp_down_notice {
+    bool is_found;    /* This node is down. */
+    uint64_t look_at; /* TRP_CLOCK_NEVER: a read is in flight. */
+    uint64_t posted_for;
+    uint64_t post_at; /* When to repeat the notice for that node. */
+} trp_down_notice_t;
 
 struct trp_entities {
     /* Fixed after the start. */
@@ -202,6 +216,10 @@ struct trp_entities {
     trp_table_t peers;
     trp_buf_t status; /* As it was last sent. */
     trp_proof_t proof;
+    trp_down_notice_t notice;
+    bool is_foreign; /* Only nodes that are no members own durable topics. */
+    uint64_t
+        foreign_until; /* A cluster that has lived on the database may be moving its shards until then. */
     trp_alarm_t alarm;
     uint64_t gone_len;
     uint64_t status_serial;
@@ -213,6 +231,16 @@ struct trp_entities {
 static inline trp_entities_t *trp_entities_of(const troupe_node_t *node)
 {
     return node != NULL ? trp_node_runtime(node)->entities.context : NULL;
+}
+
+/* Whether the node is one of the last members that went down. */
+static inline bool trp_entities_is_gone(const trp_entities_t *entities, uint64_t node)
+{
+    bool is_gone = false;
+    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN && node != 0 && !is_gone; i++) {
+        is_gone = atomic_load(&entities->gone[i]) == node;
+    }
+    return is_gone;
 }
 
 #define TRP_KINDS_FOREACH(kind, entities)                                                          \

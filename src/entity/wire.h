@@ -120,6 +120,8 @@ enum {
     TRP_STATUS_WRITES = 1 << 1,  /* Its writer must not be ended. */
     TRP_STATUS_PROVES = 1 << 2,  /* It answers a CHALLENGE. */
     TRP_STATUS_STOPPED = 1 << 3, /* Its writer has failed, and waits for a RESUME. */
+    TRP_STATUS_YIELDS =
+        1 << 4, /* While it lacks a link to a member with this flag, its offers are leaving. */
 };
 
 enum {

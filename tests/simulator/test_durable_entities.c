@@ -370,6 +370,62 @@ static void a_second_cluster_on_the_database_owns_nothing(void)
     scene_end();
 }
 
+static void a_second_cluster_takes_no_singleton_whose_owner_has_crashed(void)
+{
+    for (uint32_t round = 0; round < 4; round++) {
+        scene_prepare(4, true);
+        scene.options.seed += round;
+        scene.apart = 3;
+        scene.kind.is_singleton = true;
+        REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+        for (uint32_t node = 0; node < 4; node++) {
+            REQUIRE_OK(troupe_sim_start(scene.sim, node));
+            troupe_sim_sleep(scene.sim, 3000);
+        }
+        REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
+        troupe_sim_sleep(scene.sim, 15000);
+        CHECK_EQ_U64(scene_info(3).shards, 0);
+        CHECK_EQ_U64(scene_do(1, NULL, "add?").count, 1);
+        scene_end();
+    }
+}
+
+static void a_downed_node_that_reaches_the_store_frees_its_shards(void)
+{
+    scene_prepare(3, true);
+    scene_begin();
+    const char *key = scene_key_on(2);
+    (void)scene_do(0, key, "add?");
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (uint32_t[]){2}, 1));
+    troupe_sim_sleep(scene.sim, 9500);
+    CHECK_OK(scene_ask(0, key, "add?", 500, NULL));
+    CHECK_EQ_U64(scene_info(2).shards, 0);
+    scene_end();
+}
+
+static void a_missing_link_strands_no_key(void)
+{
+    for (uint32_t is_durable = 0; is_durable < 2; is_durable++) {
+        answer_t answer = {0};
+        scene_prepare(3, is_durable);
+        scene_begin();
+        const char *key = scene_key_on(1);
+        (void)scene_do(0, key, "add?");
+        REQUIRE_OK(troupe_sim_cut(scene.sim, 0, 1, true));
+        REQUIRE_OK(troupe_sim_cut(scene.sim, 1, 0, true));
+        troupe_sim_sleep(scene.sim, 19000);
+        for (uint32_t node = 0; node < 3; node++) {
+            CHECK_OK(scene_ask(node, key, "add?", 1000, &answer));
+            CHECK_EQ_U64(answer.count, 2 + node);
+        }
+        troupe_sim_heal(scene.sim);
+        troupe_sim_sleep(scene.sim, 20000);
+        answer = scene_do(0, key, "get?");
+        CHECK(answer.count == 4 && answer.node == troupe_node_uid(troupe_sim_node(scene.sim, 1)));
+        scene_end();
+    }
+}
+
 static void a_node_that_alone_loses_the_store_is_taken_over(void)
 {
     scene_prepare(3, true);
@@ -691,6 +747,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_epoch_rises_when_a_kind_becomes_durable_and_back),
     CHECK_CASE(a_suspended_owner_stores_and_answers_nothing),
     CHECK_CASE(a_second_cluster_on_the_database_owns_nothing),
+    CHECK_CASE(a_second_cluster_takes_no_singleton_whose_owner_has_crashed),
+    CHECK_CASE(a_downed_node_that_reaches_the_store_frees_its_shards),
+    CHECK_CASE(a_missing_link_strands_no_key),
     CHECK_CASE(a_node_that_alone_loses_the_store_is_taken_over),
     CHECK_CASE(a_singleton_answers_again_after_its_stop_and_after_an_outage),
     CHECK_CASE(a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time),

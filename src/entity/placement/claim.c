@@ -6,6 +6,7 @@
 #include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/kind.h"
+#include "entity/placement/notice.h"
 #include "entity/placement/peers.h"
 
 #define CLAIM_DELAY_MIN_NS (5 * TRP_NS_PER_MS)
@@ -78,7 +79,22 @@ troupe_err_t trp_claim_release(troupe_kind_t *kind, const trp_shard_set_t *shard
                : TROUPE_OK;
 }
 
-/* A node that has no shard of a kind leaves it alone while a stranger has some. */
+/* Every node with a store offers durable topics, so their owners show which cluster has the database. Another kind, such
+ * as a singleton, is often without an owner for a moment. */
+static void claim_note_cluster(troupe_kind_t *kind, bool has_stranger, bool has_member,
+                               uint64_t now)
+{
+    trp_entities_t *entities = kind->entities;
+    const uint64_t since_ns = kind->claim.foreign_since_ns;
+    entities->is_foreign = has_stranger && !has_member;
+    if (has_member) {
+        entities->foreign_until = 0;
+    } else if (has_stranger && since_ns != 0 && now >= since_ns + CLAIM_FOREIGN_NS) {
+        entities->foreign_until = now + TRP_LEASE_WAIT_NS;
+    }
+}
+
+/* A node that has no shard of a kind leaves it alone while a stranger has some, or has the database. */
 static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
 {
     trp_claim_t *claim = &kind->claim;
@@ -93,7 +109,8 @@ static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
                 "a node that is no member owns shards of this kind; give each cluster its own "
                 "database");
     }
-    return stranger != 0 && trp_shard_set_len(&kind->held) == 0;
+    return (stranger != 0 || kind->entities->is_foreign || now < kind->entities->foreign_until) &&
+           trp_shard_set_len(&kind->held) == 0;
 }
 
 /* A shard without a row is free, with the epoch 0. Only one look is in flight at a time, and it sees all that was
@@ -104,6 +121,7 @@ static void claim_take_look(trp_dispatcher_t *d, troupe_kind_t *kind, trp_view_t
     trp_shard_set_t free = claim_missing(kind);
     troupe_store_row_t row;
     uint64_t stranger = 0;
+    bool has_member = false;
     pthread_mutex_lock(&kind->entities->mutex);
     while (trp_rows_take(&rows, &row)) {
         uint32_t shard = (uint32_t)(row.shard % TROUPE_KIND_SHARDS);
@@ -113,6 +131,7 @@ static void claim_take_look(trp_dispatcher_t *d, troupe_kind_t *kind, trp_view_t
             continue;
         }
         trp_shard_set_remove(&free, shard);
+        has_member |= owner != NULL && owner->state != 0;
         if (row.op == TROUPE_STORE_CLAIM && trp_shard_set_has(&kind->claim.asked, shard)) {
             claim_hold(kind, shard, row.seq);
         } else if (owner == NULL || owner->state == 0) {
@@ -121,6 +140,10 @@ static void claim_take_look(trp_dispatcher_t *d, troupe_kind_t *kind, trp_view_t
     }
     pthread_mutex_unlock(&kind->entities->mutex);
     kind->claim.asked = (trp_shard_set_t){{0}};
+    trp_down_notice_post(kind->entities, stranger, d->now);
+    if (trp_kind_has_topics(kind)) {
+        claim_note_cluster(kind, stranger != 0, has_member, d->now);
+    }
     if (!claim_yields(kind, stranger, d->now) && trp_shard_set_len(&free) > 0 &&
         claim_append(kind, TROUPE_STORE_CLAIM, &free, epochs) == TROUPE_OK) {
         kind->claim.asked = free;

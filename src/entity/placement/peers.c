@@ -4,11 +4,13 @@
 #include "entity/placement/peers.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "entity/kind.h"
 #include "net/link/link.h"
 
 /* When a node of release 0.2 joins, topics get this long to empty the outbox before they move to it. */
 #define PEERS_OUTBOX_NS (2 * TRP_NS_PER_S)
+#define PEERS_UNLINKED_NS (10 * TRP_NS_PER_S) /* A broken connection is replaced well before. */
 
 trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
 {
@@ -90,7 +92,8 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
                                    wire.flags,
                                    wire.lane_first,
                                    wire.lane_len,
-                                   trp_peer_counts(entities, peer)};
+                                   trp_peer_counts(entities, peer),
+                                   (wire.flags & TRP_OFFER_LEAVING) != 0};
         kind = trp_kind_find(entities, trp_shard_first_id(wire.name.data, wire.name.size));
         troupe_err_t err =
             kind != NULL ? trp_buf_append(&kind->offers, &offer, sizeof(offer)) : first;
@@ -108,6 +111,37 @@ troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *
         peer->promised_until = 0;
     }
     return first;
+}
+
+/* A peer that was never heard may be of any release. Yielding to it does no harm. */
+static bool peers_lacks_link(const trp_entity_peer_t *peer)
+{
+    return !peer->has_session && peer->state != 0 && !peer->is_unreachable && !peer->is_old &&
+           (!peer->is_heard || (peer->flags & TRP_STATUS_YIELDS) != 0);
+}
+
+uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now)
+{
+    uint64_t next = TRP_CLOCK_NEVER;
+    entities->self.is_unlinked = false;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (!peers_lacks_link(peer)) {
+            peer->unlinked_at = 0;
+            peer->is_unlinked = false;
+            continue;
+        }
+        peer->unlinked_at = peer->unlinked_at != 0 ? peer->unlinked_at : now + PEERS_UNLINKED_NS;
+        if (now < peer->unlinked_at) {
+            next = trp_min(next, peer->unlinked_at);
+        } else if (!peer->is_unlinked) {
+            peer->is_unlinked = true;
+            TRP_KINDS_FOREACH (kind, entities) {
+                trp_peers_tell_routers(entities, kind, peer->uid);
+            }
+        }
+        entities->self.is_unlinked |= peer->is_unlinked;
+    }
+    return next;
 }
 
 /* Without memory for the task, a router finds out at its next marker, or at its deadline. */

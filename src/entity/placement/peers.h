@@ -39,6 +39,10 @@ static inline bool trp_peer_is_older(const trp_entity_peer_t *peer, const trp_en
 troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer,
                                    const trp_control_t *status);
 
+/* Finds the members that others reach, but this node does not. No node forwards mail, so both ends of such a missing
+ * link leave their shards to the other members. Returns when to call it again. */
+uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now);
+
 /* Tells all routers that a kind's offers have changed. */
 void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone);
 

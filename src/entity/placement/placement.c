@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/placement/claim.h"
+#include "entity/placement/notice.h"
 #include "entity/placement/peer_lease.h"
 #include "entity/placement/peers.h"
 #include "entity/placement/proof.h"
@@ -29,6 +30,8 @@ static uint64_t placement_digest(trp_entities_t *entities, troupe_kind_t *kind, 
         offers[i].counts = trp_peer_counts(entities, peer) &&
                            (now >= peer->counts_at || !trp_kind_has_topics(kind));
         offers[i].up_number = peer->up_number;
+        offers[i].flags &= (uint8_t)~TRP_OFFER_LEAVING;
+        offers[i].flags |= offers[i].is_leaving || peer->is_unlinked ? TRP_OFFER_LEAVING : 0;
         uint64_t age = (offers[i].flags & TRP_OFFER_SINGLETON) != 0 ? peer->up_number : 0;
         digest += offers[i].counts
                       ? trp_hash_u64(peer->uid ^ trp_hash_u64(age << 8 | offers[i].flags))
@@ -183,6 +186,8 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     atomic_store(&entities->store.released, released);
     placement_note_releases(entities);
     uint64_t next = trp_proof_step(entities, now);
+    next = trp_min(next, trp_down_notice_step(entities, now));
+    next = trp_min(next, trp_peers_check_links(entities, now));
     is_done = trp_status_step(entities, now) && is_done;
     trp_status_spare_writers(entities);
     next = trp_min(next, trp_peer_lease_step(entities, now));
@@ -239,9 +244,13 @@ void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_ev
         trp_link_peer(entities->link, event->uid, &info) == TROUPE_OK) {
         peer->has_entities = info.has_entities;
         peer->is_old = !info.has_entities;
+        peer->has_session = true;
         peer->needs_status = info.has_entities;
         peer->status_at = 0;
         placement_changed(entities, d);
+    } else if (event->kind == TRP_LINK_EVENT_LOST) {
+        peer->has_session = false;
+        trp_entities_poke(entities);
     } else if (is_gone && peer->state == 0) {
         trp_peers_remove(entities, peer);
     }

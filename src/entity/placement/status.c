@@ -44,10 +44,11 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
 {
     uint32_t phase = atomic_load(&entities->phase);
     pthread_mutex_lock(&entities->mutex);
-    const trp_wire_offer_t offer = {trp_view_from_string(kind->name), (uint16_t)kind->index,
-                                    kind->mode |
-                                        (phase != TRP_ENTITIES_RUNNING ? TRP_OFFER_LEAVING : 0),
-                                    (uint8_t)kind->lane_first, (uint8_t)kind->lane_len};
+    const trp_wire_offer_t offer = {
+        trp_view_from_string(kind->name), (uint16_t)kind->index,
+        kind->mode |
+            (phase != TRP_ENTITIES_RUNNING || entities->self.is_unlinked ? TRP_OFFER_LEAVING : 0),
+        (uint8_t)kind->lane_first, (uint8_t)kind->lane_len};
     bool runs = kind->config != NULL && kind->lanes_running == kind->lane_len;
     bool holds = trp_shard_set_len(&kind->held) > 0;
     pthread_mutex_unlock(&entities->mutex);
@@ -57,7 +58,8 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
     }
     bool is_offered = runs && !kind->is_conflicting && !trp_kind_is_withdrawn(kind) &&
                       entities->self.state == TROUPE_MEMBER_UP &&
-                      (!is_durable || (status_writes(entities) && entities->proof.is_admitted));
+                      (!is_durable || (status_writes(entities) && entities->proof.is_admitted &&
+                                       !entities->notice.is_found));
     *flags |= !is_durable && (is_offered || holds) ? TRP_STATUS_LEASED : 0;
     return is_offered ? trp_control_write_offer(out, &offer) : TROUPE_OK;
 }
@@ -79,6 +81,7 @@ static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
                             .flags =
                                 status_writes(entities) ? TRP_STATUS_WRITES | TRP_STATUS_PROVES : 0,
                             .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
+    status.flags |= TRP_STATUS_YIELDS;
     status.flags |= atomic_load(&entities->store.has_failed) ? TRP_STATUS_STOPPED : 0;
     troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {

@@ -57,12 +57,7 @@ bool trp_journal_is_full(const troupe_actor_t *self)
 
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
 {
-    const trp_entities_t *entities = trp_local_of(self->dispatcher)->entities;
-    bool is_gone = false;
-    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN && node != 0 && !is_gone; i++) {
-        is_gone = atomic_load(&entities->gone[i]) == node;
-    }
-    return is_gone;
+    return trp_entities_is_gone(trp_local_of(self->dispatcher)->entities, node);
 }
 
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,
