@@ -35,6 +35,7 @@
 #include <troupe/inbox.h>
 #include <troupe/intercept.h>
 #include <troupe/layout.h>
+#include <troupe/lease.h>
 #include <troupe/log.h>
 #include <troupe/lookup.h>
 #include <troupe/main.h>

@@ -22,7 +22,7 @@ SUBJECTS = {
     "Actors": "actor ref type ask timer offload router",
     "Topics": "pubsub publish history",
     "Threads": "inbox topics",
-    "Entities": "entity durable store",
+    "Entities": "entity durable lease store",
     "Services": "call service endpoint intercept services",
     "Contracts": "contract typed layout",
     "Gateways": "gateway session client framing tls send audience websocket traffic",

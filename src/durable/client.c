@@ -201,6 +201,7 @@ troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t 
                             .consumer = trp_durable_text(entry.consumer),
                             .origin_seq = entry.origin_seq};
     delivery->is_given_up = false;
+    delivery->is_kept = false;
     troupe_type_t id;
     void *body = NULL;
     troupe_err_t err = trp_types_find(types, out->type_name.data, out->type_name.size, &id);
@@ -280,4 +281,18 @@ troupe_err_t troupe_entry_progress(const troupe_entry_t *entry)
     }
     const trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
     return delivery->progress != NULL ? delivery->progress(delivery->worker) : TROUPE_EPERM;
+}
+
+troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_lease)
+{
+    if (entry == NULL || ret_lease == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
+    if (delivery->batch == NULL || delivery->batch->id == 0) {
+        return delivery->batch == NULL ? TROUPE_EPERM : TROUPE_EVERSION;
+    }
+    delivery->is_kept = true;
+    *ret_lease = (troupe_lease_t){entry->seq, delivery->batch->id, delivery->batch->seq};
+    return TROUPE_OK;
 }

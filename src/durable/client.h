@@ -66,6 +66,8 @@ typedef struct trp_durable_delivery {
     void *worker;
     troupe_entry_fn fn;
     void *context;
+    const trp_durable_frame_t *batch; /* NULL: the callback is no consumer's. */
+    bool is_kept;
 } trp_durable_delivery_t;
 
 /* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */

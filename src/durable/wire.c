@@ -122,6 +122,9 @@ static bool wire_fields_are_good(const trp_durable_frame_t *frame)
                frame->window <= TROUPE_CONSUMER_WINDOW_MAX && frame->ack_timeout_ms > 0 &&
                frame->ack_timeout_ms <= UINT32_MAX && frame->tries_max <= TRP_DURABLE_TRIES_MAX &&
                frame->backoff_ms <= UINT32_MAX;
+    case TRP_DURABLE_SETTLE:
+        return frame->id != 0 && frame->len >= TROUPE_LEASE_DONE &&
+               frame->len <= TROUPE_LEASE_WORKING;
     case TRP_DURABLE_SEEK:
         return frame->name.size > 0;
     case TRP_DURABLE_READ:

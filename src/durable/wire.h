@@ -12,8 +12,10 @@
 #define TROUPE_DURABLE_WIRE_H
 
 #include <troupe/durable.h>
+#include <troupe/lease.h>
 
 #include "base/buf.h"
+#include "base/hash.h"
 #include "base/number.h"
 
 #define TRP_DURABLE_TYPE "troupe.durable"
@@ -55,6 +57,7 @@ typedef enum trp_durable_op {
     TRP_DURABLE_PURGE,
     TRP_DURABLE_RESEND,
     TRP_DURABLE_REMOVE,
+    TRP_DURABLE_SETTLE, /* Since 0.4. */
 } trp_durable_op_t;
 
 /* Release 0.2 sends none of these, and ignores them. */
@@ -116,6 +119,15 @@ typedef struct trp_durable_extras {
 /* The numbers of an answer to INFO: of the topic, and of each consumer. */
 #define TRP_DURABLE_TOPIC_NUMBERS 10u
 #define TRP_DURABLE_CONSUMER_NUMBERS 9u
+
+/* These verdicts for the number 0 qualify the failure that follows them. */
+enum { TRP_DURABLE_GIVES_UP = 0, TRP_DURABLE_KEEPS = 1 };
+
+/* The id of the leases on the entries that a FETCH takes. Never 0. */
+static inline uint64_t trp_durable_lease_id(uint64_t worker, uint64_t serial)
+{
+    return trp_hash_u64(worker + serial + 1) | 1u;
+}
 
 /* Registers the type of frames, or finds it. The errors of troupe_type_register. */
 troupe_err_t trp_durable_type(troupe_node_t *node, troupe_type_t *ret_type);

@@ -8,6 +8,7 @@
  *               verdicts */
 
 #include "actor/api/send.h"
+#include "base/cancel.h"
 #include "base/clock.h"
 #include "base/number.h"
 #include "base/sized.h"
@@ -103,14 +104,17 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
     trp_view_t items = batch->items;
     trp_durable_entry_t entry;
     troupe_err_t result = TROUPE_OK;
+    delivery->batch = batch;
     for (uint32_t len = 0; trp_durable_take_entry(&items, &entry);) {
         troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
         if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
             return err != TROUPE_OK ? err : TROUPE_EEND;
         }
         bool is_done = result == TROUPE_OK || result == TROUPE_EEND;
-        if (!is_done && delivery->is_given_up) {
-            (void)!trp_buf_append_varint(verdicts, 0);
+        if (is_done ? delivery->is_kept : delivery->is_given_up) {
+            (void)!trp_buf_append_varint(verdicts,
+                                         is_done ? TRP_DURABLE_KEEPS : TRP_DURABLE_GIVES_UP);
+            is_done = false;
             len++;
         }
         (void)!trp_buf_append_varint(verdicts, entry.seq << 1 | is_done);
@@ -166,7 +170,8 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
 {
     trp_durable_answer_t answer = {0};
     worker_thread_t thread = {worker, &answer};
-    trp_durable_delivery_t delivery = {false, worker_progress, worker, fn, context};
+    trp_durable_delivery_t delivery = {
+        .progress = worker_progress, .worker = worker, .fn = fn, .context = context};
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t handled = TROUPE_OK;
     troupe_err_t err = TROUPE_OK;
@@ -351,4 +356,59 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     bytes[0] = (uint8_t)err;
     (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
     return true;
+}
+
+/* ---- kept entries ---------------------------------------------------------------------------- */
+
+/* The frame points into the worker. */
+static troupe_err_t worker_prepare_verdict(worker_t *worker, troupe_node_t *node,
+                                           const troupe_consumer_options_t *options,
+                                           troupe_lease_t lease, troupe_lease_verdict_t verdict,
+                                           trp_durable_frame_t *ret_frame)
+{
+    const troupe_err_t err =
+        lease.id != 0 && verdict >= TROUPE_LEASE_DONE && verdict <= TROUPE_LEASE_WORKING
+            ? worker_init(worker, node, options)
+            : TROUPE_EINVAL;
+    if (err == TROUPE_OK) {
+        *ret_frame = (trp_durable_frame_t){.op = TRP_DURABLE_SETTLE,
+                                           .name = trp_view_from_string(worker->name),
+                                           .id = lease.id,
+                                           .seq = lease.seq,
+                                           .len = verdict,
+                                           .generation = lease.generation};
+    }
+    return err;
+}
+
+troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_options_t *options,
+                                    troupe_lease_t lease, troupe_lease_verdict_t verdict,
+                                    uint32_t timeout_ms)
+{
+    TRP_DEFER_CANCEL();
+    worker_t worker;
+    trp_durable_frame_t frame;
+    trp_durable_answer_t answer = {0};
+    troupe_err_t err = worker_prepare_verdict(&worker, node, options, lease, verdict, &frame);
+    err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &worker.inbox) : err;
+    if (err == TROUPE_OK) {
+        err = trp_durable_client_call(&worker.client, worker.inbox, &frame,
+                                      trp_clock_now() + trp_clock_from_ms(timeout_ms), &answer);
+        troupe_letter_free(&answer.letter);
+        troupe_inbox_close(&worker.inbox);
+    }
+    return err;
+}
+
+troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                  troupe_lease_t lease, troupe_lease_verdict_t verdict)
+{
+    worker_t worker;
+    trp_durable_frame_t frame;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    const troupe_err_t err =
+        worker_prepare_verdict(&worker, troupe_actor_node(self), options, lease, verdict, &frame);
+    return err == TROUPE_OK ? trp_durable_client_send(self, &worker.client, &frame, NULL) : err;
 }

@@ -41,6 +41,7 @@ typedef struct cursor {
     trp_node_link_t link;
     uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
     trp_window_t window;
+    trp_buf_t leases;      /* As they were stored, until the topic starts. */
     uint64_t loaded_epoch; /* Of the owner that had last stored the window. */
     bool has_worker;       /* Since the load. Until then it keeps no entries in memory. */
     uint64_t reading;      /* The first entry of the page that is being read; 0: none. */
@@ -112,7 +113,22 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
         return TROUPE_ENOMEM;
     }
     cursor->loaded_epoch = row->version;
-    return trp_window_restore(&cursor->window, body);
+    trp_buf_init(&cursor->leases, row->type.size + 1);
+    const troupe_err_t err = trp_buf_append(&cursor->leases, row->type.data, row->type.size);
+    return err == TROUPE_OK ? trp_window_restore(&cursor->window, body) : err;
+}
+
+troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic)
+{
+    troupe_err_t err = TROUPE_OK;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        cursor_t *cursor = CURSOR_OF(link);
+        err = err == TROUPE_OK
+                  ? trp_window_restore_leases(topic, &cursor->window, trp_buf_view(&cursor->leases))
+                  : err;
+        trp_buf_fini(&cursor->leases);
+    }
+    return err;
 }
 
 static void cursor_remove_waiter(cursor_t *cursor, cursor_waiter_t *waiter)
@@ -135,6 +151,7 @@ static void cursor_destroy(trp_durable_topic_t *topic, cursor_t *cursor)
 {
     cursor_dismiss_waiters(topic, cursor);
     trp_window_fini(&cursor->window);
+    trp_buf_fini(&cursor->leases);
     trp_durable_remove_gauge(troupe_actor_node(topic->self), &cursor->gauge);
     trp_list_remove(&cursor->link);
     trp_table_remove(&topic->cursors_by_name, &cursor->by_name);
@@ -171,11 +188,8 @@ void trp_durable_cursors_fini(trp_durable_topic_t *topic)
 {
     TRP_LIST_FOREACH_SAFE (link, &topic->cursors) {
         cursor_t *cursor = CURSOR_OF(link);
-        TRP_WINDOW_FOREACH (slot, &cursor->window) {
-            cursor_set_worker(topic, cursor, slot, 0);
-        }
         if (topic->bad_cells.size == 0) {
-            (void)!trp_window_save(topic, &cursor->window, cursor->gauge.consumer);
+            (void)!trp_window_hand_over(topic, &cursor->window, cursor->gauge.consumer);
         }
         cursor_destroy(topic, cursor);
     }
@@ -421,6 +435,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, cursor_t *cur
     const uint64_t deadline_ns = cursor_deadline(topic, cursor);
     const trp_durable_frame_t answer = {
         .op = TRP_DURABLE_ANSWER,
+        .id = trp_durable_lease_id(waiter->worker, waiter->serial),
         .seq = trp_max(window->generation, troupe_entity_epoch(topic->self)),
         .ack_timeout_ms = window->options.ack_timeout_ms};
     trp_window_slot_t *last = NULL;
@@ -551,24 +566,18 @@ static uint64_t cursor_last_known(const trp_durable_topic_t *topic, const cursor
                : 0;
 }
 
-/* An earlier owner may have delivered entries that have no slot here. */
 static troupe_err_t cursor_acknowledge(trp_window_t *window, uint64_t seq)
 {
-    while (window->high < seq &&
-           seq - window->high + trp_window_len(window) <= TROUPE_CONSUMER_WINDOW_MAX) {
-        if (trp_window_extend(window) == NULL) {
-            return TROUPE_ENOMEM;
-        }
-    }
+    const troupe_err_t err = trp_window_reach(window, seq);
     trp_window_slot_t *slot = trp_window_find(window, seq);
     if (slot != NULL) {
         trp_window_finish(window, slot);
     }
-    return TROUPE_OK;
+    return err;
 }
 
 /* What the worker holds without a verdict has not reached it, or was left. A repeated FETCH says nothing about the
- * entries that it took itself. A verdict for the number 0 says that the worker gives up on the next one. */
+ * entries that it took itself. An entry that the worker keeps is then held by its lease. */
 static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *cursor,
                                          const trp_durable_frame_t *frame)
 {
@@ -579,14 +588,22 @@ static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *c
     uint64_t seq = 0;
     bool is_done = false;
     troupe_err_t err = TROUPE_OK;
-    for (bool gives_up = false;
-         err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &seq, &is_done);
-         gives_up = seq == 0) {
-        trp_window_slot_t *slot = is_done ? NULL : trp_window_find(window, seq);
+    for (int prefix = -1; err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &seq, &is_done);
+         prefix = seq == 0 ? is_done : -1) {
         if (is_done && seq <= last) {
             err = cursor_acknowledge(window, seq);
-        } else if (slot != NULL && slot->worker == frame->id && slot->serial < frame->serial) {
-            slot->is_doomed = gives_up;
+            continue;
+        }
+        trp_window_slot_t *slot = trp_window_find(window, seq);
+        if (slot == NULL || slot->worker != frame->id || slot->serial >= frame->serial) {
+            continue;
+        }
+        if (is_done) { /* The lease has come through several owners. */
+            trp_window_finish(window, slot);
+        } else if (prefix == TRP_DURABLE_KEEPS) {
+            slot->worker = trp_durable_lease_id(slot->worker, slot->serial);
+        } else {
+            slot->is_doomed = prefix == TRP_DURABLE_GIVES_UP;
             cursor_fail(topic, cursor, slot, (frame->flags & TRP_DURABLE_BLAMES_ALL) == 0);
         }
     }
@@ -600,34 +617,6 @@ static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *c
     return err;
 }
 
-/* A worker of release 0.2 sends the default for an option that it was not given. */
-static void cursor_take_options(trp_window_t *window, const trp_durable_frame_t *frame)
-{
-    const bool is_unlimited = (frame->flags & TRP_DURABLE_UNLIMITED) != 0;
-    const struct {
-        uint64_t *stored;
-        uint64_t given;
-        uint64_t flag;
-        uint64_t fallback;
-    } options[] = {
-        {&window->options.len, frame->window, TRP_DURABLE_HAS_WINDOW, TROUPE_CONSUMER_WINDOW_MAX},
-        {&window->options.ack_timeout_ms, frame->ack_timeout_ms, TRP_DURABLE_HAS_ACK_TIMEOUT,
-         TRP_DURABLE_ACK_TIMEOUT_MS},
-        {&window->options.tries_max,
-         is_unlimited ? TROUPE_CONSUMER_TRIES_UNLIMITED : frame->tries_max, TRP_DURABLE_HAS_TRIES,
-         TRP_DURABLE_TRIES},
-        {&window->options.backoff_ms, frame->backoff_ms, TRP_DURABLE_HAS_BACKOFF,
-         TRP_DURABLE_BACKOFF_MS}};
-    for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
-        if (((frame->flags & options[i].flag) != 0 || options[i].given != options[i].fallback) &&
-            options[i].given != *options[i].stored) {
-            *options[i].stored = options[i].given;
-            window->is_changed = true;
-            window->has_second_cell = true;
-        }
-    }
-}
-
 static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
                                  const trp_durable_frame_t *frame)
 {
@@ -635,7 +624,7 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
     /* The next owner must find this one's epoch. */
     cursor->window.is_changed |= !cursor->has_worker;
     cursor->has_worker = true;
-    cursor_take_options(&cursor->window, frame);
+    trp_window_take_options(&cursor->window, frame);
     trp_multimap_link_t *earlier = trp_multimap_find(&cursor->by_worker, frame->id).first;
     if (earlier != NULL) {
         cursor_remove_waiter(cursor, TRP_CONTAINER_OF(earlier, cursor_waiter_t, by_worker));
@@ -679,6 +668,29 @@ static void cursor_note_progress(const trp_durable_topic_t *topic, cursor_t *cur
     }
 }
 
+/* The verdict can overtake the FETCH which says that the entry is kept. */
+static troupe_err_t cursor_settle(trp_durable_topic_t *topic, cursor_t *cursor,
+                                  const trp_durable_frame_t *frame)
+{
+    trp_window_slot_t *slot = trp_window_find(&cursor->window, frame->seq);
+    const bool is_held = slot != NULL && slot->worker != 0 &&
+                         frame->generation >= cursor->window.generation &&
+                         (slot->worker == frame->id ||
+                          trp_durable_lease_id(slot->worker, slot->serial) == frame->id);
+    troupe_err_t err = TROUPE_OK;
+    if (frame->len == TROUPE_LEASE_DONE &&
+        (is_held || frame->seq <= cursor_last_known(topic, cursor, frame->generation))) {
+        err = cursor_acknowledge(&cursor->window, frame->seq);
+        trp_window_compact(&cursor->window);
+    } else if (is_held && frame->len == TROUPE_LEASE_WORKING) {
+        slot->due_ns = cursor_deadline(topic, cursor);
+    } else if (is_held) {
+        slot->is_doomed = frame->len == TROUPE_LEASE_GIVE_UP;
+        cursor_fail(topic, cursor, slot, true);
+    }
+    return err == TROUPE_OK ? cursor_serve(topic, cursor) : err;
+}
+
 /* Keeps the options. The generation is above that of all answers so far, also those of a deleted consumer. */
 static void cursor_seek(trp_durable_topic_t *topic, cursor_t *cursor, uint64_t seq)
 {
@@ -708,6 +720,12 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
             cursor_note_progress(topic, cursor, frame->id);
         }
         return TROUPE_OK;
+    }
+    if (frame->op == TRP_DURABLE_SETTLE) {
+        const troupe_ref_t asker = troupe_sender(topic->self);
+        err = is_new ? TROUPE_OK : cursor_settle(topic, cursor, frame);
+        return err == TROUPE_OK && trp_id_is_ask(asker.id) ? trp_durable_answer(topic, asker, 0)
+                                                           : err;
     }
     if (frame->op == TRP_DURABLE_DELETE) {
         err = is_new ? TROUPE_OK : cursor_delete(topic, cursor);

@@ -36,4 +36,7 @@ troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic);
 void trp_durable_cursors_purge(trp_durable_topic_t *topic);
 troupe_err_t trp_durable_cursors_delete(trp_durable_topic_t *topic);
 
+/* After the last cell: gives workers back the entries that they held when the topic stopped. ENOMEM. */
+troupe_err_t trp_durable_cursors_start(trp_durable_topic_t *topic);
+
 #endif

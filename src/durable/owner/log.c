@@ -72,6 +72,9 @@ troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t nam
     troupe_store_row_t row = {.op = topic->cell.size > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
                               .key = log_key(topic, name.data[0] <= 'Z', key),
                               .name = trp_durable_text(name),
+                              .type = name.data[0] == TRP_DURABLE_CELL_CURSOR
+                                          ? trp_durable_text(topic->leases)
+                                          : troupe_text_from(""),
                               .version = troupe_entity_epoch(topic->self),
                               .body = trp_durable_text(trp_buf_view(&topic->cell))};
     return trp_journal_write(topic->self, &row);

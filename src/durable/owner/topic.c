@@ -575,9 +575,10 @@ static troupe_err_t topic_start(troupe_actor_t *self, void *state)
         return TROUPE_OK;
     }
     topic_show_gauge(topic);
-    troupe_err_t err = topic->dead.counted < topic->dead.last
-                           ? trp_durable_log_trim(topic, &topic->dead)
-                           : TROUPE_OK;
+    troupe_err_t err = trp_durable_cursors_start(topic);
+    if (err == TROUPE_OK && topic->dead.counted < topic->dead.last) {
+        err = trp_durable_log_trim(topic, &topic->dead);
+    }
     return err == TROUPE_OK ? trp_durable_cursors_serve(topic) : err;
 }
 
@@ -596,6 +597,7 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
         return topic_forget(topic, topic_find_mark(topic, frame->id));
     case TRP_DURABLE_FETCH:
     case TRP_DURABLE_PROGRESS:
+    case TRP_DURABLE_SETTLE:
     case TRP_DURABLE_SEEK:
     case TRP_DURABLE_DELETE:
         return trp_durable_cursor_receive(topic, frame);

@@ -5,6 +5,7 @@
 
 #include "base/copy.h"
 #include "base/memory.h"
+#include "entity/state/journal.h"
 
 #define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* Of the first cell. */
 #define WINDOW_DONE 255u                       /* There, in place of a count of failures. */
@@ -24,6 +25,34 @@ void trp_window_fini(trp_window_t *window)
         trp_window_unload(window, slot);
     }
     trp_buf_fini(&window->slots);
+}
+
+/* A worker of release 0.2 sends the default for an option that it was not given. */
+void trp_window_take_options(trp_window_t *window, const trp_durable_frame_t *frame)
+{
+    const bool is_unlimited = (frame->flags & TRP_DURABLE_UNLIMITED) != 0;
+    const struct {
+        uint64_t *stored;
+        uint64_t given;
+        uint64_t flag;
+        uint64_t fallback;
+    } options[] = {
+        {&window->options.len, frame->window, TRP_DURABLE_HAS_WINDOW, TROUPE_CONSUMER_WINDOW_MAX},
+        {&window->options.ack_timeout_ms, frame->ack_timeout_ms, TRP_DURABLE_HAS_ACK_TIMEOUT,
+         TRP_DURABLE_ACK_TIMEOUT_MS},
+        {&window->options.tries_max,
+         is_unlimited ? TROUPE_CONSUMER_TRIES_UNLIMITED : frame->tries_max, TRP_DURABLE_HAS_TRIES,
+         TRP_DURABLE_TRIES},
+        {&window->options.backoff_ms, frame->backoff_ms, TRP_DURABLE_HAS_BACKOFF,
+         TRP_DURABLE_BACKOFF_MS}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(options); i++) {
+        if (((frame->flags & options[i].flag) != 0 || options[i].given != options[i].fallback) &&
+            options[i].given != *options[i].stored) {
+            *options[i].stored = options[i].given;
+            window->is_changed = true;
+            window->has_second_cell = true;
+        }
+    }
 }
 
 /* ---- slots ----------------------------------------------------------------------------------- */
@@ -51,6 +80,17 @@ trp_window_slot_t *trp_window_extend(trp_window_t *window)
     }
     window->high++;
     return &trp_window_slots(window)[trp_window_len(window) - 1];
+}
+
+troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
+{
+    while (window->high < seq &&
+           seq - window->high + trp_window_len(window) <= TROUPE_CONSUMER_WINDOW_MAX) {
+        if (trp_window_extend(window) == NULL) {
+            return TROUPE_ENOMEM;
+        }
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
@@ -275,4 +315,54 @@ troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body)
     }
     window->has_second_cell = high > 0;
     return generation == window->generation ? window_merge_slots(window, high, body) : TROUPE_OK;
+}
+
+/* ---- leases ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *window, trp_view_t name)
+{
+    troupe_err_t err = TROUPE_OK;
+    trp_buf_clear(&topic->out);
+    TRP_WINDOW_FOREACH (slot, window) {
+        if (slot->worker != 0) {
+            const uint64_t numbers[] = {slot->seq,
+                                        slot->worker,
+                                        slot->node,
+                                        slot->serial,
+                                        trp_clock_left_ms(slot->due_ns),
+                                        slot->is_alone};
+            err = err == TROUPE_OK
+                      ? trp_durable_put_numbers(&topic->out, numbers, TRP_ARRAY_LEN(numbers))
+                      : err;
+            slot->worker = 0;
+            window->is_changed = true;
+        }
+    }
+    topic->leases = trp_buf_view(&topic->out); /* Without memory, some entries only come again. */
+    err = trp_window_save(topic, window, name);
+    topic->leases.size = 0;
+    return err;
+}
+
+troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_window_t *window,
+                                       trp_view_t leases)
+{
+    trp_window_slot_t held = {0};
+    uint64_t left_ms = 0;
+    uint64_t is_alone = 0;
+    uint64_t *const numbers[] = {&held.seq,    &held.worker, &held.node,
+                                 &held.serial, &left_ms,     &is_alone};
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && trp_durable_take_numbers(&leases, numbers, TRP_ARRAY_LEN(numbers)) &&
+           held.seq <= topic->entries.last) {
+        err = trp_window_reach(window, held.seq);
+        trp_window_slot_t *slot = trp_window_find(window, held.seq);
+        if (slot != NULL && trp_journal_is_alive(topic->self, held.node)) {
+            held.failures = slot->failures;
+            held.is_alone = is_alone != 0;
+            held.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));
+            *slot = held;
+        }
+    }
+    return err;
 }

@@ -9,6 +9,9 @@
  * Two cells store it. The first has the format of release 0.2, and covers 1,024 numbers. The second has the options,
  * and all slots if the first cannot. Each says only what is true, so they can be merged whichever release wrote last.
  *
+ * A topic that stops in order adds who holds which entry, as the `type` of the first cell. Older releases ignore that
+ * column, and the next write of any release clears it.
+ *
  * Thread rule: as log.h. */
 
 #ifndef TROUPE_DURABLE_OWNER_WINDOW_H
@@ -72,10 +75,16 @@ static inline uint64_t trp_window_finished(const trp_window_t *window)
 void trp_window_init(trp_window_t *window, uint64_t finished);
 void trp_window_fini(trp_window_t *window);
 
+/* Stores the options that a FETCH was given. */
+void trp_window_take_options(trp_window_t *window, const trp_durable_frame_t *frame);
+
 /* NULL: the entry has no slot. */
 trp_window_slot_t *trp_window_find(const trp_window_t *window, uint64_t seq);
 /* Adds a slot for the entry after `high`. The other slots may move. NULL: no memory. */
 trp_window_slot_t *trp_window_extend(trp_window_t *window);
+/* Adds slots up to that entry, if a window can hold them. An earlier owner may have delivered it. ENOMEM. */
+troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq);
+
 /* Copies the entry into its slot. ENOMEM. */
 troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
                              const trp_durable_entry_t *entry);
@@ -91,5 +100,13 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
 /* These take the first cell, and then the second. EBODY, ENOMEM. */
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body);
 troupe_err_t trp_window_merge(trp_window_t *window, trp_view_t body);
+
+/* Writes the cells for the last time, with the leases, and without the failures that were counted in advance. */
+troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *window,
+                                  trp_view_t name);
+
+/* Takes those leases, after both cells. It leaves out any that is malformed, or whose node has ended. ENOMEM. */
+troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_window_t *window,
+                                       trp_view_t leases);
 
 #endif

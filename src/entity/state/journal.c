@@ -9,6 +9,7 @@
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
+#include "net/link/link.h"
 
 /* NULL: `self` is no entity, or this is not its callback. */
 static const trp_entity_t *journal_entity(const troupe_actor_t *self)
@@ -58,6 +59,15 @@ bool trp_journal_is_full(const troupe_actor_t *self)
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
 {
     return trp_entities_is_gone(trp_local_of(self->dispatcher)->entities, node);
+}
+
+bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node)
+{
+    const trp_entities_t *entities = trp_local_of(self->dispatcher)->entities;
+    trp_link_peer_info_t peer;
+    return node == self->dispatcher->uid ||
+           (entities->link != NULL && trp_link_peer(entities->link, node, &peer) == TROUPE_OK &&
+            peer.state != TRP_LINK_DEAD && !trp_entities_is_gone(entities, node));
 }
 
 troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,

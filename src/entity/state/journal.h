@@ -21,6 +21,9 @@ bool trp_journal_is_full(const troupe_actor_t *self);
 /* Whether the node is one of the last members that went down. */
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node);
 
+/* Whether the node is this one, or a peer that is not known to have ended. */
+bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node);
+
 /* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
 typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,
                                             bool is_full, void *context);

@@ -1,0 +1,150 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Workers' leases on entries: verdicts that come later, and topics that move meanwhile. */
+
+#include "simulator/topic.h"
+
+#define LEASES_LEN 8u
+
+static troupe_lease_t leases[LEASES_LEN];
+
+static troupe_err_t keep(const troupe_entry_t *entry, void *context)
+{
+    REQUIRE(entry->seq < LEASES_LEN);
+    CHECK_OK(troupe_entry_keep(entry, &leases[entry->seq]));
+    return note(entry, context);
+}
+
+/* Returns how many entries a new worker gets. It keeps them all. */
+static uint32_t take(troupe_node_t *node)
+{
+    seen.len = 0;
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 2000, keep, &seen), TROUPE_ETIMEOUT);
+    return seen.len;
+}
+
+static void settle(troupe_node_t *node, uint64_t seq, troupe_lease_verdict_t verdict)
+{
+    CHECK_OK(troupe_consumer_settle(node, &consumer, leases[seq], verdict, PATIENCE_MS));
+}
+
+static void restart_owner(void)
+{
+    const uint32_t owner = find_owner();
+    REQUIRE_OK(troupe_sim_stop(sim, owner));
+    troupe_sim_sleep(sim, 3000);
+    REQUIRE_OK(troupe_sim_start_all(sim));
+    troupe_sim_sleep(sim, 1000);
+}
+
+static void each_kept_entry_has_its_own_verdict_and_timeout(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    publish(node, 1, 5);
+    CHECK_EQ_U64(take(node), 5);
+    troupe_sim_sleep(sim, 20000);
+    settle(node, 4, TROUPE_LEASE_WORKING);
+    settle(node, 3, TROUPE_LEASE_GIVE_UP);
+    settle(node, 2, TROUPE_LEASE_RETRY);
+    settle(node, 1, TROUPE_LEASE_DONE);
+    const troupe_lease_t ended = leases[2];
+    CHECK(take(node) == 1 && seen.last.seq == 2 && seen.last.failures == 1);
+    CHECK_OK(troupe_consumer_settle(node, &consumer, ended, TROUPE_LEASE_GIVE_UP, PATIENCE_MS));
+    troupe_sim_sleep(sim, 20000);
+    CHECK(take(node) == 1 && seen.last.seq == 5);
+    seen.len = 0;
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK(seen.len == 1 && seen.last.origin_seq == 3);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_kept_entry_stays_held_through_moves(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.window = 1;
+    publish(node, 1, 2);
+    CHECK_EQ_U64(take(node), 1);
+    for (uint32_t i = 0; i < 2; i++) {
+        restart_owner();
+        CHECK_EQ_U64(take(node), 0);
+    }
+    settle(node, 1, TROUPE_LEASE_DONE);
+    CHECK(take(node) == 1 && seen.last.seq == 2);
+    troupe_sim_destroy(&sim);
+}
+
+static troupe_err_t work_through_moves(const troupe_entry_t *entry TRP_UNUSED, void *node)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        restart_owner();
+        CHECK_EQ_U64(take(node), 0);
+    }
+    return TROUPE_EEND;
+}
+
+static void a_window_of_one_keeps_its_order_through_moves(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.window = 1;
+    publish(node, 1, 2);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, work_through_moves, node));
+    consume(node, 2, 2);
+    troupe_sim_destroy(&sim);
+}
+
+/* Its verdicts leave before its child says that the entries are kept. */
+static troupe_err_t keeper_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    CHECK(troupe_consumer_receive(self, message, keep, &seen));
+    return troupe_consumer_tell(self, &consumer, leases[seen.last.seq],
+                                seen.last.failures == 0 ? TROUPE_LEASE_RETRY : TROUPE_LEASE_DONE);
+}
+
+static void an_actor_tells_its_verdicts(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "keeper", .init = worker_init, .receive = keeper_receive};
+    troupe_node_t *node = begin(check_seed());
+    troupe_ref_t ref;
+    consumer.window = 1;
+    publish(node, 1, 2);
+    REQUIRE_OK(troupe_node_spawn(node, &behavior, NULL, &ref));
+    troupe_sim_sleep(sim, 5000);
+    CHECK(seen.len == 4 && seen.last.seq == 2);
+    troupe_sim_destroy(&sim);
+}
+
+static troupe_err_t keep_as_reader(const troupe_entry_t *entry, void *context TRP_UNUSED)
+{
+    CHECK_ERR(troupe_entry_keep(entry, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_entry_keep(entry, leases), TROUPE_EPERM);
+    return TROUPE_OK;
+}
+
+static void misuse_is_refused_and_a_seek_ends_a_lease(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    publish(node, 1, 1);
+    CHECK_OK(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, keep_as_reader, NULL));
+    CHECK_EQ_U64(take(node), 1);
+    CHECK_ERR(troupe_consumer_settle(node, &consumer, leases[0], TROUPE_LEASE_DONE, 0),
+              TROUPE_EINVAL);
+    CHECK_ERR(troupe_consumer_settle(node, NULL, leases[1], TROUPE_LEASE_DONE, 0), TROUPE_EINVAL);
+    CHECK_ERR(troupe_consumer_settle(node, &consumer, leases[1], 0, 0), TROUPE_EINVAL);
+    CHECK_OK(troupe_consumer_seek(node, TOPIC, consumer.name, 1, PATIENCE_MS));
+    settle(node, 1, TROUPE_LEASE_DONE);
+    CHECK_EQ_U64(take(node), 1);
+    troupe_sim_destroy(&sim);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(each_kept_entry_has_its_own_verdict_and_timeout),
+    CHECK_CASE(a_kept_entry_stays_held_through_moves),
+    CHECK_CASE(a_window_of_one_keeps_its_order_through_moves),
+    CHECK_CASE(an_actor_tells_its_verdicts),
+    CHECK_CASE(misuse_is_refused_and_a_seek_ends_a_lease),
+};
+
+CHECK_MAIN("simulator.leases", cases)
