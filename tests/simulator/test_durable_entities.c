@@ -709,6 +709,30 @@ static void a_request_does_not_wait_for_all_due_timers(void)
     scene_end();
 }
 
+static void a_periodic_timer_from_a_clock_that_was_ahead_goes_on(void)
+{
+    uint64_t unused = 0;
+    const troupe_store_row_t row = {.op = TROUPE_STORE_PUT,
+                                    .shard = trp_shard_first_id(KIND, strlen(KIND)),
+                                    .name = troupe_text_from("tschedule"),
+                                    .seq = 1000,
+                                    .time_ms = UINT64_C(1) << 42,
+                                    .type = troupe_text_from("troupe.text"),
+                                    .version = 1,
+                                    .body = troupe_text_from("tick1")};
+    scene_prepare(0, true);
+    scene.kind.is_singleton = true;
+    scene_begin();
+    troupe_store_t *store = troupe_sim_store(scene.sim);
+    REQUIRE_OK(store->open(store, 2, 2, &unused));
+    REQUIRE_OK(store->commit(store, &(troupe_store_batch_t){2, 1, &row, 1}, &unused));
+    restart(1, 0);
+    troupe_sim_sleep(scene.sim, 5500);
+    CHECK_STR(scene.errors, "");
+    CHECK_EQ_U64(scene.ticks[1], 6);
+    scene_end();
+}
+
 static void timers_that_were_missed_fire_once(void)
 {
     scene_prepare(0, true);
@@ -761,6 +785,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_long_trim_goes_in_steps_and_outlives_its_node),
     CHECK_CASE(a_deletion_from_outside_loses_no_mail),
     CHECK_CASE(a_request_does_not_wait_for_all_due_timers),
+    CHECK_CASE(a_periodic_timer_from_a_clock_that_was_ahead_goes_on),
     CHECK_CASE(timers_that_were_missed_fire_once),
 };
 

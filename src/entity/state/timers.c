@@ -16,6 +16,7 @@
 #define TIMERS_DELAY_MAX_MS (UINT64_C(1) << 48)
 #define TIMERS_RETRY_MS 1000u /* After the first failure. */
 #define TIMERS_DOUBLINGS_MAX 6u
+#define TIMERS_STEP_MS 120000u     /* More than the longest delay of a retry. */
 #define TIMERS_FAILURES_MAX 65536u /* That a dispatcher remembers. */
 
 typedef struct entity_timer {
@@ -178,6 +179,12 @@ static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
     timers_arm(entity);
 }
 
+/* A periodic timer that is due much more than a period ahead was set before the clock went back. It fires now. */
+static uint64_t timers_correct_due(const troupe_store_row_t *row, uint64_t due_ms, uint64_t now_ms)
+{
+    return row->seq != 0 && due_ms > now_ms + row->seq + TIMERS_STEP_MS ? now_ms : due_ms;
+}
+
 troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row_t *row)
 {
     entity_timer_t *timer = timers_make(entity, row);
@@ -186,6 +193,7 @@ troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row
     }
     const uint64_t *failure = trp_map_find(&trp_local_of(entity->cell->dispatcher)->timer_failures,
                                            timers_failure_key(entity, &timer->row));
+    timer->due_ms = timers_correct_due(row, timer->due_ms, trp_clock_wall_ms());
     timer->due_ms = trp_max(timer->due_ms, failure != NULL ? *failure >> 8 : 0);
     timers_insert(entity, timer);
     return TROUPE_OK;
@@ -330,6 +338,8 @@ static void timers_fire(troupe_actor_t *self, void *context)
     timers_remove(entity, timer);
     if (period_ms != 0 && now_ms >= next.time_ms) {
         next.time_ms += ((now_ms - next.time_ms) / period_ms + 1) * period_ms;
+    } else {
+        next.time_ms = now_ms + period_ms;
     }
     troupe_err_t err =
         period_ms != 0 ? timers_put(entity, &next) : timers_write_removal(entity, timer);
@@ -349,7 +359,15 @@ static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_entity_t *entity = TRP_CONTAINER_OF(alarm, trp_entity_extra_t, alarm)->entity;
     entity_timer_t *timer = timers_first(entity);
-    if (timer->due_ms > trp_clock_wall_ms()) {
+    const uint64_t now_ms = trp_clock_wall_ms();
+    if (timer->due_ms > now_ms) {
+        const uint32_t len =
+            timer->due_ms > now_ms + TIMERS_STEP_MS ? entity->extra->timers_len : 0;
+        for (uint32_t i = 0; i < len; i++) {
+            entity_timer_t *other = entity->extra->timers[i];
+            other->due_ms = timers_correct_due(&other->row, other->due_ms, now_ms);
+            timers_settle(entity->extra, other, i); /* It can only move up. */
+        }
         timers_arm(entity);
     } else if ((entity->cell->flags & TRP_CELL_BLOCKED) != 0 ||
                entity->shard->state != TRP_SHARD_OPEN ||
