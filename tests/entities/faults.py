@@ -52,6 +52,9 @@ class Ledger(Node):
 class Cluster:
     """The nodes, the database, the network between them, and what the clients have printed."""
 
+    def __init__(self, **options):
+        self.options = {"dispatchers.threads": 2, **options}
+
     def __enter__(self):
         need("psql")
         with contextlib.ExitStack() as stack:
@@ -60,7 +63,7 @@ class Cluster:
             self.postgres("start")
             stack.callback(self.postgres, "stop")
             self.url = self.postgres("standby")
-            fleet = stack.enter_context(Fleet(3, kind=Ledger, **{"dispatchers.threads": 2}))
+            fleet = stack.enter_context(Fleet(3, kind=Ledger, **self.options))
             self.nodes = fleet.nodes
             self.network = Network(self.nodes)
             stack.callback(self.network.close)
@@ -103,14 +106,15 @@ class Cluster:
             elif word == "acknowledged":
                 self.acknowledged.append(parse_row(*fields))
 
-    def wait_for_writes(self, seconds):
-        """Waits until each key has acknowledged a value that was sent after this call."""
+    def wait_for_writes(self, seconds, clients=("",)):
+        """Waits until each key has acknowledged a value that was sent after this call, by each of those uids."""
         self.read_clients()
         old, first = set(self.sent), len(self.acknowledged)
 
         def have_all_keys():
             self.read_clients()
-            return len({row.key for row in self.acknowledged[first:] if row.value not in old}) == KEYS
+            rows = [row for row in self.acknowledged[first:] if row.value not in old]
+            return all(len({row.key for row in rows if uid in row.value}) == KEYS for uid in clients)
 
         return wait(seconds, "every key takes a write", have_all_keys)
 
@@ -305,6 +309,52 @@ def writes_resume_within_ten_seconds_of_a_failover():
         cluster.check()
 
 
+def uids_of(nodes):
+    return [node.members()[node.address][0] for node in nodes]
+
+
+def measure_wait(cluster, event, clients, seconds_max):
+    begin = time.monotonic()
+    seconds = cluster.wait_for_writes(60, clients) - begin
+    print(f"        {event}: every key took a write after {seconds:.1f} s", flush=True)
+    assert seconds <= seconds_max, f"that is more than {seconds_max} s"
+
+
+def keys_answer_while_a_node_has_lost_its_peers():
+    with Cluster() as cluster:
+        clients = uids_of(cluster.nodes[:2])
+        with cut_from_nodes(cluster, cluster.nodes[2]):
+            measure_wait(cluster, "a node loses only its peers", clients, 10)
+        cluster.recover()
+        cluster.check()
+
+
+def keys_answer_on_all_nodes_while_a_link_is_cut():
+    with Cluster() as cluster:
+        clients = uids_of(cluster.nodes)
+        with cut(cluster, cluster.nodes[0], [cluster.nodes[1]]):
+            measure_wait(cluster, "one link is cut", clients, 20)
+        cluster.recover()
+        cluster.check()
+
+
+def writes_resume_by_option_after_a_failover_to_a_lagging_standby():
+    with Cluster(**{"store.resume_after_loss": "true"}) as cluster:
+        clients = uids_of(cluster.nodes)
+        cluster.sql("ALTER SYSTEM RESET synchronous_standby_names")
+        cluster.sql("SELECT pg_reload_conf()")
+        subprocess.run(["psql", "-Xq", f"{cluster.url}?target_session_attrs=standby",
+                        "-c", "ALTER SYSTEM SET primary_conninfo = ''", "-c", "SELECT pg_reload_conf()"],
+                       check=True, stdout=subprocess.DEVNULL, timeout=120)
+        wait(30, "the standby falls behind", lambda: not cluster.sql("SELECT 1 FROM pg_stat_replication"))
+        cluster.wait_for_writes(30)
+        cluster.postgres("promote")
+        measure_wait(cluster, "a lagging standby is promoted", clients, 5)
+        assert any("store.commits_lost" in node.log() for node in cluster.nodes), "no node reports the loss"
+        cluster.stop_file.touch()
+        cluster.check_topic()
+
+
 def no_acknowledged_value_is_lost_under_random_faults():
     print(f"        TROUPE_TEST_SEED={SEED}, {SECONDS:.0f} s", flush=True)
     choices, counts = random.Random(SEED), collections.Counter()
@@ -337,5 +387,8 @@ if __name__ == "__main__":
         an_owner_suspended_in_mid_batch_stores_and_answers_nothing,
         a_hundred_commits_without_an_answer_count_once_each,
         writes_resume_within_ten_seconds_of_a_failover,
+        keys_answer_while_a_node_has_lost_its_peers,
+        keys_answer_on_all_nodes_while_a_link_is_cut,
+        writes_resume_by_option_after_a_failover_to_a_lagging_standby,
         no_acknowledged_value_is_lost_under_random_faults,
     ]))
