@@ -159,8 +159,7 @@ typedef struct trp_shared_read {
     uint32_t streak;
     uint64_t sleeps_until; /* When the link thread wakes up. */
     bool is_open;
-    bool must_poll;   /* The link thread's own set lacks the descriptor. */
-    bool is_flushing; /* The link thread uses its channel set without the lock. */
+    bool must_poll; /* The link thread's own set lacks the descriptor. */
 } trp_shared_read_t;
 
 /* ---- events ---------------------------------------------------------------------------------- */

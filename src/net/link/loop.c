@@ -304,20 +304,6 @@ static void loop_sleep(trp_link_t *link)
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
-/* Flushes the channels to the dispatchers. The lock is released meanwhile, so that a woken dispatcher can reply
- * directly. */
-static void loop_flush_channels(trp_link_t *link)
-{
-    (void)trp_task_retry_run(&link->task_retry);
-    if (link->channel_set.dirty_len > 0) {
-        link->shared_read.is_flushing = true;
-        trp_thread_lock_end(&link->thread_lock);
-        (void)trp_channel_set_flush(&link->channel_set);
-        trp_thread_lock_begin(&link->thread_lock);
-        link->shared_read.is_flushing = false;
-    }
-}
-
 static bool loop_round(trp_link_t *link)
 {
     link->now = trp_clock_now();
@@ -332,7 +318,8 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
-        loop_flush_channels(link);
+        (void)trp_task_retry_run(&link->task_retry);
+        (void)trp_channel_set_flush(&link->channel_set);
     }
     trp_outbound_free_closed(link);
     trp_direct_free_closed(link);

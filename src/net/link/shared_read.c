@@ -87,11 +87,7 @@ static void read_now(void *context, trp_dispatcher_t *borrowed)
     trp_link_t *link = context;
     bool must_wake = true;
     if (trp_thread_lock_try(&link->thread_lock)) {
-        if (!link->shared_read.is_open) {
-            must_wake = false;
-        } else if (!link->shared_read.is_flushing) {
-            must_wake = read_round(link);
-        }
+        must_wake = link->shared_read.is_open && read_round(link);
         trp_thread_lock_end(&link->thread_lock);
     }
     if (must_wake) {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The lock on the link thread's state. The link thread holds it while it works, and releases it while it waits or
- * wakes dispatchers. Then a dispatcher may take it for a moment and send a small frame itself, which is faster than
+/* The lock on the link thread's state. The link thread holds it while it works, and releases it while it waits.
+ * Then a dispatcher may take it for a moment and send a small frame itself, which is faster than
  * waking the link thread.
  *
  *     link thread   works [-------]    waits    [----- works
