@@ -17,6 +17,8 @@
 
 /* With more items in the work queue, a sender wakes the link thread instead of sending directly. */
 #define TRANSMIT_ITEMS_MAX 8u
+/* The same with direct lanes, where that wake-up is a far larger part of a round trip. */
+#define TRANSMIT_DIRECT_ITEMS_MAX 64u
 
 void trp_transmit_add(trp_link_t *link, trp_peer_t *peer)
 {
@@ -157,10 +159,11 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
  * removed. */
 static bool transmit_is_next(trp_link_t *link)
 {
+    const uint32_t len_max = link->direct != NULL ? TRANSMIT_DIRECT_ITEMS_MAX : TRANSMIT_ITEMS_MAX;
     uint32_t len = 0;
     for (const trp_work_item_t *item = trp_work_queue_peek(&link->work_queue); item != NULL;
          item = item->next) {
-        if (item->kind != TRP_WORK_ITEM_RECEIVED || ++len > TRANSMIT_ITEMS_MAX) {
+        if (item->kind != TRP_WORK_ITEM_RECEIVED || ++len > len_max) {
             return false;
         }
     }
