@@ -180,6 +180,7 @@ static void fiber_switch(void)
     troupe_actor_t *const *here = trp_here;
     const uint32_t telling = trp_slot_callback_depth;
     const trp_inbox_reader_t reader = trp_inbox_reader;
+    const trp_send_batch_t batch = trp_send_batch;
 
     fiber_t *self = fiber_scheduler.running;
     fiber_t *next = fiber_pick();
@@ -193,6 +194,7 @@ static void fiber_switch(void)
     }
     trp_slot_callback_depth = telling;
     trp_inbox_reader = reader;
+    trp_send_batch = batch;
     trp_here = here;
     errno = error;
 }
@@ -204,6 +206,7 @@ static void fiber_main(void)
     trp_here = fiber_scheduler.first_here;
     trp_slot_callback_depth = 0;
     trp_inbox_reader = (trp_inbox_reader_t){0};
+    trp_send_batch = (trp_send_batch_t){0};
     (void)self->run(self->argument);
     self->has_ended = true;
     trp_fiber_wake(self);

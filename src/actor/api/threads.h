@@ -104,6 +104,16 @@ extern TRP_THREAD_LOCAL trp_inbox_reader_t trp_inbox_reader;
 /* While a thread works off a batch of letters, its replies and asynchronous requests collect in the links' open frames.
  * They leave when the batch ends, or after about a millisecond if the thread is held up. */
 
+typedef struct trp_send_batch {
+    uint32_t left; /* Sends that are still expected. */
+    uint64_t began_ns;
+    /* The node and dispatcher with open frames, or 0. No pointer is kept, because the node may be destroyed. */
+    uint64_t node;
+    uint32_t dispatcher;
+} trp_send_batch_t;
+
+extern TRP_THREAD_LOCAL trp_send_batch_t trp_send_batch;
+
 /* Says how many sends the thread is expected to make. */
 void trp_send_batch_begin(uint32_t len);
 bool trp_send_batch_is_open(void);

@@ -12,15 +12,7 @@
     (20 * TRP_NS_PER_US) /* A send after this time takes the earlier ones along. */
 #define BATCH_FLUSH_NS TRP_NS_PER_MS
 
-typedef struct send_batch {
-    uint32_t left; /* Sends that are still expected. */
-    uint64_t began_ns;
-    /* The node and dispatcher with open frames, or 0. No pointer is kept, because the node may be destroyed. */
-    uint64_t node;
-    uint32_t dispatcher;
-} send_batch_t;
-
-static TRP_THREAD_LOCAL send_batch_t batch;
+TRP_THREAD_LOCAL trp_send_batch_t trp_send_batch;
 
 /* The round that runs this alarm also flushes the frames. While batches go on, it sets itself again, so that no borrower
  * has to wake the dispatcher for that. */
@@ -37,34 +29,35 @@ static void batch_on_flush(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 void trp_send_batch_begin(uint32_t len)
 {
-    batch.node = 0;
-    batch.left = len > 1 ? len : 0;
-    batch.began_ns = len > 1 ? trp_clock_now() : 0;
+    trp_send_batch.node = 0;
+    trp_send_batch.left = len > 1 ? len : 0;
+    trp_send_batch.began_ns = len > 1 ? trp_clock_now() : 0;
 }
 
 bool trp_send_batch_is_open(void)
 {
-    return batch.left > 0;
+    return trp_send_batch.left > 0;
 }
 
 trp_dispatcher_t *trp_send_batch_borrow(trp_runtime_t *runtime, uint32_t index, bool may_wait)
 {
-    if (batch.left == 0 || !may_wait) {
+    if (trp_send_batch.left == 0 || !may_wait) {
         return trp_dispatcher_borrow_to_send(runtime, index);
     }
-    batch.left--;
+    trp_send_batch.left--;
     return trp_dispatcher_borrow(runtime, index);
 }
 
 void trp_send_batch_give_back(trp_dispatcher_t *d, bool may_wait)
 {
     trp_dispatcher_core_t *core = trp_core(d);
-    if (batch.node == 0 || (batch.node == d->uid && batch.dispatcher == d->index)) {
-        core->keeps_frames_open =
-            may_wait && batch.left > 0 && d->now < batch.began_ns + BATCH_AGE_MAX_NS;
-        batch.node = core->keeps_frames_open ? d->uid : 0;
-        batch.dispatcher = d->index;
-        batch.began_ns = core->keeps_frames_open ? batch.began_ns : d->now;
+    if (trp_send_batch.node == 0 ||
+        (trp_send_batch.node == d->uid && trp_send_batch.dispatcher == d->index)) {
+        core->keeps_frames_open = may_wait && trp_send_batch.left > 0 &&
+                                  d->now < trp_send_batch.began_ns + BATCH_AGE_MAX_NS;
+        trp_send_batch.node = core->keeps_frames_open ? d->uid : 0;
+        trp_send_batch.dispatcher = d->index;
+        trp_send_batch.began_ns = core->keeps_frames_open ? trp_send_batch.began_ns : d->now;
     }
     if (core->keeps_frames_open && core->batched_at == 0) {
         core->flow.alarms++;
@@ -77,11 +70,12 @@ void trp_send_batch_give_back(trp_dispatcher_t *d, bool may_wait)
 
 void trp_send_batch_end(trp_runtime_t *runtime)
 {
-    const bool has_frames = batch.node == runtime->uid;
-    batch.left = 0;
-    batch.node = 0;
+    const bool has_frames = trp_send_batch.node == runtime->uid;
+    trp_send_batch.left = 0;
+    trp_send_batch.node = 0;
     /* A dispatcher that cannot be borrowed is awake or has another borrower, and so flushes anyway. */
-    trp_dispatcher_t *d = has_frames ? trp_dispatcher_borrow(runtime, batch.dispatcher) : NULL;
+    trp_dispatcher_t *d =
+        has_frames ? trp_dispatcher_borrow(runtime, trp_send_batch.dispatcher) : NULL;
     if (d != NULL) {
         trp_dispatcher_give_back(d);
     }
