@@ -353,6 +353,22 @@ static void propose_follow(trp_cluster_core_t *core)
     }
 }
 
+/* If the last voters left now, a newcomer that is not yet ready would have to start again. */
+static bool propose_strands_newcomer(const trp_cluster_core_t *core,
+                                     const trp_member_change_t *change)
+{
+    if (change->added_len > 0 || change->removed_len < core->settle.settled.len) {
+        return false;
+    }
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (member->state < TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void propose_lead(trp_cluster_core_t *core)
 {
     trp_member_change_t change = {0};
@@ -373,7 +389,7 @@ static void propose_lead(trp_cluster_core_t *core)
         core->settle.settled.len + change.added_len < core->members_min) {
         return;
     }
-    if (change.added_len + change.removed_len > 0) {
+    if (change.added_len + change.removed_len > 0 && !propose_strands_newcomer(core, &change)) {
         propose_change(core, &change);
     }
 }
