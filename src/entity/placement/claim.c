@@ -250,12 +250,19 @@ static void claim_ask_peers(troupe_kind_t *kind)
 }
 
 /* A member that sees the same offers does not want the claimant's shards, and can want them again only after a claim
- * that the claimant has granted. */
+ * that the claimant has granted. The same holds for a member that wants no shard. That matters if it lacks a link,
+ * because it then misses the offers of the other end. */
+static bool claim_may_grant(const troupe_kind_t *kind, uint64_t digest)
+{
+    return kind->digest == digest ||
+           (kind->entities->self.is_unlinked && trp_shard_set_len(&kind->wanted) == 0);
+}
+
 void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer,
                         const trp_control_t *claim)
 {
     troupe_kind_t *kind = trp_kind_find(entities, claim->id);
-    if (kind == NULL || kind->digest != claim->digest || peer->state == 0 ||
+    if (kind == NULL || !claim_may_grant(kind, claim->digest) || peer->state == 0 ||
         trp_clock_now() < entities->vacant_until || entities->self.state >= TROUPE_MEMBER_DOWN) {
         return;
     }
