@@ -48,6 +48,7 @@ typedef enum troupe_split_policy {
     TROUPE_SPLIT_KEEP_OLDEST = 3,
     TROUPE_SPLIT_DOWN_ALL = 4,
     TROUPE_SPLIT_KEEP_ALL = 5, /* Every side goes on, and the sides merge again. Since 0.2. */
+    TROUPE_SPLIT_LEASE = 6,    /* A lease in PostgreSQL decides. It needs `store_url`. Since 0.4. */
 } troupe_split_policy_t;
 
 /* Told of each change of state, on a thread of the node. Must not block and must not stop, destroy or

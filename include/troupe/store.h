@@ -146,6 +146,10 @@ struct troupe_store {
     /* Since 0.4, and optional. Later connections use this URL, for example with a new password. They must find the same
      * database. EINVAL, ENOMEM: the old URL stays. */
     troupe_err_t (*set_url)(troupe_store_t *store, const char *url);
+    /* Since 0.4, and optional; `cluster.split_brain: lease` needs it. Stores `cell` durably if the present cell has that
+     * `seq`, or if there is none and `seq` is 0. Otherwise it returns EREFUSED. It is called, as is `read`, on an engine
+     * that is not open, after another has created the schema. */
+    troupe_err_t (*swap)(troupe_store_t *store, const troupe_store_row_t *cell, uint64_t seq);
 };
 
 /* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */

@@ -88,6 +88,8 @@ troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addres
 troupe_err_t trp_cluster_found(trp_cluster_t *cluster);
 /* See trp_cluster_core_promise_saved. */
 void trp_cluster_promise_saved(trp_cluster_t *cluster, uint64_t uid);
+/* See trp_cluster_core_lease. Before the start, the outputs stay as they are. */
+void trp_cluster_lease(trp_cluster_t *cluster, trp_lease_exchange_t *exchange);
 /* ENODE, EPERM. */
 troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid);

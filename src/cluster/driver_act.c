@@ -211,7 +211,7 @@ static void driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
     } else if (output->note == TRP_NOTE_TWO_MEMBERS) {
         TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, level, "cluster.two_members", "advice=%s",
                 "one crash can stop a cluster of two; add a third member, or set "
-                "cluster.split_brain to keep-all");
+                "cluster.split_brain to lease or keep-all");
     } else if (level != TROUPE_LOG_WARN ||
                trp_log_limit_pass(&cluster->note_limits[output->note], trp_clock_now(),
                                   trp_clock_from_ms(ACT_NOTE_INTERVAL_MS), &suppressed)) {

@@ -429,6 +429,16 @@ void trp_cluster_promise_saved(trp_cluster_t *cluster, uint64_t uid)
     }
 }
 
+void trp_cluster_lease(trp_cluster_t *cluster, trp_lease_exchange_t *exchange)
+{
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core != NULL) {
+        trp_cluster_core_lease(core, trp_clock_now(), exchange);
+        driver_leave(cluster);
+        (void)!driver_poll(cluster); /* If this fails, the outputs wait for the next tick. */
+    }
+}
+
 troupe_err_t trp_cluster_found(trp_cluster_t *cluster)
 {
     trp_cluster_core_t *core = driver_enter(cluster);

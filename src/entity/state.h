@@ -194,6 +194,8 @@ struct trp_entities {
     trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */
     trp_writer_status_t store;
     _Atomic uint64_t lease_until; /* For kinds without a store; of trp_clock_boot. */
+    _Atomic uint64_t
+        confirmed_at; /* When the database last showed no lost split; the same clock. */
     _Atomic uint32_t phase;
     _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
     _Atomic bool is_poked;
@@ -226,6 +228,8 @@ struct trp_entities {
     uint64_t ping_at;
     uint64_t lease_base;   /* The ping from which the lease counts. */
     uint64_t vacant_until; /* Members that are down may have a lease until then. */
+    uint64_t downed_len;   /* Voters that went down shortly after one another. */
+    uint64_t downed_at;
 };
 
 static inline trp_entities_t *trp_entities_of(const troupe_node_t *node)

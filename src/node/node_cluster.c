@@ -51,6 +51,7 @@ _Static_assert((int)TROUPE_SPLIT_STATIC_QUORUM == (int)TRP_QUORUM_STATIC, "same 
 _Static_assert((int)TROUPE_SPLIT_KEEP_OLDEST == (int)TRP_QUORUM_OLDEST, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_DOWN_ALL == (int)TRP_QUORUM_DOWN_ALL, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_KEEP_ALL == (int)TRP_QUORUM_KEEP_ALL, "same numbers");
+_Static_assert((int)TROUPE_SPLIT_LEASE == (int)TRP_QUORUM_LEASE, "same numbers");
 _Static_assert((int)TRP_MEMBER_UNLINKED == (int)TRP_MISSING_UNLINKED, "same numbers");
 _Static_assert((int)TRP_MEMBER_ABSENT == (int)TRP_MISSING_ABSENT, "same numbers");
 

@@ -9,10 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <troupe/config.h>
 
+#include "base/hash.h"
 #include "base/text.h"
 #include "base/text_file.h"
 
@@ -98,6 +100,12 @@ static const char *load_choose(const char *url)
     const bool is_pairs =
         load_has_keyword(url) && *equals == '=' && equals[strcspn(equals, " ;")] != ';';
     return is_pairs || trp_text_matches(url, "^postgres(ql)?://") ? "postgres" : NULL;
+}
+
+bool trp_store_is_sqlite(const char *url)
+{
+    const char *engine = load_choose(url);
+    return engine != NULL && strcmp(engine, "sqlite") == 0;
 }
 
 /* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
@@ -211,4 +219,36 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
         load_blame_parameter(create, url, problem);
     }
     return err;
+}
+
+#define LOAD_URL_FILE_SIZE_MAX 65536u
+
+uint64_t trp_store_hash_url(const char *url)
+{
+    return trp_hash_bytes(url, strlen(url), 0);
+}
+
+/* A pipe can be read only once. */
+void trp_store_reread_url(troupe_store_t *store, const char *path, uint64_t *url_hash,
+                          trp_log_t *log)
+{
+    struct stat status;
+    if (path == NULL || TRP_STORE_OPTIONAL(store, set_url) == NULL || stat(path, &status) != 0 ||
+        !S_ISREG(status.st_mode)) {
+        return;
+    }
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read_secret(&file, path, LOAD_URL_FILE_SIZE_MAX);
+    const char *url = trp_text_file_next_line(&file);
+    const uint64_t hash = trp_store_hash_url(url != NULL ? url : "");
+    if (hash == *url_hash) {
+        return;
+    }
+    if (err == TROUPE_OK) {
+        err = url != NULL ? store->set_url(store, url) : TROUPE_EINVAL;
+    }
+    *url_hash = err != TROUPE_ENOMEM ? hash : 0;
+    TRP_LOG(log, TROUPE_LOG_ENTITY, err == TROUPE_OK ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR,
+            "store.url_changed", "result=%s problem=%s", troupe_err_name(err),
+            err == TROUPE_EINVAL ? "the URL is malformed" : file.problem);
 }

@@ -10,6 +10,8 @@
 
 #include <troupe/store.h>
 
+#include "base/log.h"
+
 /* Creates an engine, without touching the database. If `create` is NULL, the URL chooses the library, which then stays
  * loaded. After an error, `problem` says why, and does not quote the URL. EINVAL: the URL is malformed, or is
  * meant for something else; ENOENT: the engine is not installed; ENOMEM. */
@@ -25,5 +27,14 @@ bool trp_store_is_misnamed_file(const char *url);
 
 /* Whether the URL would create a file, but neither begins like a path nor ends like a database. It may be any word. */
 bool trp_store_is_vague_name(const char *url);
+
+bool trp_store_is_sqlite(const char *url);
+
+uint64_t trp_store_hash_url(const char *url);
+
+/* Gives the engine the URL in the file, unless it has the hash `*url_hash`: a password may have been rotated. If the
+ * file is of no use, the last URL stays. `path` and `log` may be NULL. On the engine's thread. */
+void trp_store_reread_url(troupe_store_t *store, const char *path, uint64_t *url_hash,
+                          trp_log_t *log);
 
 #endif

@@ -20,6 +20,8 @@ for option in gateway.drain_ms=7 gateway.trusted_proxies=unix limits.output=1MiB
     has ERR "${option%%=*}: $why"
     run 2 "$TROUPE" node --check --admin.socket=none "--$option"
 done
+run 2 "$TROUPE" node --check --admin.socket=none --cluster.split_brain=lease
+has ERR "cluster.split_brain: lease needs a store, but $why"
 
 start_node core
 at=(--socket "$WORK/core.sock")

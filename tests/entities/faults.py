@@ -16,6 +16,7 @@ import os
 import random
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -33,6 +34,7 @@ from skips import need  # noqa: E402
 SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600"))
 KEYS = 32
+LEASE = {"cluster.split_brain": "lease"}
 ACKNOWLEDGED_PER_SECOND_MIN = 100  # The three clients send 300.
 
 Row = collections.namedtuple("Row", "key seq value epoch owner")
@@ -52,7 +54,8 @@ class Ledger(Node):
 class Cluster:
     """The nodes, the database, the network between them, and what the clients have printed."""
 
-    def __init__(self, **options):
+    def __init__(self, size=3, is_pooled=False, **options):
+        self.size, self.is_pooled = size, is_pooled
         self.options = {"dispatchers.threads": 2, **options}
 
     def __enter__(self):
@@ -63,11 +66,11 @@ class Cluster:
             self.postgres("start")
             stack.callback(self.postgres, "stop")
             self.url = self.postgres("standby")
-            fleet = stack.enter_context(Fleet(3, kind=Ledger, **self.options))
+            fleet = stack.enter_context(Fleet(self.size, kind=Ledger, **self.options))
             self.nodes = fleet.nodes
             self.network = Network(self.nodes)
             stack.callback(self.network.close)
-            self.add_proxies()
+            self.add_proxies(stack)
             self.stop_file = Path(fleet.folder, "stop")
             self.output = stack.enter_context(open(f"{fleet.folder}/clients", "w+", encoding="ascii"))
             self.unread, self.sent, self.acknowledged, self.published = "", set(), [], []
@@ -87,9 +90,31 @@ class Cluster:
         return subprocess.run(["psql", "-XAtF", " ", f"{self.url}?target_session_attrs=read-write", "-c", query],
                               check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.splitlines()
 
-    def add_proxies(self):
+    def add_pooler(self, stack, port):
+        """Starts PgBouncer in front of that server, and returns its port."""
+        need("/usr/sbin/pgbouncer")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            own = free.getsockname()[1]
+        config, log = Path(self.folder, f"{own}.ini"), Path(self.folder, f"{own}.log")
+        config.write_text(
+            f"[databases]\npostgres = host=127.0.0.1 port={port} user=troupe password={urlsplit(self.url).password}\n"
+            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {own}\nunix_socket_dir =\n"
+            "auth_type = any\npool_mode = transaction\n")
+        owner = ["-u", "postgres"] if os.getuid() == 0 else []
+        with open(log, "wb") as output:
+            process = stack.enter_context(subprocess.Popen(["/usr/sbin/pgbouncer", *owner, config], stderr=output))
+        stack.callback(process.kill)
+        wait(30, "PgBouncer is up", lambda: "process up" in log.read_text())
+        # From its first login on, it tells every client whether the server was a standby then.
+        subprocess.run(["psql", "-Xq", f"postgresql://troupe@127.0.0.1:{own}/postgres", "-c", "SELECT"],
+                       check=True, stdout=subprocess.DEVNULL, timeout=120)
+        return own
+
+    def add_proxies(self, stack):
         hosts = urlsplit(self.url).netloc.split("@")[1]
         ports = [int(host.split(":")[1]) for host in hosts.split(",")]
+        if self.is_pooled:
+            ports = [self.add_pooler(stack, port) for port in ports]
         for node in self.nodes:
             node.bind = node.address
             node.port = self.network.proxy(node, node.port)
@@ -338,8 +363,28 @@ def keys_answer_on_all_nodes_while_a_link_is_cut():
         cluster.check()
 
 
-def writes_resume_by_option_after_a_failover_to_a_lagging_standby():
-    with Cluster(**{"store.resume_after_loss": "true"}) as cluster:
+def either_node_of_two_carries_on_with_the_lease():
+    with Cluster(size=2, **LEASE) as cluster:
+        for node, other in (cluster.nodes, cluster.nodes[::-1]):
+            clients = uids_of([other])
+            for fault in (kill, pause):  # A paused process closes no connection, like a machine without power.
+                with fault(cluster, node):
+                    measure_wait(cluster, f"node {node.index} of two dies ({fault.__name__}), with lease", clients, 10)
+                cluster.recover()
+        cluster.check()
+
+
+def one_node_of_three_carries_on_with_the_lease():
+    with Cluster(**LEASE) as cluster:
+        clients = uids_of(cluster.nodes[2:])
+        with kill(cluster, cluster.nodes[0]), kill(cluster, cluster.nodes[1]):
+            measure_wait(cluster, "two nodes of three die, with lease", clients, 15)
+        cluster.recover()
+        cluster.check()
+
+
+def promote_a_lagging_standby(event, **options):
+    with Cluster(**options, **{"store.resume_after_loss": "true"}) as cluster:
         clients = uids_of(cluster.nodes)
         cluster.sql("ALTER SYSTEM RESET synchronous_standby_names")
         cluster.sql("SELECT pg_reload_conf()")
@@ -349,10 +394,18 @@ def writes_resume_by_option_after_a_failover_to_a_lagging_standby():
         wait(30, "the standby falls behind", lambda: not cluster.sql("SELECT 1 FROM pg_stat_replication"))
         cluster.wait_for_writes(30)
         cluster.postgres("promote")
-        measure_wait(cluster, "a lagging standby is promoted", clients, 5)
+        measure_wait(cluster, event, clients, 5)
         assert any("store.commits_lost" in node.log() for node in cluster.nodes), "no node reports the loss"
         cluster.stop_file.touch()
         cluster.check_topic()
+
+
+def writes_resume_by_option_after_a_failover_to_a_lagging_standby():
+    promote_a_lagging_standby("a lagging standby is promoted")
+
+
+def writes_resume_after_a_promotion_behind_pgbouncer():
+    promote_a_lagging_standby("a lagging standby is promoted behind PgBouncer, with lease", is_pooled=True, **LEASE)
 
 
 def no_acknowledged_value_is_lost_under_random_faults():
@@ -390,5 +443,8 @@ if __name__ == "__main__":
         keys_answer_while_a_node_has_lost_its_peers,
         keys_answer_on_all_nodes_while_a_link_is_cut,
         writes_resume_by_option_after_a_failover_to_a_lagging_standby,
+        writes_resume_after_a_promotion_behind_pgbouncer,
+        either_node_of_two_carries_on_with_the_lease,
+        one_node_of_three_carries_on_with_the_lease,
         no_acknowledged_value_is_lost_under_random_faults,
     ]))

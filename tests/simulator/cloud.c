@@ -150,6 +150,9 @@ bool cloud_must_wait(void)
     uint32_t seeds = 0;
     bool is_seed_dead = false;
     bool is_remembered = false;
+    if (plan->strategy == TROUPE_SPLIT_LEASE) {
+        return false;
+    }
     for (uint32_t i = 0; i < plan->nodes; i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
             return cloud_has_stranded_node();

@@ -9,6 +9,7 @@
 
 #include "base/random.h"
 #include "entity/shards.h"
+#include "simulator/availability.h"
 #include "simulator/changes.h"
 #include "simulator/database.h"
 #include "simulator/membership.h"
@@ -454,6 +455,7 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
     account->has_answered[life->index] |=
         account->is_asked[life->index] && reply->error == TROUPE_OK;
     account->is_asked[life->index] = false;
+    availability_on_result(life, kind_names[account->kind], reply->error);
     if (reply->error != TROUPE_OK || account->kind != LEDGER_BOOK || record.is_over) {
         return TROUPE_OK;
     }

@@ -36,6 +36,7 @@ typedef struct options {
     uint64_t scale;
     const char *plan;
     const char *plans_file;
+    plan_lease_t lease;
     bool draws_programs;
     bool is_one;
     bool is_verbose;
@@ -151,8 +152,9 @@ static void report(const plan_t *plan, const outcome_t *outcome)
     printf("seed %" PRIu64 " FAILED %s at %.3f s: %s\n", plan->seed, outcome->invariant,
            (double)outcome->virtual_ms / 1000, outcome->detail);
     if (options.plan == NULL && options.plans_file == NULL) {
-        printf("replay: scripts/sim %s--seed %" PRIu64 "\n", plan->program ? "--programs " : "",
-               plan->seed);
+        static const char *const flags[] = {"", "--lease ", "--no-lease "};
+        printf("replay: scripts/sim %s--seed %" PRIu64 "\n",
+               plan->program ? "--programs " : flags[options.lease], plan->seed);
     }
     printf("shrunk from %u to %u faults: scripts/sim --plan '", plan->faults.len, small.faults.len);
     plan_print(&small, stdout);
@@ -224,8 +226,9 @@ static void work(time_t end)
         if (index >= options.count) {
             return;
         }
+        const uint64_t seed = options.first_seed + index;
         const plan_t plan =
-            (options.draws_programs ? plan_draw_program : plan_draw)(options.first_seed + index);
+            options.draws_programs ? plan_draw_program(seed) : plan_draw(seed, options.lease);
         try_plan(&plan);
     }
 }
@@ -289,6 +292,10 @@ static bool parse_option(int letter, const char *value)
     case 'g':
         options.draws_programs = true;
         return true;
+    case 'L':
+    case 'N':
+        options.lease = letter == 'L' ? PLAN_LEASE_ALWAYS : PLAN_LEASE_NEVER;
+        return true;
     case 'l':
         options.is_verbose = true;
         return true;
@@ -300,11 +307,11 @@ static bool parse_option(int letter, const char *value)
 static bool parse_options(int argc, char **argv)
 {
     static const struct option known[] = {
-        {"seed", 1, NULL, 's'},     {"from", 1, NULL, 'f'},  {"count", 1, NULL, 'c'},
-        {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},  {"failures", 1, NULL, 'x'},
-        {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'}, {"log", 0, NULL, 'l'},
-        {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'}, {"strict", 1, NULL, 'S'},
-        {NULL, 0, NULL, 0}};
+        {"seed", 1, NULL, 's'},     {"from", 1, NULL, 'f'},     {"count", 1, NULL, 'c'},
+        {"minutes", 1, NULL, 'm'},  {"jobs", 1, NULL, 'j'},     {"failures", 1, NULL, 'x'},
+        {"plan", 1, NULL, 'p'},     {"plans", 1, NULL, 'P'},    {"log", 0, NULL, 'l'},
+        {"programs", 0, NULL, 'g'}, {"scale", 1, NULL, 'n'},    {"strict", 1, NULL, 'S'},
+        {"lease", 0, NULL, 'L'},    {"no-lease", 0, NULL, 'N'}, {NULL, 0, NULL, 0}};
     if (getrandom(&options.first_seed, sizeof(options.first_seed), 0) < 0) {
         return false;
     }

@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "cluster/membership/voter_set.h"
+#include "simulator/database.h"
 #include "testkit/world.h"
 
 #define MEMBERSHIP_LOSER_MS 35000u     /* For a member that was given up, to find out by itself. */
@@ -16,6 +18,8 @@
 #define MEMBERSHIP_VERDICT_MS 1500u    /* For the votes to come in, or for a verdict to spread. */
 #define MEMBERSHIP_SPLIT_MS 3000u      /* A shorter split is no reason for a verdict. */
 #define MEMBERSHIP_AFTERMATH_MS 45000u /* After a fault, for a node that waits out a blackout. */
+#define MEMBERSHIP_RENEW_MS 4000u    /* For a call that times out, and the pause before the next. */
+#define MEMBERSHIP_WAITING_MS 12000u /* Until a seeker logs why it waits. */
 #define MEMBERSHIP_HANDSHAKE_MS 3000u
 #define MEMBERSHIP_HEAD_START_MS 2000u /* Clusters that are founded within it are of one age. */
 
@@ -24,6 +28,11 @@ static bool has_second_cluster;
 static bool keeps_all(void)
 {
     return record.plan->strategy == TROUPE_SPLIT_KEEP_ALL;
+}
+
+static bool has_lease(void)
+{
+    return record.plan->strategy == TROUPE_SPLIT_LEASE;
 }
 
 static uint32_t cluster_of(const life_t *life)
@@ -52,6 +61,13 @@ static bool has_living_majority(const life_t *life)
         living += counts && !record.lives[i]->has_ended && !record.lives[i]->is_given_up;
     }
     return !life->has_ended && !life->is_given_up && life->was_up && 2 * living > members;
+}
+
+/* With the lease, one member is enough. */
+static bool may_go_on(const life_t *life)
+{
+    return has_lease() ? life->was_up && !life->has_ended && !life->is_given_up
+                       : has_living_majority(life);
 }
 
 /* Whether one of the founder's seeds leads to the other's cluster. */
@@ -120,6 +136,10 @@ static bool has_waited_for_seeds(const life_t *founder, const life_t *other)
 
 static excuse_t founding_excuse(const life_t *founder, const life_t *other)
 {
+    if (has_lease()) { /* Nothing tells a member that reaches neither the founder nor the database from a dead one. */
+        return record_now() >= other->could_renew_ms + MEMBERSHIP_REFOUND_MS ? EXCUSE_LEASE_EXPIRED
+                                                                             : database_may_lose();
+    }
     if (has_waited_for_seeds(founder, other)) {
         return EXCUSE_NO_SEED;
     }
@@ -133,7 +153,7 @@ static void check_founding(const life_t *founder)
     record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || keeps_all() || !has_living_majority(life)) {
+        if (cluster_of(life) == cluster_of(founder) || keeps_all() || !may_go_on(life)) {
             continue;
         }
         if (record_check("second-cluster", true, founding_excuse(founder, life))) {
@@ -181,6 +201,7 @@ static bool loses_among(const life_t *life, bool counts_downed)
     }
     switch (record.plan->strategy) {
     case TROUPE_SPLIT_KEEP_MAJORITY:
+    case TROUPE_SPLIT_LEASE:
         return 2 * side + can_talk(life, lowest) <= members;
     case TROUPE_SPLIT_STATIC_QUORUM:
         return 2 * side <= members || 2 * side <= record.plan->nodes;
@@ -224,6 +245,58 @@ static void follow_side(life_t *life, uint64_t elapsed_ms)
     }
 }
 
+static void follow_store(life_t *life, uint64_t elapsed_ms)
+{
+    const trp_world_host_t *host = &trp_world.hosts[life->host];
+    const uint64_t delay_ms = host->store_delay_ns / TRP_NS_PER_MS;
+    const bool has_store =
+        !record.hosts[life->host].is_paused && !host->store_is_out && delay_ms < 2990;
+    life->store_for_ms = has_store ? life->store_for_ms + elapsed_ms : 0;
+    if (life->store_for_ms >= MEMBERSHIP_RENEW_MS + 2 * delay_ms) {
+        life->could_renew_ms = record_now();
+    }
+}
+
+/* With names, the wait begins only once they are resolved. */
+static void follow_seeker(life_t *life, uint64_t elapsed_ms)
+{
+    if (life->state != TROUPE_NODE_JOINING || life->has_ended || life->has_joined ||
+        record.hosts[life->host].is_paused || database_fault(TRP_FAULT_SLOW_CPU) != NULL ||
+        record.plan->names == PLAN_NAMES_SEEDS_DNS || record.plan->names == PLAN_NAMES_BALANCER) {
+        return;
+    }
+    life->seeking_ms += elapsed_ms < 1000 ? elapsed_ms : 0;
+    if (life->seeking_ms > MEMBERSHIP_WAITING_MS &&
+        record_check("waiting", !life->has_told_of_wait, EXCUSE_NONE)) {
+        record_fail("waiting", "node %u finds no cluster, and does not log why", life->host);
+    }
+}
+
+excuse_t membership_may_not_serve(const life_t *life)
+{
+    uint32_t side = 0;
+    uint32_t dead = 0;
+    uint32_t cut_off = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *other = record.lives[i];
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            side += can_talk(life, other);
+            dead += !can_talk(life, other) && other->has_ended;
+            cut_off += !can_talk(life, other) && !other->has_ended;
+        } else if (other->was_up && !other->has_ended && cluster_of(other) != cluster_of(life)) {
+            return EXCUSE_SECOND_CLUSTER;
+        }
+    }
+    if (keeps_all()) {
+        return excuse_if(cut_off > 0, EXCUSE_KEEP_ALL);
+    }
+    if (has_lease()) {
+        return excuse_if(cut_off > 0 && side <= cut_off + dead, EXCUSE_LOSING_SIDE);
+    }
+    return excuse_if(is_on_losing_side(life) || (side == 1 && dead + cut_off > 0),
+                     EXCUSE_LOSING_SIDE);
+}
+
 /* The name service alone takes no node down. */
 static excuse_t down_excuse(void)
 {
@@ -248,8 +321,8 @@ static bool must_yield(const life_t *life)
 {
     for (uint32_t i = 0; i < record.lives_len && life->has_yielded; i++) {
         const life_t *other = record.lives[i];
-        if (cluster_of(other) != cluster_of(life) && has_living_majority(other) &&
-            (!has_living_majority(life) ||
+        if (cluster_of(other) != cluster_of(life) && may_go_on(other) &&
+            (has_lease() || !has_living_majority(life) ||
              founded_ms(other) <= founded_ms(life) + MEMBERSHIP_HEAD_START_MS)) {
             return true;
         }
@@ -320,6 +393,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
         life_t *member = record_find_life(strtoull(line->fields[2].value, NULL, 16));
         member->is_given_up |= cluster_of(member) == cluster_of(life);
     }
+    life->has_joined |= strcmp(line->event, "cluster.event") == 0;
     life->has_told_of_wait |= strcmp(line->event, "cluster.waiting") == 0;
     if (strcmp(line->event, "cluster.stopped") != 0) {
         return;
@@ -374,7 +448,8 @@ static void on_member_down(life_t *life, life_t *member)
     const bool was_cut = other->may_be_lost || repeats_lost_verdict(life, member) ||
                          repeats_lost_verdict(member, life);
     if (member != life &&
-        record_check("split-brain", do_both_go_on, excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
+        record_check("split-brain", do_both_go_on,
+                     has_lease() ? database_may_lose() : excuse_if(was_cut, EXCUSE_VERDICT_CUT))) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
                     life->host, member->host);
     }
@@ -432,6 +507,8 @@ void membership_check(uint64_t elapsed_ms)
         life_t *life = record.hosts[i].life;
         if (life != NULL) {
             follow_side(life, elapsed_ms);
+            follow_store(life, elapsed_ms);
+            follow_seeker(life, elapsed_ms);
         }
         if (life == NULL || life->has_ended || !life->is_given_up) {
             continue;
@@ -439,7 +516,7 @@ void membership_check(uint64_t elapsed_ms)
         const excuse_t excuse =
             record.hosts[i].is_paused
                 ? EXCUSE_PAUSE
-                : excuse_if(!is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
+                : excuse_if(!has_lease() && !is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
         life->given_up_ms += elapsed_ms;
         life->given_up_running_ms += excuse == EXCUSE_NONE ? elapsed_ms : 0;
         life->given_up_excuse = excuse_either(life->given_up_excuse, excuse);

@@ -28,4 +28,7 @@ const char *membership_divergence(void);
 /* At the end of a run. */
 void membership_audit(void);
 
+/* Why the node need not serve requests in the present network, once the faults have lasted for a while. */
+excuse_t membership_may_not_serve(const life_t *life);
+
 #endif

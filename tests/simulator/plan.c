@@ -29,7 +29,7 @@ static const struct {
 } settings[] = {
     {"nodes", offsetof(plan_t, nodes), 3, PLAN_NODES_MAX},
     {"seeds", offsetof(plan_t, seeds), 1, PLAN_NODES_MAX},
-    {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_KEEP_ALL},
+    {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_LEASE},
     {"form_quorum", offsetof(plan_t, form_quorum), 1, PLAN_NODES_MAX},
     {"dispatchers", offsetof(plan_t, dispatchers), 1, PLAN_DISPATCHERS_MAX},
     {"names", offsetof(plan_t, names), 0, PLAN_NAMES_FOREIGN},
@@ -105,7 +105,7 @@ static void draw_store_faults(trp_random_t *random, plan_t *plan)
     database_draw(random, plan);
 }
 
-plan_t plan_draw(uint64_t seed)
+plan_t plan_draw(uint64_t seed, plan_lease_t lease)
 {
     static const troupe_split_policy_t strategies[] = {
         TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY, TROUPE_SPLIT_KEEP_MAJORITY,
@@ -150,6 +150,14 @@ plan_t plan_draw(uint64_t seed)
         cloud_draw_lost_majority(&random, &plan);
     }
     draw_store_faults(&random, &plan);
+    if (trp_plan_one_in(&random, 10) && plan.faults.items[0].duration_ms > 0 &&
+        plan.faults.items[0].kind != TRP_FAULT_STOP) {
+        plan.faults.items[0].duration_ms += 25000; /* Long enough to check availability. */
+    }
+    if (lease == PLAN_LEASE_ALWAYS ||
+        (lease == PLAN_LEASE_SOMETIMES && trp_plan_one_in(&random, 4))) {
+        plan.strategy = TROUPE_SPLIT_LEASE;
+    }
     return plan;
 }
 
@@ -339,5 +347,6 @@ bool plan_parse(const char *text, plan_t *ret_plan)
         is_good = is_good && step_is_valid(&plan.faults.items[i]);
     }
     *ret_plan = plan;
-    return is_good && plan.seeds <= plan.nodes;
+    return is_good && plan.seeds <= plan.nodes &&
+           (plan.store || plan.strategy != TROUPE_SPLIT_LEASE);
 }

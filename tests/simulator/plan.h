@@ -52,7 +52,10 @@ typedef struct plan {
     trp_plan_t faults;
 } plan_t;
 
-plan_t plan_draw(uint64_t seed);
+/* In which seeds the strategy is `lease`. */
+typedef enum plan_lease { PLAN_LEASE_SOMETIMES, PLAN_LEASE_ALWAYS, PLAN_LEASE_NEVER } plan_lease_t;
+
+plan_t plan_draw(uint64_t seed, plan_lease_t lease);
 plan_t plan_draw_program(uint64_t seed);
 void plan_print(const plan_t *plan, FILE *out);
 /* False if the text is no plan. */

@@ -48,6 +48,7 @@ typedef struct life {
     troupe_node_state_t state;
     bool has_ended;  /* It has crashed, or is down or stopping. */
     bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
+    bool has_joined;
     bool was_up;
     uint64_t up_number;
     uint64_t split_for_ms; /* For how long it has been unable to talk to some member. */
@@ -60,6 +61,9 @@ typedef struct life {
     bool has_yielded;      /* It has given way to another cluster. */
     bool has_told_of_wait; /* It has logged why it finds no cluster. */
     uint64_t up_ms;
+    uint64_t seeking_ms;          /* For how long it has looked for a cluster, unhindered. */
+    uint64_t store_for_ms;        /* For how long it has been able to use the store. */
+    uint64_t could_renew_ms;      /* When that was last long enough to renew the lease. */
     uint64_t given_up_running_ms; /* For how long it has run since. */
     uint64_t given_up_ms;         /* The same, with the time that `given_up_excuse` excuses. */
     excuse_t given_up_excuse;

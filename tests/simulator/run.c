@@ -266,6 +266,13 @@ static void run_judge_end(bool is_crash)
     run.stops += !is_crash;
     bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 &&
                          run.stops == 0 && count_up() >= 3 && !is_anybody_joining();
+    /* With the lease, any member outlives any crashes, if it has the database. */
+    is_survivable |= record.plan->strategy == TROUPE_SPLIT_LEASE &&
+                     database_fault(TRP_FAULT_STORE_OUTAGE) == NULL &&
+                     database_fault(TRP_FAULT_STORE_DELAY) == NULL &&
+                     database_fault(TRP_FAULT_STORE_COPY) == NULL &&
+                     database_fault(TRP_FAULT_STORE_RESTORE) == NULL &&
+                     database_fault(TRP_FAULT_BLACKOUT) == NULL;
     record_allow_down(excuse_if(run.crashes > 0 && !is_survivable, EXCUSE_CRASH));
     /* A newcomer goes down if the members that it has joined all leave. */
     record_allow_down(excuse_if(is_anybody_joining(), EXCUSE_END_WHILE_JOINING));

@@ -13,13 +13,14 @@
 _Static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
 
 static const char *const invariants[TALLY_INVARIANTS] = {
-    "split-brain",  "second-cluster",  "needless-down",  "membership",    "refused",      "order",
-    "no-loss",      "delivery-time",   "flow",           "one-result",    "at-most-once", "history",
-    "one-owner",    "entity-order",    "entity-no-loss", "durable",       "fence",        "outbox",
-    "consumer",     "balance",         "convergence",    "waiting",       "determinism",  "crash",
-    "error",        "publish-no-loss", "job-no-loss",    "drops-counted", "latest",       "gap",
-    "free-member",  "goodput",         "progress",       "watch",         "fair-client",  "memory",
-    "crowd-no-loss"};
+    "split-brain",  "second-cluster",  "needless-down", "membership",    "refused",
+    "order",        "no-loss",         "delivery-time", "flow",          "one-result",
+    "at-most-once", "history",         "one-owner",     "entity-order",  "entity-no-loss",
+    "durable",      "fence",           "outbox",        "consumer",      "balance",
+    "convergence",  "waiting",         "availability",  "determinism",   "crash",
+    "error",        "publish-no-loss", "job-no-loss",   "drops-counted", "latest",
+    "gap",          "free-member",     "goodput",       "progress",      "watch",
+    "fair-client",  "memory",          "crowd-no-loss"};
 
 static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_PARTITION] = "a partition or a cut",
@@ -39,6 +40,9 @@ static const char *const reasons[EXCUSE_LEN] = {
     [EXCUSE_MAJORITY_STOPPED] = "most of the founder's former cluster had stopped",
     [EXCUSE_VERDICT_CUT] = "a fault began within 1.5 s of the verdict",
     [EXCUSE_VERDICT_GONE] = "no running node knew the verdict",
+    [EXCUSE_LEASE_EXPIRED] = "no member could renew the lease for 15 s",
+    [EXCUSE_STORE] = "a slow, full or unreachable store",
+    [EXCUSE_LOSING_SIDE] = "the node's side had no majority, or must lose",
     [EXCUSE_ENDED] = "a node had ended or was downed",
     [EXCUSE_RECENT_FAULT] = "a fault within 10 s",
     [EXCUSE_FULL] = "the record of entries was full",

@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define TALLY_INVARIANTS 37u
-#define TALLY_OF_PROGRAMS 25u /* Only programs check the invariants from this one on. */
+#define TALLY_INVARIANTS 38u
+#define TALLY_OF_PROGRAMS 26u /* Only programs check the invariants from this one on. */
 
 /* Why a check may not fail. The most severe faults come first. */
 typedef enum excuse {
@@ -32,6 +32,9 @@ typedef enum excuse {
     EXCUSE_MAJORITY_STOPPED,
     EXCUSE_VERDICT_CUT,
     EXCUSE_VERDICT_GONE,
+    EXCUSE_LEASE_EXPIRED,
+    EXCUSE_STORE,
+    EXCUSE_LOSING_SIDE,
     EXCUSE_ENDED,
     EXCUSE_RECENT_FAULT,
     EXCUSE_FULL,

@@ -470,6 +470,22 @@ void a_shard_has_one_owner_among_writers(void)
     store->destroy(store);
 }
 
+void a_swap_needs_the_present_seq(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    const troupe_store_row_t first = ROW(PUT, .key = TEXT("k"), .seq = 5, .body = TEXT("a"));
+    const troupe_store_row_t second = ROW(PUT, .key = TEXT("k"), .seq = 3, .body = TEXT("b"));
+    (void)writer_open(store, 1);
+    CHECK_ERR(store->swap(store, &second, 5), TROUPE_EREFUSED);
+    CHECK_OK(store->swap(store, &first, 0));
+    CHECK_ERR(store->swap(store, &second, 0), TROUPE_EREFUSED);
+    CHECK_ERR(store->swap(store, &second, 4), TROUPE_EREFUSED);
+    CHECK_STR(show_page(store, QUERY(CELLS, .key = TEXT("k"))), "k/#5=a");
+    CHECK_OK(store->swap(store, &second, 5));
+    CHECK_STR(show_page(store, QUERY(CELLS, .key = TEXT("k"))), "k/#3=b");
+    store->destroy(store);
+}
+
 void look_keeps_to_its_range(void)
 {
     troupe_store_t *store = engine_create_empty();

@@ -76,5 +76,6 @@ CONFORMANCE_LIST(CONFORMANCE_DECLARE)
 
 /* Only for an engine whose `open` leaves the earlier writers. */
 void a_shard_has_one_owner_among_writers(void);
+void a_swap_needs_the_present_seq(void);
 
 #endif

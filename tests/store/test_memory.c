@@ -20,6 +20,7 @@ troupe_store_t *engine_restart(troupe_store_t *store)
 
 static const check_case_t cases[] = {
     CONFORMANCE_CASES CHECK_CASE(a_shard_has_one_owner_among_writers),
+    CHECK_CASE(a_swap_needs_the_present_seq),
 };
 
 CHECK_MAIN("store.memory", cases)

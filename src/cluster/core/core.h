@@ -28,6 +28,7 @@
 #include <troupe/cluster.h>
 #include <troupe/error.h>
 
+#include "base/buf.h"
 #include "cluster/core/last_view.h"
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
@@ -114,6 +115,19 @@ typedef struct trp_cluster_seed {
     bool is_self;
 } trp_cluster_seed_t;
 
+/* The result of one call to the database that has the lease (membership/split_lease.h), and the core's response. */
+typedef struct trp_lease_exchange {
+    bool is_answered;
+    bool is_own_write; /* The call has stored `record`, and not just read it. */
+    uint64_t asked_at;
+    uint64_t version; /* Differs after each write. 0: there is no record. */
+    trp_view_t record;
+    /* The core sets the rest. */
+    trp_buf_t *next;   /* Unless it stays empty, the caller swaps it for that version. */
+    uint64_t pause;    /* Until the next read. */
+    bool is_confirmed; /* At `asked_at`, this node had lost no split. */
+} trp_lease_exchange_t;
+
 /* Checks and copies the options. EINVAL: no uid, no address or a text out of bounds; ENOMEM. */
 troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint64_t now,
                                      trp_cluster_core_t **ret_core);
@@ -147,6 +161,8 @@ void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address,
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
 /* A last view with a promise to `uid` is saved, or cannot be. The candidate now gets its answer. */
 void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
+/* Only with TRP_QUORUM_LEASE. Call it also after the node has left, so that it can free the lease. */
+void trp_cluster_core_lease(trp_cluster_core_t *core, uint64_t now, trp_lease_exchange_t *exchange);
 /* Adds seeds. Those beyond TRP_CONTACTS_MAX are ignored. */
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len);

@@ -23,6 +23,7 @@
 #include "cluster/membership/keep_all.h"
 #include "cluster/membership/marks.h"
 #include "cluster/membership/split_brain.h"
+#include "cluster/membership/split_lease.h"
 #include "cluster/membership/voter_propose.h"
 #include "cluster/membership/voter_set.h"
 
@@ -441,6 +442,13 @@ void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint
     }
 }
 
+void trp_cluster_core_lease(trp_cluster_core_t *core, uint64_t now, trp_lease_exchange_t *exchange)
+{
+    (void)core_begin(core, now);
+    trp_split_lease_exchange(core, exchange);
+    core_end(core);
+}
+
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len)
 {
@@ -629,7 +637,7 @@ const trp_cluster_stats_t *trp_cluster_core_stats(const trp_cluster_core_t *core
 
 const char *trp_cluster_core_obstacle(const trp_cluster_core_t *core)
 {
-    return core->phase == TRP_PHASE_SEEKING ? trp_founding_obstacle(core) : NULL;
+    return core->phase == TRP_PHASE_SEEKING ? trp_join_obstacle(core) : NULL;
 }
 
 static const char *query_seed_result(const trp_cluster_core_t *core, const trp_contact_t *contact)

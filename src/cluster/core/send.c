@@ -67,6 +67,16 @@ void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
     }
 }
 
+void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member)
+{
+    trp_output_t output = {
+        .kind = TRP_OUTPUT_DOWNED, .uid = member->uid, .who = trp_identity_ref(member->identity)};
+    trp_outputs_push(&core->outputs, &output);
+    trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
+    /* If it is only paused, it reads this first when it resumes. */
+    (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_FENCED);
+}
+
 void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
 {
     if (core->phase == TRP_PHASE_MEMBER) {

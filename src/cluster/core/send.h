@@ -42,4 +42,7 @@ void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item);
  * `except`. Returns their number. */
 size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len);
 
+/* Downs a member that has lost a split, and tells it so. */
+void trp_gossip_send_verdict(trp_cluster_core_t *core, trp_member_t *member);
+
 #endif

@@ -207,7 +207,23 @@ typedef struct trp_split {
     uint64_t voted_until;  /* Raw. */
     uint64_t pair_note_at; /* When to warn of a cluster of two. 0: another size; NEVER: warned. */
     uint64_t sought_at;    /* When the first seeker called during a blackout. */
+    bool has_verdict;      /* The poll is won, and `targets` are down once the lease says so. */
 } trp_split_t;
+
+typedef struct trp_split_lease {
+    bool is_answering;     /* The last call to the database succeeded. */
+    uint32_t alien_writes; /* Versions in a row that have listed no member. */
+    uint64_t answering_since;
+    uint64_t version; /* The last one that was seen. */
+    uint64_t changed_at;
+    uint64_t holder; /* The last writer on this node's side. */
+    uint64_t renewed_at;
+    uint64_t contested_at;    /* When a write from another side was last seen. */
+    uint64_t confirmed_until; /* Raw. */
+    uint64_t term;            /* 0: this cluster was never seen to hold the lease. */
+    uint64_t founded;         /* The id of the cluster for which this seeker has taken the lease. */
+    const char *obstacle;
+} trp_split_lease_t;
 
 typedef struct trp_keep_all {
     uint64_t checked_at;
@@ -241,6 +257,7 @@ struct trp_cluster_core {
     trp_voters_t settle;
     trp_join_t join;
     trp_split_t split;
+    trp_split_lease_t lease;
     trp_keep_all_t keep_all;
 
     uint64_t links_at; /* When to look for members without a session; NEVER: all have one. */

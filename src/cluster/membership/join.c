@@ -17,6 +17,7 @@
 #include "cluster/membership/founding.h"
 #include "cluster/membership/marks.h"
 #include "cluster/membership/split_brain.h"
+#include "cluster/membership/split_lease.h"
 #include "cluster/membership/voter_set.h"
 
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
@@ -128,7 +129,8 @@ static void join_form(trp_cluster_core_t *core)
     if (trp_founding_right(core) == TRP_FOUNDING_WAITED) {
         trp_view_note(core, TRP_NOTE_REFOUNDED, 0, core->join.callers.len + 1);
     }
-    join_enter(core, trp_founding_cluster_id(core));
+    join_enter(core,
+               core->lease.founded != 0 ? core->lease.founded : trp_founding_cluster_id(core));
     if (has_voters && core->members_min <= 1 && (core->self->flags & TRP_FLAG_READY) != 0) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_UP);
     }
@@ -163,11 +165,17 @@ static void join_note_waiting(trp_cluster_core_t *core)
     }
 }
 
+const char *trp_join_obstacle(const trp_cluster_core_t *core)
+{
+    return core->strategy == TRP_QUORUM_LEASE ? trp_split_lease_obstacle(core)
+                                              : trp_founding_obstacle(core);
+}
+
 static void join_seek(trp_cluster_core_t *core)
 {
     trp_join_t *join = &core->join;
     trp_founding_watch_seeds(core);
-    if (trp_founding_obstacle(core) == NULL) {
+    if (trp_join_obstacle(core) == NULL) {
         join_form(core);
         return;
     }
@@ -652,6 +660,9 @@ static bool cluster_merge_is_weaker(const trp_cluster_core_t *core, const trp_wi
     const uint64_t strength = cluster_merge_strength(core);
     const int64_t later_by_ms =
         trp_founding_age_ms(core, other->cluster) - trp_founding_age_ms(core, core->cluster);
+    if (core->lease.term != 0 && other->epoch != 0 && core->lease.term != other->epoch) {
+        return core->lease.term < other->epoch; /* The later term has the lease. */
+    }
     if (cluster_merge_is_later(standing, other->code, later_by_ms)) {
         return true;
     }
@@ -664,6 +675,7 @@ static bool cluster_merge_is_weaker(const trp_cluster_core_t *core, const trp_wi
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)
 {
     trp_wire_t wire = {.type = TRP_WIRE_ANNOUNCE,
+                       .epoch = core->lease.term,
                        .code = cluster_merge_standing(core),
                        .to = cluster_merge_strength(core)};
     trp_marks_send(core, to, &wire);
@@ -697,6 +709,11 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
     if (trp_wire_next(&items, &item) != TROUPE_OK || item.kind != TRP_ITEM_MEMBER ||
         item.uid != from || wire->cluster == 0) {
         core->stats.malformed++;
+        return;
+    }
+    /* A member that has never read the lease cannot speak for its cluster. */
+    if (core->strategy == TRP_QUORUM_LEASE && item.identity.strategy == TRP_QUORUM_LEASE &&
+        (core->lease.term == 0) != (wire->epoch == 0)) {
         return;
     }
     if (cluster_merge_is_weaker(core, wire)) {

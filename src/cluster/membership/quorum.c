@@ -84,6 +84,7 @@ bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len,
         return true;
     case TRP_QUORUM_DEFAULT:
     case TRP_QUORUM_MAJORITY:
+    case TRP_QUORUM_LEASE:
         break;
     }
     return quorum_majority(voters, len, side_len);

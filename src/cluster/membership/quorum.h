@@ -24,6 +24,8 @@ typedef enum trp_quorum_strategy {
                                 but of two members the oldest stays. */
     TRP_QUORUM_DOWN_ALL = 4, /* Every side stops. */
     TRP_QUORUM_KEEP_ALL = 5, /* Every side survives: see keep_all.h. */
+    TRP_QUORUM_LEASE =
+        6, /* See split_lease.h. Beside other strategies, it counts as the majority. */
 } trp_quorum_strategy_t;
 
 /* One member of the set. */

@@ -7,19 +7,23 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/detector.h"
 #include "cluster/gossip/suspicion.h"
+#include "cluster/membership/split_lease.h"
 #include "cluster/membership/voter_set.h"
 
 #define SPLIT_BRAIN_UNSTABLE_FACTOR 4  /* Times stable_after: the deadline if changes go on. */
 #define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Times stable_after: to reconnect after a blackout. */
-#define SPLIT_BRAIN_POLL_MS 1000       /* Time for votes to come in. */
-#define SPLIT_BRAIN_RETRY_MS 500       /* Between polls that did not suffice. */
-#define SPLIT_BRAIN_VOTE_MS 5000       /* How long a vote binds. */
-#define SPLIT_BRAIN_HEARD_MS 1500      /* A target heard this recently blocks the vote. */
-#define SPLIT_BRAIN_PAIR_MS 10000      /* After this, a cluster of two is not just starting. */
+#define SPLIT_BRAIN_HEAD_START_FACTOR                                                              \
+    3                             /* Times stable_after: for the larger side, with the lease. */
+#define SPLIT_BRAIN_POLL_MS 1000  /* Time for votes to come in. */
+#define SPLIT_BRAIN_RETRY_MS 500  /* Between polls that did not suffice. */
+#define SPLIT_BRAIN_VOTE_MS 5000  /* How long a vote binds. */
+#define SPLIT_BRAIN_HEARD_MS 1500 /* A target heard this recently blocks the vote. */
+#define SPLIT_BRAIN_PAIR_MS 10000 /* After this, a cluster of two is not just starting. */
 
 void trp_split_brain_init(trp_cluster_core_t *core)
 {
@@ -157,6 +161,7 @@ static bool split_brain_follow(trp_cluster_core_t *core)
     split->fingerprint = fingerprint;
     split->since = core->time.now;
     split->retry_at = 0;
+    split->has_verdict = false;
     split->polling = false;
     return fingerprint != 0;
 }
@@ -197,24 +202,53 @@ static void split_brain_vote_for(trp_cluster_core_t *core, uint64_t uid)
     core->split.voted_until = core->time.raw + trp_clock_from_ms(SPLIT_BRAIN_VOTE_MS);
 }
 
+/* ---- the lease -------------------------------------------------------------------------------- */
+
+/* Newcomers can down nobody, so a verdict on them needs no database. */
+static bool split_brain_needs_lease(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->members.len && core->strategy == TRP_QUORUM_LEASE; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (split_brain_is_target(member) && trp_voters_has(core, member->uid)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A voter with another strategy would decide without the database. */
+static bool split_brain_is_by_lease_alone(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (member->identity->strategy != TRP_QUORUM_LEASE && trp_voters_has(core, member->uid)) {
+            return false;
+        }
+    }
+    return core->strategy == TRP_QUORUM_LEASE && trp_voters_are_known(core);
+}
+
+/* A side without a majority waits only while another side shows in the database that it lives. */
+static bool split_brain_is_head_start_over(const trp_cluster_core_t *core)
+{
+    const uint64_t since = trp_max(split_brain_due_at(core), core->lease.answering_since);
+    return !split_brain_needs_lease(core) || trp_split_lease_is_uncontested(core) ||
+           core->time.now >= since + SPLIT_BRAIN_HEAD_START_FACTOR * core->timings.stable_after;
+}
+
 /* ---- deciding --------------------------------------------------------------------------------- */
 
 static void split_brain_down_targets(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     split->polling = false;
-    for (size_t i = 0; i < split->targets.len; i++) {
+    split->has_verdict = split_brain_needs_lease(core);
+    for (size_t i = 0; i < split->targets.len && !split->has_verdict; i++) {
         trp_member_t *member = trp_members_find(&core->members, split->targets.items[i]);
         if (member == NULL || !split_brain_is_target(member)) {
             continue; /* It has come back during the poll. */
         }
-        trp_output_t output = {.kind = TRP_OUTPUT_DOWNED,
-                               .uid = member->uid,
-                               .who = trp_identity_ref(member->identity)};
-        trp_outputs_push(&core->outputs, &output);
-        trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
-        /* If it is only paused, it reads this first when it resumes. */
-        (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_FENCED);
+        trp_gossip_send_verdict(core, member);
     }
 }
 
@@ -239,7 +273,9 @@ static void split_brain_count(trp_cluster_core_t *core)
     if (split->votes.len < split->asked.len && !is_over) {
         return;
     }
-    if (split_brain_wins(core, SPLIT_BRAIN_VOTED, &wins) == TROUPE_OK && wins) {
+    if ((split_brain_wins(core, SPLIT_BRAIN_VOTED, &wins) == TROUPE_OK && wins) ||
+        (split_brain_is_by_lease_alone(core) && split_brain_is_head_start_over(core) &&
+         split->votes.len * 2 >= split->asked.len)) {
         split_brain_down_targets(core);
         return;
     }
@@ -376,7 +412,9 @@ static bool split_brain_may_be_blackout(const trp_cluster_core_t *core)
 bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
 {
     bool wins = false;
-    if (core->strategy == TRP_QUORUM_DOWN_ALL || !split_brain_may_be_blackout(core) ||
+    if (core->strategy == TRP_QUORUM_DOWN_ALL ||
+        (trp_split_lease_is_confirmed(core) && split_brain_is_by_lease_alone(core)) ||
+        !split_brain_may_be_blackout(core) ||
         (split_brain_wins(core, SPLIT_BRAIN_POSSIBLE, &wins) == TROUPE_OK && wins)) {
         return true;
     }
@@ -391,9 +429,47 @@ bool trp_split_brain_on_seeker(trp_cluster_core_t *core)
     return false;
 }
 
+/* The holder of this side decides, because it is known to reach the database. Nodes that all live and hear nobody wait
+ * out the blackout, unless they are only two. */
+static void split_brain_judge_by_lease(trp_cluster_core_t *core)
+{
+    bool wins = false;
+    core->split.retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
+    const bool decides = split_brain_needs_lease(core) ? trp_split_lease_is_confirmed(core) &&
+                                                             core->lease.holder == core->self->uid
+                                                       : split_brain_is_decider(core);
+    if (!decides || core->split.has_verdict || !split_brain_is_free_for(core, core->self->uid) ||
+        (core->settle.settled.len > 2 && split_brain_may_be_blackout(core) &&
+         !trp_split_lease_is_uncontested(core))) {
+        return;
+    }
+    if ((split_brain_wins(core, SPLIT_BRAIN_POSSIBLE, &wins) == TROUPE_OK && wins) ||
+        split_brain_is_head_start_over(core)) {
+        split_brain_ask(core);
+    }
+}
+
+/* Without the database, a node cannot learn that it has lost. It sends no BYE, which would only shrink its side. */
+static bool split_brain_lacks_lease(const trp_cluster_core_t *core)
+{
+    const uint64_t patience =
+        trp_max(core->timings.blackout, SPLIT_BRAIN_UNSTABLE_FACTOR * core->timings.stable_after);
+    return core->time.now >= core->split.first_since + patience &&
+           !trp_split_lease_is_confirmed(core) && split_brain_needs_lease(core);
+}
+
 static void split_brain_judge(trp_cluster_core_t *core)
 {
     bool wins = false;
+    if (split_brain_lacks_lease(core)) {
+        trp_view_stop(core, TRP_STOP_SPLIT);
+        return;
+    }
+    if (core->split.has_verdict ||
+        (core->self->is_settled && split_brain_is_by_lease_alone(core))) {
+        split_brain_judge_by_lease(core);
+        return;
+    }
     if (split_brain_may_be_blackout(core)) {
         core->split.retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
         return;
@@ -435,7 +511,8 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 static void split_brain_note_pair(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
-    if (core->settle.settled.len != 2 || core->members.len != 2) {
+    if (core->settle.settled.len != 2 || core->members.len != 2 ||
+        core->strategy == TRP_QUORUM_LEASE) {
         split->pair_note_at = 0;
     } else if (split->pair_note_at == 0) {
         split->pair_note_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_PAIR_MS);

@@ -3,14 +3,10 @@
 
 #include "entity/fence/writer.h"
 
-#include <sys/stat.h>
-
 #include "base/backoff.h"
-#include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "base/text_file.h"
 #include "base/thread.h"
 #include "entity/fence/commit.h"
 #include "entity/fence/outbox.h"
@@ -19,7 +15,6 @@
 #include "entity/fence/takeover.h"
 #include "store/load.h"
 
-#define WRITER_URL_FILE_SIZE_MAX 65536u
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
 #define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS) /* To free the shards, even after the deadline. */
@@ -53,35 +48,10 @@ static void writer_report(trp_writer_t *writer, troupe_err_t err)
     }
 }
 
-static uint64_t writer_hash_url(const char *url)
-{
-    return trp_hash_bytes(url, strlen(url), 0);
-}
-
-/* A password may have been rotated. If the file is of no use, the last URL stays. A pipe can be read only once. */
 static void writer_read_url(trp_writer_t *writer)
 {
-    struct stat status;
-    if (writer->options.url_file == NULL || TRP_STORE_OPTIONAL(writer->store, set_url) == NULL ||
-        stat(writer->options.url_file, &status) != 0 || !S_ISREG(status.st_mode)) {
-        return;
-    }
-    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
-    troupe_err_t err =
-        trp_text_file_read_secret(&file, writer->options.url_file, WRITER_URL_FILE_SIZE_MAX);
-    const char *url = trp_text_file_next_line(&file);
-    const uint64_t hash = writer_hash_url(url != NULL ? url : "");
-    if (hash == writer->url_hash) {
-        return;
-    }
-    if (err == TROUPE_OK) {
-        err = url != NULL ? writer->store->set_url(writer->store, url) : TROUPE_EINVAL;
-    }
-    writer->url_hash = err != TROUPE_ENOMEM ? hash : 0;
-    TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY,
-            err == TROUPE_OK ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "store.url_changed",
-            "result=%s problem=%s", troupe_err_name(err),
-            err == TROUPE_EINVAL ? "the URL is malformed" : file.problem);
+    trp_store_reread_url(writer->store, writer->options.url_file, &writer->url_hash,
+                         writer->options.runtime->log);
 }
 
 /* Does one piece of each kind of work that is due, so that none starves. */
@@ -177,7 +147,7 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
         return err;
     }
     writer->has_backups = TRP_STORE_OPTIONAL(writer->store, backup) != NULL;
-    writer->url_hash = writer_hash_url(writer->options.url);
+    writer->url_hash = trp_store_hash_url(writer->options.url);
     writer_read_url(writer); /* A node that rejoins has the options of its first start. */
     err = trp_commit_open(writer);
     trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,

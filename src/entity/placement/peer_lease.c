@@ -4,6 +4,7 @@
 #include "entity/placement/peer_lease.h"
 
 #include "base/memory.h"
+#include "base/number.h"
 #include "entity/placement/peers.h"
 
 static bool peer_lease_is_voter(const trp_entity_peer_t *peer)
@@ -33,6 +34,18 @@ static trp_quorum_voter_t peer_lease_voter(const trp_entity_peer_t *peer, uint64
     return (trp_quorum_voter_t){peer->address, peer->uid, peer->up_number, has_promised};
 }
 
+/* With the strategy `lease`, any voter that has not answered may win. Returns the time from which the lease counts, or 0. */
+static uint64_t peer_lease_with_database(trp_entities_t *entities, const trp_quorum_voter_t *voters,
+                                         size_t len, uint64_t stamp)
+{
+    if (trp_quorum_wins(TRP_QUORUM_STATIC, (uint32_t)len, voters, len)) {
+        return stamp;
+    }
+    return trp_quorum_wins(TRP_QUORUM_STATIC, 0, voters, len)
+               ? trp_min(stamp, atomic_load(&entities->confirmed_at))
+               : 0;
+}
+
 /* The other strategies let a side survive only with a majority, or never. */
 static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
 {
@@ -52,11 +65,32 @@ static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
         }
     }
     bool by_oldest = entities->strategy == TRP_QUORUM_OLDEST;
-    if (trp_quorum_wins(by_oldest ? TRP_QUORUM_OLDEST : TRP_QUORUM_MAJORITY, 0, voters, len)) {
+    if (entities->strategy == TRP_QUORUM_LEASE) {
+        stamp = peer_lease_with_database(entities, voters, len, stamp);
+    }
+    if (stamp > entities->lease_base &&
+        trp_quorum_wins(by_oldest ? TRP_QUORUM_OLDEST : TRP_QUORUM_MAJORITY, 0, voters, len)) {
         entities->lease_base = stamp;
         atomic_store(&entities->lease_until, stamp + TRP_LEASE_NS);
     }
     trp_free(voters);
+}
+
+void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed, uint64_t now)
+{
+    if (entities->strategy != TRP_QUORUM_LEASE) {
+        return;
+    }
+    uint64_t left_len = peer_lease_is_voter(&entities->self);
+    TRP_PEERS_FOREACH (peer, entities) {
+        left_len += peer != downed && peer_lease_is_voter(peer);
+    }
+    entities->downed_len =
+        now < entities->downed_at + TRP_LEASE_WAIT_NS ? entities->downed_len + 1 : 1;
+    entities->downed_at = now;
+    if (entities->downed_len > left_len) {
+        entities->vacant_until = now + TRP_LEASE_WAIT_NS;
+    }
 }
 
 uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)

@@ -18,4 +18,8 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now);
 void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
 
+/* With the strategy `lease`, a minority can down members that have renewed each other's leases until now. */
+void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *downed,
+                            uint64_t now);
+
 #endif

@@ -233,6 +233,12 @@ static troupe_err_t settings_check_link(trp_settings_t *settings, char *ret_prob
 troupe_err_t trp_settings_check_build(const trp_option_values_t *values, char *ret_problem)
 {
     for (const char *const *prefix = trp_modules.missing_options; *prefix != NULL; prefix++) {
+        if (values->node.split_policy == TROUPE_SPLIT_LEASE && strcmp(*prefix, "store.") == 0) {
+            char text[TRP_OPTION_PROBLEM_SIZE];
+            trp_text_format(text, sizeof(text), "lease needs a store, but %s",
+                            trp_modules.why_missing);
+            return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.split_brain", text);
+        }
         for (size_t i = 0; i < trp_option_len(); i++) {
             const char *key = trp_option_at(i)->about.key;
             if (strncmp(key, *prefix, strlen(*prefix)) == 0 &&

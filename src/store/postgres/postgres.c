@@ -438,7 +438,7 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
     return postgres_finish(self, err == TROUPE_EBUSY ? TROUPE_EUNREACHABLE : err);
 }
 
-static void postgres_take_turn(void *context, const PGresult *result)
+static void postgres_take_number(void *context, const PGresult *result)
 {
     *(uint64_t *)context = PQntuples(result) > 0 ? trp_pg_number(result, 0, 0) : 0;
 }
@@ -449,7 +449,7 @@ static troupe_err_t postgres_sync_turn(trp_pg_t *pg, uint64_t writer, uint64_t *
     trp_pg_params_t params = {0};
     trp_pg_add_number(&params, writer);
     postgres_execute(pg, &postgres_others[POSTGRES_TURN], &params);
-    return trp_pg_sync(pg, postgres_take_turn, ret_turn);
+    return trp_pg_sync(pg, postgres_take_number, ret_turn);
 }
 
 /* Gives new shards a row with the epoch 0, in a transaction of its own. An insert cannot skip another writer's insert,
@@ -533,6 +533,18 @@ static void postgres_take_page(void *context, const PGresult *result)
     reader->index += 1;
 }
 
+static void postgres_add_columns(const postgres_store_t *self, trp_pg_params_t *params,
+                                 const troupe_store_row_t *row, const char *columns)
+{
+    for (const char *column = columns; *column != '\0'; column++) {
+        if (postgres_is_number(*column)) {
+            trp_pg_add_number(params, postgres_number(self, row, *column));
+        } else {
+            trp_pg_add_bytes(params, postgres_bytes(row, *column));
+        }
+    }
+}
+
 static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries,
                                   size_t len, troupe_store_row_fn fn, void *context)
 {
@@ -541,13 +553,7 @@ static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_quer
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
         const postgres_statement_t *statement = &postgres_reads[queries[i].range];
         trp_pg_params_t params = {0};
-        for (const char *column = statement->columns; *column != '\0'; column++) {
-            if (postgres_is_number(*column)) {
-                trp_pg_add_number(&params, postgres_number(self, &queries[i].from, *column));
-            } else {
-                trp_pg_add_bytes(&params, postgres_bytes(&queries[i].from, *column));
-            }
-        }
+        postgres_add_columns(self, &params, &queries[i].from, statement->columns);
         trp_pg_add_number(&params, queries[i].len_max);
         trp_pg_add_number(&params, queries[i].size_max);
         postgres_execute(&self->pg, statement, &params);
@@ -618,6 +624,32 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
                            err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
 }
 
+static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_t *cell,
+                                  uint64_t seq)
+{
+    static const char sql[] =
+        "WITH added AS (INSERT INTO troupe_cells SELECT $1::int8, $2::bytea, $3::bytea, $4::int8,"
+        " $5::int8, $6::bytea, $7::int8, $8::bytea WHERE $9::int8 = 0"
+        " ON CONFLICT DO NOTHING RETURNING 1),"
+        " hit AS (UPDATE troupe_cells SET seq = $4, time_ms = $5, type = $6, version = $7,"
+        " body = $8 WHERE shard = $1 AND key = $2 AND name = $3 AND seq = $9 RETURNING 1)"
+        " SELECT count(*) FROM (TABLE added UNION ALL TABLE hit) swapped";
+    postgres_store_t *self = (postgres_store_t *)store;
+    uint64_t len = 0;
+    troupe_err_t err = postgres_connect(self);
+    if (err == TROUPE_OK) {
+        trp_pg_params_t params = {0};
+        postgres_add_columns(self, &params, cell, "sknqtyvb");
+        trp_pg_add_number(&params, seq);
+        trp_pg_query(&self->pg, sql, &params);
+        err = trp_pg_sync(&self->pg, postgres_take_number, &len);
+    }
+    if (err == TROUPE_OK && len == 0) {
+        err = trp_engine_fail(store, TROUPE_EREFUSED, "the cell has changed");
+    }
+    return postgres_finish(self, err);
+}
+
 static void postgres_interrupt(troupe_store_t *store)
 {
     trp_pg_interrupt(&((postgres_store_t *)store)->pg);
@@ -655,7 +687,8 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .range_max = TROUPE_STORE_KEYS,
                                   .schema = trp_pg_schema_script,
                                   .interrupt = postgres_interrupt,
-                                  .set_url = postgres_set_url};
+                                  .set_url = postgres_set_url,
+                                  .swap = postgres_swap};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

@@ -390,6 +390,16 @@ static troupe_err_t memory_commit(troupe_store_t *store, const troupe_store_batc
     return memory_finish(self, err);
 }
 
+static troupe_err_t memory_swap(troupe_store_t *store, const troupe_store_row_t *cell, uint64_t seq)
+{
+    memory_store_t *self = (memory_store_t *)store;
+    const memory_node_t *old = memory_find(self, MEMORY_CELLS, cell);
+    memory_begin(self);
+    return memory_finish(self, (old != NULL ? old->row.seq : 0) == seq
+                                   ? memory_change_cell(self, *cell)
+                                   : TROUPE_EREFUSED);
+}
+
 /* ---- read ------------------------------------------------------------------------------------ */
 
 /* The first row of the log or the cells that has this key or, with `is_after`, a later one. NULL: there is none. */
@@ -504,7 +514,8 @@ troupe_err_t trp_memory_store_create(uint64_t id, troupe_store_t **ret_store)
                                   .look = memory_look,
                                   .end = memory_end,
                                   .destroy = memory_destroy,
-                                  .range_max = TROUPE_STORE_KEYS};
+                                  .range_max = TROUPE_STORE_KEYS,
+                                  .swap = memory_swap};
     *ret_store = &self->base;
     return TROUPE_OK;
 }

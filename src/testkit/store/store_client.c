@@ -318,6 +318,17 @@ static troupe_err_t client_end(troupe_store_t *client, uint64_t writer, uint64_t
     return client_receive(&call, err);
 }
 
+static troupe_err_t client_swap(troupe_store_t *client, const troupe_store_row_t *cell,
+                                uint64_t seq)
+{
+    client_call_t call;
+    troupe_err_t err = client_send(&call, client, NULL);
+    if (err == TROUPE_OK) {
+        err = client_database()->swap(client_database(), cell, seq);
+    }
+    return client_receive(&call, err);
+}
+
 static void client_destroy(troupe_store_t *client)
 {
     trp_free(client);
@@ -333,7 +344,8 @@ troupe_err_t trp_store_client_create(const char *url TRP_UNUSED, troupe_store_t 
                                    .look = client_look,
                                    .end = client_end,
                                    .destroy = client_destroy,
-                                   .range_max = TROUPE_STORE_KEYS};
+                                   .range_max = TROUPE_STORE_KEYS,
+                                   .swap = client_swap};
     return TROUPE_OK;
 }
 

@@ -513,6 +513,7 @@ static void writes_go_on_after_a_crash_and_a_failover(void)
 
 static const check_case_t cases[] = {
     CONFORMANCE_CASES CHECK_CASE(a_shard_has_one_owner_among_writers),
+    CHECK_CASE(a_swap_needs_the_present_seq),
     CHECK_CASE(a_database_of_version_1_opens),
     CHECK_CASE(a_newer_schema_is_refused_untouched),
     CHECK_CASE(a_read_creates_no_table),

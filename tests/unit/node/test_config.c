@@ -344,6 +344,12 @@ static void options_that_do_not_go_together_are_refused(void)
     CHECK_REFUSED("cluster.split_brain: static-quorum\n",
                   "configuration: cluster.quorum: is needed with static-quorum; more than half of "
                   "the members\n");
+    CHECK_REFUSED(
+        "cluster.split_brain: lease\n",
+        "configuration: cluster.split_brain: lease needs PostgreSQL in store.url, on every node\n");
+    CHECK_REFUSED(
+        "cluster.split_brain: lease\nstore.url: ./a.db\n",
+        "configuration: cluster.split_brain: lease needs PostgreSQL in store.url, on every node\n");
     CHECK_REFUSED("link.window: 8MiB\n",
                   "configuration: link.queue_size: must be at least four times link.window\n");
     CHECK_REFUSED("endpoint: {certificate_file: a, key_file: b, crl_file: c}\n",

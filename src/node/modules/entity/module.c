@@ -12,6 +12,7 @@
 #include "entity/state/timers.h"
 #include "node/admin/admin_session.h"
 #include "node/module.h"
+#include "node/modules/entity/lease_thread.h"
 #include "node/monitor/prometheus.h"
 #include "store/load.h"
 
@@ -339,6 +340,18 @@ static troupe_err_t admin_entities(trp_admin_session_t *session, const trp_admin
 
 /* ---- options and life ------------------------------------------------------------------------ */
 
+static troupe_err_t entity_check_options(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_node_options_t *own = &settings->values.node;
+    if (own->split_policy == TROUPE_SPLIT_LEASE &&
+        (own->store_url == NULL ||
+         (own->store_create == NULL && trp_store_is_sqlite(own->store_url)))) {
+        return trp_option_problem(ret_problem, TROUPE_ECONFIG, "cluster.split_brain",
+                                  "lease needs PostgreSQL in store.url, on every node");
+    }
+    return TROUPE_OK;
+}
+
 static void entity_warn(const trp_settings_t *settings, const trp_problems_t *warnings)
 {
     const char *url = settings->values.node.store_url;
@@ -433,6 +446,7 @@ static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
 static troupe_err_t entity_close_store(trp_node_t *node, uint64_t deadline_ns)
 {
     trp_entities_close_store(node->modules.entities, deadline_ns);
+    trp_lease_thread_stop(node, deadline_ns);
     return TROUPE_OK;
 }
 
@@ -448,11 +462,13 @@ static void entity_on_member(trp_node_t *node, trp_dispatcher_t *d,
 }
 
 const trp_module_t trp_entity_module = {
+    .check_options = entity_check_options,
     .warn_of_options = entity_warn,
     .is_vague_url = trp_store_is_vague_name,
     .check_files = entity_check_files,
     .create = entity_create,
     .start[TRP_START_BEFORE_LINKS] = entity_open_store,
+    .start[TRP_START_AFTER_LINKS] = trp_lease_thread_start,
     .phases[TRP_PHASE_REFUSE_WORK] = entity_refuse_work,
     .phases[TRP_PHASE_HAND_OVER] = entity_hand_over,
     .phases[TRP_PHASE_CLOSE] = entity_close_store,

@@ -1,0 +1,438 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "cluster/membership/split_lease.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/number.h"
+#include "cluster/core/send.h"
+#include "cluster/core/view.h"
+#include "cluster/membership/contacts.h"
+#include "cluster/membership/founding.h"
+#include "cluster/membership/voter_set.h"
+
+#define LEASE_READ_NS TRP_NS_PER_S
+#define LEASE_READ_SOON_NS (250 * TRP_NS_PER_MS) /* While a decision may be near. */
+#define LEASE_RENEW_NS (900 * TRP_NS_PER_MS)
+#define LEASE_STEP_IN_NS (1900 * TRP_NS_PER_MS) /* Then another member replaces the holder. */
+#define LEASE_QUIET_NS (3 * TRP_NS_PER_S)
+#define LEASE_ABANDONED_NS (5 * TRP_NS_PER_S) /* The wait if all listed voters seem gone. */
+#define LEASE_FRESH_NS (7 * TRP_NS_PER_S)     /* Two calls that nearly time out. */
+#define LEASE_ALIEN_WRITES 3u                 /* So many show that their writers live. */
+#define LEASE_HEAD_SIZE (5 * sizeof(uint64_t))
+#define LEASE_VOTER_SIZE (2 * sizeof(uint64_t))
+
+/* ---- the record ------------------------------------------------------------------------------- */
+
+typedef struct lease_record {
+    uint64_t cluster; /* 0: the lease is free. */
+    uint64_t term;    /* Rises whenever another cluster takes the lease. */
+    uint64_t epoch;
+    uint64_t holder;
+    uint64_t len;
+    const uint8_t *voters; /* Ordered by uid. */
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+} lease_record_t;
+
+/* A damaged record counts as that of an unknown cluster, so it expires. */
+static lease_record_t lease_decode(trp_view_t bytes)
+{
+    const uint8_t *at = bytes.data;
+    if (bytes.size < LEASE_HEAD_SIZE ||
+        trp_load_be64(at + 32) > (bytes.size - LEASE_HEAD_SIZE) / LEASE_VOTER_SIZE) {
+        return (lease_record_t){.cluster = bytes.size > 0};
+    }
+    lease_record_t record = {.cluster = trp_load_be64(at),
+                             .term = trp_load_be64(at + 8),
+                             .epoch = trp_load_be64(at + 16),
+                             .holder = trp_load_be64(at + 24),
+                             .len = trp_load_be64(at + 32),
+                             .voters = at + LEASE_HEAD_SIZE};
+    const size_t offset = LEASE_HEAD_SIZE + record.len * LEASE_VOTER_SIZE;
+    memcpy(record.address, at + offset, trp_min(bytes.size - offset, TRP_ADDRESS_SIZE_MAX));
+    return record;
+}
+
+static uint64_t lease_uid_at(const lease_record_t *record, size_t index)
+{
+    return trp_load_be64(record->voters + index * LEASE_VOTER_SIZE);
+}
+
+/* 0: the voter has another strategy, so it may live without renewing the lease. */
+static uint64_t lease_hash_at(const lease_record_t *record, size_t index)
+{
+    return trp_load_be64(record->voters + index * LEASE_VOTER_SIZE + sizeof(uint64_t));
+}
+
+static bool lease_lists(const lease_record_t *record, uint64_t uid)
+{
+    size_t low = 0;
+    for (size_t high = record->len; low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        if (lease_uid_at(record, middle) < uid) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low < record->len && lease_uid_at(record, low) == uid;
+}
+
+static bool lease_excludes(const lease_record_t *record, const trp_member_t *member)
+{
+    return member->up_number != 0 && trp_member_up_epoch(member->up_number) <= record->epoch &&
+           !lease_lists(record, member->uid);
+}
+
+static uint64_t lease_hash(const char *address)
+{
+    return trp_hash_stable(address, strlen(address), 0);
+}
+
+static void lease_put(trp_buf_t *out, uint64_t value)
+{
+    trp_store_be64(out->data + out->size, value);
+    out->size += sizeof(value);
+}
+
+/* Without memory, nothing is written this time. */
+static void lease_encode(const trp_cluster_core_t *core, const lease_record_t *head,
+                         const trp_uids_t *voters, trp_buf_t *out)
+{
+    if (trp_buf_reserve(out, LEASE_HEAD_SIZE + voters->len * LEASE_VOTER_SIZE +
+                                 TRP_ADDRESS_SIZE_MAX) != TROUPE_OK) {
+        return;
+    }
+    lease_put(out, head->cluster);
+    lease_put(out, head->term);
+    lease_put(out, head->epoch);
+    lease_put(out, core->self->uid);
+    lease_put(out, voters->len);
+    for (size_t i = 0; i < voters->len; i++) {
+        const trp_member_t *member = trp_members_find(&core->members, voters->items[i]);
+        lease_put(out, voters->items[i]);
+        lease_put(out, member != NULL && member->identity->strategy == TRP_QUORUM_LEASE
+                           ? lease_hash(member->identity->address)
+                           : 0);
+    }
+    (void)!trp_buf_append_string(out, core->self->identity->address);
+}
+
+/* The time of day keeps terms rising across a restore of the database. */
+static uint64_t lease_next_term(const trp_cluster_core_t *core, const lease_record_t *record)
+{
+    return trp_max(record->term + 1, core->join.wall_offset_ms + core->time.raw / TRP_NS_PER_MS);
+}
+
+static bool lease_has_stood_still(const trp_cluster_core_t *core, uint64_t duration)
+{
+    return core->time.now >= core->lease.changed_at + duration;
+}
+
+static bool lease_has_expired(const trp_cluster_core_t *core)
+{
+    return lease_has_stood_still(core, trp_max(core->timings.refound_after, LEASE_ABANDONED_NS));
+}
+
+/* ---- seekers ---------------------------------------------------------------------------------- */
+
+static bool lease_has_seeker_at(const trp_cluster_core_t *core, uint64_t hash)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        const trp_contact_t *contact = &core->join.contacts[i];
+        if (trp_contact_was_seeking(core, contact) && lease_hash(contact->address) == hash) {
+            return true;
+        }
+    }
+    return lease_hash(core->self->identity->address) == hash;
+}
+
+/* Whether a node without a cluster has taken the address of every listed voter. */
+static bool lease_are_all_replaced(const trp_cluster_core_t *core, const lease_record_t *record)
+{
+    for (size_t i = 0; i < record->len; i++) {
+        if (!lease_has_seeker_at(core, lease_hash_at(record, i))) {
+            return false;
+        }
+    }
+    return record->len > 0;
+}
+
+static const char *lease_why_not_take(const trp_cluster_core_t *core, const lease_record_t *record)
+{
+    const trp_join_t *join = &core->join;
+    if (record->holder == core->self->uid) {
+        return NULL; /* The answer to this node's write was lost. */
+    }
+    if (!join->is_forced && core->time.now < join->member_until) {
+        return "a member of a running cluster answers, but the two have no link yet";
+    }
+    const bool has_expired = !join->is_strict && lease_has_expired(core);
+    const bool is_still = lease_has_stood_still(core, LEASE_ABANDONED_NS);
+    if (record->cluster == 0) { /* Without a record, a cluster of another strategy may run. */
+        return has_expired || (record->term != 0 && is_still) ? NULL : trp_founding_obstacle(core);
+    }
+    if (!is_still) {
+        return "a cluster holds the lease in the database, and this node reaches none of its "
+               "members";
+    }
+    for (size_t i = 0; i < record->len && has_expired; i++) {
+        if (lease_hash_at(record, i) == 0) {
+            return trp_founding_obstacle(core);
+        }
+    }
+    if (has_expired || join->is_forced || lease_are_all_replaced(core, record)) {
+        return NULL;
+    }
+    return join->is_strict
+               ? "the lease is not renewed; if its members are gone for good, run `troupe found`"
+               : "the lease is not renewed, and expires after cluster.refound_after_ms";
+}
+
+static void lease_seek(trp_cluster_core_t *core, const lease_record_t *record,
+                       trp_lease_exchange_t *exchange)
+{
+    trp_split_lease_t *lease = &core->lease;
+    if (exchange->is_own_write && core->time.raw < exchange->asked_at + LEASE_ABANDONED_NS) {
+        lease->founded = record->cluster;
+        lease->term = record->term;
+        lease->holder = core->self->uid;
+        return;
+    }
+    if (record->cluster != 0 && strcmp(record->address, core->self->identity->address) != 0 &&
+        trp_contacts_add(core, record->address, TRP_CONTACT_MET) != TROUPE_OK) {
+        core->stats.out_of_memory++;
+    }
+    lease->obstacle = lease_why_not_take(core, record);
+    if (lease->obstacle == NULL) {
+        const lease_record_t head = {.cluster = trp_founding_cluster_id(core),
+                                     .term = lease_next_term(core, record),
+                                     .epoch = 1};
+        lease_encode(core, &head, &(trp_uids_t){.items = &core->self->uid, .len = 1},
+                     exchange->next);
+        lease->obstacle = "this node is taking the lease in the database";
+    }
+}
+
+const char *trp_split_lease_obstacle(const trp_cluster_core_t *core)
+{
+    if (core->lease.founded != 0) {
+        return NULL;
+    }
+    if (core->lease.is_answering) {
+        return core->lease.obstacle;
+    }
+    return core->join.is_forced
+               ? trp_founding_obstacle(core)
+               : "the database with the lease does not answer; if no cluster runs, `troupe found` "
+                 "founds one without it";
+}
+
+/* ---- members ---------------------------------------------------------------------------------- */
+
+static bool lease_is_on_side(const trp_cluster_core_t *core, uint64_t uid)
+{
+    const trp_member_t *member = trp_members_find(&core->members, uid);
+    return member != NULL && trp_member_is_live(member) && member->reach != TRP_UNREACHABLE;
+}
+
+static troupe_err_t lease_keep(const trp_cluster_core_t *core, uint64_t uid, trp_uids_t *voters)
+{
+    const trp_member_t *member = trp_members_find(&core->members, uid);
+    const bool is_down = member != NULL ? member->state >= TROUPE_MEMBER_DOWN
+                                        : trp_tombstones_find(&core->tombstones, uid) != NULL;
+    const bool loses =
+        core->split.has_verdict && (member == NULL || trp_uids_has(&core->split.targets, uid));
+    return is_down || loses ? TROUPE_OK : trp_uids_add(voters, uid);
+}
+
+/* A member that is behind the record only removes voters. A verdict also covers the held proposal, which the other
+ * side may have settled. */
+static void lease_write(trp_cluster_core_t *core, const lease_record_t *record, trp_buf_t *out)
+{
+    const trp_voters_t *settle = &core->settle;
+    const bool is_own = record->cluster == core->cluster;
+    const bool is_behind = is_own && record->epoch > settle->epoch;
+    const bool adds_proposal = !is_behind && core->split.has_verdict && settle->has_proposal;
+    const lease_record_t head = {.cluster = core->cluster,
+                                 .term = is_own ? record->term : lease_next_term(core, record),
+                                 .epoch =
+                                     is_behind ? record->epoch : settle->epoch + adds_proposal};
+    trp_uids_t voters = {0};
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < (is_behind ? record->len : settle->settled.len) && err == TROUPE_OK;
+         i++) {
+        err = lease_keep(core, is_behind ? lease_uid_at(record, i) : settle->settled.items[i],
+                         &voters);
+    }
+    for (size_t i = 0; adds_proposal && i < settle->proposed.len && err == TROUPE_OK; i++) {
+        err = lease_keep(core, settle->proposed.items[i], &voters);
+    }
+    if (err == TROUPE_OK) {
+        lease_encode(core, &head, &voters, out);
+    }
+    trp_uids_fini(&voters);
+}
+
+/* A record from a later epoch also lacks the members that have left in order. */
+static void lease_down_excluded(trp_cluster_core_t *core, const lease_record_t *record)
+{
+    const trp_voters_t *settle = &core->settle;
+    const bool is_next = settle->has_proposal && record->epoch == settle->epoch + 1;
+    const bool is_own_verdict = core->split.has_verdict && record->holder == core->self->uid;
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *member = core->members.items[i];
+        const bool is_target = is_own_verdict && trp_uids_has(&core->split.targets, member->uid);
+        const bool is_covered = record->epoch <= settle->epoch
+                                    ? member->is_settled && lease_excludes(record, member)
+                                    : is_next && trp_uids_has(&settle->proposed, member->uid);
+        if (member == core->self || !trp_member_is_live(member) ||
+            lease_lists(record, member->uid)) {
+            continue;
+        }
+        if (is_target && (is_covered || lease_excludes(record, member))) {
+            trp_gossip_send_verdict(core, member);
+        } else if (is_covered) {
+            trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
+        }
+    }
+}
+
+static bool lease_lists_a_member(const trp_cluster_core_t *core, const lease_record_t *record)
+{
+    for (size_t i = 0; i < record->len && record->cluster == core->cluster; i++) {
+        const trp_member_t *member = trp_members_find(&core->members, lease_uid_at(record, i));
+        if (member != NULL && member->state < TROUPE_MEMBER_DOWN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The record names no member. Either others have taken the lease, or it is from before: the strategy is new, the
+ * database was restored, or all voters were replaced during an outage. */
+static void lease_on_alien(trp_cluster_core_t *core, const lease_record_t *record, trp_buf_t *out)
+{
+    const trp_split_lease_t *lease = &core->lease;
+    if (record->cluster != 0 && lease->alien_writes >= LEASE_ALIEN_WRITES) {
+        trp_view_stop(core, TRP_STOP_YIELDED);
+    } else if (record->cluster == 0 || record->term < lease->term || lease_has_expired(core) ||
+               (record->cluster == core->cluster &&
+                lease_has_stood_still(core, LEASE_ABANDONED_NS))) {
+        lease_write(core, record, out);
+    }
+}
+
+/* Each side of a split keeps a holder of its own, so the sides see each other's writes. */
+static bool lease_must_write(const trp_cluster_core_t *core)
+{
+    const trp_split_lease_t *lease = &core->lease;
+    const uint64_t wait = lease->holder == core->self->uid ? LEASE_RENEW_NS : LEASE_STEP_IN_NS;
+    return core->split.has_verdict || !lease_is_on_side(core, lease->holder) ||
+           core->time.now >= lease->renewed_at + wait;
+}
+
+static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
+                         trp_lease_exchange_t *exchange)
+{
+    trp_split_lease_t *lease = &core->lease;
+    const bool may_write = core->self->is_settled && trp_voters_are_known(core);
+    if (record->cluster == core->cluster) {
+        lease->term = record->term;
+        if (lease_excludes(record, core->self)) {
+            if (core->self->state < TROUPE_MEMBER_LEAVING) {
+                trp_view_stop(core, TRP_STOP_DOWNED);
+            }
+            return;
+        }
+    } else if (lease->term != 0 && record->term > lease->term) {
+        trp_gossip_send_all(core, TRP_WIRE_YIELD);
+        trp_view_stop(core, TRP_STOP_YIELDED);
+        return;
+    }
+    if (may_write && !lease_lists_a_member(core, record)) {
+        lease_on_alien(core, record, exchange->next);
+        return;
+    }
+    lease->alien_writes = 0;
+    if (record->cluster != core->cluster) {
+        return;
+    }
+    exchange->is_confirmed = true;
+    lease->confirmed_until = exchange->asked_at + LEASE_FRESH_NS;
+    lease_down_excluded(core, record);
+    if (may_write && !exchange->is_own_write && lease_must_write(core)) {
+        lease_write(core, record, exchange->next);
+    }
+}
+
+/* The last member frees the lease, so that the next cluster need not wait for it. */
+static void lease_release(const trp_cluster_core_t *core, const lease_record_t *record,
+                          trp_buf_t *out)
+{
+    if (core->stop_reason == TRP_STOP_LEFT && record->cluster == core->cluster &&
+        core->settle.settled.len == 0 && core->settle.epoch > record->epoch) {
+        lease_encode(core, &(lease_record_t){.term = record->term}, &core->settle.settled, out);
+    }
+}
+
+/* ---- answers ---------------------------------------------------------------------------------- */
+
+/* An outage restarts all waits, because the others could not write either. */
+static void lease_observe(trp_cluster_core_t *core, const lease_record_t *record, uint64_t version)
+{
+    trp_split_lease_t *lease = &core->lease;
+    const uint64_t now = core->time.now;
+    if (!lease->is_answering) {
+        lease->answering_since = now;
+        lease->changed_at = now;
+        lease->contested_at = now;
+    }
+    lease->is_answering = true;
+    if (version == lease->version) {
+        return;
+    }
+    lease->version = version;
+    lease->changed_at = now;
+    lease->alien_writes += core->phase == TRP_PHASE_MEMBER;
+    if (lease_is_on_side(core, record->holder)) {
+        lease->holder = record->holder;
+        lease->renewed_at = now;
+    } else {
+        lease->contested_at = now;
+    }
+}
+
+void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *exchange)
+{
+    const lease_record_t record = lease_decode(exchange->record);
+    const bool is_calm = core->self->is_settled && core->totals.reachable_len == core->members.len;
+    exchange->pause = is_calm ? LEASE_READ_NS : LEASE_READ_SOON_NS;
+    core->lease.confirmed_until = 0;
+    if (!exchange->is_answered) {
+        core->lease.is_answering = false;
+        return;
+    }
+    lease_observe(core, &record, exchange->version);
+    if (core->phase == TRP_PHASE_SEEKING) {
+        lease_seek(core, &record, exchange);
+    } else if (core->phase == TRP_PHASE_MEMBER) {
+        lease_follow(core, &record, exchange);
+    } else {
+        lease_release(core, &record, exchange->next);
+    }
+}
+
+bool trp_split_lease_is_confirmed(const trp_cluster_core_t *core)
+{
+    return core->time.raw < core->lease.confirmed_until;
+}
+
+bool trp_split_lease_is_uncontested(const trp_cluster_core_t *core)
+{
+    return trp_split_lease_is_confirmed(core) &&
+           core->time.now >= core->lease.contested_at + LEASE_QUIET_NS;
+}

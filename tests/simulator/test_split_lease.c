@@ -1,0 +1,271 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The split-brain strategy `lease`. */
+
+#include "simulator/counter.h"
+#include "store/rows.h"
+
+static uint32_t by_majority; /* A bit for each node that still has keep-majority. */
+static bool is_strict;
+static uint64_t uids[NODES_MAX];
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->split_policy =
+        (by_majority >> index & 1) != 0 ? TROUPE_SPLIT_KEEP_MAJORITY : TROUPE_SPLIT_LEASE;
+    options->strict_founding = is_strict;
+}
+
+static bool is_up(uint32_t index)
+{
+    troupe_node_t *node = troupe_sim_node(scene.sim, index);
+    return node != NULL && troupe_node_is_up(node);
+}
+
+/* A bit for each node that is up in the incarnation that it had at the last call. */
+static uint32_t survivors(void)
+{
+    uint32_t nodes = 0;
+    for (uint32_t i = 0; i < scene.options.nodes; i++) {
+        const uint64_t uid = is_up(i) ? troupe_node_uid(troupe_sim_node(scene.sim, i)) : 0;
+        nodes |= (uint32_t)(uid != 0 && uid == uids[i]) << i;
+        uids[i] = uid;
+    }
+    return nodes;
+}
+
+static void begin_with(uint32_t nodes, bool is_durable, uint32_t majority_nodes)
+{
+    scene_prepare(nodes, is_durable);
+    scene.options.configure = configure;
+    scene.options.has_store = true;
+    scene.options.rejoin = true;
+    by_majority = majority_nodes;
+    is_strict = false;
+    scene_begin();
+    (void)survivors();
+}
+
+static void begin(uint32_t nodes)
+{
+    begin_with(nodes, true, 0);
+}
+
+static bool comes_up(uint32_t index, uint32_t within_ms)
+{
+    for (uint32_t ms = 0; ms < within_ms && !is_up(index); ms += 100) {
+        troupe_sim_sleep(scene.sim, 100);
+    }
+    return is_up(index);
+}
+
+static void set_outage(uint32_t nodes)
+{
+    for (uint32_t i = 0; i < scene.options.nodes; i++) {
+        REQUIRE_OK(troupe_sim_store_outage(scene.sim, i, (nodes >> i & 1) != 0));
+    }
+}
+
+static void crash_all(void)
+{
+    for (uint32_t i = 0; i < scene.options.nodes; i++) {
+        (void)!troupe_sim_crash(scene.sim, i);
+    }
+    troupe_sim_sleep(scene.sim, 100);
+}
+
+/* All other machines lose their power, so no connection is closed. */
+static void check_carries_on(uint32_t nodes, uint32_t survivor, bool is_durable, uint32_t within_ms)
+{
+    begin_with(nodes, is_durable, 0);
+    const char *key = scene_key_on((survivor + 1) % nodes);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, &survivor, 1));
+    for (uint32_t i = 1; i < nodes; i++) {
+        REQUIRE_OK(troupe_sim_crash(scene.sim, (survivor + i) % nodes));
+    }
+    troupe_sim_sleep(scene.sim, within_ms - 100);
+    CHECK_OK(scene_ask(survivor, key, "add?", 100, NULL));
+    CHECK_EQ_U64(survivors(), 1u << survivor);
+    scene_end();
+}
+
+static void either_node_of_two_carries_on(void)
+{
+    for (uint32_t i = 0; i < 4; i++) {
+        check_carries_on(2, i % 2, i / 2, 10000);
+    }
+}
+
+static void one_node_of_three_carries_on(void)
+{
+    check_carries_on(3, 2, true, 15000);
+    check_carries_on(3, 1, false, 20000);
+}
+
+static void the_larger_side_wins_and_the_other_founds_nothing(void)
+{
+    begin(5);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){0, 1}, 2));
+    troupe_sim_sleep(scene.sim, 12000);
+    CHECK_EQ_U64(survivors(), 0x1c);
+    CHECK_OK(troupe_cluster_found(troupe_sim_node(scene.sim, 0)));
+    CHECK_FALSE(comes_up(0, 30000) || is_up(1));
+    REQUIRE_OK(troupe_sim_heal(scene.sim));
+    CHECK(comes_up(0, 20000) && comes_up(1, 20000));
+    CHECK_EQ_U64(survivors(), 0x1c);
+    scene_end();
+}
+
+static void a_majority_without_the_database_loses(void)
+{
+    begin_with(3, false, 0);
+    const char *key = scene_key_on(0);
+    set_outage(3);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){2}, 1));
+    troupe_sim_sleep(scene.sim, 6000);
+    CHECK_NE_U64(scene_ask(0, key, "get?", 1000, NULL), TROUPE_OK);
+    troupe_sim_sleep(scene.sim, 30000);
+    CHECK_EQ_U64(survivors(), 4);
+    CHECK_OK(scene_ask(2, key, "get?", 1000, NULL));
+    scene_end();
+}
+
+static void an_outage_or_a_blackout_downs_nobody(void)
+{
+    begin_with(3, false, 0);
+    set_outage(7);
+    troupe_sim_sleep(scene.sim, 60000);
+    CHECK_OK(scene_ask(0, "ann", "get?", 1000, NULL));
+    set_outage(0);
+    troupe_sim_sleep(scene.sim, 5000);
+    REQUIRE_OK(troupe_sim_plan_run(scene.sim, "blackout@0+20000:012/=0"));
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_EQ_U64(survivors(), 7);
+    scene_end();
+}
+
+static void a_crash_during_an_outage_is_settled_after_it(void)
+{
+    begin(2);
+    set_outage(3);
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
+    troupe_sim_sleep(scene.sim, 20000);
+    set_outage(0);
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_EQ_U64(survivors(), 2);
+    CHECK_EQ_U64(scene_info(1).shards, TROUPE_KIND_SHARDS);
+    scene_end();
+}
+
+static void any_node_founds_once_the_lease_is_free(void)
+{
+    begin(3);
+    crash_all();
+    REQUIRE_OK(troupe_sim_start(scene.sim, 2));
+    CHECK_FALSE(comes_up(2, 14000));
+    CHECK(comes_up(2, 2000));
+    crash_all(); /* Its successor has the only listed address. */
+    REQUIRE_OK(troupe_sim_start(scene.sim, 2));
+    CHECK(comes_up(2, 6000));
+    scene_stop(2);
+    troupe_sim_sleep(scene.sim, 1000);
+    REQUIRE_OK(troupe_sim_start(scene.sim, 1));
+    CHECK(comes_up(1, 6000));
+    scene_end();
+}
+
+static void an_operator_founds_where_the_lease_cannot_decide(void)
+{
+    for (uint32_t has_outage = 0; has_outage < 2; has_outage++) {
+        begin(2);
+        crash_all();
+        is_strict = !has_outage;
+        set_outage(has_outage);
+        REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+        CHECK_FALSE(comes_up(0, 40000));
+        CHECK_OK(troupe_cluster_found(troupe_sim_node(scene.sim, 0)));
+        CHECK(comes_up(0, 2000));
+        (void)survivors();
+        set_outage(0);
+        troupe_sim_sleep(scene.sim, 30000);
+        CHECK_EQ_U64(survivors(), 1);
+        scene_end();
+    }
+}
+
+static void take_version(void *context, size_t index, const troupe_store_row_t *row)
+{
+    (void)index;
+    *(uint64_t *)context = row->seq;
+}
+
+static void a_damaged_record_is_replaced(void)
+{
+    begin(2);
+    troupe_store_t *store = troupe_sim_store(scene.sim);
+    const troupe_store_row_t cell = {
+        TROUPE_STORE_PUT,
+        TRP_STORE_OWN_SHARD,
+        troupe_text_from("lease"),
+        troupe_text_from("troupe"),
+        .seq = 2,
+        .body = troupe_text_from("these bytes claim to list more voters than they do")};
+    const troupe_store_query_t query = {TROUPE_STORE_CELLS, cell, 1, 1};
+    uint64_t version = 0;
+    REQUIRE_OK(store->read(store, &query, 1, take_version, &version));
+    REQUIRE_OK(store->swap(store, &cell, version));
+    troupe_sim_sleep(scene.sim, 3000);
+    REQUIRE_OK(store->read(store, &query, 1, take_version, &version));
+    CHECK_NE_U64(version, 2);
+    CHECK_EQ_U64(survivors(), 3);
+    scene_end();
+}
+
+static void a_running_cluster_changes_to_the_lease(void)
+{
+    begin_with(3, true, 7);
+    for (uint32_t i = 0; i < 3; i++) {
+        scene_stop(i);
+        troupe_sim_sleep(scene.sim, 2000);
+        by_majority &= ~(1u << i);
+        REQUIRE_OK(troupe_sim_start(scene.sim, i));
+        CHECK(comes_up(i, 3000));
+        troupe_sim_sleep(scene.sim, 2000);
+        CHECK_EQ_U64(survivors(), 7 & ~(1u << i));
+    }
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 1));
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_EQ_U64(survivors(), 4);
+    CHECK_EQ_U64(scene_info(2).shards, TROUPE_KIND_SHARDS);
+    scene_end();
+}
+
+/* The majority has no node that would renew the lease. */
+static void beside_another_strategy_the_lease_gives_no_right(void)
+{
+    begin_with(3, true, 3);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){2}, 1));
+    troupe_sim_sleep(scene.sim, 70000);
+    CHECK_FALSE(is_up(2));
+    CHECK_EQ_U64(survivors(), 3);
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(either_node_of_two_carries_on),
+    CHECK_CASE(one_node_of_three_carries_on),
+    CHECK_CASE(the_larger_side_wins_and_the_other_founds_nothing),
+    CHECK_CASE(a_majority_without_the_database_loses),
+    CHECK_CASE(an_outage_or_a_blackout_downs_nobody),
+    CHECK_CASE(a_crash_during_an_outage_is_settled_after_it),
+    CHECK_CASE(any_node_founds_once_the_lease_is_free),
+    CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
+    CHECK_CASE(a_damaged_record_is_replaced),
+    CHECK_CASE(a_running_cluster_changes_to_the_lease),
+    CHECK_CASE(beside_another_strategy_the_lease_gives_no_right),
+};
+
+CHECK_MAIN("simulator.split_lease", cases)
