@@ -240,12 +240,18 @@ static void outbox_on_release(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
+/* Not through the link's channel, which waits while memory is short. The parked senders may hold that memory. */
 troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
                                      const uint64_t mask[TRP_LINK_MASK_WORDS])
 {
     const outbox_release_t release = {peer->uid, wait};
-    const trp_task_t task = {outbox_on_release, NULL, &release, sizeof(release)};
-    return trp_task_retry_post(&link->task_retry, mask, &task);
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; i < link->runtime->len && err == TROUPE_OK; i++) {
+        if ((mask[i / 64] >> i % 64 & 1) != 0) {
+            err = trp_runtime_post(link->runtime, i, outbox_on_release, &release, sizeof(release));
+        }
+    }
+    return err;
 }
 
 /* ---- epoch changes ----------------------------------------------------------- */
@@ -333,11 +339,10 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
         return TROUPE_OK;
     }
     outbox_request_t request = outbox_request(peer, size);
-    if (TRP_UNLIKELY(outbox_is_full(&request))) {
-        if (!trp_external_is_inside(link->runtime)) {
-            (void)trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns);
-        }
-        if (outbox_is_full(&request)) { /* No wait if the peer is stalled. */
+    while (TRP_UNLIKELY(outbox_is_full(&request))) { /* Another thread may take the space first. */
+        if (trp_external_is_inside(link->runtime) || trp_credit_is_stalled(peer) ||
+            trp_space_wait_block(&link->space, outbox_must_wait, &request, deadline_ns) !=
+                TROUPE_OK) {
             trp_peer_unref(&peer);
             return TROUPE_EFULL;
         }

@@ -124,7 +124,7 @@ void trp_outbox_forget(trp_outbox_t *outbox, uint64_t uid);
 /* A dispatcher task: trp_node_down_task, and then trp_outbox_forget. */
 void trp_outbox_on_node_down(trp_dispatcher_t *d, void *payload, size_t size);
 
-/* Tells dispatchers to resume the senders that are parked for `wait`. EFULL. The link thread. */
+/* Tells dispatchers to resume the senders that are parked for `wait`. ENOMEM, ESTOPPED. The link thread. */
 troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
                                      const uint64_t mask[TRP_LINK_MASK_WORDS]);
 
