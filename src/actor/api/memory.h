@@ -178,7 +178,7 @@ static inline trp_view_t trp_body_headers(const trp_body_t *body)
 /* The bytes that a body counts for in a mailbox. An object's `size` is 0. */
 static inline uint32_t trp_body_weight(const trp_body_t *body)
 {
-    return (uint32_t)(body->is_object ? body->weight : body->size);
+    return (uint32_t)(body->is_object ? body->weight : body->size + body->headers_size);
 }
 
 static inline trp_body_t *trp_body_ref(trp_body_t *body)

@@ -40,7 +40,7 @@ typedef struct trp_message {
     struct trp_message *next;
     uint64_t target; /* Id part of the receiver's reference. */
     uint64_t sender; /* Id part of the sender's reference, or 0. */
-    uint32_t size;   /* Bytes of the body, or an object's weight. */
+    uint32_t size;   /* Bytes of an inline body, or a shared body's weight. */
     uint16_t type;
     uint8_t flags;
     uint8_t shape; /* Bits 0 to 3: pool class; 4 to 6: extension words; 7: TRP_SHAPE_HEADERS. */
@@ -220,6 +220,8 @@ static inline void trp_message_set_deadline(trp_message_t *message, trp_deadline
  *
  *     | ... | headers | their size u16 | deadline, or unused |                                                     */
 #define TRP_SHAPE_HEADERS 0x80u
+/* Inline headers do not count in a mailbox, so larger ones need a shared body. */
+#define TRP_INLINE_HEADERS_MAX 2048u
 
 /* The bytes that a cell needs for headers of this size and a deadline. */
 static inline size_t trp_message_headers_space(size_t size)

@@ -85,7 +85,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
             return TROUPE_EOVERLOAD;
         }
         message->flags |= TRP_MESSAGE_SHARED;
-        message->size = (uint32_t)letter->size;
+        message->size = trp_body_weight(body);
         memcpy(trp_message_payload(message), &body, sizeof(body));
     } else if (letter->size > 0) {
         memcpy(trp_message_payload(message), letter->body, letter->size);

@@ -72,6 +72,9 @@ bool trp_letter_queue_push(trp_letter_queue_t *queue, uint32_t len, trp_message_
     }
     *trp_letter_queue_at(queue, queue->tail++) = (trp_letter_slot_t){message, queue->size_total};
     queue->size_total += message->size;
+    if (TRP_UNLIKELY((message->shape & TRP_SHAPE_HEADERS) != 0)) {
+        queue->size_total += trp_message_headers(message).size;
+    }
     queue->was_emptied = false;
     return true;
 }
@@ -117,7 +120,8 @@ trp_message_t *trp_letter_queue_remove(trp_letter_queue_t *queue, uint64_t posit
     }
     trp_letter_queue_at(queue, position)->message = NULL;
     queue->holes_len++;
-    queue->holes_size += found->size;
+    queue->holes_size +=
+        queue_size_before(queue, position + 1) - queue_size_before(queue, position);
     while (head < queue->tail && trp_letter_queue_at(queue, head)->message == NULL) {
         head++;
     }

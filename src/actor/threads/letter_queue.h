@@ -35,7 +35,7 @@ typedef struct trp_letter_queue {
     bool is_dropping;  /* It has bounds of its own, and slows nobody. Never changes. */
     bool was_emptied;  /* A removal has emptied it, and nothing was pushed since. */
     uint64_t tail;
-    uint64_t size_total; /* The sum of `size` over all pushed messages. */
+    uint64_t size_total; /* The bodies and headers of all pushed messages. */
     uint64_t removed;    /* Positions before `head` that no reader has taken. */
     uint64_t skew; /* A message's position minus this stays the same, until the holes are closed. */
     uint64_t holes_from; /* The holes from this position on are not in `removed` yet. */

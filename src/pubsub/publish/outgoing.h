@@ -96,7 +96,9 @@ static TRP_ALWAYS_INLINE size_t trp_publication_space(const trp_publication_t *w
 /* Shares a publication that is too large for a cell. False at the ceiling. */
 static inline bool trp_publication_fit(trp_dispatcher_t *d, trp_publication_t *what)
 {
-    return trp_publication_space(what) <= TRP_PUBLISH_INLINE_MAX || trp_publication_share(d, what);
+    return (trp_publication_space(what) <= TRP_PUBLISH_INLINE_MAX &&
+            what->headers.size <= TRP_INLINE_HEADERS_MAX) ||
+           trp_publication_share(d, what);
 }
 
 /* The publication that a cell holds, and its routing words (all 0 for a plain one). */
