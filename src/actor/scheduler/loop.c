@@ -644,8 +644,10 @@ void trp_dispatcher_take_tasks(trp_dispatcher_t *d, uint32_t from, trp_task_fn f
     trp_dispatcher_core_t *core = trp_core(d);
     trp_channel_t *channel =
         __atomic_load_n(&trp_runtime_core(d->runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
-    while (core->task_first == NULL && !dispatcher_is_behind(d) && trp_channel_poll(channel) > 0 &&
-           !channel_is_paused(d, from)) {
+    /* Congested mail counts here. Otherwise a flood would keep the borrower from reading its inbox. */
+    const size_t backlog_max = d->backlog + TRP_BACKLOG_HIGH / 4;
+    while (core->task_first == NULL && !dispatcher_is_behind(d) && d->backlog < backlog_max &&
+           trp_channel_poll(channel) > 0 && !channel_is_paused(d, from)) {
         trp_message_t *message = trp_channel_peek(channel, 0);
         if (message == NULL || (message->flags & TRP_MESSAGE_SYSTEM) == 0 ||
             message->type != TRP_SYSTEM_TASK ||

@@ -3,6 +3,7 @@
 
 #include "actor/scheduler/time_slice.h"
 
+#include "actor/memory/cell_extra.h"
 #include "base/attr.h"
 #include "base/clock.h"
 
@@ -66,7 +67,9 @@ void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
     if (slices->checked_at >= slices->round_end) {
         slices->left = 1; /* Ends the round after this activation. */
     }
-    if (slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
+    const bool is_inbox =
+        cell->extra != NULL && cell->extra->queue != NULL; /* It runs no user code. */
+    if (is_inbox || slices->checked_at - slices->began < slices->slice_ns / SHORT_DIVISOR) {
         cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
     } else {
         cell->flags |= TRP_CELL_SLOW;

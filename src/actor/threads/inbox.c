@@ -168,6 +168,17 @@ static bool inbox_move(troupe_actor_t *self, trp_message_t *message)
     return is_queued;
 }
 
+/* Empties the mailbox within one callback. The reader that a batch wakes often takes the processor, which ends the turn. */
+static void inbox_move_rest(troupe_actor_t *self)
+{
+    for (uint32_t batches = self->mail_len / INBOX_MOVE_MAX;
+         batches > 0 && inbox_has_mail(self) &&
+         trp_mutex_lock_soon(&inbox_of(self->state)->queue.mutex);
+         batches--) {
+        (void)inbox_move(self, NULL);
+    }
+}
+
 void trp_inbox_refill(troupe_actor_t *cell)
 {
     if (cell->extra != NULL && cell->extra->queue != NULL &&
@@ -211,6 +222,7 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
         trp_mailbox_prepend(d, self, unread, unread);
     } else if (inbox_move(self, d->message)) {
         (void)trp_message_detach(d);
+        inbox_move_rest(self);
     } else {
         trp_mailbox_note_drop(self);
         trp_drop_taken(self, message, TROUPE_DROP_MAILBOX_FULL);
