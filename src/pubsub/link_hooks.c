@@ -267,10 +267,10 @@ static troupe_actor_t *pubsub_hooks_direct(void *context, trp_dispatcher_t *d, u
     trp_route_cache_topic_t *topic = shard != NULL ? trp_route_cache_any(&shard->cache, id) : NULL;
     uint64_t target = topic != NULL ? trp_route_cache_direct(topic) : 0;
     troupe_actor_t *cell = target != 0 ? trp_cell_find(d, target) : NULL;
-    if (cell == NULL || (cell->flags & TRP_CELL_CONGESTED) != 0) {
-        return NULL; /* The fan-out delivers and counts it. */
+    /* For a congested actor, the fan-out or the hook `delivered` counts. */
+    if (cell != NULL && (cell->flags & TRP_CELL_CONGESTED) == 0) {
+        trp_fanout_count(shard, topic);
     }
-    trp_fanout_count(shard, topic);
     return cell;
 }
 

@@ -37,6 +37,7 @@ typedef enum trp_flow_space {
     TRP_FLOW_PATTERN, /* Every topic that matches `name`. */
     TRP_FLOW_PATH,    /* `name` */
     TRP_FLOW_ENTITY,  /* `ref.id` is the kind, and `name` the key. */
+    TRP_FLOW_SET,     /* `ref.id` is a set of topics and patterns (flow/topic_sets.h). */
 } trp_flow_space_t;
 
 /* With these bits set in its key, a group limits plain publishes too. */
@@ -57,7 +58,7 @@ typedef enum trp_notice_level {
     TRP_NOTICES_NONE, /* Release 0.1, or not connected. */
     TRP_NOTICES_PAUSES,
     TRP_NOTICES_CREDITS,
-    TRP_NOTICES_SHARED, /* Also TRP_NOTICE_SHARED. */
+    TRP_NOTICES_SETS, /* Also credit for TRP_FLOW_SET. */
 } trp_notice_level_t;
 
 /* Handles the bytes that another node has passed to `send_notice`. `context` is unused. */
@@ -115,6 +116,18 @@ typedef struct trp_remote_port {
 
 /* ---- topics ---------------------------------------------------------------------------------- */
 
+/* A subscription whose publishers flow control may slow. */
+typedef struct trp_paced_subscription {
+    trp_destination_t
+        by;           /* A topic or a pattern. `to` says which publishes reach the subscription. */
+    trp_view_t group; /* Empty for a plain subscription. */
+    uint32_t members; /* The group's size, or UINT32_MAX if that depends on the topic. */
+} trp_paced_subscription_t;
+
+/* Returns false to end the walk. */
+typedef bool (*trp_paced_subscription_fn)(void *context,
+                                          const trp_paced_subscription_t *subscription);
+
 typedef struct trp_topic_hooks {
     void *context; /* NULL: the node has no topics. */
     /* Takes over a TRP_MESSAGE_TOPIC message, and delivers it to this dispatcher's subscribers. The
@@ -128,8 +141,8 @@ typedef struct trp_topic_hooks {
     void (*ended)(void *context, trp_dispatcher_t *d, uint64_t id);
     /* True if other nodes must not pause this node's publishers of the topic. May be NULL. */
     bool (*is_lossy)(void *context, trp_dispatcher_t *d, trp_view_t topic);
-    /* Any thread. */
-    bool (*matches)(trp_view_t pattern, trp_view_t topic);
+    /* Visits an actor's subscriptions. Returns false if `visit` has ended the walk. May be NULL. */
+    bool (*walk)(trp_dispatcher_t *d, uint64_t id, trp_paced_subscription_fn visit, void *context);
     /* An actor's backlog has become long, or short again. Its groups prefer other members meanwhile.
      * May be called inside an append or a fan-out, and delivers nothing itself. May be NULL. */
     void (*busy)(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);

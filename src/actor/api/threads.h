@@ -81,6 +81,10 @@ bool trp_external_is_inside(const trp_runtime_t *runtime);
 troupe_err_t trp_external_pace(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender,
                                uint64_t deadline_ns);
 
+/* If the destination is limited but has plenty of credit, pays for some further sends, and returns their number. A quick
+ * sender then need not lock for each. */
+uint32_t trp_throttle_prepay(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
+
 /* Whether trp_external_pace would return at once. Charges nothing. */
 bool trp_external_has_credit(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender);
 /* Charges a reply, which never waits for credit. If replies fill an inbox, its own threads wait instead. */
@@ -91,8 +95,7 @@ typedef struct trp_inbox_reader {
     troupe_ref_t inbox;
     int64_t unanswered; /* The messages of that read, less the throttled sends since. */
     /* The rest of the thread's turn at a throttle. Without turns, a thread that reads between its sends would get one
-     * send
-     * of each grant, and a thread that floods would get the rest. */
+     * send of each grant, and a thread that floods would get the rest. */
     uint64_t turn_key;
     uint32_t turn_left;
 } trp_inbox_reader_t;

@@ -239,6 +239,12 @@ TRP_NOINLINE troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t
     if ((cell->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_DROP_STOPPED;
     }
+    if ((arrival == NULL || !arrival->is_lossy) &&
+        trp_congestion_skip(d, cell, 1, message->size) == 1) {
+        trp_mailbox_push(d, cell, message);
+        trp_schedule(d, cell);
+        return TROUPE_DROP_LEN;
+    }
     if ((cell->flags & (TRP_CELL_PARKED | TRP_CELL_CLIENT)) == TRP_CELL_PARKED &&
         !trp_budget_note_mail(d, cell, message->size) && d->current != NULL && d->current != cell) {
         /* A sender to a parked actor waits for the same thing. */

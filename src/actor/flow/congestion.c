@@ -9,6 +9,7 @@
 #include "actor/flow/throttle.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/letter_queue.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
 
@@ -32,6 +33,9 @@
 #define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* This long below half the limit lifts it. */
 #define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* How long a reader's wait stays valid. */
 #define CONGESTION_DELAY_MIN_MS 10u
+/* A receiver that needs less time for a message lets up to this many bytes pass between two that it examines. */
+#define CONGESTION_SKIP_NS 10000u
+#define CONGESTION_SKIP_SIZE 65536u
 #define CONGESTION_RENEWALS 4u /* Per lease. */
 /* A dispatcher is slow if its backlog would take this long, in this many laps in a row. One lap is not
  * enough, because the thread may only have lost its processor. */
@@ -60,6 +64,9 @@ typedef struct trp_congestion {
     uint64_t sampled_at;
     uint64_t arrived; /* Messages from its sources since then. */
     uint64_t tick_ns;
+    uint32_t skip_size;       /* Bytes that may still pass unexamined. */
+    bool are_skipped_limited; /* They count like the last examined message. */
+    bool is_quick;
     congestion_pace_t pace;
     trp_client_pacing_t client; /* With TRP_CELL_CLIENT. */
     uint64_t quarters;          /* Quarter credits carried over to the next grant. */
@@ -322,8 +329,12 @@ static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *cong
     } else {
         trp_sources_lift(d, sources, d->now < congestion->high_at + CONGESTION_LOW_NS);
     }
+    const bool was_overrun = sources->is_overrun;
+    sources->is_overrun =
+        backlog.len / 2 >= congestion->len_max || backlog.size / 2 >= congestion->size_max;
     const trp_grant_t grant = {congestion_credits(congestion, backlog, taken), taken > 0,
-                               d->now >= congestion->renew_at};
+                               d->now >= congestion->renew_at ||
+                                   (sources->sets != NULL && sources->is_overrun != was_overrun)};
     if (grant.must_renew) {
         congestion->renew_at = d->now + stall_ns / CONGESTION_RENEWALS;
     }
@@ -379,6 +390,8 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     congestion_check_waits(d, congestion, taken > 0 || backlog.len == 0);
     const uint64_t delay_ns = congestion_delay_ns(congestion, backlog);
     congestion_fill_notice(d, congestion, delay_ns);
+    congestion->sources.is_slow =
+        congestion->pace.samples >= CONGESTION_PACE_SAMPLES && delay_ns >= 2 * CONGESTION_BUSY_NS;
     if ((congestion->cell->flags & TRP_CELL_CLIENT) != 0) {
         congestion_sample_client(d, congestion, ns, taken);
     }
@@ -389,6 +402,8 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     congestion->sample = backlog;
     congestion->sampled_at = d->now;
     congestion->arrived = 0;
+    congestion->is_quick = taken * CONGESTION_SKIP_NS > ns;
+    congestion->skip_size = 0;
     congestion->stuck_until = taken > 0 ? 0 : congestion->stuck_until;
     const bool is_stuck = d->now < congestion->stuck_until;
     if (backlog.len == 0 && !is_limiting && !is_stuck) {
@@ -434,6 +449,7 @@ static trp_congestion_t *congestion_measure(trp_dispatcher_t *d, troupe_actor_t 
         congestion->sampled_at = trp_dispatcher_now(d);
         congestion->progress_at = d->now;
         congestion->pace = (congestion_pace_t){0};
+        congestion->is_quick = false;
         trp_core(d)->flow.alarms++;
         congestion_set_limit(d, congestion, 0);
         congestion_arm(d, congestion, 0);
@@ -496,7 +512,7 @@ static bool congestion_note(trp_dispatcher_t *d, trp_congestion_t *congestion,
         congestion_set_busy(d, congestion, true);
         congestion_arm(d, congestion, 0);
     }
-    return !is_free && (is_limited || congestion->sources.by_key.len > sources_len);
+    return !is_free && (is_limited || congestion->sources.by_key.len != sources_len);
 }
 
 /* The message that makes an actor congested limits nobody, since its topic may not be known. */
@@ -532,7 +548,30 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
         !is_blocked && may_limit && !congestion_is_inbox(cell) &&
         (congestion->is_counted || (is_high && !is_limited && trp_mailbox_is_half_full(cell)));
     congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    return !is_lossy && trp_congestion_may_overdraw(d, cell);
+    const bool may_overdraw = !is_lossy && trp_congestion_may_overdraw(d, cell);
+    if (may_overdraw && congestion->is_quick && !congestion->is_counted &&
+        (cell->flags & TRP_CELL_CLIENT) == 0) {
+        /* A fixed gap could always miss the same source. */
+        congestion->skip_size =
+            (uint32_t)(trp_hash_u64(backlog.taken + backlog.len) % CONGESTION_SKIP_SIZE);
+        congestion->are_skipped_limited = is_limited;
+    }
+    return may_overdraw;
+}
+
+uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len, uint32_t size)
+{
+    if ((cell->flags & TRP_CELL_SPECIAL) != TRP_CELL_CONGESTED) {
+        return 0;
+    }
+    trp_congestion_t *congestion = cell->extra->congestion;
+    const size_t each = sizeof(trp_message_t) + size;
+    len = len * each <= congestion->skip_size ? len : (uint32_t)(congestion->skip_size / each);
+    congestion->skip_size -= (uint32_t)(len * each);
+    congestion->arrived += congestion->are_skipped_limited ? len : 0;
+    congestion_exclude(d, congestion,
+                       congestion->excluded + len * ((size_t)TRP_MESSAGE_WEIGHT + size));
+    return len;
 }
 
 bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message)
@@ -638,12 +677,18 @@ bool trp_congestion_limits_senders(const troupe_actor_t *cell)
     return congestion != NULL && !trp_sources_is_empty(&congestion->sources);
 }
 
-void trp_congestion_on_replies(trp_dispatcher_t *d, void *payload, size_t size)
+void trp_congestion_on_request(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    const uint64_t id = TRP_PAYLOAD(uint64_t, payload, size);
-    const troupe_actor_t *cell = trp_cell_find(d, id);
-    if (cell != NULL && congestion_is_inbox(cell) && trp_congestion_limits_senders(cell)) {
-        trp_sources_add_self(d, &congestion_of(cell)->sources);
+    const trp_notice_request_t request = TRP_PAYLOAD(trp_notice_request_t, payload, size);
+    const troupe_actor_t *cell = trp_cell_find(d, request.notice.receiver);
+    if (cell == NULL || !trp_congestion_limits_senders(cell)) {
+        return;
+    }
+    trp_sources_t *sources = &congestion_of(cell)->sources;
+    if (request.notice.kind == TRP_NOTICE_REPLIES && congestion_is_inbox(cell)) {
+        trp_sources_add_self(d, sources);
+    } else if (request.notice.kind == TRP_NOTICE_FETCH && sources->sets != NULL) {
+        trp_topic_sets_answer(d, sources->sets, request.node, &request.notice);
     }
 }
 

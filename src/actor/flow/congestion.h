@@ -37,6 +37,11 @@ void trp_congestion_stashed(trp_dispatcher_t *d, troupe_actor_t *cell);
  * bound and limits nobody, so the caller just appends the message. */
 bool trp_congestion_admit(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_message_t *message);
 
+/* Examining each message would slow a quick receiver so much that it stays congested, so only a sample is examined.
+ * Returns how many of `len` messages of this size the caller may just append. */
+uint32_t trp_congestion_skip(trp_dispatcher_t *d, troupe_actor_t *cell, uint32_t len,
+                             uint32_t size);
+
 /* An actor that is slow or congested has had its turn, or an inbox has queued a batch. */
 void trp_congestion_ran(trp_dispatcher_t *d, troupe_actor_t *cell);
 
@@ -48,8 +53,8 @@ void trp_congestion_set_root(trp_dispatcher_t *d, troupe_actor_t *cell, trp_wait
 
 bool trp_congestion_limits_senders(const troupe_actor_t *cell);
 
-/* A task, whose payload is the id of an inbox that replies fill. */
-void trp_congestion_on_replies(trp_dispatcher_t *d, void *payload, size_t size);
+/* A task, whose payload is a trp_notice_request_t. */
+void trp_congestion_on_request(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* Lifts the limits of an actor that ends. */
 void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell);

@@ -18,7 +18,6 @@ typedef struct credit {
     trp_table_entry_t entry; /* By receiver. */
     troupe_ref_t receiver;
     trp_notice_t notice; /* The last. */
-    trp_shared_credit_t shared;
     int64_t left;
     int64_t granted; /* Since the last settlement. */
     uint64_t until;
@@ -28,7 +27,6 @@ typedef struct credit {
 
 static void credit_remove(trp_credits_t *credits, credit_t *credit)
 {
-    trp_list_unlink(&credit->shared.link);
     trp_table_remove(&credits->receivers, &credit->entry);
     trp_free(credit);
 }
@@ -36,7 +34,6 @@ static void credit_remove(trp_credits_t *credits, credit_t *credit)
 void trp_credits_init(trp_credits_t *credits, uint64_t seed, uint64_t now)
 {
     *credits = (trp_credits_t){.allowed = CREDITS_UNLIMITED, .open_at = now};
-    trp_list_init(&credits->shared);
     trp_table_init(&credits->receivers, seed, CREDITS_RECEIVERS_MAX);
 }
 
@@ -77,18 +74,10 @@ void trp_credits_update(trp_credits_t *credits, uint64_t node, const trp_notice_
         return;
     }
     credit = credit != NULL ? credit : credit_add(credits, receiver);
-    if (credit == NULL) {
-        return;
-    }
-    credit->notice = *notice;
-    credit->granted += notice->credits;
-    credit->until = now + trp_clock_from_ms(notice->lease_ms);
-    credit->shared.key = 0;
-    trp_list_unlink(&credit->shared.link);
-    if ((notice->flags & TRP_NOTICE_SHARED) != 0) {
-        credit->shared.key =
-            trp_destination_key(&(trp_destination_t){TRP_FLOW_ACTOR, .ref = receiver});
-        trp_list_push_back(&credits->shared, &credit->shared.link);
+    if (credit != NULL) {
+        credit->notice = *notice;
+        credit->granted += notice->credits;
+        credit->until = now + trp_clock_from_ms(notice->lease_ms);
     }
 }
 
@@ -145,7 +134,7 @@ void trp_credits_settle(trp_credits_t *credits, uint64_t now)
             pool += credit->left;
             pooled++;
             members = notice->members > members ? notice->members : members;
-        } else if (credit->shared.key == 0) {
+        } else {
             credit->left -= credits->spent;
             credit_add_grant(credit, is_forgiven && !credit_is_hard(credit));
             credits->allowed = credit->left < credits->allowed ? credit->left : credits->allowed;
@@ -188,7 +177,7 @@ bool trp_credits_must_wait(trp_credits_t *credits, const trp_payer_t *payer,
     TRP_TABLE_FOREACH (entry, &credits->receivers) {
         credit_t *credit = TRP_CONTAINER_OF(entry, credit_t, entry);
         bool is_pooled = credit_is_pooled(credit);
-        if (credit->shared.key != 0 || (!is_pooled && credit->left > credits->spent)) {
+        if (!is_pooled && credit->left > credits->spent) {
             continue;
         }
         if (credit_is_cycle(credit, payer)) {

@@ -14,18 +14,10 @@
 #define TROUPE_ACTOR_FLOW_CREDITS_H
 
 #include "actor/flow/notice_format.h"
-#include "base/list.h"
 #include "base/table.h"
-
-/* A receiver of many topics grants one credit for all of them, which another destination holds. */
-typedef struct trp_shared_credit {
-    trp_node_link_t link;
-    uint64_t key; /* That destination's key, or 0 if the credit is not shared. */
-} trp_shared_credit_t;
 
 typedef struct trp_credits {
     trp_table_t receivers;
-    trp_list_t shared; /* trp_shared_credit_t */
     int64_t spent;     /* Sends since the last settlement. */
     int64_t allowed;   /* Sends that the last settlement allowed. */
     int64_t pool;      /* Sends that the group's pool allowed. */

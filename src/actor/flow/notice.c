@@ -10,27 +10,34 @@
 #include "actor/flow/congestion.h"
 #include "actor/flow/pause.h"
 
-#define NOTICE_TEXT_SIZE_MAX 2048u
 #define NOTICE_PAUSE_SIZE offsetof(trp_notice_t, receiver)
+
+bool trp_notice_ignores_topic(trp_dispatcher_t *d, trp_view_t topic)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    return topic.size > 0 && topics->is_lossy != NULL &&
+           topics->is_lossy(topics->context, d, topic);
+}
 
 static bool notice_is_ignored(trp_dispatcher_t *d, const trp_notice_t *notice, trp_view_t topic)
 {
-    const trp_topic_hooks_t *topics = &d->runtime->topics;
-    return notice->kind == TRP_NOTICE_CREDIT && topic.size > 0 && topics->is_lossy != NULL &&
-           topics->is_lossy(topics->context, d, topic);
+    return notice->kind == TRP_NOTICE_CREDIT && trp_notice_ignores_topic(d, topic);
 }
 
 static void notice_take(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
                         trp_view_t text)
 {
     uint32_t index = trp_id_dispatcher(notice->receiver);
-    if (notice->kind == TRP_NOTICE_CREDIT || notice->kind == TRP_NOTICE_LIFT) {
+    if (notice->kind == TRP_NOTICE_CREDIT || notice->kind == TRP_NOTICE_LIFT ||
+        notice->kind == TRP_NOTICE_NAMES) {
         trp_pause_take_notice(d, node, notice, text);
     } else if (notice->kind == TRP_NOTICE_STALLED && text.size > 0) {
         trp_events_stalled(d, (troupe_ref_t){node, notice->receiver}, text);
-    } else if (notice->kind == TRP_NOTICE_REPLIES && index < d->runtime->len) {
-        (void)!trp_runtime_post(d->runtime, index, trp_congestion_on_replies, &notice->receiver,
-                                sizeof(notice->receiver));
+    } else if ((notice->kind == TRP_NOTICE_REPLIES || notice->kind == TRP_NOTICE_FETCH) &&
+               index < d->runtime->len) {
+        const trp_notice_request_t request = {node, *notice};
+        (void)!trp_runtime_post(d->runtime, index, trp_congestion_on_request, &request,
+                                sizeof(request));
     }
 }
 
@@ -42,10 +49,10 @@ void trp_notice_send(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *not
         return;
     }
     trp_notice_level_t level = trp_notice_level(d, node);
-    uint8_t bytes[sizeof(*notice) + NOTICE_TEXT_SIZE_MAX];
+    uint8_t bytes[sizeof(*notice) + TRP_NOTICE_TEXT_SIZE_MAX];
     size_t size = level >= TRP_NOTICES_CREDITS ? sizeof(*notice) : NOTICE_PAUSE_SIZE;
     memcpy(bytes, notice, size);
-    if (text.size > 0 && text.size <= NOTICE_TEXT_SIZE_MAX) {
+    if (text.size > 0 && text.size <= TRP_NOTICE_TEXT_SIZE_MAX) {
         memcpy(bytes + size, text.data, text.size);
         size += text.size;
     }
@@ -61,7 +68,7 @@ void trp_notice_send(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *not
 /* Copies the first `size` bytes into the notice, and leaves the text in `bytes`. */
 static bool notice_read(trp_view_t *bytes, size_t size, trp_notice_t *notice)
 {
-    if (bytes->size < size || bytes->size > size + NOTICE_TEXT_SIZE_MAX) {
+    if (bytes->size < size || bytes->size > size + TRP_NOTICE_TEXT_SIZE_MAX) {
         return false;
     }
     memcpy(notice, bytes->data, size);

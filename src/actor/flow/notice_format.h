@@ -14,13 +14,17 @@ typedef enum trp_notice_kind {
     TRP_NOTICE_LIFT = 2,    /* The same. */
     TRP_NOTICE_STALLED = 3, /* Followed by the text of the event. */
     TRP_NOTICE_REPLIES = 4, /* To an inbox: replies fill it, and those do not wait for credit. */
+    TRP_NOTICE_FETCH =
+        5, /* To a receiver: asks for the names of the set `subject`, from number `credits` on. */
+    TRP_NOTICE_NAMES = 6, /* The answer, followed by those names. The set has `members` in all. */
 } trp_notice_kind_t;
+
+#define TRP_NOTICE_TEXT_SIZE_MAX 2048u
 
 enum {
     TRP_NOTICE_HARD = 1 << 0, /* The mailbox is half full. */
     TRP_NOTICE_INBOX = 1 << 1,
-    TRP_NOTICE_SHARED =
-        1 << 2, /* Sends to the destination use the credit for tells to the receiver. */
+    TRP_NOTICE_PAGE_END = 1 << 2, /* The last answer to one TRP_NOTICE_FETCH. */
 };
 
 /* The actor at the end of a chain of waits, and the number of waits that lead there. */
@@ -36,7 +40,7 @@ typedef struct trp_notice {
     uint16_t depth;
     uint16_t kind;
     uint64_t receiver;
-    uint64_t subject; /* The id of a sender, or of a kind of entities. */
+    uint64_t subject; /* The id of a sender, a kind of entities or a set. */
     uint64_t group;   /* The group's key, or 0. */
     uint32_t members; /* The group's size if any member may take a job, else 0. */
     uint32_t credits;
@@ -47,12 +51,18 @@ typedef struct trp_notice {
 
 _Static_assert(sizeof(trp_notice_t) == 64, "crosses links");
 
+/* A notice from a sending node to a receiver. */
+typedef struct trp_notice_request {
+    uint64_t node; /* The other side. */
+    trp_notice_t notice;
+} trp_notice_request_t;
+
 /* The notices that a node understands. */
 static inline trp_notice_level_t trp_notice_level(trp_dispatcher_t *d, uint64_t node)
 {
     const trp_remote_port_t *remote = &d->runtime->remote;
     if (node == d->uid) {
-        return TRP_NOTICES_SHARED;
+        return TRP_NOTICES_SETS;
     }
     return remote->notice_level != NULL ? remote->notice_level(remote->context, d, node)
                                         : TRP_NOTICES_NONE;

@@ -4,12 +4,15 @@
 #include "actor/flow/pause.h"
 
 #include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "base/memory.h"
+#include "base/number.h"
 
 #define PAUSE_SWEEP_NS (100 * TRP_NS_PER_MS)
+#define PAUSE_OWED_MAX 32u
 
 typedef struct pause_charge {
     uint64_t actor;
@@ -56,17 +59,42 @@ static trp_payer_t pause_payer(trp_dispatcher_t *d, const troupe_actor_t *cell)
                          trp_congestion_limits_senders(cell)};
 }
 
+/* Sends in a row to one destination are charged in batches: in advance, or afterwards if the actor is deep in debt and
+ * paused anyway. Returns false if this send must be charged now. */
+static bool pause_is_batched(trp_dispatcher_t *d, const troupe_actor_t *cell,
+                             const trp_destination_t *to)
+{
+    trp_flow_control_t *flow = &trp_core(d)->flow;
+    const uint64_t key = trp_destination_key(to) + to->to;
+    if (key != flow->prepaid_key) {
+        flow->prepaid_key = key;
+        flow->prepaid = 0;
+        flow->owed = 0;
+    } else if ((cell->flags & TRP_CELL_PAUSED) != 0) {
+        const bool may_owe =
+            flow->owed <
+            trp_min((uint64_t)cell->extra->pause.debt / PAUSE_OWED_MAX, PAUSE_OWED_MAX);
+        flow->owed += may_owe ? 1 : 0;
+        return may_owe;
+    } else if (flow->prepaid == 0) {
+        flow->prepaid = trp_throttle_prepay(d->runtime, to, cell->id);
+    }
+    return flow->prepaid > 0 && flow->prepaid-- > 0;
+}
+
 /* Guardians and system actors serve the whole node, and are never paused. If several throttles apply, an actor waits
  * for the one with the largest debt. Without memory it keeps running, and only the mailbox's bound applies. */
 static void pause_spend(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_destination_t *to,
                         bool is_reply)
 {
     if ((cell->flags & TRP_CELL_UNPAUSABLE) != 0 || cell->parent == 0 ||
-        d->index == trp_runtime_system_index(d->runtime) ||
+        d->index == trp_runtime_system_index(d->runtime) || pause_is_batched(d, cell, to) ||
         !trp_throttle_may_apply(d->runtime, to, cell->id)) {
         return;
     }
-    trp_spending_t spending = {.payer = pause_payer(d, cell), .is_reply = is_reply};
+    trp_spending_t spending = {
+        .payer = pause_payer(d, cell), .is_reply = is_reply, .owed = trp_core(d)->flow.owed};
+    trp_core(d)->flow.owed = 0;
     if (cell->extra != NULL) {
         spending.sent_at = cell->extra->pause.sent_at;
         spending.debt = cell->extra->pause.debt;
@@ -171,10 +199,14 @@ static void pause_on_credit(trp_dispatcher_t *d, void *payload, size_t size)
 static void pause_settle(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_throttle_waiters_t waiters;
+    trp_notice_request_t fetch;
     (void)payload;
     (void)size;
     trp_core(d)->flow.is_settling = false;
-    while (trp_throttles_settle(pause_throttles(d), d->now, &waiters)) {
+    while (trp_throttles_settle(pause_throttles(d), d->now, &waiters, &fetch)) {
+        if (fetch.node != 0) {
+            trp_notice_send(d, fetch.node, &fetch.notice, trp_view_make(NULL, 0));
+        }
         for (uint32_t i = 0; i < d->runtime->len; i++) {
             if ((waiters.dispatchers[i / 64] >> i % 64 & 1) != 0) {
                 (void)!trp_runtime_post(d->runtime, i, pause_on_credit, &waiters.key,
@@ -210,7 +242,7 @@ void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_
                            trp_view_t name)
 {
     trp_flow_control_t *flow = &trp_core(d)->flow;
-    if (trp_throttles_update(pause_throttles(d), node, notice, name, trp_dispatcher_now(d)) &&
+    if (trp_throttles_update(pause_throttles(d), d, node, notice, name) &&
         trp_runtime_post(d->runtime, trp_runtime_system_index(d->runtime), pause_begin_sweeps, NULL,
                          0) != TROUPE_OK) {
         trp_throttles_miss_sweep(pause_throttles(d));

@@ -14,7 +14,7 @@
 /* Charges a send that is made on behalf of an actor of any dispatcher. */
 void trp_pause_charge(trp_dispatcher_t *d, uint64_t actor, uint64_t key);
 
-/* Handles a grant or a lift from a receiver on that node. Runs no callback. */
+/* Handles a grant, a lift or the names of a set, from a receiver on that node. Runs no callback. */
 void trp_pause_take_notice(trp_dispatcher_t *d, uint64_t node, const trp_notice_t *notice,
                            trp_view_t name);
 

@@ -12,9 +12,12 @@
 #define SOURCES_MAX (1u << 20)
 #define SOURCES_FEW 8u         /* Up to this number, all sources get equal credit of their own. */
 #define SOURCES_TOPICS_MAX 64u /* Further topics of a pattern share one source for each node. */
-/* While the receiver makes progress, no source goes without credit for longer. */
+/* While the receiver makes progress, none of a few sources goes without credit for longer. */
 #define SOURCES_STARVED_NS (250 * TRP_NS_PER_MS)
 #define SOURCES_IDLE_NS TRP_NS_PER_S
+#define SOURCES_SETS_NS TRP_NS_PER_S /* How often sets follow the subscriptions. */
+#define SOURCES_SET_RATIO 2048u      /* Sets are worth this many subscriptions for each source. */
+#define SOURCES_RETIRE_MS 100u       /* The time that a sender gets to fetch a new set. */
 
 typedef struct trp_source {
     trp_node_link_t link;
@@ -24,7 +27,6 @@ typedef struct trp_source {
     uint64_t group;
     uint32_t members;
     trp_flow_space_t space;
-    bool is_shared;
     uint64_t demand; /* Arrivals. Older ones count less. */
     uint64_t granted_at;
     uint64_t idle_since; /* The first grant after its last message, or 0. */
@@ -37,6 +39,21 @@ static trp_source_t *source_of(trp_node_link_t *link)
     return TRP_CONTAINER_OF(link, trp_source_t, link);
 }
 
+static bool source_is_unused(const trp_source_t *source, uint64_t now)
+{
+    return source->idle_since != 0 && now >= source->idle_since + SOURCES_IDLE_NS;
+}
+
+/* A group is limited only while all members limit it, but members with different subscriptions have different sets. So a
+ * member that still gets jobs at twice its limit no longer counts on the others. */
+static uint32_t source_members(const trp_sources_t *sources, const trp_source_t *source,
+                               uint64_t now)
+{
+    const bool is_alone = source->space == TRP_FLOW_SET && sources->is_overrun &&
+                          source->demand > 0 && !source_is_unused(source, now);
+    return is_alone && source->members > 0 ? 1 : source->members;
+}
+
 static void source_tell(trp_dispatcher_t *d, const trp_sources_t *sources,
                         const trp_source_t *source, trp_notice_kind_t kind, uint64_t credits)
 {
@@ -45,9 +62,8 @@ static void source_tell(trp_dispatcher_t *d, const trp_sources_t *sources,
     notice.space = (uint16_t)source->space;
     notice.subject = source->subject;
     notice.group = source->group;
-    notice.members = source->members;
+    notice.members = source_members(sources, source, d->now);
     notice.credits = (uint32_t)trp_min(credits, UINT32_MAX);
-    notice.flags |= source->is_shared ? TRP_NOTICE_SHARED : 0;
     bool has_name = source->space != TRP_FLOW_SENDER || kind == TRP_NOTICE_CREDIT;
     trp_notice_send(d, source->node, &notice,
                     trp_view_make(source->name, has_name ? source->name_size : 0));
@@ -58,6 +74,10 @@ static void source_free(trp_sources_t *sources, trp_source_t *source)
     (void)trp_map_remove(&sources->by_key, source->key, NULL);
     trp_list_remove(&source->link);
     trp_free(source);
+    if (trp_sources_is_empty(sources)) {
+        trp_topic_sets_free(&sources->sets);
+        sources->sets_tried_len = 0;
+    }
 }
 
 void trp_sources_init(trp_sources_t *sources, uint64_t receiver)
@@ -65,13 +85,11 @@ void trp_sources_init(trp_sources_t *sources, uint64_t receiver)
     *sources = (trp_sources_t){.notice.receiver = receiver};
     trp_list_init(&sources->credited);
     trp_list_init(&sources->paused);
-    trp_list_init(&sources->shared);
 }
 
 void trp_sources_fini(trp_sources_t *sources)
 {
     trp_list_append(&sources->paused, &sources->credited);
-    trp_list_append(&sources->paused, &sources->shared);
     TRP_LIST_FOREACH_SAFE (link, &sources->paused) {
         source_free(sources, source_of(link));
     }
@@ -91,14 +109,6 @@ static trp_source_t *source_find(trp_sources_t *sources, uint64_t node,
 {
     const uint64_t *value = trp_map_find(&sources->by_key, source_key(node, arrival));
     return value != NULL ? (trp_source_t *)(uintptr_t)*value : NULL;
-}
-
-static bool source_should_share(trp_dispatcher_t *d, const trp_sources_t *sources,
-                                const trp_source_t *source)
-{
-    return sources->by_key.len > SOURCES_FEW && source->group == 0 &&
-           (source->space == TRP_FLOW_TOPIC || source->space == TRP_FLOW_PATTERN) &&
-           trp_notice_level(d, source->node) == TRP_NOTICES_SHARED;
 }
 
 /* Without memory the senders go on, and the bound of the mailbox takes over. */
@@ -122,16 +132,13 @@ static void source_add(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t nod
                              .name_size = name.size};
     trp_copy(source->name, name.data, name.size);
     bool is_paused = source->space == TRP_FLOW_SENDER && node != d->uid;
-    trp_list_t *list = is_paused ? &sources->paused : &sources->credited;
-    source->is_shared = source_should_share(d, sources, source);
-    trp_list_push_front(source->is_shared ? &sources->shared : list, &source->link);
-    sources->credited_len += is_paused || source->is_shared ? 0 : 1;
+    trp_list_push_front(is_paused ? &sources->paused : &sources->credited, &source->link);
+    sources->credited_len += is_paused ? 0 : 1;
     source_tell(d, sources, source, TRP_NOTICE_CREDIT, 0);
 }
 
 /* Notes an arrival from a known source. False: the source is not known. */
-static bool source_hear(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t node,
-                        const trp_arrival_t *arrival)
+static bool source_hear(trp_sources_t *sources, uint64_t node, const trp_arrival_t *arrival)
 {
     trp_source_t *source = source_find(sources, node, arrival);
     if (source == NULL) {
@@ -139,23 +146,76 @@ static bool source_hear(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t no
     }
     source->idle_since = 0;
     source->members = arrival->members;
-    if (!source->is_shared && source_should_share(d, sources, source)) {
-        source->is_shared = true;
-        trp_list_remove(&source->link);
-        trp_list_push_back(&sources->shared, &source->link);
-        sources->credited_len--;
-        source_tell(d, sources, source, TRP_NOTICE_CREDIT, 0);
-    }
-    const trp_arrival_t tell = {
-        .by = {TRP_FLOW_ACTOR, .ref = trp_dispatcher_ref(d, sources->notice.receiver)}};
-    trp_source_t *payer = source->is_shared ? source_find(sources, node, &tell) : source;
-    if (payer == NULL) {
-        source_add(d, sources, node, &tell, tell.by.name);
-    } else {
-        payer->idle_since = 0;
-        payer->demand++;
-    }
+    source->demand++;
     return true;
+}
+
+/* Gives the source's node a source for each set. Returns false if this source is one of them. */
+static bool source_add_sets(trp_dispatcher_t *d, trp_sources_t *sources, const trp_source_t *source)
+{
+    bool is_replaced = true;
+    for (uint32_t i = 0; i < sources->sets->len; i++) {
+        const trp_topic_set_t *set = &sources->sets->items[i];
+        const trp_arrival_t by_set = {.by = {TRP_FLOW_SET, .ref.id = set->id},
+                                      .members = set->members == UINT32_MAX && source->members > 0
+                                                     ? source->members
+                                                     : set->members};
+        const trp_source_t *found = source_find(sources, source->node, &by_set);
+        if (found == NULL && set->len > 0) {
+            source_add(d, sources, source->node, &by_set, by_set.by.name);
+        }
+        is_replaced = is_replaced && found != source;
+    }
+    return is_replaced;
+}
+
+/* A new set limits nothing until the sender has fetched it. A slow receiver cannot afford that gap, so it lets the old
+ * limit run out instead of lifting it. */
+static void source_retire(trp_dispatcher_t *d, trp_sources_t *sources, trp_source_t *source)
+{
+    const uint32_t lease_ms = sources->notice.lease_ms;
+    sources->notice.lease_ms = SOURCES_RETIRE_MS;
+    source_tell(d, sources, source, sources->is_slow ? TRP_NOTICE_CREDIT : TRP_NOTICE_LIFT, 0);
+    sources->notice.lease_ms = lease_ms;
+    source_free(sources, source);
+    sources->credited_len--;
+}
+
+static bool source_is_topic(const trp_source_t *source)
+{
+    return source->space == TRP_FLOW_TOPIC || source->space == TRP_FLOW_PATTERN ||
+           source->space == TRP_FLOW_SET;
+}
+
+static void sources_update_sets(trp_dispatcher_t *d, trp_sources_t *sources, size_t len_max)
+{
+    sources->sets_at = d->now;
+    if (!trp_topic_sets_update(d, &sources->sets, sources->notice.receiver, len_max)) {
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &sources->credited) {
+        trp_source_t *source = source_of(link);
+        if (source_is_topic(source) && trp_notice_level(d, source->node) == TRP_NOTICES_SETS &&
+            source_add_sets(d, sources, source)) {
+            source_retire(d, sources, source);
+        }
+    }
+}
+
+/* Forms sets if many of the node's topics are limited singly. Looks whenever the sources have doubled. */
+static void sources_try_sets(trp_dispatcher_t *d, trp_sources_t *sources, uint64_t node)
+{
+    size_t topics = 0;
+    if (sources->by_key.len <= trp_max(SOURCES_FEW, 2 * sources->sets_tried_len)) {
+        return;
+    }
+    TRP_LIST_FOREACH (link, &sources->credited) {
+        topics += source_of(link)->node == node && source_is_topic(source_of(link)) ? 1 : 0;
+    }
+    if (topics > SOURCES_FEW && trp_notice_level(d, node) == TRP_NOTICES_SETS) {
+        sources_update_sets(d, sources, topics * SOURCES_SET_RATIO);
+    }
+    sources->sets_tried_len = sources->by_key.len;
 }
 
 /* A tell counts against the node that has forwarded it, a publish against that of its publisher. */
@@ -167,12 +227,19 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
         arrival->by.space == TRP_FLOW_TOPIC ? arrival->by.name : (trp_view_t){0};
     uint64_t node = d->source_node != 0 ? d->source_node : d->uid;
     node = arrival->by.space != TRP_FLOW_ACTOR && sender.id != 0 ? sender.node : node;
-    if (source_hear(d, sources, node, arrival)) {
+    const trp_topic_set_t *set =
+        sources->sets != NULL ? trp_topic_sets_find(sources->sets, arrival) : NULL;
+    const trp_arrival_t by_set = {.by = {TRP_FLOW_SET, .ref.id = set != NULL ? set->id : 0},
+                                  .members = arrival->members};
+    if ((set != NULL && source_hear(sources, node, &by_set)) ||
+        source_hear(sources, node, arrival)) {
         return true;
     }
     trp_arrival_t instead = *arrival;
     trp_notice_level_t level = trp_notice_level(d, node);
-    if (level == TRP_NOTICES_PAUSES) {
+    if (level == TRP_NOTICES_SETS && set != NULL) {
+        instead = by_set;
+    } else if (level == TRP_NOTICES_PAUSES) {
         may_add = may_add && !trp_id_is_ask(sender.id);
         instead = (trp_arrival_t){.by = {.space = TRP_FLOW_SENDER, .ref.id = sender.id}};
         node = sender.id != 0 ? sender.node : node;
@@ -180,7 +247,7 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
     } else if (arrival->pattern.size > 0) {
         instead.by = (trp_destination_t){.space = TRP_FLOW_PATTERN, .name = arrival->pattern};
     }
-    if (instead.by.space != arrival->by.space && source_hear(d, sources, node, &instead)) {
+    if (instead.by.space != arrival->by.space && source_hear(sources, node, &instead)) {
         return true;
     }
     if (instead.by.space == TRP_FLOW_PATTERN && sources->by_key.len < SOURCES_TOPICS_MAX) {
@@ -189,6 +256,7 @@ bool trp_sources_note(trp_dispatcher_t *d, trp_sources_t *sources, trp_message_t
     if (may_add && level != TRP_NOTICES_NONE) {
         bool names_topic = level == TRP_NOTICES_PAUSES && node != d->uid;
         source_add(d, sources, node, &instead, names_topic ? topic : instead.by.name);
+        sources_try_sets(d, sources, node);
     }
     return false;
 }
@@ -197,7 +265,7 @@ void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
 {
     const trp_arrival_t self = {
         .by = {.space = TRP_FLOW_SENDER, .ref.id = sources->notice.receiver}};
-    if (!source_hear(d, sources, d->uid, &self)) {
+    if (!source_hear(sources, d->uid, &self)) {
         source_add(d, sources, d->uid, &self, self.by.name);
     }
 }
@@ -207,8 +275,8 @@ void trp_sources_add_self(trp_dispatcher_t *d, trp_sources_t *sources)
 /* A group is limited only while all members limit it, also those that get no jobs. */
 static bool source_is_idle(const trp_source_t *source, uint64_t now)
 {
-    return source->idle_since != 0 && now >= source->idle_since + SOURCES_IDLE_NS &&
-           source->members == 0 && source->space != TRP_FLOW_SENDER;
+    return source_is_unused(source, now) && source->members == 0 &&
+           source->space != TRP_FLOW_SENDER;
 }
 
 /* The recent arrivals of all sources, or 0 if the sources are few. */
@@ -218,25 +286,7 @@ static uint64_t sources_demand(trp_sources_t *sources)
     TRP_LIST_FOREACH (link, &sources->credited) {
         demand += source_of(link)->demand;
     }
-    return sources->by_key.len > SOURCES_FEW ? demand : 0;
-}
-
-/* Renews the leases of the sources that get no grants. */
-static void sources_renew(trp_dispatcher_t *d, trp_sources_t *sources, bool may_lift)
-{
-    TRP_LIST_FOREACH (link, &sources->paused) {
-        source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
-    }
-    TRP_LIST_FOREACH_SAFE (link, &sources->shared) {
-        trp_source_t *source = source_of(link);
-        const bool is_lifted = may_lift && source_is_idle(source, d->now);
-        source_tell(d, sources, source, is_lifted ? TRP_NOTICE_LIFT : TRP_NOTICE_CREDIT, 0);
-        if (is_lifted) {
-            source_free(sources, source);
-        } else if (may_lift && source->idle_since == 0) {
-            source->idle_since = d->now;
-        }
-    }
+    return sources->by_key.len > SOURCES_FEW || sources->sets != NULL ? demand : 0;
 }
 
 void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_grant_t *grant)
@@ -267,8 +317,9 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
             sources->credited_len--;
             continue;
         }
-        bool is_starved = !is_hard && grant->has_progress && credits == 0 &&
-                          d->now >= source->granted_at + SOURCES_STARVED_NS;
+        bool is_starved =
+            !is_hard && grant->has_progress && credits == 0 &&
+            d->now >= source->granted_at + SOURCES_STARVED_NS * trp_max(len / SOURCES_FEW, 1);
         credits += is_starved ? 1 : 0;
         if (credits > 0) {
             source->granted_at = d->now;
@@ -280,7 +331,12 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
     }
     trp_list_append(&sources->credited, &served);
     if (grant->must_renew) {
-        sources_renew(d, sources, !is_hard && grant->has_progress);
+        TRP_LIST_FOREACH (link, &sources->paused) {
+            source_tell(d, sources, source_of(link), TRP_NOTICE_CREDIT, 0);
+        }
+    }
+    if (sources->sets != NULL && d->now >= sources->sets_at + SOURCES_SETS_NS) {
+        sources_update_sets(d, sources, SIZE_MAX);
     }
 }
 
@@ -288,7 +344,6 @@ void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_pause
 {
     if (!is_paused_only) {
         trp_list_append(&sources->paused, &sources->credited);
-        trp_list_append(&sources->paused, &sources->shared);
         sources->credited_len = 0;
     }
     TRP_LIST_FOREACH_SAFE (link, &sources->paused) {

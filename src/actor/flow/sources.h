@@ -5,15 +5,15 @@
  * messages come. A node of release 0.2 knows no credit, so there each sender is a source, and is
  * paused.
  *
- * With many sources, an even split would starve the popular ones. The topics of one node then share the credit for its
- * tells, and half of each grant follows the recent arrivals.
+ * With many sources, an even split would starve the popular ones. Topics are then limited in sets (topic_sets.h), and half
+ * of each grant follows the recent arrivals.
  *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_FLOW_SOURCES_H
 #define TROUPE_ACTOR_FLOW_SOURCES_H
 
-#include "actor/flow/notice.h"
+#include "actor/flow/topic_sets.h"
 #include "base/list.h"
 #include "base/map.h"
 
@@ -22,8 +22,13 @@ typedef struct trp_sources {
     trp_map_t by_key;
     trp_list_t credited; /* In round-robin order. */
     trp_list_t paused;
-    trp_list_t shared;
     uint32_t credited_len;
+    trp_topic_sets_t *sets; /* NULL while the topics are few. */
+    uint64_t sets_at;       /* When the subscriptions were last read. */
+    size_t sets_tried_len;  /* The number of sources after the last attempt to form sets. */
+    /* The owner keeps these current: */
+    bool is_overrun; /* The backlog is at twice its limit. */
+    bool is_slow;    /* It is known to take long. */
 } trp_sources_t;
 
 void trp_sources_init(trp_sources_t *sources, uint64_t receiver);

@@ -110,6 +110,9 @@ typedef struct trp_flow_control {
     uint64_t slow_clients_at; /* No slow client may pace its senders before this time. */
     /* pause.c */
     bool is_settling;
+    uint32_t prepaid;     /* Sends that are paid for. */
+    uint32_t owed;        /* Sends that are not charged yet. */
+    uint64_t prepaid_key; /* Their destination, which is that of the last send. */
     trp_alarm_t sweep;
     trp_map_t paused; /* Queues of actors, by the key of their throttle. */
     /* channel_stall.c */

@@ -4,26 +4,38 @@
 #include "actor/flow/throttle.h"
 
 #include "actor/api/threads.h"
+#include "actor/flow/topic_sets.h"
+#include "actor/runtime.h"
 #include "base/cond.h"
-#include "base/copy.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/number.h"
 
 #define THROTTLES_MAX (1u << 20)
-#define THROTTLE_PREFIX_MAX 63u       /* The highest bit of `prefix_sizes`. */
-#define THROTTLE_PATTERNS UINT64_C(1) /* Their bit in the runtime's `throttled`. */
+#define THROTTLE_ANY_TOPIC                                                                         \
+    UINT64_C(1) /* The bit of patterns and sets in the runtime's `throttled`. */
+#define THROTTLE_REFETCH_NS (200 * TRP_NS_PER_MS)
+#define THROTTLE_PREPAID_MAX 64
+#define THROTTLE_PREPAID_SHARE 16 /* The part of the credit that one sender may take in advance. */
 /* A thread in a cycle may send this many more messages than it has read from its inbox. */
 #define THROTTLE_CYCLE_SENDS 1024
 
+/* How far the names of a set have been fetched. */
+typedef struct throttle_fetch {
+    uint64_t set;
+    troupe_ref_t from; /* The receiver that has granted credit last. */
+    uint32_t len;
+    bool is_needed;
+    uint64_t due_at;
+} throttle_fetch_t;
+
 typedef struct throttle {
     trp_node_link_t link;
-    trp_node_link_t searched_link;
-    uint64_t search_key;
     trp_node_link_t unsettled_link;
     trp_throttle_waiters_t waiters;
-    uint64_t destination; /* The destination's key. Equals `waiters.key` except for a group. */
-    bool is_queue_group;
+    uint64_t bit; /* In the runtime's `throttled`. */
+    trp_topic_entries_t topics;
+    throttle_fetch_t fetch;
     trp_credits_t credits;
     uint32_t threads;  /* Waiting threads. */
     uint32_t turns;    /* Waiting threads that may send even if others use up the credit first. */
@@ -32,8 +44,6 @@ typedef struct throttle {
     bool has_told_of_replies;
     struct throttle *next_match;
     uint64_t match_number; /* The last search that found it. */
-    size_t pattern_size;
-    uint8_t pattern[];
 } throttle_t;
 
 /* The throttles that apply to one send. Valid while the mutex is held. */
@@ -72,7 +82,7 @@ bool trp_throttle_may_apply(const trp_runtime_t *runtime, const trp_destination_
 {
     uint64_t bits =
         throttle_bit(trp_destination_key(to)) | throttle_bit(throttle_sender_key(sender));
-    bits |= to->space == TRP_FLOW_TOPIC ? THROTTLE_PATTERNS : 0;
+    bits |= to->space == TRP_FLOW_TOPIC ? THROTTLE_ANY_TOPIC : 0;
     /* Relaxed: as in trp_is_throttled. */
     return to->space == TRP_FLOW_KEY ||
            (atomic_load_explicit(&runtime->throttled, memory_order_relaxed) & bits) != 0;
@@ -94,26 +104,9 @@ static void throttle_matches_add(throttle_matches_t *matches, throttle_t *thrott
     }
 }
 
-static trp_list_t *throttle_bucket(trp_throttles_t *throttles, uint64_t search_key)
+static void throttle_on_found(void *matches, trp_topic_entries_t *owner)
 {
-    return &throttles->searched[search_key / 2 % TRP_THROTTLE_BUCKETS];
-}
-
-static void throttle_search(trp_throttles_t *throttles, const trp_destination_t *to,
-                            uint64_t search_key, throttle_matches_t *matches)
-{
-    trp_list_t *bucket = throttle_bucket(throttles, search_key);
-    TRP_LIST_FOREACH (link, bucket) {
-        throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, searched_link);
-        const trp_view_t pattern = trp_view_make(throttle->pattern, throttle->pattern_size);
-        bool is_group = throttle->waiters.key != throttle->destination;
-        if (throttle->search_key == search_key &&
-            (throttle->is_queue_group ||
-             to->to != (is_group ? TROUPE_TO_SUBSCRIBERS : TROUPE_TO_GROUPS)) &&
-            (pattern.size == 0 || throttles->runtime->topics.matches(pattern, to->name))) {
-            throttle_matches_add(matches, throttle);
-        }
-    }
+    throttle_matches_add(matches, TRP_CONTAINER_OF(owner, throttle_t, topics));
 }
 
 static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *to, uint64_t sender,
@@ -126,22 +119,49 @@ static void throttle_match(trp_throttles_t *throttles, const trp_destination_t *
     throttle_matches_add(ret_matches, of_sender);
     throttle_matches_add(ret_matches,
                          to->to != TROUPE_TO_GROUPS ? throttle_find(throttles, key) : NULL);
-    if (to->space != TRP_FLOW_TOPIC) {
+    if (to->space == TRP_FLOW_TOPIC && throttles->index.len > 0) {
+        trp_topic_index_search(&throttles->index,
+                               &(trp_topic_search_t){to, key, throttle_on_found, ret_matches});
+    }
+}
+
+/* ---- the names of sets ----------------------------------------------------------------------- */
+
+/* The answers share the control lane with heartbeats, so their rate is bounded. */
+static trp_notice_request_t throttle_fetch(trp_throttles_t *throttles, throttle_fetch_t *fetch,
+                                           uint64_t now)
+{
+    static const trp_token_bucket_t notices = {.per_s = 4096, .burst = 1024};
+    if (!fetch->is_needed || now < fetch->due_at ||
+        !trp_token_bucket_take(&notices, &throttles->fetches, trp_topic_set_page_len(fetch->set),
+                               now)) {
+        return (trp_notice_request_t){0};
+    }
+    fetch->due_at = now + THROTTLE_REFETCH_NS;
+    return (trp_notice_request_t){fetch->from.node,
+                                  {.kind = TRP_NOTICE_FETCH,
+                                   .space = TRP_FLOW_SET,
+                                   .receiver = fetch->from.id,
+                                   .subject = fetch->set,
+                                   .credits = fetch->len}};
+}
+
+static void throttle_add_names(trp_dispatcher_t *d, throttle_t *throttle,
+                               const trp_notice_t *notice, trp_view_t text)
+{
+    throttle_fetch_t *fetch = &throttle->fetch;
+    if (!fetch->is_needed || notice->credits != fetch->len) {
         return;
     }
-    throttle_search(throttles, to, key, ret_matches);
-    for (uint64_t sizes = throttles->prefix_sizes; sizes != 0; sizes &= sizes - 1) {
-        const size_t size = (size_t)__builtin_ctzll(sizes);
-        if (size <= to->name.size) {
-            throttle_search(throttles, to, trp_hash_bytes(to->name.data, size, 0), ret_matches);
+    for (trp_destination_t by; trp_topic_set_next(&text, &by); fetch->len++) {
+        if (fetch->from.node == d->uid || by.space != TRP_FLOW_TOPIC ||
+            !trp_notice_ignores_topic(d, by.name)) {
+            trp_topic_index_add(&trp_runtime_core(d->runtime)->throttles.index, &throttle->topics,
+                                &by);
         }
     }
-    for (throttle_t *match = ret_matches->first; match != NULL; match = match->next_match) {
-        TRP_LIST_FOREACH (link, &match->credits.shared) {
-            const trp_shared_credit_t *shared = TRP_CONTAINER_OF(link, trp_shared_credit_t, link);
-            throttle_matches_add(ret_matches, throttle_find(throttles, shared->key));
-        }
-    }
+    fetch->is_needed = fetch->len < notice->members;
+    fetch->due_at = (notice->flags & TRP_NOTICE_PAGE_END) != 0 ? 0 : d->now + THROTTLE_REFETCH_NS;
 }
 
 /* ---- notices --------------------------------------------------------------------------------- */
@@ -150,15 +170,10 @@ static void throttle_free(trp_throttles_t *throttles, throttle_t *throttle)
 {
     (void)trp_map_remove(&throttles->by_key, throttle->waiters.key, NULL);
     trp_list_remove(&throttle->link);
-    trp_list_unlink(&throttle->searched_link);
+    trp_topic_index_remove(&throttles->index, &throttle->topics);
     trp_list_unlink(&throttle->unsettled_link);
     trp_credits_fini(&throttle->credits);
     trp_free(throttle);
-}
-
-static uint64_t throttle_bits(const throttle_t *throttle)
-{
-    return throttle->pattern_size > 0 ? THROTTLE_PATTERNS : throttle_bit(throttle->destination);
 }
 
 /* A throttle without receivers stays until all dispatchers have resumed their actors. */
@@ -184,7 +199,7 @@ static void throttle_settle(trp_throttles_t *throttles, throttle_t *throttle, ui
 }
 
 bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
-                          trp_throttle_waiters_t *ret_waiters)
+                          trp_throttle_waiters_t *ret_waiters, trp_notice_request_t *ret_fetch)
 {
     pthread_mutex_lock(&throttles->mutex);
     const bool has_unsettled = !trp_list_is_empty(&throttles->unsettled);
@@ -192,6 +207,7 @@ bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
         throttle_t *throttle =
             TRP_CONTAINER_OF(trp_list_pop_front(&throttles->unsettled), throttle_t, unsettled_link);
         *ret_waiters = throttle->waiters;
+        *ret_fetch = throttle_fetch(throttles, &throttle->fetch, now);
         throttle_settle(throttles, throttle, now);
     }
     pthread_mutex_unlock(&throttles->mutex);
@@ -212,12 +228,11 @@ bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d)
         throttle_t *throttle = TRP_CONTAINER_OF(link, throttle_t, link);
         trp_credits_expire(&throttle->credits, d);
         throttle_unsettle(throttles, throttle);
-        bits |= throttle_bits(throttle);
+        bits |= throttle->bit;
     }
     atomic_fetch_and(&throttles->runtime->throttled, bits | TRP_THROTTLED_MEMORY);
     throttles->is_swept = bits != 0;
     if (bits == 0) {
-        throttles->prefix_sizes = 0;
         trp_map_fini(&throttles->readers);
     }
     pthread_mutex_unlock(&throttles->mutex);
@@ -231,52 +246,40 @@ void trp_throttles_miss_sweep(trp_throttles_t *throttles)
     pthread_mutex_unlock(&throttles->mutex);
 }
 
-static void throttle_add_searched(trp_throttles_t *throttles, throttle_t *throttle)
-{
-    throttle->search_key = throttle->destination;
-    if (throttle->pattern_size > 0) {
-        size_t size = 0;
-        while (size < trp_min(throttle->pattern_size, THROTTLE_PREFIX_MAX) &&
-               throttle->pattern[size] != '*' && throttle->pattern[size] != '>') {
-            size++;
-        }
-        throttles->prefix_sizes |= UINT64_C(1) << size;
-        throttle->search_key = trp_hash_bytes(throttle->pattern, size, 0);
-    }
-    trp_list_push_back(throttle_bucket(throttles, throttle->search_key), &throttle->searched_link);
-}
-
 static throttle_t *throttle_add(trp_throttles_t *throttles, uint64_t key,
                                 const trp_destination_t *to, uint64_t now)
 {
     trp_runtime_t *runtime = throttles->runtime;
-    size_t pattern_size = to->space == TRP_FLOW_PATTERN ? to->name.size : 0;
-    bool may_add = throttles->by_key.len < THROTTLES_MAX && to->space != TRP_FLOW_KEY &&
-                   (pattern_size == 0 || runtime->topics.matches != NULL);
-    throttle_t *throttle = may_add ? trp_calloc(1, sizeof(*throttle) + pattern_size) : NULL;
+    bool may_add = throttles->by_key.len < THROTTLES_MAX && to->space != TRP_FLOW_KEY;
+    throttle_t *throttle = may_add ? trp_calloc(1, sizeof(*throttle)) : NULL;
     if (throttle == NULL ||
         trp_map_put(&throttles->by_key, key, (uintptr_t)throttle) != TROUPE_OK) {
         trp_free(throttle);
         return NULL;
     }
     throttle->waiters.key = key;
-    throttle->destination = trp_destination_key(to);
-    throttle->pattern_size = pattern_size;
-    trp_copy(throttle->pattern, to->name.data, pattern_size);
+    throttle->bit = to->space == TRP_FLOW_PATTERN || to->space == TRP_FLOW_SET
+                        ? THROTTLE_ANY_TOPIC
+                        : throttle_bit(trp_destination_key(to));
+    throttle->fetch = (throttle_fetch_t){.set = to->ref.id, .is_needed = to->space == TRP_FLOW_SET};
     trp_credits_init(&throttle->credits, runtime->uid, now);
     trp_list_push_back(&throttles->all, &throttle->link);
-    if (pattern_size > 0 || key != throttle->destination) {
-        throttle_add_searched(throttles, throttle);
+    if (to->space == TRP_FLOW_PATTERN || to->to != TROUPE_TO_SUBSCRIBERS) {
+        trp_topic_index_add(&throttles->index, &throttle->topics, to);
     }
-    atomic_fetch_or(&runtime->throttled, throttle_bits(throttle));
+    atomic_fetch_or(&runtime->throttled, throttle->bit);
     return throttle;
 }
 
-bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_notice_t *notice,
-                          trp_view_t name, uint64_t now)
+bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint64_t node,
+                          const trp_notice_t *notice, trp_view_t text)
 {
-    trp_destination_t to = {.space = notice->space, .ref.id = notice->subject, .name = name};
-    to.ref = to.space == TRP_FLOW_ACTOR ? (troupe_ref_t){node, notice->receiver} : to.ref;
+    const uint64_t now = trp_dispatcher_now(d);
+    const troupe_ref_t receiver = {node, notice->receiver};
+    trp_destination_t to = {notice->space, trp_group_audience(notice->group),
+                            .ref.id = notice->subject};
+    to.ref = to.space == TRP_FLOW_ACTOR ? receiver : to.ref;
+    to.name = to.space == TRP_FLOW_SET ? to.name : text;
     uint64_t key = trp_destination_key(&to);
     key = notice->group != 0 ? trp_hash_u64(key ^ notice->group) | 1 : key;
     pthread_mutex_lock(&throttles->mutex);
@@ -285,8 +288,12 @@ bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_n
         throttle = throttle_add(throttles, key, &to, now);
     }
     if (throttle != NULL) {
-        throttle->is_queue_group = (~notice->group & TRP_FLOW_QUEUE_GROUP) == 0;
-        trp_credits_update(&throttle->credits, node, notice, now);
+        throttle->fetch.from = notice->kind != TRP_NOTICE_LIFT ? receiver : throttle->fetch.from;
+        if (notice->kind == TRP_NOTICE_NAMES) {
+            throttle_add_names(d, throttle, notice, text);
+        } else {
+            trp_credits_update(&throttle->credits, node, notice, now);
+        }
         throttle_unsettle(throttles, throttle);
     }
     const bool was_swept = throttles->is_swept;
@@ -310,6 +317,7 @@ static void throttle_spend(throttle_t *throttle, bool is_reply, trp_spending_t *
 {
     const uint32_t index = trp_id_dispatcher(spending->payer.ref.id);
     trp_credits_t *credits = &throttle->credits;
+    credits->spent += spending->owed;
     if (trp_credits_left(credits) > 0) {
         credits->spent++;
         return;
@@ -343,6 +351,39 @@ void trp_throttle_spend(trp_throttles_t *throttles, const trp_destination_t *to,
         throttle_spend(match, spending->is_reply && match != matches.of_sender, spending);
     }
     pthread_mutex_unlock(&throttles->mutex);
+}
+
+static uint32_t throttle_turn_left(const throttle_t *throttle)
+{
+    return trp_inbox_reader.turn_key == throttle->waiters.key ? trp_inbox_reader.turn_left : 0;
+}
+
+static void throttle_charge(throttle_t *throttle, uint32_t len)
+{
+    throttle->credits.spent += len;
+    trp_inbox_reader.turn_left -= (uint32_t)trp_min(throttle_turn_left(throttle), len);
+}
+
+uint32_t trp_throttle_prepay(trp_runtime_t *runtime, const trp_destination_t *to, uint64_t sender)
+{
+    trp_throttles_t *throttles = &trp_runtime_core(runtime)->throttles;
+    throttle_matches_t matches;
+    if (!trp_throttle_may_apply(runtime, to, sender)) {
+        return 0;
+    }
+    pthread_mutex_lock(&throttles->mutex);
+    throttle_match(throttles, to, sender, &matches);
+    uint64_t len = matches.first != NULL ? THROTTLE_PREPAID_MAX : 0;
+    for (const throttle_t *match = matches.first; match != NULL; match = match->next_match) {
+        const int64_t left = trp_credits_left(&match->credits);
+        len = trp_min(len, trp_max(left > 0 ? (uint64_t)left : 0, throttle_turn_left(match)) /
+                               THROTTLE_PREPAID_SHARE);
+    }
+    for (throttle_t *match = matches.first; match != NULL; match = match->next_match) {
+        throttle_charge(match, (uint32_t)len);
+    }
+    pthread_mutex_unlock(&throttles->mutex);
+    return (uint32_t)len;
 }
 
 int64_t trp_throttle_left(trp_throttles_t *throttles, uint64_t key, uint32_t dispatcher)
@@ -386,10 +427,9 @@ bool trp_throttle_reader_waits(trp_throttles_t *throttles, const trp_payer_t *in
  * name of a congested inbox, it may send only as many messages as it has read. */
 static throttle_t *throttle_find_closed(const throttle_matches_t *matches)
 {
-    const uint64_t turn_key = trp_inbox_reader.turn_left > 0 ? trp_inbox_reader.turn_key : 0;
     trp_wait_root_t root;
     for (throttle_t *throttle = matches->first; throttle != NULL; throttle = throttle->next_match) {
-        if (throttle->waiters.key == turn_key || trp_credits_left(&throttle->credits) > 0) {
+        if (throttle_turn_left(throttle) > 0 || trp_credits_left(&throttle->credits) > 0) {
             continue;
         }
         int64_t floor = throttle == matches->of_sender ? 0 : -THROTTLE_CYCLE_SENDS;
@@ -440,10 +480,7 @@ troupe_err_t trp_throttle_wait(trp_throttles_t *throttles, const trp_destination
     }
     for (throttle_t *match = matches.first; closed == NULL && match != NULL;
          match = match->next_match) {
-        match->credits.spent++;
-        if (trp_inbox_reader.turn_left > 0 && trp_inbox_reader.turn_key == match->waiters.key) {
-            trp_inbox_reader.turn_left--;
-        }
+        throttle_charge(match, 1);
     }
     trp_inbox_reader.unanswered -= closed == NULL && matches.first != NULL ? 1 : 0;
     troupe_err_t err = throttles->is_closed ? TROUPE_ESTOPPED : TROUPE_EFULL;
@@ -483,9 +520,6 @@ void trp_throttles_init(trp_throttles_t *throttles, trp_runtime_t *runtime)
     (void)pthread_mutex_init(&throttles->mutex, NULL);
     trp_cond_init(&throttles->changed);
     trp_list_init(&throttles->all);
-    for (size_t i = 0; i < TRP_THROTTLE_BUCKETS; i++) {
-        trp_list_init(&throttles->searched[i]);
-    }
     trp_list_init(&throttles->unsettled);
 }
 

@@ -15,10 +15,10 @@
 #include <pthread.h>
 
 #include "actor/flow/credits.h"
+#include "actor/flow/topic_index.h"
 #include "base/list.h"
 #include "base/map.h"
-
-#define TRP_THROTTLE_BUCKETS 1024u
+#include "base/token_bucket.h"
 
 typedef struct trp_throttles {
     trp_runtime_t *runtime;
@@ -26,10 +26,8 @@ typedef struct trp_throttles {
     pthread_cond_t changed;
     trp_map_t by_key;
     trp_list_t all;
-    /* Throttles of patterns and groups, whose keys a sender cannot compute. A pattern is hashed by its prefix before
-     * the first wildcard, and a group by its topic. */
-    trp_list_t searched[TRP_THROTTLE_BUCKETS];
-    uint64_t prefix_sizes; /* One bit for each prefix length seen. */
+    trp_topic_index_t index;
+    trp_token_bucket_fill_t fetches;
     uint64_t searches;
     trp_list_t unsettled; /* Those with new notices. */
     trp_map_t readers;    /* Maps an inbox's id to the key that its reader had to wait for. */
@@ -43,10 +41,10 @@ void trp_throttles_init(trp_throttles_t *throttles, trp_runtime_t *runtime);
 void trp_throttles_close(trp_throttles_t *throttles);
 void trp_throttles_fini(trp_throttles_t *throttles);
 
-/* Applies a grant or a lift from a receiver on that node. Returns true if the caller must start the sweeps, or call
+/* Applies a notice from a receiver on that node. Returns true if the caller must start the sweeps, or call
  * trp_throttles_miss_sweep if it cannot. */
-bool trp_throttles_update(trp_throttles_t *throttles, uint64_t node, const trp_notice_t *notice,
-                          trp_view_t name, uint64_t now);
+bool trp_throttles_update(trp_throttles_t *throttles, trp_dispatcher_t *d, uint64_t node,
+                          const trp_notice_t *notice, trp_view_t text);
 void trp_throttles_miss_sweep(trp_throttles_t *throttles);
 /* Expires leases, and marks all throttles unsettled. Returns false if there are no throttles, which ends the sweeps. */
 bool trp_throttles_sweep(trp_throttles_t *throttles, trp_dispatcher_t *d);
@@ -56,15 +54,16 @@ typedef struct trp_throttle_waiters {
     uint64_t dispatchers[TRP_DISPATCHERS_MAX / 64]; /* One bit for each with paused actors. */
 } trp_throttle_waiters_t;
 
-/* Settles one throttle, and wakes its threads. False: none was left. */
+/* Settles one throttle, and wakes its threads. The caller sends `ret_fetch` unless its node is 0. False: none was left. */
 bool trp_throttles_settle(trp_throttles_t *throttles, uint64_t now,
-                          trp_throttle_waiters_t *ret_waiters);
+                          trp_throttle_waiters_t *ret_waiters, trp_notice_request_t *ret_fetch);
 
 /* A send of an actor. */
 typedef struct trp_spending {
     trp_payer_t payer;
     uint64_t sent_at; /* Its last send to a destination without credit, or 0. */
     bool is_reply;
+    uint32_t owed; /* Earlier sends to the destination that are charged with this one. */
     /* Results: */
     uint64_t short_key; /* A throttle that had no credit, or 0. */
     uint64_t wait_key;  /* The throttle to wait for, or 0. */

@@ -10,12 +10,16 @@
 #include "actor/flow/congestion.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
+#include "base/number.h"
 
 #define CHECK_LEN 16u /* Messages between two clock checks. */
 #define CHECK_LEN_TIMED 1u
 #define CHECK_LEN_FAST 48u /* The next step, if the first took less than FAST_NS. */
 #define FAST_NS 1000u      /* At that speed a check would add a tenth. */
-#define OVERTIME_SHARE 4u /* The part of a slice that all actors together may add to their turns. */
+/* All actors together may add 1/OVERTIME_PARTS of a slice to their turns for each runnable actor. A receiver can then keep
+ * up with many senders. */
+#define OVERTIME_PARTS 16u
+#define OVERTIME_PARTS_MIN 4u
 #define OVERTIME_FAST_NS 5000u /* After a shorter turn, overtime has fewer clock checks. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
@@ -240,7 +244,6 @@ static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_ac
                                                   uint32_t len)
 {
     trp_time_slices_t *slices = &trp_core(d)->slices;
-    const uint64_t limit_ns = slices->slice_ns / OVERTIME_SHARE;
     const uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
     if (turn > slices->pass_end) {
         slices->overtime_ns = 0;
@@ -248,7 +251,11 @@ static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_ac
         for (const troupe_actor_t *next = d->run_first; next != NULL; next = next->run_next) {
             slices->pass_end += 2;
         }
+        const uint64_t parts = trp_max((slices->pass_end - turn) / 2, OVERTIME_PARTS_MIN);
+        slices->overtime_max_ns =
+            slices->slice_ns * trp_min(parts, OVERTIME_PARTS) / OVERTIME_PARTS;
     }
+    const uint64_t limit_ns = slices->overtime_max_ns;
     const uint64_t used_ns = slices->overtime_ns;
     bool goes_on = used_ns < limit_ns && !trp_time_slice_is_over(slices, cell);
     const uint32_t step =
@@ -666,9 +673,12 @@ uint32_t trp_message_run_deliver(trp_dispatcher_t *d, troupe_actor_t *cell,
     }
     const trp_message_run_t all = *run;
     const uint32_t len = all.len < RUN_QUEUE_LEN ? all.len : RUN_QUEUE_LEN;
+    const uint32_t skipped =
+        trp_mailbox_is_plain(cell) ? 0 : trp_congestion_skip(d, cell, len, all.size);
     uint32_t queued = 0;
-    for (trp_message_t *message = NULL; queued < len && trp_mailbox_is_plain(cell) &&
-                                        (message = run_message(d, cell, &all)) != NULL;
+    for (trp_message_t *message = NULL;
+         queued < len && (trp_mailbox_is_plain(cell) || queued < skipped) &&
+         (message = run_message(d, cell, &all)) != NULL;
          queued++) {
         trp_copy(trp_message_extension(message) + 1, all.body + (size_t)queued * all.stride,
                  all.size);

@@ -37,8 +37,9 @@ typedef struct trp_time_slices {
     uint64_t began;        /* The start of the current activation, if it is long or timed. */
     uint64_t round_end;
     uint64_t overtime_ns; /* Overtime used in this pass through the run queue. */
-    uint64_t pass_end;    /* The `turn` at which that pass ends. */
-    uint32_t left;        /* Activations until the next clock check or the round's end. */
+    uint64_t overtime_max_ns;
+    uint64_t pass_end; /* The `turn` at which this pass ends. */
+    uint32_t left;     /* Activations until the next clock check or the round's end. */
     /* The watchdog reads these too. */
     _Atomic uint64_t turn; /* Even: idle; odd: inside an activation. */
     const trp_name_t *_Atomic name;

@@ -19,8 +19,10 @@
 #include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <troupe/error.h>
+#include <troupe/publish.h>
 #include <troupe/pubsub.h>
 
 #include "base/attr.h"
@@ -51,6 +53,12 @@ typedef struct trp_target_group {
     /* Hash chains by key, as indexes + 1. Element i has the head of the keys that are i modulo the length. */
     uint32_t chain_first, chain_next;
 } trp_target_group_t;
+
+static inline bool trp_group_is_queue(const trp_atom_t *name)
+{
+    return name->size >= strlen(TROUPE_QUEUE_GROUP) &&
+           memcmp(name->bytes, TROUPE_QUEUE_GROUP, strlen(TROUPE_QUEUE_GROUP)) == 0;
+}
 
 typedef struct trp_snapshot {
     _Atomic uint32_t refs;

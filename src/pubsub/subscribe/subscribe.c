@@ -67,6 +67,40 @@ void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, b
     }
 }
 
+static trp_paced_subscription_t subscribe_describe(const trp_route_cache_t *cache,
+                                                   const trp_subscription_t *subscription)
+{
+    const trp_atom_t *name = subscription->name;
+    trp_paced_subscription_t paced = {
+        .by = {name->space == TRP_SPACE_PATTERN ? TRP_FLOW_PATTERN : TRP_FLOW_TOPIC,
+               .name = trp_atom_view(name)}};
+    if (subscription->group != NULL) {
+        const trp_route_cache_topic_t *topic =
+            trp_route_cache_at(cache, name->id, name->generation);
+        const trp_target_group_t *group =
+            topic != NULL ? trp_snapshot_group(topic->targets, subscription->group->id) : NULL;
+        paced.by.to = trp_group_is_queue(subscription->group) ? TROUPE_TO_ALL : TROUPE_TO_GROUPS;
+        paced.group = trp_atom_view(subscription->group);
+        paced.members = group != NULL ? group->weight : UINT32_MAX;
+    }
+    return paced;
+}
+
+bool trp_pubsub_shard_walk_fn(trp_dispatcher_t *d, uint64_t id, trp_paced_subscription_fn visit,
+                              void *context)
+{
+    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const trp_subscription_t *at = shard != NULL ? trp_subscription_first(&shard->cache, id) : NULL;
+    for (; at != NULL; at = at->actor_next) {
+        const trp_paced_subscription_t paced = subscribe_describe(&shard->cache, at);
+        if (at->slow == TROUPE_SLOW_MAILBOX && at->name->space != TRP_SPACE_PATH &&
+            !visit(context, &paced)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
                            const trp_acked_message_t *acked)
 {

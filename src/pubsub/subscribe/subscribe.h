@@ -21,6 +21,8 @@ bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
 /* The runtime's: an actor of this dispatcher has ended. */
 void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id);
 void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
+bool trp_pubsub_shard_walk_fn(trp_dispatcher_t *d, uint64_t id, trp_paced_subscription_fn visit,
+                              void *context);
 void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard);
 
 #endif

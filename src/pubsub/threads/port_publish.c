@@ -32,18 +32,23 @@ typedef struct port_publish {
     trp_port_publisher_t *publisher;
 } port_publish_t;
 
+static TRP_ALWAYS_INLINE bool port_is_new_topic(const trp_port_publisher_t *publisher,
+                                                const port_publish_t *publish)
+{
+    if (publish->name.size > 0) {
+        return !trp_view_equal(publish->name, trp_view_make(publisher->name, publisher->name_size));
+    }
+    return publish->handle.id != publisher->handle.id ||
+           publish->handle.generation != publisher->handle.generation;
+}
+
 /* With the mutex held. The name of a handle goes into the record, because the handle may be closed before the record is
  * published. */
 static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_publish_t *publish,
                                    bool *ret_is_new)
 {
     trp_view_t name = publish->name;
-    if (name.size > 0) {
-        *ret_is_new = !trp_view_equal(name, trp_view_make(publisher->name, publisher->name_size));
-    } else {
-        *ret_is_new = publish->handle.id != publisher->handle.id ||
-                      publish->handle.generation != publisher->handle.generation;
-    }
+    *ret_is_new = port_is_new_topic(publisher, publish);
     if (TRP_LIKELY(!*ret_is_new)) {
         return TROUPE_OK;
     }
@@ -61,6 +66,7 @@ static troupe_err_t port_set_topic(trp_port_publisher_t *publisher, const port_p
     trp_copy(publisher->name, name.data, name.size);
     publisher->name_size = name.size;
     publisher->handle = publish->handle;
+    publisher->prepaid = 0;
     trp_intern_unref(&pubsub->names, &interned);
     return TROUPE_OK;
 }
@@ -96,6 +102,22 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
     trp_prefetch_write((const void *)((uintptr_t)at + PORT_PREFETCH_SIZE));
     buffer->size += (size_t)(at - begin);
     buffer->weight += (size_t)(at - begin);
+}
+
+/* With the mutex held. Pays in advance from the second publish in a row to one topic. */
+static TRP_NOINLINE bool port_is_prepaid(trp_port_publisher_t *publisher,
+                                         const port_publish_t *publish)
+{
+    const trp_destination_t to = {TRP_FLOW_TOPIC,
+                                  .name = trp_view_make(publisher->name, publisher->name_size)};
+    if (publish->options != NULL || port_is_new_topic(publisher, publish)) {
+        return false;
+    }
+    if (publisher->prepaid == 0) {
+        publisher->prepaid =
+            trp_throttle_prepay(publisher->runtime, &to, trp_port_actor(publisher));
+    }
+    return publisher->prepaid > 0 && publisher->prepaid-- > 0;
 }
 
 /* Waits for the credit of slow subscribers. With `is_refused`, it only notes what the descriptor is to wait for. */
@@ -178,7 +200,8 @@ static troupe_err_t port_write(void *context, uint64_t deadline_ns)
     bool is_new = false;
     pthread_mutex_lock(&publisher->mutex);
     troupe_err_t err = port_await_room(publisher, deadline_ns);
-    if (trp_is_throttled(publisher->runtime) && err == TROUPE_OK) {
+    if (trp_is_throttled(publisher->runtime) && err == TROUPE_OK &&
+        !port_is_prepaid(publisher, publish)) {
         pthread_mutex_unlock(&publisher->mutex);
         err = port_pace(publish, deadline_ns, false);
         pthread_mutex_lock(&publisher->mutex);
@@ -238,7 +261,8 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
     troupe_err_t err =
         trp_publish_headers_encode(options->headers, options->headers_len, headers, &with.headers);
     if (err == TROUPE_OK &&
-        publish.body.size + trp_port_pad(with.headers.size) > TRP_PORT_INLINE_MAX) {
+        (publish.body.size + trp_port_pad(with.headers.size) > TRP_PORT_INLINE_MAX ||
+         with.headers.size > TRP_INLINE_HEADERS_MAX)) {
         if (trp_is_throttled(runtime) && !options->never_wait) {
             const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
             err = trp_handle_try(&port->handle, timeout_ms, port_await_memory, &publish);

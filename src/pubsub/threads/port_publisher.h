@@ -83,6 +83,7 @@ typedef struct trp_port_publisher {
     bool is_reminded; /* The actor has a message that makes it drain. Only the actor uses this. */
     bool is_over;     /* Closed or stopped. */
     troupe_topic_t handle; /* That `name` is of; generation 0: none. */
+    uint32_t prepaid;      /* Publishes to `name`, without options, that have their credit. */
     size_t name_size;      /* Of the last record's topic. */
     uint8_t name[TRP_ATOM_SIZE_MAX];
     struct trp_port_publisher *self; /* The args of the spawn. */

@@ -14,7 +14,10 @@
 #include "support/check.h"
 
 #define WAIT_MS ((uint32_t)(10000 * check_slowness()))
-#define TOPICS 40u
+#define TOPICS 700u /* Their names need more than one fetch. */
+#define USED_TOPICS 40u
+#define MEMORY_SIZE ((size_t)64 << 20)
+#define SENDS 10000u
 #define REQUESTS 8u
 
 static troupe_node_t *nodes[2];
@@ -31,6 +34,10 @@ static void start(void)
         options.seeds = (troupe_string_list_t){&seed, i};
         options.dispatchers = 2;
         options.flow_stall_ms = 600000;
+        options.link_stall_ms = 600000;
+        options.memory_size_max = MEMORY_SIZE;
+        options.link_window = 128 << 10;
+        options.link_queue_size_max = 1 << 20;
         REQUIRE_OK(troupe_node_create(&options, &nodes[i]));
         REQUIRE_OK(troupe_node_start(nodes[i]));
         REQUIRE_OK(troupe_node_wait_up(nodes[i], WAIT_MS));
@@ -70,39 +77,195 @@ static troupe_letter_t *receive(troupe_inbox_t *inbox)
 
 /* ---- credit ---------------------------------------------------------------------------------- */
 
-static bool has_credit(trp_destination_t to)
+static const char *topic_name(const char *first, uint32_t number)
 {
-    return trp_throttle_is_open(&trp_runtime_core(trp_node_runtime(nodes[0]))->throttles, &to, 0);
+    static char name[256];
+    (void)snprintf(name, sizeof(name), "%s.%0200u", first, number);
+    return name;
 }
 
-static void the_topics_of_a_full_receiver_share_its_credit(void)
+static trp_throttles_t *throttles(void)
 {
-    troupe_topic_t topics[TOPICS];
-    uint64_t sent = 0;
-    start();
+    return &trp_runtime_core(trp_node_runtime(nodes[0]))->throttles;
+}
+
+static bool has_credit(const char *name)
+{
+    const trp_destination_t to = {TRP_FLOW_TOPIC, TROUPE_TO_ALL,
+                                  .name = trp_view_from_string(name)};
+    return trp_throttle_is_open(throttles(), &to, 0);
+}
+
+static uint32_t open_topics(void)
+{
+    uint32_t len = 0;
     for (uint32_t i = 0; i < TOPICS; i++) {
-        char name[16];
-        (void)snprintf(name, sizeof(name), "topic.%u", i);
-        topics[i] = subscribe(inboxes[1], name, NULL);
+        len += has_credit(topic_name("topic", i)) ? 1 : 0;
     }
-    (void)subscribe(inboxes[0], "topic.other", NULL);
-    const trp_destination_t receiver = {TRP_FLOW_ACTOR, .ref = troupe_inbox_ref(inboxes[1])};
-    const uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(WAIT_MS);
-    for (uint32_t i = 0, refused = 0; refused < TOPICS || has_credit(receiver); i++) {
+    return len;
+}
+
+static size_t throttles_len(void)
+{
+    pthread_mutex_lock(&throttles()->mutex);
+    const size_t len = throttles()->by_key.len;
+    pthread_mutex_unlock(&throttles()->mutex);
+    return len;
+}
+
+static void subscribe_all(troupe_inbox_t *inbox, bool is_pattern, const char *group)
+{
+    for (uint32_t i = 0; i < TOPICS; i++) {
+        const uint32_t number = inbox == inboxes[1] ? i : TOPICS - 1 - i;
+        const troupe_subscribe_options_t options = {.size = sizeof(options),
+                                                    .cluster = i == TOPICS - 1,
+                                                    .timeout_ms = WAIT_MS,
+                                                    .group = group,
+                                                    .group_size =
+                                                        group != NULL ? strlen(group) : 0};
+        REQUIRE_OK(is_pattern
+                       ? troupe_inbox_subscribe_pattern(inbox, topic_name("*", number), &options)
+                       : troupe_inbox_subscribe(inbox, topic_name("topic", number), &options));
+    }
+}
+
+/* Two inboxes read nothing. Publishes to a few of their topics must come to close all of them. */
+static void check_sets(bool is_pattern, const char *group, bool is_different)
+{
+    const troupe_publish_options_t options = {.size = sizeof(options), .to = TROUPE_TO_ALL};
+    troupe_topic_t topics[USED_TOPICS];
+    troupe_inbox_t *second = NULL;
+    start();
+    REQUIRE_OK(troupe_inbox_open(nodes[1], NULL, &second));
+    subscribe_all(inboxes[1], is_pattern, group);
+    subscribe_all(second, is_pattern, group);
+    if (is_different) {
+        (void)subscribe(inboxes[0], "extra", group);
+        (void)subscribe(second, "extra", group);
+    }
+    for (uint32_t i = 0; i < USED_TOPICS; i++) {
+        const char *name = topic_name("topic", i);
+        REQUIRE_OK(troupe_topic_open(nodes[0], name, strlen(name), NULL, &topics[i]));
+    }
+    const uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(2 * WAIT_MS);
+    for (uint32_t i = 0; troupe_port_publish_with(port, topics[i % USED_TOPICS], &options,
+                                                  TROUPE_TYPE_BYTES, bytes, 3500, 1) == TROUPE_OK ||
+                         open_topics() > 0;
+         i++) {
         REQUIRE(trp_clock_now() < end_ns);
-        const bool is_sent =
-            troupe_port_publish_with(port, topics[i % TOPICS], NULL, TROUPE_TYPE_BYTES, &sent,
-                                     sizeof(sent), 1) == TROUPE_OK;
-        sent += is_sent ? 1 : 0;
-        refused = is_sent ? 0 : refused + 1;
     }
-    CHECK_OK(troupe_port_publish(port, "topic.other", TROUPE_TYPE_BYTES, "", 0, WAIT_MS));
-    for (uint64_t i = 0; i < sent; i++) {
+    CHECK_EVENTUALLY(throttles_len() <= 9, WAIT_MS); /* One inbox may not have needed a set. */
+    CHECK(has_credit(topic_name("topic", TOPICS)));
+    CHECK(has_credit(topic_name("topic.deeper", 0)));
+    troupe_inbox_close(&second);
+    if (!is_pattern && group == NULL) {
+        CHECK_OK(troupe_inbox_unsubscribe(inboxes[1], topic_name("topic", TOPICS - 1), NULL));
+        CHECK_EVENTUALLY(has_credit(topic_name("topic", TOPICS - 1)), WAIT_MS);
+    }
+    troupe_inbox_close(&inboxes[1]);
+    CHECK_EVENTUALLY(open_topics() == TOPICS, WAIT_MS);
+    finish();
+}
+
+static void one_credit_limits_all_topics_of_full_receivers(void)
+{
+    check_sets(false, NULL, false);
+}
+
+static void one_credit_limits_all_their_patterns(void)
+{
+    check_sets(true, NULL, false);
+}
+
+static void one_credit_limits_all_topics_of_a_full_group(void)
+{
+    check_sets(false, "workers", false);
+}
+
+static void members_with_different_topics_limit_their_group(void)
+{
+    check_sets(false, "workers", true);
+}
+
+/* Uncounted, they would fill the memory before the inbox had enough messages to set a limit. */
+static void headers_count_in_a_backlog(void)
+{
+    for (size_t size = 1900; size < TROUPE_PUBLISH_HEADERS_SIZE_MAX; size *= 4) {
+        const troupe_header_t header = {TROUPE_TEXT("name"), {bytes, size}};
+        const troupe_publish_options_t options = {
+            .size = sizeof(options), .headers = &header, .headers_len = 1};
+        start();
+        const troupe_topic_t topic = subscribe(inboxes[1], "news", NULL);
+        const uint64_t end_ns = trp_clock_now() + trp_clock_from_ms(WAIT_MS);
+        while (has_credit("news")) {
+            REQUIRE(trp_clock_now() < end_ns);
+            (void)!troupe_port_publish_with(port, topic, &options, TROUPE_TYPE_BYTES, "", 0, 1);
+        }
+        finish();
+    }
+}
+
+/* ---- a full link ----------------------------------------------------------------------------- */
+
+static troupe_err_t flooder_send(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
+{
+    CHECK_OK(troupe_tell(self, troupe_inbox_ref(inboxes[1]), TROUPE_TYPE_BYTES, bytes, 300));
+    return ++*(uint32_t *)state < SENDS
+               ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
+               : TROUPE_OK;
+}
+
+static troupe_err_t flooder_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message TRP_UNUSED)
+{
+    return flooder_send(self, state, NULL);
+}
+
+static void receive_and_free(uint32_t len)
+{
+    for (uint32_t i = 0; i < len; i++) {
         troupe_letter_t *letter = receive(inboxes[1]);
-        REQUIRE(memcmp(troupe_letter_message(letter)->body, &i, sizeof(i)) == 0);
         troupe_letter_free(&letter);
     }
-    CHECK_OK(troupe_port_publish_with(port, topics[0], NULL, TROUPE_TYPE_BYTES, "", 0, WAIT_MS));
+}
+
+static void a_link_resumes_its_senders_while_the_intake_waits(void)
+{
+    static const troupe_behavior_t flooder = {.size = sizeof(flooder),
+                                              .state_size = sizeof(uint32_t),
+                                              .init = flooder_send,
+                                              .receive = flooder_receive};
+    start();
+    (void)subscribe(inboxes[1], "linked", NULL);
+    trp_depot_t *depot = trp_node_runtime(nodes[0])->depot;
+    REQUIRE(trp_depot_charge(depot, MEMORY_SIZE / 4 * 3, false));
+    REQUIRE_OK(troupe_node_spawn(nodes[0], &flooder, NULL, NULL));
+    receive_and_free(SENDS);
+    trp_depot_discharge(depot, MEMORY_SIZE / 4 * 3);
+    finish();
+}
+
+static void *reply_often(void *context)
+{
+    for (uint32_t i = 0; i < 40; i++) {
+        CHECK_OK(troupe_inbox_reply(inboxes[0], troupe_inbox_ref(inboxes[1]), TROUPE_TYPE_BYTES,
+                                    bytes, 60000, WAIT_MS));
+    }
+    return context;
+}
+
+static void threads_that_compete_for_a_link_all_wait(void)
+{
+    pthread_t threads[16];
+    start();
+    (void)subscribe(inboxes[1], "linked", NULL);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(threads); i++) {
+        REQUIRE(pthread_create(&threads[i], NULL, reply_often, NULL) == 0);
+    }
+    receive_and_free(40 * TRP_ARRAY_LEN(threads));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(threads); i++) {
+        (void)pthread_join(threads[i], NULL);
+    }
     finish();
 }
 
@@ -193,7 +356,13 @@ static void a_reply_leaves_although_its_batch_never_ends(void)
 }
 
 static const check_case_t cases[] = {
-    CHECK_CASE(the_topics_of_a_full_receiver_share_its_credit),
+    CHECK_CASE(one_credit_limits_all_topics_of_full_receivers),
+    CHECK_CASE(one_credit_limits_all_their_patterns),
+    CHECK_CASE(one_credit_limits_all_topics_of_a_full_group),
+    CHECK_CASE(members_with_different_topics_limit_their_group),
+    CHECK_CASE(headers_count_in_a_backlog),
+    CHECK_CASE(a_link_resumes_its_senders_while_the_intake_waits),
+    CHECK_CASE(threads_that_compete_for_a_link_all_wait),
     CHECK_CASE(headers_survive_every_route_at_the_edges_of_cells),
     CHECK_CASE(a_reply_leaves_although_its_batch_never_ends),
 };

@@ -233,7 +233,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
     const uint8_t with_credit =
-        (capabilities & TRP_LINK_CAP_SHARED_CREDIT) != 0 ? TRP_NOTICES_SHARED : TRP_NOTICES_CREDITS;
+        (capabilities & TRP_LINK_CAP_TOPIC_SETS) != 0 ? TRP_NOTICES_SETS : TRP_NOTICES_CREDITS;
     atomic_store(&peer->notice_level, (capabilities & TRP_LINK_CAP_CREDITS) != 0 ? with_credit
                                       : (capabilities & TRP_LINK_CAP_NOTICES) != 0
                                           ? TRP_NOTICES_PAUSES

@@ -145,28 +145,27 @@ static TRP_ALWAYS_INLINE bool deliver_tell(const deliver_state_t *delivery, cons
     return true;
 }
 
-/* The only subscriber here of a placed publish, or NULL. If its mailbox would drop the message or limit the sender,
- * the pub/sub module delivers it, so that the dead letter or the notice names the topic. */
+/* The only subscriber here of a placed publish, or NULL. */
 static TRP_ALWAYS_INLINE troupe_actor_t *deliver_subscriber(const deliver_state_t *delivery,
                                                             const uint8_t *at)
 {
     const trp_link_topic_hooks_t *hooks = &delivery->outbox->link->topics;
     const uint32_t topic = trp_frame_scan_placed_topic(trp_load_le64(at + 8));
-    troupe_actor_t *cell =
-        hooks->direct != NULL ? hooks->direct(hooks->context, delivery->d, topic) : NULL;
-    return cell == NULL || TRP_LIKELY(trp_mailbox_is_plain(cell)) ||
-                   ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_CONGESTED)) == 0 &&
-                    !trp_mailbox_is_full(cell))
-               ? cell
-               : NULL;
+    return hooks->direct != NULL ? hooks->direct(hooks->context, delivery->d, topic) : NULL;
 }
 
+/* If the mailbox would drop the message or limit the sender, the pub/sub module delivers it, so that the dead letter or the
+ * notice names the topic. */
 static TRP_ALWAYS_INLINE bool deliver_publish(const deliver_state_t *delivery, const uint8_t *at,
                                               troupe_actor_t *cell, trp_view_t body,
                                               trp_view_t headers)
 {
+    const bool is_open =
+        cell != NULL && (TRP_LIKELY(trp_mailbox_is_plain(cell)) ||
+                         ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_CONGESTED)) == 0 &&
+                          !trp_mailbox_is_full(cell)));
     trp_message_t *message =
-        cell != NULL ? deliver_message(delivery, at, cell->id, body, headers) : NULL;
+        is_open ? deliver_message(delivery, at, cell->id, body, headers) : NULL;
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
@@ -181,6 +180,7 @@ static TRP_NOINLINE void deliver_with_trailer(deliver_state_t *delivery, const u
 {
     trp_link_trailer_t trailer;
     if (body.size > TRP_ENVELOPE_IN_INLINE_MAX || !trp_wire_take_trailer(&body, &trailer) ||
+        trailer.headers.size > TRP_INLINE_HEADERS_MAX ||
         !deliver_is_plain(delivery, at, body.size) ||
         !deliver_publish(delivery, at, deliver_subscriber(delivery, at), body, trailer.headers)) {
         deliver_other(delivery, at);
@@ -220,6 +220,7 @@ static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
     const bool is_tell = run->origin == TRP_RECEIVED;
     trp_dispatcher_t *d = delivery->d;
     troupe_actor_t *cell = is_tell ? trp_cell_find(d, target) : deliver_subscriber(delivery, at);
+    const uint32_t counted = cell != NULL && (cell->flags & TRP_CELL_CONGESTED) == 0 ? 1 : 0;
     const uint32_t len = cell != NULL && !trp_id_is_ask(run->sender.id)
                              ? trp_message_run_deliver(d, cell, run, !delivery->is_over)
                              : 0;
@@ -231,7 +232,7 @@ static uint32_t deliver_some(const deliver_state_t *delivery, const uint8_t *at,
         trp_balance_expand_many(d, len);
     }
     if (!is_tell && hooks->delivered != NULL) {
-        hooks->delivered(hooks->context, d, trp_frame_scan_placed_topic(target), len - 1);
+        hooks->delivered(hooks->context, d, trp_frame_scan_placed_topic(target), len - counted);
     }
     return len;
 }
