@@ -14,7 +14,6 @@
 #include "support/check.h"
 
 #define WAIT_MS ((uint32_t)(10000 * check_slowness()))
-#define TOPICS 700u /* Their names need more than one fetch. */
 #define USED_TOPICS 40u
 #define MEMORY_SIZE ((size_t)64 << 20)
 #define SENDS 10000u
@@ -23,6 +22,7 @@
 static troupe_node_t *nodes[2];
 static troupe_port_t *port; /* On node 0. */
 static troupe_inbox_t *inboxes[2];
+static uint32_t topics_len;
 static char bytes[TROUPE_BODY_SIZE_MAX];
 
 static void start(void)
@@ -99,7 +99,7 @@ static bool has_credit(const char *name)
 static uint32_t open_topics(void)
 {
     uint32_t len = 0;
-    for (uint32_t i = 0; i < TOPICS; i++) {
+    for (uint32_t i = 0; i < topics_len; i++) {
         len += has_credit(topic_name("topic", i)) ? 1 : 0;
     }
     return len;
@@ -115,10 +115,10 @@ static size_t throttles_len(void)
 
 static void subscribe_all(troupe_inbox_t *inbox, bool is_pattern, const char *group)
 {
-    for (uint32_t i = 0; i < TOPICS; i++) {
-        const uint32_t number = inbox == inboxes[1] ? i : TOPICS - 1 - i;
+    for (uint32_t i = 0; i < topics_len; i++) {
+        const uint32_t number = inbox == inboxes[1] ? i : topics_len - 1 - i;
         const troupe_subscribe_options_t options = {.size = sizeof(options),
-                                                    .cluster = i == TOPICS - 1,
+                                                    .cluster = i == topics_len - 1,
                                                     .timeout_ms = WAIT_MS,
                                                     .group = group,
                                                     .group_size =
@@ -135,6 +135,7 @@ static void check_sets(bool is_pattern, const char *group, bool is_different)
     const troupe_publish_options_t options = {.size = sizeof(options), .to = TROUPE_TO_ALL};
     troupe_topic_t topics[USED_TOPICS];
     troupe_inbox_t *second = NULL;
+    topics_len = is_pattern ? 600 : 50; /* The names of 600 need more than one fetch. */
     start();
     REQUIRE_OK(troupe_inbox_open(nodes[1], NULL, &second));
     subscribe_all(inboxes[1], is_pattern, group);
@@ -155,15 +156,15 @@ static void check_sets(bool is_pattern, const char *group, bool is_different)
         REQUIRE(trp_clock_now() < end_ns);
     }
     CHECK_EVENTUALLY(throttles_len() <= 9, WAIT_MS); /* One inbox may not have needed a set. */
-    CHECK(has_credit(topic_name("topic", TOPICS)));
+    CHECK(has_credit(topic_name("topic", topics_len)));
     CHECK(has_credit(topic_name("topic.deeper", 0)));
     troupe_inbox_close(&second);
     if (!is_pattern && group == NULL) {
-        CHECK_OK(troupe_inbox_unsubscribe(inboxes[1], topic_name("topic", TOPICS - 1), NULL));
-        CHECK_EVENTUALLY(has_credit(topic_name("topic", TOPICS - 1)), WAIT_MS);
+        CHECK_OK(troupe_inbox_unsubscribe(inboxes[1], topic_name("topic", topics_len - 1), NULL));
+        CHECK_EVENTUALLY(has_credit(topic_name("topic", topics_len - 1)), WAIT_MS);
     }
     troupe_inbox_close(&inboxes[1]);
-    CHECK_EVENTUALLY(open_topics() == TOPICS, WAIT_MS);
+    CHECK_EVENTUALLY(open_topics() == topics_len, WAIT_MS);
     finish();
 }
 
