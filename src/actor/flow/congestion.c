@@ -29,6 +29,7 @@
 #define CONGESTION_TICKS 8u
 #define CONGESTION_TICK_MIN_NS TRP_NS_PER_MS
 #define CONGESTION_TICK_NS (50 * TRP_NS_PER_MS)
+#define CONGESTION_NOTICE_NS UINT64_C(50000)          /* At least this much for each source. */
 #define CONGESTION_TICK_IDLE_NS (400 * TRP_NS_PER_MS) /* Without sources and without progress. */
 #define CONGESTION_LOW_NS (100 * TRP_NS_PER_MS)       /* This long below half the limit lifts it. */
 #define CONGESTION_ROOT_NS (300 * TRP_NS_PER_MS)      /* How long a reader's wait stays valid. */
@@ -343,12 +344,13 @@ static void congestion_serve_sources(trp_dispatcher_t *d, trp_congestion_t *cong
 
 static void congestion_arm(trp_dispatcher_t *d, trp_congestion_t *congestion, uint64_t tick_ns)
 {
-    uint64_t max_ns = trp_min(CONGESTION_TICK_NS, trp_clock_from_ms(d->runtime->options.stall_ms) /
-                                                      CONGESTION_RENEWALS);
+    const uint64_t max_ns = trp_clock_from_ms(d->runtime->options.stall_ms) / CONGESTION_RENEWALS;
+    const uint64_t limiting_ns = trp_max(trp_min(tick_ns, CONGESTION_TICK_NS),
+                                         congestion->sources.credited_len * CONGESTION_NOTICE_NS);
     congestion->tick_ns =
         trp_sources_is_empty(&congestion->sources)
             ? trp_max(trp_min(tick_ns, CONGESTION_TICK_IDLE_NS), CONGESTION_TICK_NS)
-            : trp_max(trp_min(tick_ns, max_ns), CONGESTION_TICK_MIN_NS);
+            : trp_max(trp_min(limiting_ns, max_ns), CONGESTION_TICK_MIN_NS);
     trp_alarm_set(d, &congestion->alarm, d->now + congestion->tick_ns);
 }
 

@@ -18,9 +18,10 @@
 #include "base/thread.h"
 #include "base/tsan.h"
 
-#define ROUND_ACTIVATIONS 64u          /* Between two checks of channels, timers and sockets. */
-#define ROUND_CHECK 8u                 /* Activations before the first clock check. */
-#define DRAIN_LEN 256u                 /* Entries taken from one channel in a round. */
+#define ROUND_ACTIVATIONS 64u /* Between two checks of channels, timers and sockets. */
+#define ROUND_CHECK 8u        /* Activations before the first clock check. */
+#define DRAIN_LEN 256u        /* Entries taken from one channel in a round. */
+#define DRAIN_FLOOD_WEIGHT (16 * TRP_BACKLOG_HIGH)
 #define DRAIN_AHEAD 16u                /* Prefetch distance. */
 #define DRAIN_LEN_BUSY 64u             /* DRAIN_LEN while the dispatcher is behind. */
 #define POLL_PERIOD_NS UINT64_C(50000) /* The socket polling period while busy. */
@@ -222,6 +223,8 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     trp_core(d)->should_spin = trp_core(d)->should_spin || from < d->runtime->len;
     uint32_t len = ready < len_max ? ready : len_max;
     size_t backlog_max = backlog_mark(d, len_max);
+    /* Congested mail counts here, or a flood of frames would hold up the alarms that limit it. */
+    const size_t flood_mark = d->backlog + DRAIN_FLOOD_WEIGHT;
     trp_channel_prefetch(channel, len);
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
         trp_prefetch_write(trp_channel_peek(channel, i)); /* The append writes `next`. */
@@ -247,7 +250,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
                 prefetched = channel_prefetch_entities(d, channel, i, len);
             }
             trp_deliver_other(d, message);
-            len = channel_is_paused(d, from) ? i + 1 : len;
+            len = channel_is_paused(d, from) || d->backlog > flood_mark ? i + 1 : len;
         } else {
             const bool is_row = message->target == last && last != refused;
             last = message->target;
