@@ -191,6 +191,8 @@ static void check_queues_of_dead_members(size_t size)
     troupe_stats_t stats = {.size = sizeof(stats)};
     troupe_probe_t *probes[5];
     REQUIRE_OK(troupe_sim_create(&options, &sim));
+    /* For a near peer, a thread's sends are refused before the queue has reached its share. */
+    REQUIRE_OK(troupe_sim_delay(sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, 1));
     REQUIRE_OK(troupe_sim_start_all(sim));
     for (uint32_t i = 0; i < options.nodes; i++) {
         REQUIRE_OK(troupe_sim_probe(sim, i, &probes[i]));
