@@ -52,7 +52,8 @@ const trp_option_t *trp_option_find(const char *key)
 {
     TRP_ASSERT(key != NULL);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
-        if (strcmp(option_table[i].about.key, key) == 0) {
+        const char *own = option_table[i].about.key;
+        if (own[0] == key[0] && strcmp(own, key) == 0) {
             return &option_table[i];
         }
     }
