@@ -122,16 +122,18 @@ anchors() {
 
 links_lead_somewhere() {
     local file link path fragment
+    local -A known
     for file in ./*.md docs/*.md docs/*/*.md docs/reference/wire/*.md; do
         while read -r link; do
             case $link in http*) continue ;; esac
             path=${link%%#*}
             fragment=
             [ "$path" = "$link" ] || fragment=${link#*#}
-            path=${path:+$(dirname "$file")/$path}
+            path=${path:+${file%/*}/$path}
             path=${path:-$file}
             [ -e "$path" ] || { fail "$file: $link leads nowhere" && continue; }
-            [ -z "$fragment" ] || anchors "$path" | grep -qx -- "$fragment" || fail "$file: $link: no such heading"
+            [ -n "$fragment" ] || continue
+            [[ " ${known[$path]:=$(anchors "$path" | tr '\n' ' ')}" = *" $fragment "* ]] || fail "$file: $link: no such heading"
         done < <(sed '/^```/,/^```/d; /^    /d; s/`[^`]*`//g' "$file" | grep -o '\](\([^)]*\))' | sed 's/^](//; s/)$//')
     done
 }

@@ -96,11 +96,6 @@ static void check_echo(int client)
     CHECK_EQ_I64(client_receive(client, body, sizeof(body)), 4);
 }
 
-static void wait_ms(uint32_t ms)
-{
-    (void)CHECK_WAIT(false, ms);
-}
-
 /* Whether the server has taken the connection for good: it answers. */
 static bool is_served(int client)
 {
@@ -121,7 +116,7 @@ static void who_is_silent_for_too_long_is_sent_away_and_who_speaks_stays(void)
     for (uint64_t end = check_now_ms() + STAGE_PATIENCE_MS;
          check_now_ms() < end && atomic_load(&record.book.closed) == 0;) {
         check_echo(speaking);
-        wait_ms(100);
+        check_pause(100);
     }
     CHECK_TRUE(client_is_closed(silent));
     CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_IDLE);
@@ -197,7 +192,7 @@ static void a_stream_without_an_idle_time_may_be_silent(void)
     lobby_start(&lobby);
     int client = client_connect(&lobby);
     check_echo(client);
-    wait_ms(2000);
+    check_pause(2000);
     check_echo(client);
     (void)close(client);
     finish();
@@ -217,7 +212,7 @@ static void a_frame_that_drips_in_ends_the_session(void)
          check_now_ms() < end && atomic_load(&record.book.closed) == 0;) {
         (void)client_write(slow, "x", 1);
         check_echo(other);
-        wait_ms(60);
+        check_pause(60);
     }
     CHECK_TRUE(client_is_closed(slow));
     CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_FRAME_SLOW);
@@ -269,7 +264,7 @@ static void frames_that_come_in_time_may_go_on_for_ever(void)
     int client = client_connect(&lobby);
     CHECK_TRUE(client_write(client, one, 3));
     for (uint32_t i = 0; i < 20; i++) {
-        wait_ms(150);
+        check_pause(150);
         CHECK_TRUE(client_write(client, one + 3, 5));
         CHECK_TRUE(client_write(client, one, 3));
         CHECK_EQ_I64(client_receive(client, body, sizeof(body)), 4);

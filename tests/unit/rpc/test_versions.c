@@ -237,7 +237,7 @@ static void a_description_must_be_that_of_its_version(void)
     forged.service.description = forged.description;
     forged.service.hash ^= 1;
     scene_begin(&scene, &forged, &version_one);
-    CHECK_ERR(troupe_proxy_wait(scene.proxy, 10000 * (uint32_t)check_slowness()), TROUPE_EVERSION);
+    CHECK_EVENTUALLY(troupe_proxy_wait(scene.proxy, 100) == TROUPE_EVERSION, UP_MS);
     const calc_pair_t pair = {40, 2};
     const troupe_request_t add = {scene.proxy, &version_one.methods[0], &pair, NULL};
     troupe_result_t result = TROUPE_RESULT_INIT;
