@@ -55,7 +55,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|edges|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|cpp|docs|edges|examples|install|gateway|hub|interop|monitor|nats|store|fuzz)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -69,13 +69,14 @@ function(troupe_test_timeout label ret_timeout)
 endfunction()
 
 # These tests get the label `gate`, and scripts/test runs them only by name or with --all.
-set(slow_tests "simulator.(regressions|replay|seeds)" "cluster.(busy|exit|links|pubsub)" "edges.rules" "gateway.hostile"
-               "nats.cluster" "cli.(bench|bench_long|figures|scripts|sweep)")
+set(slow_tests "simulator.(budget|regressions|replay|seeds|stop)" "sim.(cluster_scale|registry)"
+               "cluster.(busy|exit|joining|links|pubsub|seeds)" "edges.rules" "gateway.(hostile|soak)" "nats.cluster"
+               "cli.(backup|bench|bench_long|figures|scripts|sweep)" "fuzz.(config|link_session|rpc_client|troupec)"
+               "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
 set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations)"
                     "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
-string(JOIN "|" troupe_gate_tests ${slow_tests} ${compiling_tests} ${demanding_tests})
 
 function(troupe_describe_test name label)
     troupe_test_timeout("${label}" timeout)
@@ -84,12 +85,15 @@ function(troupe_describe_test name label)
                              ENVIRONMENT "${troupe_test_environment}")
     # As tests/support/skips.py has it.
     set_tests_properties("${name}" PROPERTIES SKIP_RETURN_CODE 77)
-    if(name MATCHES "^(${troupe_gate_tests})$")
-        set_property(TEST "${name}" APPEND PROPERTY LABELS gate)
-        math(EXPR timeout "${timeout} * 2") # They compute, and share the processors.
-        set_tests_properties("${name}" PROPERTIES TIMEOUT ${timeout})
-    endif()
-    if(name MATCHES "^(cluster.(membership|pubsub|seeds)|store.postgres|simulator.regressions)$")
+    foreach(pattern IN LISTS slow_tests compiling_tests demanding_tests) # CMake allows nine groups in one pattern.
+        if(name MATCHES "^${pattern}$")
+            set_property(TEST "${name}" APPEND PROPERTY LABELS gate)
+            math(EXPR timeout "${timeout} * 2") # They compute, and share the processors.
+            set_tests_properties("${name}" PROPERTIES TIMEOUT ${timeout})
+        endif()
+    endforeach()
+    if(name MATCHES "^(cluster.(membership|pubsub|seeds)|store.(postgres|sqlite)|simulator.(regressions|seeds))$"
+       OR name MATCHES "^fuzz.(link_session|rpc_client|troupec)$")
         set_tests_properties("${name}" PROPERTIES COST 50) # Long, so they start first.
     endif()
     # Tests with bounds of time run alone at their full counts. Beside other tests, they get more time.
