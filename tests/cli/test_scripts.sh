@@ -87,7 +87,7 @@ has CALLS "ctest full=0 seed=fixed --test-dir build/asan"
 has CALLS "-DTROUPE_CORE_ONLY=ON"
 has CALLS "ctest full=0 seed=fixed --test-dir build/core"
 lacks CALLS "seed=42"
-for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build*' 'ctest *'; do
+for failing in 'test *' 'check *' 'bench *' 'demo *' 'cmake --build build/'{asan,core,release}'*' 'ctest *'; do
     ci 1 "$failing" run
 done
 
