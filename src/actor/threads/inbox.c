@@ -483,7 +483,7 @@ static TRP_NOINLINE bool inbox_skips(troupe_inbox_t *inbox, trp_message_t *messa
 
 /* Makes letters of up to `len_max` messages. ENOMEM; else it stops early only if there are no more. */
 static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters, size_t len_max,
-                               size_t *len, trp_message_t **skipped)
+                               size_t *len, trp_message_t **skipped, uint32_t *requests)
 {
     trp_letter_queue_t *queue = &inbox->queue;
     uint64_t unread = 0;
@@ -506,10 +506,13 @@ static troupe_err_t inbox_take(troupe_inbox_t *inbox, troupe_letter_t **letters,
             if (TRP_UNLIKELY(message == NULL)) {
                 continue;
             }
-            if (trp_message_deadline(message) != 0 && inbox_skips(inbox, message, left > 1)) {
-                message->next = *skipped;
-                *skipped = message;
-                continue;
+            if (trp_message_deadline(message) != 0) {
+                if (inbox_skips(inbox, message, left > 1)) {
+                    message->next = *skipped;
+                    *skipped = message;
+                    continue;
+                }
+                (*requests)++;
             }
             letters[*len] = inbox->spares[--inbox->spare_len];
             trp_letter_init(letters[(*len)++], inbox->runtime, message);
@@ -525,6 +528,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         return TROUPE_EINVAL;
     }
     const size_t len_max = *len;
+    uint32_t requests = 0;
     uint64_t deadline_ns = 0;
     troupe_err_t err = TROUPE_OK;
     *len = 0;
@@ -532,7 +536,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
            (err = inbox_await(inbox, timeout_ms, &deadline_ns)) == TROUPE_OK) {
         trp_message_t *skipped = NULL;
         trp_runtime_t *runtime = inbox->runtime;
-        err = inbox_take(inbox, ret_letters, len_max, len, &skipped);
+        err = inbox_take(inbox, ret_letters, len_max, len, &skipped, &requests);
         trp_runtime_ref_letters(runtime, (uint32_t)*len + (skipped != NULL ? 1 : 0));
         if (*len > 0) {
             trp_link_wait_note(&inbox->handle, ret_letters[0]->message);
@@ -545,10 +549,6 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
             trp_messages_free(runtime, skipped);
             trp_runtime_unref_letters(runtime, 1);
         }
-    }
-    uint32_t requests = 0;
-    for (size_t i = 0; i < *len; i++) {
-        requests += trp_id_is_ask(ret_letters[i]->message->sender) ? 1 : 0;
     }
     trp_send_batch_begin(requests);
     return err;
