@@ -60,13 +60,15 @@ typedef struct trp_shard {
     uint32_t tenure; /* Of valid tickets; 0: there are none. */
     uint16_t number;
     uint8_t state;
-    bool is_scanning; /* The store is being asked for its timers. */
-    uint8_t senders;  /* RESTORING: nodes whose last saved state is still to come. */
+    bool is_rescanning; /* The scan reads all timers, and not only the due ones. */
+    bool is_scanning;   /* The store is being asked for its timers. */
+    uint8_t senders;    /* RESTORING: nodes whose last saved state is still to come. */
     uint64_t epoch;
     uint64_t generation; /* Of the writer that has claimed it. */
     uint64_t until_ns;   /* RESTORING, CLOSING: the deadline. OPEN: when a singleton may start. */
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
-    uint64_t opened_ms;  /* By the wall clock. */
+    uint64_t rescan_at_ns;
+    uint64_t opened_ms; /* By the wall clock. */
     trp_list_t entities;
     trp_alarm_t alarm;
 } trp_shard_t;
@@ -192,7 +194,9 @@ typedef struct trp_local {
 
     /* timers.c */
     trp_map_t timer_failures;
-    trp_multimap_t timers; /* The durable ones of all entities, by entity and key. */
+    uint64_t wall_ms;         /* When a durable timer was last armed. */
+    uint64_t rescan_until_ns; /* The wall clock was set back shortly before. */
+    trp_multimap_t timers;    /* The durable ones of all entities, by entity and key. */
     uint64_t timers_made;
 
     /* lease.c */

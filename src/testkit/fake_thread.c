@@ -226,7 +226,7 @@ TRP_FAKE(clock_gettime);
 int trp_fake_clock_gettime(clockid_t clock, struct timespec *ret_time)
 {
     uint64_t now = trp_fiber_read_clock();
-    uint64_t offset_s = clock == CLOCK_REALTIME ? THREAD_WALL_CLOCK_S : 0;
+    uint64_t offset_s = clock == CLOCK_REALTIME ? THREAD_WALL_CLOCK_S + trp_world.wall_ahead_s : 0;
     ret_time->tv_sec = (time_t)(now / TRP_NS_PER_S + offset_s);
     ret_time->tv_nsec = (long)(now % TRP_NS_PER_S);
     return 0;

@@ -73,6 +73,7 @@ typedef struct trp_world {
     uint32_t hosts_len;
     troupe_store_t *store;        /* The database of all hosts, or NULL. */
     troupe_store_t *store_backup; /* Or NULL. */
+    uint64_t wall_ahead_s;        /* A step of all wall clocks. */
     bool store_is_full;
     trp_list_t late_commits; /* Batches that are still on their way to it. */
     uint64_t switches;

@@ -3,6 +3,7 @@
 
 #include "entity/lane/wake.h"
 
+#include "base/number.h"
 #include "entity/lane/instance.h"
 #include "entity/state/guard.h"
 #include "entity/state/timers.h"
@@ -12,6 +13,7 @@
 /* Timers start about so many entities at a time, so that a request finds few loads ahead of its own. */
 #define WAKE_LOADS_LEN 256u
 #define WAKE_RETRY_MS 1000u
+#define WAKE_RESCAN_NS (55 * TRP_NS_PER_S)
 
 static void wake_at(trp_dispatcher_t *d, trp_shard_t *shard, uint64_t due_ms)
 {
@@ -49,8 +51,11 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
     shard->is_scanning = false;
     while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
         trp_entity_t *entity = NULL;
-        if (row.time_ms > now_ms) {
+        if (row.time_ms > now_ms && !trp_timer_is_stranded(&row, now_ms)) {
             wake_at(local->d, shard, row.time_ms);
+            if (shard->is_rescanning) {
+                continue;
+            }
             return;
         }
         if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
@@ -108,7 +113,13 @@ void trp_wake_due(trp_local_t *local, trp_shard_t *shard)
     if (shard->due_ms == 0 || shard->is_scanning) {
         return;
     }
-    if (shard->due_ms > trp_clock_wall_ms()) {
+    /* After the clock was set back, stranded timers may lie behind any others. */
+    shard->is_rescanning =
+        local->d->now < local->rescan_until_ns && local->d->now >= shard->rescan_at_ns;
+    if (shard->is_rescanning) {
+        shard->rescan_at_ns = local->d->now + WAKE_RESCAN_NS;
+        shard->opened_ms = trp_min(shard->opened_ms, trp_clock_wall_ms());
+    } else if (shard->due_ms > trp_clock_wall_ms()) {
         wake_at(local->d, shard, shard->due_ms);
         return;
     }

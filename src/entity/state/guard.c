@@ -50,8 +50,10 @@ static troupe_err_t guard_write(const trp_entity_t *entity, uint64_t tries)
 static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t *guard)
 {
     trp_entities_t *entities = trp_entity_config(entity)->kind->entities;
-    if (guard->seq >= GUARD_TRIES_MAX && trp_clock_wall_ms() - guard->version < GUARD_PAUSE_MS &&
-        guard->version >= atomic_load(&entities->resumed_ms)) {
+    const uint64_t resumed_ms = atomic_load(&entities->resumed_ms);
+    const uint64_t now_ms = trp_clock_wall_ms(); /* It may have been set back since either time. */
+    if (guard->seq >= GUARD_TRIES_MAX && now_ms - guard->version < GUARD_PAUSE_MS &&
+        (guard->version >= resumed_ms || resumed_ms > now_ms)) {
         trp_stored_log(
             entity, TROUPE_LOG_ERROR, "entity.quarantined",
             "its last starts have crashed the process; it gets a new try after 15 minutes, "

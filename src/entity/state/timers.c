@@ -32,6 +32,11 @@ uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
 {
     uint64_t now_ms = trp_clock_wall_ms();
     uint64_t wait_ms = due_ms > now_ms ? due_ms - now_ms : 0;
+    trp_local_t *local = trp_local_of(d);
+    if (local->wall_ms > now_ms + TIMERS_STEP_MS) {
+        local->rescan_until_ns = d->now + 3 * trp_clock_from_ms(TIMERS_WAIT_MAX_MS);
+    }
+    local->wall_ms = now_ms;
     return trp_dispatcher_now_exact(d) +
            trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
 }
@@ -179,10 +184,18 @@ static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
     timers_arm(entity);
 }
 
-/* A periodic timer that is due much more than a period ahead was set before the clock went back. It fires now. */
+bool trp_timer_is_stranded(const troupe_store_row_t *row, uint64_t now_ms)
+{
+    return row->seq != 0 && row->time_ms > now_ms + row->seq + TIMERS_STEP_MS;
+}
+
+/* A stranded timer fires now. A retry that is too far ahead is also from before the clock went back. */
 static uint64_t timers_correct_due(const troupe_store_row_t *row, uint64_t due_ms, uint64_t now_ms)
 {
-    return row->seq != 0 && due_ms > now_ms + row->seq + TIMERS_STEP_MS ? now_ms : due_ms;
+    if (due_ms <= now_ms + TIMERS_STEP_MS) {
+        return due_ms;
+    }
+    return trp_timer_is_stranded(row, now_ms) ? now_ms : trp_min(due_ms, row->time_ms);
 }
 
 troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row_t *row)
@@ -195,6 +208,7 @@ troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row
                                            timers_failure_key(entity, &timer->row));
     timer->due_ms = timers_correct_due(row, timer->due_ms, trp_clock_wall_ms());
     timer->due_ms = trp_max(timer->due_ms, failure != NULL ? *failure >> 8 : 0);
+    timer->due_ms = timers_correct_due(row, timer->due_ms, trp_clock_wall_ms());
     timers_insert(entity, timer);
     return TROUPE_OK;
 }
@@ -322,7 +336,7 @@ bool troupe_entity_timer_is_active(const troupe_actor_t *self, uint64_t key)
 void trp_entity_timers_release_guard(trp_entity_t *entity)
 {
     const entity_timer_t *first = timers_first(entity);
-    if (first == NULL || first->due_ms > entity->shard->opened_ms) {
+    if (first == NULL || first->due_ms > trp_min(entity->shard->opened_ms, trp_clock_wall_ms())) {
         trp_guard_release(entity);
     }
 }

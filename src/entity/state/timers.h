@@ -32,4 +32,7 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity);
 /* When a time of the wall clock comes, on the dispatcher's. The wall clock may jump, so it is a minute at most. */
 uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms);
 
+/* Whether a periodic timer is due much more than a period ahead, and so was set before the clock went back. */
+bool trp_timer_is_stranded(const troupe_store_row_t *row, uint64_t now_ms);
+
 #endif
