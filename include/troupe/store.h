@@ -150,6 +150,10 @@ struct troupe_store {
      * `seq`, or if there is none and `seq` is 0. Otherwise it returns EREFUSED. It is called, as is `read`, on an engine
      * that is not open, after another has created the schema. */
     troupe_err_t (*swap)(troupe_store_t *store, const troupe_store_row_t *cell, uint64_t seq);
+    /* Since 0.4, and optional. As `read`, but it fetches at most `size` bytes of bodies, and one page more. It lowers
+     * `*len` to the number of queries that it has answered whole, at least one. Rows of later ones mean nothing. */
+    troupe_err_t (*read_some)(troupe_store_t *store, const troupe_store_query_t *queries,
+                              size_t *len, size_t size, troupe_store_row_fn fn, void *context);
 };
 
 /* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */

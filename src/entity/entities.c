@@ -358,7 +358,8 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     }
     troupe_store_info_t info;
     trp_writer_info(writer, &info);
-    info.is_unverified = atomic_load(&entities->is_store_unverified);
+    info.is_unverified = entities->link != NULL && atomic_load(&entities->store.store_id) != 0 &&
+                         !atomic_load(&entities->is_store_verified);
     if (atomic_load(&entities->is_store_refused)) {
         info.is_available = false;
         info.has_failed = true;

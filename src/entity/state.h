@@ -201,7 +201,7 @@ struct trp_entities {
     _Atomic bool is_poked;
     _Atomic bool has_suspect;                     /* One is starting (state/guard.h). */
     _Atomic bool is_store_refused;                /* An older member has another one. */
-    _Atomic bool is_store_unverified;             /* The first proof is awaited. */
+    _Atomic bool is_store_verified;               /* A copy of `proof.is_admitted`. */
     _Atomic uint64_t resumed_ms;                  /* Quarantines that began before are lifted. */
     _Atomic uint32_t routes_waiting;              /* Of all dispatchers. */
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */

@@ -70,4 +70,18 @@ static inline bool trp_store_rows_grow(const troupe_store_row_t *rows, size_t le
     return has_state && !has_trim;
 }
 
+/* Passes rows on, and adds up their bodies. */
+typedef struct trp_store_meter {
+    troupe_store_row_fn fn;
+    void *context;
+    size_t size;
+} trp_store_meter_t;
+
+static inline void trp_store_meter_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    trp_store_meter_t *meter = context;
+    meter->size += row->body.size;
+    meter->fn(meter->context, index, row);
+}
+
 #endif

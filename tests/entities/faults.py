@@ -16,24 +16,26 @@ import os
 import random
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
+import urllib.error
+import urllib.request
 from pathlib import Path
 from urllib.parse import urlsplit
 
 SOURCE, BUILD = Path(__file__).resolve().parents[2], Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
 os.environ.update(TROUPE_TOOL=str(BUILD / "troupe"), TROUPE_PUPPET="")
 sys.path.insert(0, str(SOURCE / "tests" / "support"))
-from fleet import Fleet, Node, are_whole, run, wait  # noqa: E402
+from fleet import Fleet, Node, are_whole, free_ports, run, wait  # noqa: E402
 from network import DATABASE, Network  # noqa: E402
 from skips import need  # noqa: E402
 
 SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600"))
 KEYS = 32
+BULK_ROWS = 1000000
 LEASE = {"cluster.split_brain": "lease"}
 ACKNOWLEDGED_PER_SECOND_MIN = 100  # The three clients send 300.
 
@@ -54,8 +56,9 @@ class Ledger(Node):
 class Cluster:
     """The nodes, the database, the network between them, and what the clients have printed."""
 
-    def __init__(self, size=3, is_pooled=False, **options):
-        self.size, self.is_pooled = size, is_pooled
+    def __init__(self, size=3, is_pooled=False, has_proxies=True, **options):
+        self.size, self.is_pooled, self.has_proxies = size, is_pooled, has_proxies
+        self.waits_ms = []
         self.options = {"dispatchers.threads": 2, **options}
 
     def __enter__(self):
@@ -66,11 +69,12 @@ class Cluster:
             self.postgres("start")
             stack.callback(self.postgres, "stop")
             self.url = self.postgres("standby")
-            fleet = stack.enter_context(Fleet(self.size, kind=Ledger, **self.options))
+            fleet = stack.enter_context(Fleet(self.size, kind=Ledger, **self.options, **{"store.url": self.url}))
             self.nodes = fleet.nodes
             self.network = Network(self.nodes)
             stack.callback(self.network.close)
-            self.add_proxies(stack)
+            if self.has_proxies:
+                self.add_proxies(stack)
             self.stop_file = Path(fleet.folder, "stop")
             self.output = stack.enter_context(open(f"{fleet.folder}/clients", "w+", encoding="ascii"))
             self.unread, self.sent, self.acknowledged, self.published = "", set(), [], []
@@ -86,15 +90,15 @@ class Cluster:
         return subprocess.run([SOURCE / "examples/orders/postgres.sh", command, self.folder], check=True,
                               stdout=subprocess.PIPE, text=True, timeout=120).stdout.strip()
 
-    def sql(self, query):
+    def sql(self, query, rows=None):
         return subprocess.run(["psql", "-XAtF", " ", f"{self.url}?target_session_attrs=read-write", "-c", query],
-                              check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.splitlines()
+                              input=rows, check=True, stdout=subprocess.PIPE, text=True,
+                              timeout=300).stdout.splitlines()
 
     def add_pooler(self, stack, port):
         """Starts PgBouncer in front of that server, and returns its port."""
         need("/usr/sbin/pgbouncer")
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            own = free.getsockname()[1]
+        (own,) = free_ports(1)
         config, log = Path(self.folder, f"{own}.ini"), Path(self.folder, f"{own}.log")
         config.write_text(
             f"[databases]\npostgres = host=127.0.0.1 port={port} user=troupe password={urlsplit(self.url).password}\n"
@@ -128,6 +132,8 @@ class Cluster:
         for word, *fields in map(str.split, lines):
             if word == "sent":
                 self.sent.add(fields[0])
+            elif word == "waited":
+                self.waits_ms.append(int(fields[0]))
             elif word == "acknowledged":
                 self.acknowledged.append(parse_row(*fields))
 
@@ -408,6 +414,98 @@ def writes_resume_after_a_promotion_behind_pgbouncer():
     promote_a_lagging_standby("a lagging standby is promoted behind PgBouncer, with lease", is_pooled=True, **LEASE)
 
 
+def a_node_is_not_ready_before_its_store_is_verified():
+    (port,) = free_ports(1)
+
+    def readiness():
+        try:
+            opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+            return opener.open(f"http://127.0.0.1:{port}/ready", timeout=20).read()
+        except urllib.error.HTTPError as error:
+            return error.read()
+        except OSError:
+            return b""
+
+    with Cluster(size=2) as cluster:
+        old, new = cluster.nodes
+        new.signal(signal.SIGTERM)
+        new.process.wait(60)
+        new.options["monitor.address"] = f"127.0.0.1:{port}"
+        with cut_from_database(cluster, old):
+            new.start()
+            wait(30, "it awaits the proof", lambda: b"no older member has confirmed" in readiness())
+        wait(30, "it is ready", lambda: readiness() == b"ready\n")
+
+
+def shard_of(key):
+    """trp_shard_of_key, for a key of 8 bytes."""
+    def fold(a, b):
+        return a * b >> 64 ^ a * b % 2**64
+
+    k0, k1, k2, k3 = 0x243f6a8885a308d3, 0x13198a2e03707345, 0xa4093822299f31d1, 0x082efa98ec4e6c89
+    word, secret = int.from_bytes(key.encode(), "little"), fold(k0, k1)
+    return fold(fold(word ^ secret ^ k1, word ^ fold(k2, k3) ^ 8) ^ k0, secret ^ k3) >> 54
+
+
+@contextlib.contextmanager
+def bulk_work(cluster, event, rows):
+    """Measures the clients' longest wait, until the query finds no more rows."""
+    cluster.read_clients()
+    first, begin = len(cluster.waits_ms), time.monotonic()
+    yield
+    seconds = wait(600, event, lambda: time.sleep(1) or not cluster.sql(f"SELECT 1 FROM {rows} LIMIT 1")) - begin
+    cluster.wait_for_writes(60)
+    longest = max(cluster.waits_ms[first:]) / 1000
+    print(f"        {event}: the longest wait was {longest:.2f} s, in {seconds:.0f} s of work", flush=True)
+    assert longest <= 0.5, "that is more than 0.5 s"
+
+
+def fire_timers(event, keys_len, events_len):
+    """Each key gets a timer, on which its entity deletes itself. The first key also gets events."""
+    with Cluster(has_proxies=False) as cluster:
+        kind = int(cluster.sql("SELECT min(id) FROM troupe_shards WHERE kind = 'ledger'")[0])
+        keys = [(kind + shard_of(key), key) for key in map("{:08}".format, range(keys_len))]
+        for node in cluster.nodes:
+            node.signal(signal.SIGTERM)
+            node.process.wait(60)
+        cluster.sql(f"INSERT INTO troupe_log SELECT {keys[0][0]}, '{keys[0][1]}', seq, 1, 'troupe.text', 1, 'event' "
+                    f"FROM generate_series(1, {events_len}) seq")
+        due = time.time() + 15 + 45 * keys_len / BULK_ROWS
+        cluster.sql("COPY troupe_cells FROM STDIN", "".join(
+            f"{shard}\t{key}\ttschedule\t0\t{due * 1000:.0f}\ttroupe.text\t1\t\n" for shard, key in sorted(keys)))
+        cluster.sql("CHECKPOINT")
+        for node in cluster.nodes:
+            node.start()
+        cluster.recover()
+        time.sleep(max(0, due - time.time() - 1))
+        with bulk_work(cluster, event, f"troupe_log WHERE (shard, key, seq) = {(*keys[0], events_len)}" if events_len
+                       else "troupe_cells WHERE time_ms <> 0 AND name = 'tschedule' ORDER BY shard, time_ms"):
+            pass
+
+
+def requests_go_before_a_million_due_timers():
+    fire_timers("a million timers are due", BULK_ROWS, 0)
+
+
+def requests_go_before_the_replay_and_deletion_of_a_million_events():
+    fire_timers("a million events are replayed and deleted", 1, BULK_ROWS)
+
+
+def requests_go_before_the_purge_of_a_million_entries():
+    with Cluster(has_proxies=False) as cluster:
+        def tool(*arguments, lines=None):
+            subprocess.run([BUILD / "troupe", *arguments, "--socket", cluster.nodes[0].admin, "--timeout", "300000"],
+                           input=lines, check=True, stdout=subprocess.DEVNULL, timeout=600)
+
+        tool("pub", "--durable", "--lines", "bulk", lines=b"entry\n" * BULK_ROWS)
+        (last,) = cluster.sql("SELECT (min(shard), max(seq)) FROM troupe_log WHERE key = 'bulk'")
+        cluster.sql("CHECKPOINT")
+        cluster.wait_for_writes(60)
+        with bulk_work(cluster, "a million entries are purged",
+                       f"troupe_log WHERE key = 'bulk' AND (shard, seq) = {last}"):
+            tool("durable", "bulk", "purge", "--seq", "end", "--yes")
+
+
 def no_acknowledged_value_is_lost_under_random_faults():
     print(f"        TROUPE_TEST_SEED={SEED}, {SECONDS:.0f} s", flush=True)
     choices, counts = random.Random(SEED), collections.Counter()
@@ -446,5 +544,9 @@ if __name__ == "__main__":
         writes_resume_after_a_promotion_behind_pgbouncer,
         either_node_of_two_carries_on_with_the_lease,
         one_node_of_three_carries_on_with_the_lease,
+        a_node_is_not_ready_before_its_store_is_verified,
+        requests_go_before_a_million_due_timers,
+        requests_go_before_the_replay_and_deletion_of_a_million_events,
+        requests_go_before_the_purge_of_a_million_entries,
         no_acknowledged_value_is_lost_under_random_faults,
     ]))

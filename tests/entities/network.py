@@ -12,7 +12,7 @@ import threading
 DATABASE = "database"
 VALUE = b"value-"  # Only a batch with events carries this to the database.
 SYNC = b"S\0\0\0\4"  # The last message of a batch.
-READY = b"Z\0\0\0\5I"  # The last message of its answer.
+READY = (b"Z\0\0\0\5I", b"Z\0\0\0\5E")  # The last message of its answer; the second, if it fails behind a pooler.
 REFUSED = b"division by zero"
 
 

@@ -12,6 +12,14 @@
 /* A missing link may take all of that time, and an ask that has gone into it times out so much later. */
 #define AVAILABILITY_ASK_MS 8000u
 
+/* After an excuse has ended, leases must still run out, and then the asks from before. */
+#define AVAILABILITY_LINGER_MS (6000u + AVAILABILITY_ASK_MS)
+
+static struct {
+    excuse_t excuse;
+    uint64_t until_ms;
+} lingering[RECORD_LIVES_MAX];
+
 /* Why nothing is promised during such a fault. */
 static excuse_t availability_excuse_of(const trp_fault_t *fault)
 {
@@ -80,12 +88,17 @@ void availability_on_result(const life_t *life, const char *kind, troupe_err_t e
         }
     }
     const uint32_t missing_len = has_fault ? availability_count_missing_links() : 0;
+    excuse = excuse_either(excuse, membership_may_not_serve(life));
+    excuse = excuse_either(excuse, excuse_if(missing_len > 1, EXCUSE_PARTITION));
+    if (excuse != EXCUSE_NONE) {
+        lingering[life->index].excuse = excuse;
+        lingering[life->index].until_ms = now + AVAILABILITY_LINGER_MS;
+    }
+    excuse = excuse_if(now < lingering[life->index].until_ms, lingering[life->index].excuse);
     if (!has_fault || !life->was_up || life->has_ended || life->is_given_up ||
         now < changed_ms + AVAILABILITY_SETTLE_MS + (missing_len > 0 ? AVAILABILITY_ASK_MS : 0)) {
         return;
     }
-    excuse = excuse_either(excuse, membership_may_not_serve(life));
-    excuse = excuse_either(excuse, excuse_if(missing_len > 1, EXCUSE_PARTITION));
     if (record_check("availability", err != TROUPE_OK && err != TROUPE_EFAILED, excuse)) {
         record_fail("availability",
                     "an ask of node %u to a %s ends with %s, %u ms after the last change",

@@ -421,6 +421,27 @@ void many_queries_are_answered_in_order(void)
     store->destroy(store);
 }
 
+void a_bounded_read_answers_the_first_queries(void)
+{
+    const troupe_store_row_t rows[] = {ROW(PUT, .key = TEXT("a"), .body = TEXT("0123456789")),
+                                       ROW(APPEND, .key = TEXT("b"), .body = TEXT("0123456789")),
+                                       ROW(PUT, .key = TEXT("c"))};
+    const troupe_store_query_t queries[] = {QUERY(CELLS, .key = TEXT("a")),
+                                            QUERY(LOG, .key = TEXT("b")),
+                                            QUERY(CELLS, .key = TEXT("c"))};
+    troupe_store_t *store = engine_create_empty();
+    writer_t writer = writer_open(store, 1);
+    CHECK_OK(writer_commit(&writer, rows, 3));
+    for (size_t size = 5; size <= 50 && store->read_some != NULL; size *= 10) {
+        expected_t expected = {rows, 3, 1, 0};
+        size_t len = 3;
+        CHECK_OK(store->read_some(store, queries, &len, size, expect_row, &expected));
+        CHECK_EQ_U64(len, size == 5 ? 1 : 3);
+        CHECK_EQ_U64(expected.seen, len);
+    }
+    store->destroy(store);
+}
+
 /* ---- shards ---------------------------------------------------------------------------------- */
 
 void a_claim_needs_a_free_shard_and_its_epoch(void)

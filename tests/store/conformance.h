@@ -65,6 +65,7 @@ const char *read_fixture(const char *name);
     X(a_claim_raises_the_epoch_to_its_time)                                                        \
     X(keys_come_once_by_shard_and_prefix)                                                          \
     X(look_keeps_to_its_range)                                                                     \
+    X(a_bounded_read_answers_the_first_queries)                                                    \
     X(many_queries_are_answered_in_order)                                                          \
     X(retention_removes_the_rows_of_a_long_topic)                                                  \
     X(a_batch_without_memory_changes_nothing)

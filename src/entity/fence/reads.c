@@ -11,6 +11,8 @@
 /* Commits wait for a call, and the size of a page is not known beforehand. So calls begin with few pages, and double
  * while they bring fewer bytes than this. */
 #define READS_SIZE ((size_t)2 * 1024 * 1024)
+#define READS_SIZE_MAX                                                                             \
+    (4 * READS_SIZE) /* If pages are larger than expected, the engine stops here. */
 #define READS_FIRST_LEN 8u
 
 typedef struct reads_group {
@@ -59,9 +61,10 @@ static bool reads_count_page(reads_group_t *group, troupe_store_range_t range)
 static void reads_adapt(const reads_group_t *group, troupe_store_range_t range)
 {
     uint32_t *pages_max = &group->writer->pages_max[range];
-    const uint64_t len = group->pages[range];
+    uint64_t len = 0;
     size_t size = 1;
     for (uint32_t i = 0; i < group->len; i++) {
+        len += group->reads[i]->query.range == range;
         size += group->reads[i]->query.range == range ? group->reads[i]->size : 0;
     }
     if (len > 0) {
@@ -91,11 +94,12 @@ static void reads_take(reads_group_t *group)
     pthread_mutex_unlock(&writer->mutex);
 }
 
-static void reads_put_back(const reads_group_t *group)
+/* Keeps the first `len` reads. */
+static void reads_put_back(reads_group_t *group, size_t len)
 {
     pthread_mutex_lock(&group->writer->mutex);
-    for (uint32_t i = group->len; i > 0; i--) {
-        trp_list_push_front(&group->writer->reads, &group->reads[i - 1]->link);
+    while (group->len > len) {
+        trp_list_push_front(&group->writer->reads, &group->reads[--group->len]->link);
     }
     pthread_mutex_unlock(&group->writer->mutex);
 }
@@ -155,7 +159,16 @@ static troupe_err_t reads_ask(reads_group_t *group)
             queries[i] = (troupe_store_query_t){TROUPE_STORE_DUE, {.shard = INT64_MAX}, 1, 1};
         }
     }
-    return store->read(store, queries, group->len, reads_on_row, group);
+    size_t len = group->len;
+    if (TRP_STORE_OPTIONAL(store, read_some) == NULL) {
+        return store->read(store, queries, len, reads_on_row, group);
+    }
+    const troupe_err_t err =
+        store->read_some(store, queries, &len, READS_SIZE_MAX, reads_on_row, group);
+    if (err == TROUPE_OK && len < group->len) {
+        reads_put_back(group, len);
+    }
+    return err;
 }
 
 /* ---- answering ------------------------------------------------------------------------------- */
@@ -238,6 +251,6 @@ troupe_err_t trp_reads_run(trp_writer_t *writer)
         reads_adapt(&group, TROUPE_STORE_LOG);
         err = reads_answer(&group, err);
     }
-    reads_put_back(&group);
+    reads_put_back(&group, 0);
     return err;
 }

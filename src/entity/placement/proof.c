@@ -81,7 +81,7 @@ uint64_t trp_proof_step(trp_entities_t *entities, uint64_t now)
         return now + PROOF_FIRST_NS;
     }
     proof->is_admitted |= witness == NULL;
-    atomic_store(&entities->is_store_unverified, !proof->is_admitted);
+    atomic_store(&entities->is_store_verified, proof->is_admitted);
     witness = witness != NULL ? witness : proof_find_successor(entities);
     if (witness == NULL || !witness->is_heard || challenge.id == 0) {
         return TRP_CLOCK_NEVER;

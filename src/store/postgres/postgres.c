@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "store/engine.h"
 #include "store/postgres/connection.h"
@@ -27,9 +28,10 @@
     " WHERE application_name = $1::text"                                                           \
     " AND datname = current_database() AND pid <> pg_backend_pid()"
 
-/* A page of `rows`, which are ordered by `order`. $5 is its size_max. */
+/* A page of `rows`, which are ordered by `order`. $5 is its size_max. Bodies beyond $6 bytes are NULL. */
 #define POSTGRES_PAGE(rows, order)                                                                 \
-    "SELECT seq, time_ms, version, key, name, type, body FROM (SELECT *,"                          \
+    "SELECT seq, time_ms, version, key, name, type,"                                               \
+    " CASE WHEN size + length(body) <= $6::int8 THEN body END FROM (SELECT *,"                     \
     " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size" \
     " FROM (" rows " ORDER BY " order " LIMIT $4) page) sized WHERE size < $5::int8"
 
@@ -168,6 +170,7 @@ typedef struct postgres_store {
 typedef struct postgres_reader {
     const troupe_store_query_t *queries;
     size_t index; /* Of the query that the next result answers. */
+    size_t len;   /* So many queries have all their bodies. */
     troupe_store_row_fn fn;
     void *context;
 } postgres_reader_t;
@@ -517,7 +520,11 @@ static void postgres_take_page(void *context, const PGresult *result)
 {
     postgres_reader_t *reader = context;
     const troupe_store_query_t *query = &reader->queries[reader->index];
-    for (int i = 0; i < PQntuples(result); i++) {
+    for (int i = 0; i < PQntuples(result) && reader->index < reader->len; i++) {
+        if (query->range <= TROUPE_STORE_LOG && PQgetisnull(result, i, 6) && reader->index > 0) {
+            reader->len = reader->index;
+            break;
+        }
         const troupe_store_row_t row = {.shard = query->range == TROUPE_STORE_KEYS
                                                      ? trp_pg_number(result, i, 7)
                                                      : query->from.shard,
@@ -545,24 +552,41 @@ static void postgres_add_columns(const postgres_store_t *self, trp_pg_params_t *
     }
 }
 
-static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                  size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t postgres_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
+                                       size_t *len, size_t size, troupe_store_row_fn fn,
+                                       void *context)
 {
     postgres_store_t *self = (postgres_store_t *)store;
+    postgres_reader_t reader = {queries, 0, *len, fn, context};
+    size_t pages_len = 0;
+    for (size_t i = 0; i < *len; i++) {
+        pages_len += queries[i].range <= TROUPE_STORE_LOG;
+    }
+    /* All queries are sent at once, so each page gets an equal share. */
+    const uint64_t share = trp_min(size / trp_max(pages_len, 1), INT64_MAX);
     troupe_err_t err = postgres_connect(self);
-    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+    for (size_t i = 0; i < *len && err == TROUPE_OK; i++) {
         const postgres_statement_t *statement = &postgres_reads[queries[i].range];
         trp_pg_params_t params = {0};
         postgres_add_columns(self, &params, &queries[i].from, statement->columns);
         trp_pg_add_number(&params, queries[i].len_max);
         trp_pg_add_number(&params, queries[i].size_max);
+        if (queries[i].range <= TROUPE_STORE_LOG) {
+            trp_pg_add_number(&params, i == 0 || size == SIZE_MAX ? INT64_MAX : share);
+        }
         postgres_execute(&self->pg, statement, &params);
     }
     if (err == TROUPE_OK) {
-        err = trp_pg_sync(&self->pg, postgres_take_page,
-                          &(postgres_reader_t){queries, 0, fn, context});
+        err = trp_pg_sync(&self->pg, postgres_take_page, &reader);
     }
+    *len = reader.len;
     return postgres_finish(self, err);
+}
+
+static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries,
+                                  size_t len, troupe_store_row_fn fn, void *context)
+{
+    return postgres_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
 
 /* The first column is 0 for a writer, and 1 for a shard. */
@@ -681,6 +705,7 @@ troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
                                   .open = postgres_open,
                                   .commit = postgres_commit,
                                   .read = postgres_read,
+                                  .read_some = postgres_read_some,
                                   .look = postgres_look,
                                   .end = postgres_end,
                                   .destroy = postgres_destroy,

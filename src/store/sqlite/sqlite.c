@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "store/engine.h"
 #include "store/rows.h"
+#include "store/sqlite/errors.h"
 #include "store/sqlite/file.h"
 #include "store/sqlite/statements.h"
 
@@ -49,40 +50,6 @@ static const troupe_store_row_t sqlite_no_row;
 
 /* ---- statements ------------------------------------------------------------------------------ */
 
-static troupe_err_t sqlite_error_of(int code, int system_error)
-{
-    switch (code) {
-    case SQLITE_FULL:
-        return TROUPE_EFULL;
-    case SQLITE_READONLY:
-    case SQLITE_PERM:
-        return TROUPE_EPERM;
-    case SQLITE_BUSY:
-        return TROUPE_EBUSY;
-    case SQLITE_NOMEM:
-        return TROUPE_ENOMEM;
-    case SQLITE_CORRUPT:
-    case SQLITE_NOTADB:
-    case SQLITE_CONSTRAINT:
-    case SQLITE_ERROR: /* The SQL is fixed, so the tables are not what it expects. */
-        return TROUPE_EBODY;
-    default:
-        break;
-    }
-    switch (system_error) {
-    case ENOENT:
-        return TROUPE_ENOENT;
-    case EACCES:
-    case EROFS:
-        return TROUPE_EPERM;
-    case ENOSPC:
-    case EDQUOT:
-        return TROUPE_EFULL;
-    default:
-        return TROUPE_ESYSTEM;
-    }
-}
-
 /* Turns SQLite's result into ours. The problem leaves the path out, which may be a mistyped URL with a password. */
 static troupe_err_t sqlite_check(sqlite_store_t *self, int code)
 {
@@ -97,7 +64,7 @@ static troupe_err_t sqlite_check(sqlite_store_t *self, int code)
                                         : sqlite3_errmsg(self->db),
                     system_error != 0 ? ": " : "",
                     system_error != 0 ? trp_text_of_errno(system_error) : "");
-    return trp_engine_fail(&self->base, sqlite_error_of(code, system_error), text);
+    return trp_engine_fail(&self->base, trp_sqlite_error_of(code, system_error), text);
 }
 
 static troupe_err_t sqlite_exec(sqlite_store_t *self, const char *sql)
@@ -156,9 +123,9 @@ static troupe_err_t sqlite_check_errno(sqlite_store_t *self, int error)
             &self->base, TROUPE_EBUSY,
             "another process uses the file; SQLite serves one node or `troupe store` at a time");
     }
-    return trp_engine_fail(&self->base,
-                           error == EEXIST ? TROUPE_EEXIST : sqlite_error_of(SQLITE_IOERR, error),
-                           trp_text_of_errno(error));
+    return trp_engine_fail(
+        &self->base, error == EEXIST ? TROUPE_EEXIST : trp_sqlite_error_of(SQLITE_IOERR, error),
+        trp_text_of_errno(error));
 }
 
 /* The number that a statement gives, or 0. */
@@ -642,19 +609,28 @@ static troupe_err_t sqlite_read_page(sqlite_store_t *self, const troupe_store_qu
     return sqlite_check(self, sqlite3_reset(statement));
 }
 
-static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_t *queries,
-                                size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
+                                     size_t *len, size_t size, troupe_store_row_fn fn,
+                                     void *context)
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = self->db == NULL ? sqlite_connect_to_read(self) : TROUPE_OK;
     if (err == TROUPE_OK) { /* It takes the locks once. */
         err = sqlite_run(self, SQLITE_SQL_BEGIN_READ, 0, &sqlite_no_row);
     }
-    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+    trp_store_meter_t meter = {fn, context, 0};
+    for (size_t i = 0; i < *len && err == TROUPE_OK; i++) {
         err = (queries[i].range == TROUPE_STORE_KEYS ? sqlite_read_keys : sqlite_read_page)(
-            self, &queries[i], i, fn, context);
+            self, &queries[i], i, trp_store_meter_row, &meter);
+        *len = meter.size >= size ? i + 1 : *len;
     }
     return sqlite_finish(self, err);
+}
+
+static troupe_err_t sqlite_read(troupe_store_t *store, const troupe_store_query_t *queries,
+                                size_t len, troupe_store_row_fn fn, void *context)
+{
+    return sqlite_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
 
 static troupe_err_t sqlite_visit(sqlite_store_t *self, sqlite3_stmt *statement,
@@ -782,6 +758,7 @@ troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store)
                                   .open = sqlite_open,
                                   .commit = sqlite_commit,
                                   .read = sqlite_read,
+                                  .read_some = sqlite_read_some,
                                   .look = sqlite_look,
                                   .end = sqlite_end,
                                   .destroy = sqlite_destroy,

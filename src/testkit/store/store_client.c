@@ -273,20 +273,30 @@ static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_bat
     return err;
 }
 
-static troupe_err_t client_read(troupe_store_t *client, const troupe_store_query_t *queries,
-                                size_t len, troupe_store_row_fn fn, void *context)
+static troupe_err_t client_read_some(troupe_store_t *store, const troupe_store_query_t *queries,
+                                     size_t *len, size_t size, troupe_store_row_fn fn,
+                                     void *context)
 {
     client_call_t call;
-    troupe_err_t err = client_send(&call, client, NULL);
+    trp_store_meter_t meter = {fn, context, 0};
+    troupe_err_t err = client_send(&call, store, NULL);
     if (err == TROUPE_OK) {
-        err = client_database()->read(client_database(), queries, len, client_keep_row, &call);
+        err = client_database()->read(client_database(), queries, *len, client_keep_row, &call);
     }
     err = client_receive(&call, err);
-    for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
-        fn(context, at->index, &at->row);
+    for (const client_item_t *at = call.items; at != NULL && at->index < *len && err == TROUPE_OK;
+         at = at->next) {
+        trp_store_meter_row(&meter, at->index, &at->row);
+        *len = meter.size >= size ? at->index + 1 : *len;
     }
     trp_arena_fini(&call.arena);
     return err;
+}
+
+static troupe_err_t client_read(troupe_store_t *store, const troupe_store_query_t *queries,
+                                size_t len, troupe_store_row_fn fn, void *context)
+{
+    return client_read_some(store, queries, &len, SIZE_MAX, fn, context);
 }
 
 static troupe_err_t client_look(troupe_store_t *client, uint64_t first, uint64_t len,
@@ -341,6 +351,7 @@ troupe_err_t trp_store_client_create(const char *url TRP_UNUSED, troupe_store_t 
                                    .open = client_open,
                                    .commit = client_commit,
                                    .read = client_read,
+                                   .read_some = client_read_some,
                                    .look = client_look,
                                    .end = client_end,
                                    .destroy = client_destroy,

@@ -7,12 +7,14 @@
  *
  *     sent VALUE
  *     acknowledged KEY COUNT VALUE EPOCH OWNER
+ *     waited MILLISECONDS
  *
  * COUNT is the number of events that the entity has applied. The client sends nothing while the file exists that the
  * last argument names. */
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <troupe/troupe.h>
@@ -35,6 +37,13 @@ static troupe_kind_t *ledgers;
 static uint64_t node_uid;
 static const char *stop_file;
 
+static uintptr_t now_ms(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (uintptr_t)now.tv_sec * 1000 + (uintptr_t)now.tv_nsec / 1000000;
+}
+
 static troupe_err_t ledger_apply(troupe_actor_t *self, void *state, const troupe_message_t *event)
 {
     (void)self;
@@ -50,6 +59,11 @@ static troupe_err_t ledger_receive(troupe_actor_t *self, void *state,
     const troupe_text_t key = troupe_entity_self(self).key;
     char event[LEDGER_TEXT_SIZE];
     char reply[2 * LEDGER_TEXT_SIZE];
+    if (message->size == 0) { /* A timer that the test has put into the database. */
+        const troupe_err_t err = ledger->count > 0 ? troupe_entity_delete(self) : TROUPE_OK;
+        troupe_stop(self);
+        return err;
+    }
     int size = snprintf(event, sizeof(event), "%.*s %" PRIu64 " %016" PRIx64, (int)message->size,
                         (const char *)message->body, troupe_entity_epoch(self), node_uid);
     const troupe_err_t err = troupe_entity_append(self, TROUPE_TYPE_TEXT, event, (size_t)size);
@@ -75,7 +89,7 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
 {
     (void)self;
     (void)state;
-    (void)context;
+    (void)printf("waited %" PRIuPTR "\n", now_ms() - (uintptr_t)context);
     if (reply->error == TROUPE_OK) {
         (void)printf("acknowledged %.*s\n", (int)reply->message.size,
                      (const char *)reply->message.body);
@@ -107,7 +121,7 @@ static troupe_err_t client_receive(troupe_actor_t *self, void *state,
     (void)printf("sent %s\n", value);
     /* A refused value is one that is never acknowledged. */
     (void)troupe_entity_ask(self, troupe_entity(ledgers, key), TROUPE_TYPE_TEXT, value,
-                            (size_t)size, CLIENT_TIMEOUT_MS, client_on_reply, NULL);
+                            (size_t)size, CLIENT_TIMEOUT_MS, client_on_reply, (void *)now_ms());
     return TROUPE_OK;
 }
 

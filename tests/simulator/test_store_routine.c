@@ -1,0 +1,97 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Durable entities in routine operations: a wrong clock, a node that joins, a cold start. */
+
+#include "simulator/counter.h"
+#include "testkit/world.h"
+
+static troupe_store_info_t store_info(uint32_t node)
+{
+    troupe_store_info_t info = {.size = sizeof(info)};
+    CHECK_OK(troupe_store_info(troupe_sim_node(scene.sim, node), &info));
+    return info;
+}
+
+static void the_timer_of_a_stopped_entity_goes_on_after_the_clock_is_set_back(void)
+{
+    scene_prepare(0, true);
+    scene.kind.idle_ms = 100;
+    scene_begin();
+    trp_world.wall_ahead_s = UINT64_C(365) * 86400;
+    (void)scene_do(0, "ann", "timers?");
+    troupe_sim_sleep(scene.sim, 500);
+    trp_world.wall_ahead_s = 0;
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_EQ_U64(scene.alive, 0);
+    troupe_sim_sleep(scene.sim, 180000);
+    CHECK_GT_U64(scene.ticks[1], 10);
+    CHECK_EQ_U64(scene.ticks[0], 0);
+    scene_end();
+}
+
+static void a_store_is_unverified_until_an_older_member_has_seen_it(void)
+{
+    scene_prepare(2, true);
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    (void)scene_do(0, "ann", "add?");
+    CHECK_FALSE(store_info(0).is_unverified);
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 1000));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 1));
+    for (uint32_t ms = 0; ms < 1000; ms++) {
+        REQUIRE(store_info(1).is_unverified);
+        troupe_sim_sleep(scene.sim, 1);
+    }
+    CHECK(troupe_node_is_up(troupe_sim_node(scene.sim, 1)));
+    troupe_sim_sleep(scene.sim, 8000);
+    CHECK_FALSE(store_info(1).is_unverified);
+    scene_end();
+}
+
+static uint64_t large_len;
+
+static troupe_err_t count_large(troupe_actor_t *self, void *state, const troupe_message_t *saved)
+{
+    (void)self;
+    (void)state;
+    (void)saved;
+    large_len++;
+    return TROUPE_OK;
+}
+
+static void large_states_after_many_small_ones_are_loaded_in_steps(void)
+{
+    enum { LARGE = 128, SMALL = 1000, CALL_MS = 20 };
+    char key[16];
+    scene_prepare(0, true);
+    scene.kind.restore = count_large;
+    scene.kind.apply = NULL;
+    scene.kind.idle_ms = 1000;
+    scene_begin();
+    for (uint32_t i = SMALL; i < SMALL + LARGE; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        (void)scene_do(0, key, "bloat?");
+    }
+    troupe_sim_sleep(scene.sim, 3000);
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, CALL_MS));
+    for (uint32_t i = 0; i < SMALL + LARGE; i++) {
+        (void)snprintf(key, sizeof(key), "%u", i);
+        scene_tell(0, key, "get");
+    }
+    for (uint32_t i = 0; i < 500; i++) {
+        const uint64_t before = large_len;
+        troupe_sim_sleep(scene.sim, CALL_MS / 2);
+        CHECK_LE_U64(large_len - before, 32); /* 8 MiB */
+    }
+    CHECK_EQ_U64(large_len, LARGE);
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(the_timer_of_a_stopped_entity_goes_on_after_the_clock_is_set_back),
+    CHECK_CASE(a_store_is_unverified_until_an_older_member_has_seen_it),
+    CHECK_CASE(large_states_after_many_small_ones_are_loaded_in_steps),
+};
+
+CHECK_MAIN("simulator.store_routine", cases)
