@@ -202,6 +202,7 @@ troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t 
                             .origin_seq = entry.origin_seq};
     delivery->is_given_up = false;
     delivery->is_kept = false;
+    delivery->lacks_lease = false;
     troupe_type_t id;
     void *body = NULL;
     troupe_err_t err = trp_types_find(types, out->type_name.data, out->type_name.size, &id);
@@ -290,6 +291,7 @@ troupe_err_t troupe_entry_keep(const troupe_entry_t *entry, troupe_lease_t *ret_
     }
     trp_durable_delivery_t *delivery = client_entry_of(entry)->delivery;
     if (delivery->batch == NULL || delivery->batch->id == 0) {
+        delivery->lacks_lease = true;
         return delivery->batch == NULL ? TROUPE_EPERM : TROUPE_EVERSION;
     }
     delivery->is_kept = true;

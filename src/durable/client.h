@@ -68,6 +68,7 @@ typedef struct trp_durable_delivery {
     void *context;
     const trp_durable_frame_t *batch; /* NULL: the callback is no consumer's. */
     bool is_kept;
+    bool lacks_lease; /* The callback has tried to keep an entry of an older topic. */
 } trp_durable_delivery_t;
 
 /* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */

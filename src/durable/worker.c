@@ -7,6 +7,8 @@
  *           <-- FETCH with -       <-- verdicts ---
  *               verdicts */
 
+#include <troupe/timer.h>
+
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/clock.h"
@@ -15,7 +17,9 @@
 #include "durable/client.h"
 
 #define WORKER_BATCH_LEN 64u
-#define WORKER_WAIT_MS 2000u /* So long a crash of the owner can go unnoticed. */
+#define WORKER_WAIT_MS 2000u     /* So long a crash of the owner can go unnoticed. */
+#define WORKER_OLD_TOPIC_MS 500u /* Between two tries to keep an entry of an older topic. */
+#define WORKER_OLD_TOPIC_TIMER 2u
 #define WORKER_VERDICTS_SIZE_MAX (TRP_DURABLE_BATCH_LEN * TRP_VARINT_SIZE_MAX)
 #define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS) /* Between two reports, at least. */
 
@@ -24,6 +28,7 @@ typedef struct worker {
     trp_durable_frame_t fetch; /* Without its views. */
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
+    uint32_t pause_ms;  /* It may hold entries for so long without a timeout. */
     bool is_ending;
     troupe_inbox_t *inbox; /* These two are a thread's. */
     uint64_t progress_ns;
@@ -88,13 +93,15 @@ static void worker_note_answer(worker_t *worker, trp_durable_frame_t *answer)
     }
     worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
     trp_buf_clear(&worker->verdicts);
+    worker->pause_ms =
+        (uint32_t)trp_min(answer->ack_timeout_ms / TRP_DURABLE_BATCH_PART + 1, WORKER_OLD_TOPIC_MS);
     worker->fetch.serial++;
     worker->fetch.generation = answer->seq;
 }
 
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. A slow worker
  * leaves the rest of its batch, so that its verdicts arrive in time. EEND: `fn` has ended the worker. ENOMEM: an entry
- * could not be decoded, and the rest of the batch is left. */
+ * could not be decoded, and the rest of the batch is left. EVERSION: the same, because an older topic gives no lease. */
 static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t *batch,
                                   trp_durable_delivery_t *delivery, trp_buf_t *verdicts)
 {
@@ -109,6 +116,10 @@ static troupe_err_t worker_handle(troupe_node_t *node, const trp_durable_frame_t
         troupe_err_t err = trp_durable_deliver(node, &entry, delivery, &result);
         if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
             return err != TROUPE_OK ? err : TROUPE_EEND;
+        }
+        if (result != TROUPE_OK && result != TROUPE_EEND && delivery->lacks_lease &&
+            !delivery->is_given_up) {
+            return TROUPE_EVERSION;
         }
         bool is_done = result == TROUPE_OK || result == TROUPE_EEND;
         if (is_done ? delivery->is_kept : delivery->is_given_up) {
@@ -148,6 +159,13 @@ static troupe_err_t worker_progress(void *context)
     }
     worker->progress_ns = trp_clock_now() + WORKER_PROGRESS_NS;
     return trp_durable_client_tell(&worker->client, worker->inbox, &frame);
+}
+
+static void worker_pause(const worker_t *worker)
+{
+    troupe_letter_t *letter = NULL;
+    (void)!troupe_inbox_receive(worker->inbox, worker->pause_ms, &letter);
+    troupe_letter_free(&letter);
 }
 
 typedef struct worker_thread {
@@ -190,6 +208,11 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         if (answer.frame.items.size > 0) {
             handled =
                 worker_handle(worker->client.node, &answer.frame, &delivery, &worker->verdicts);
+            if (handled == TROUPE_EVERSION) {
+                worker_pause(worker);
+                worker->is_ending = trp_clock_now() >= deadline_ns;
+                continue;
+            }
             worker->is_ending = handled != TROUPE_OK;
             deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
         } else if (trp_clock_now() >= deadline_ns) {
@@ -198,6 +221,9 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
     }
     pthread_cleanup_pop(false);
     troupe_letter_free(&answer.letter);
+    if (handled == TROUPE_EVERSION && err == TROUPE_OK) {
+        return TROUPE_ETIMEOUT;
+    }
     return handled == TROUPE_ENOMEM ? handled : err;
 }
 
@@ -246,6 +272,10 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
         worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
         trp_buf_clear(&worker->verdicts);
         (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
+    }
+    if (handled == TROUPE_EVERSION) {
+        return troupe_timer_once(self, WORKER_OLD_TOPIC_TIMER, worker->pause_ms,
+                                 worker->client.type, NULL, 0);
     }
     return handled == TROUPE_ENOMEM ? trp_durable_client_pause(self, &worker->client)
                                     : worker_fetch(self, worker);
@@ -397,7 +427,8 @@ troupe_err_t troupe_consumer_settle(troupe_node_t *node, const troupe_consumer_o
         troupe_letter_free(&answer.letter);
         troupe_inbox_close(&worker.inbox);
     }
-    return err;
+    return err == TROUPE_EPROTOCOL ? TROUPE_EVERSION
+                                   : err; /* An older topic does not know the frame. */
 }
 
 troupe_err_t troupe_consumer_tell(troupe_actor_t *self, const troupe_consumer_options_t *options,

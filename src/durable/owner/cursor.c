@@ -384,6 +384,12 @@ static bool cursor_check_worker(const trp_durable_topic_t *topic, cursor_t *curs
         return false;
     }
     *alive = slot->node;
+    if (slot->due_ns <= troupe_now(topic->self)) { /* An outage of the store keeps verdicts away. */
+        const uint64_t resumed_ns =
+            atomic_load(&trp_local_of(topic->self->dispatcher)->entities->store.resumed_ns);
+        slot->due_ns = trp_max(
+            slot->due_ns, resumed_ns + trp_clock_from_ms(cursor->window.options.ack_timeout_ms));
+    }
     if (slot->due_ns <= troupe_now(topic->self) && cursor->waiters_len > 0) {
         cursor_fail(topic, cursor, slot, false);
     }

@@ -142,6 +142,10 @@ static void commit_confirm(trp_writer_t *writer)
     trp_writer_status_t *status = writer->options.status;
     uint64_t lease_until = writer->batch.first_sent_ns + TRP_LEASE_NS;
     uint64_t now = trp_clock_boot();
+    const uint64_t before = atomic_load(&status->lease_until);
+    if (before != 0 && before <= now) {
+        atomic_store(&status->resumed_ns, trp_clock_now());
+    }
     bool is_new = atomic_exchange(&status->lease_until, lease_until) <= now;
     /* Release: pairs with trp_writer_confirmed. */
     atomic_store_explicit(&status->confirmed, writer->landed, memory_order_release);

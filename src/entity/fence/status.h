@@ -41,6 +41,7 @@ static inline bool trp_rejection_covers(uint64_t rejection, uint64_t position)
 typedef struct trp_writer_status {
     _Atomic uint64_t confirmed;   /* The last position that is stored. */
     _Atomic uint64_t lease_until; /* Of trp_clock_boot. */
+    _Atomic uint64_t resumed_ns;  /* When the lease last came back; of trp_clock_now. */
     _Atomic uint64_t store_id;    /* 0: the store has not been open yet. */
     _Atomic uint64_t
         no_room_until; /* The database is full: appends that add data are rejected. Of trp_clock_now. */
@@ -60,6 +61,8 @@ typedef struct trp_writer_options {
     const char *url;
     const char *url_file; /* May be NULL. */
     bool resumes_after_loss;
+    bool
+        is_rejoin; /* The URL has worked in this process, so a refused password may be in rotation. */
     const char *cluster;
     troupe_store_create_fn create;
     trp_writer_status_t *status; /* Zeroed; outlives the writer. */
