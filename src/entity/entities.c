@@ -203,12 +203,13 @@ static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
-                                     char problem[TROUPE_STORE_PROBLEM_SIZE])
+                                     bool is_rejoin, char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
     const trp_writer_options_t options = {.runtime = entities->runtime,
                                           .url = own->store_url,
                                           .url_file = own->store_url_file,
                                           .resumes_after_loss = own->store_resume_after_loss,
+                                          .is_rejoin = is_rejoin,
                                           .cluster = own->cluster_name,
                                           .create = own->store_create,
                                           .status = &entities->store,
@@ -358,8 +359,11 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     }
     troupe_store_info_t info;
     trp_writer_info(writer, &info);
-    info.is_unverified = entities->link != NULL && atomic_load(&entities->store.store_id) != 0 &&
-                         !atomic_load(&entities->is_store_verified);
+    /* In an outage for all, a node need not have reached its database. */
+    info.is_unverified =
+        entities->link != NULL &&
+        (atomic_load(&entities->store.store_id) != 0 || atomic_load(&entities->has_writing_peer)) &&
+        !atomic_load(&entities->is_store_verified);
     if (atomic_load(&entities->is_store_refused)) {
         info.is_available = false;
         info.has_failed = true;

@@ -25,7 +25,7 @@ void trp_entities_destroy(trp_entities_t **entities_p);
 /* Opens the store, after the dispatchers have started. The errors of the store, but for EUNREACHABLE;
  * ECLUSTER: the database is another cluster's. Blocks. */
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
-                                     char problem[TROUPE_STORE_PROBLEM_SIZE]);
+                                     bool is_rejoin, char problem[TROUPE_STORE_PROBLEM_SIZE]);
 /* Commits what entities have written, and closes the store. After they have stopped. Blocks. */
 void trp_entities_close_store(trp_entities_t *entities, uint64_t deadline_ns);
 

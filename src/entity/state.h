@@ -199,9 +199,10 @@ struct trp_entities {
     _Atomic uint32_t phase;
     _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
     _Atomic bool is_poked;
-    _Atomic bool has_suspect;                     /* One is starting (state/guard.h). */
-    _Atomic bool is_store_refused;                /* An older member has another one. */
-    _Atomic bool is_store_verified;               /* A copy of `proof.is_admitted`. */
+    _Atomic bool has_suspect;       /* One is starting (state/guard.h). */
+    _Atomic bool is_store_refused;  /* An older member has another one. */
+    _Atomic bool is_store_verified; /* A copy of `proof.is_admitted`. */
+    _Atomic bool has_writing_peer;
     _Atomic uint64_t resumed_ms;                  /* Quarantines that began before are lifted. */
     _Atomic uint32_t routes_waiting;              /* Of all dispatchers. */
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */

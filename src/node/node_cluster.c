@@ -502,6 +502,11 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *own, troupe_member_t *
     return TROUPE_OK;
 }
 
+bool trp_node_cluster_is_rejoin(const trp_node_cluster_t *own)
+{
+    return own != NULL && own->is_rejoin;
+}
+
 trp_cluster_t *trp_node_cluster_driver(trp_node_cluster_t *own)
 {
     return own->cluster;

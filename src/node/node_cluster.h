@@ -44,4 +44,7 @@ void trp_node_cluster_stop(trp_node_cluster_t *cluster);
 /* After they have ended. */
 void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p);
 
+/* Whether an earlier incarnation has run in this process. NULL is allowed. */
+bool trp_node_cluster_is_rejoin(const trp_node_cluster_t *own);
+
 #endif

@@ -389,6 +389,17 @@ def one_node_of_three_carries_on_with_the_lease():
         cluster.check()
 
 
+def a_holder_that_stalls_in_its_renewal_does_not_block_the_lease():
+    with Cluster(size=2, **LEASE) as cluster:
+        (record,) = cluster.sql("SELECT body FROM troupe_cells WHERE key = 'lease'")
+        other, holder = sorted(cluster.nodes, key=lambda node: record.endswith(node.address.encode().hex()))
+        clients = uids_of([other])
+        cluster.network.stall_mark, cluster.network.node_to_stall = b"troupe-swap", holder
+        wait(30, "the holder renews", lambda: cluster.network.node_to_stall is None)
+        with pause(cluster, holder):
+            measure_wait(cluster, "the lease's holder dies in a renewal", clients, 15)
+
+
 def promote_a_lagging_standby(event, **options):
     with Cluster(**options, **{"store.resume_after_loss": "true"}) as cluster:
         clients = uids_of(cluster.nodes)
@@ -447,63 +458,69 @@ def shard_of(key):
     return fold(fold(word ^ secret ^ k1, word ^ fold(k2, k3) ^ 8) ^ k0, secret ^ k3) >> 54
 
 
+def wait_for_rows(cluster, rows, exist):
+    return wait(600, rows, lambda: time.sleep(1) or bool(cluster.sql(f"SELECT 1 FROM {rows} LIMIT 1")) == exist)
+
+
 @contextlib.contextmanager
-def bulk_work(cluster, event, rows):
-    """Measures the clients' longest wait, until the query finds no more rows."""
+def bulk_work(cluster, event):
+    """Measures the longest wait of the clients' requests."""
     cluster.read_clients()
     first, begin = len(cluster.waits_ms), time.monotonic()
     yield
-    seconds = wait(600, event, lambda: time.sleep(1) or not cluster.sql(f"SELECT 1 FROM {rows} LIMIT 1")) - begin
-    cluster.wait_for_writes(60)
+    seconds = cluster.wait_for_writes(60) - begin
     longest = max(cluster.waits_ms[first:]) / 1000
     print(f"        {event}: the longest wait was {longest:.2f} s, in {seconds:.0f} s of work", flush=True)
     assert longest <= 0.5, "that is more than 0.5 s"
 
 
-def fire_timers(event, keys_len, events_len):
-    """Each key gets a timer, on which its entity deletes itself. The first key also gets events."""
-    with Cluster(has_proxies=False) as cluster:
-        kind = int(cluster.sql("SELECT min(id) FROM troupe_shards WHERE kind = 'ledger'")[0])
-        keys = [(kind + shard_of(key), key) for key in map("{:08}".format, range(keys_len))]
-        for node in cluster.nodes:
-            node.signal(signal.SIGTERM)
-            node.process.wait(60)
-        cluster.sql(f"INSERT INTO troupe_log SELECT {keys[0][0]}, '{keys[0][1]}', seq, 1, 'troupe.text', 1, 'event' "
-                    f"FROM generate_series(1, {events_len}) seq")
-        due = time.time() + 15 + 45 * keys_len / BULK_ROWS
-        cluster.sql("COPY troupe_cells FROM STDIN", "".join(
-            f"{shard}\t{key}\ttschedule\t0\t{due * 1000:.0f}\ttroupe.text\t1\t\n" for shard, key in sorted(keys)))
-        cluster.sql("CHECKPOINT")
-        for node in cluster.nodes:
-            node.start()
-        cluster.recover()
-        time.sleep(max(0, due - time.time() - 1))
-        with bulk_work(cluster, event, f"troupe_log WHERE (shard, key, seq) = {(*keys[0], events_len)}" if events_len
-                       else "troupe_cells WHERE time_ms <> 0 AND name = 'tschedule' ORDER BY shard, time_ms"):
-            pass
+def add_timers(cluster, keys_len, events_len=0, body=""):
+    """Gives each key a timer, and the first key events. Returns that shard and key, just before the timers are due."""
+    kind = int(cluster.sql("SELECT min(id) FROM troupe_shards WHERE kind = 'ledger'")[0])
+    keys = sorted((kind + shard_of(key), key) for key in map("{:08}".format, range(keys_len)))
+    for node in cluster.nodes:
+        node.signal(signal.SIGTERM)
+        node.process.wait(60)
+    cluster.sql(f"INSERT INTO troupe_log SELECT {keys[0][0]}, '{keys[0][1]}', seq, 1, 'troupe.text', 1, 'event' "
+                f"FROM generate_series(1, {events_len}) seq")
+    due = time.time() + 12 + 25 * keys_len / BULK_ROWS
+    cluster.sql("COPY troupe_cells FROM STDIN", "".join(
+        f"{shard}\t{key}\ttschedule\t0\t{due * 1000:.0f}\ttroupe.text\t1\t{body}\n" for shard, key in keys))
+    cluster.sql("CHECKPOINT")
+    for node in cluster.nodes:
+        node.start()
+    cluster.recover()
+    time.sleep(max(0, due - time.time() - 1))
+    return keys[0]
 
 
 def requests_go_before_a_million_due_timers():
-    fire_timers("a million timers are due", BULK_ROWS, 0)
+    with Cluster(has_proxies=False) as cluster:
+        add_timers(cluster, BULK_ROWS)
+        with bulk_work(cluster, "a million timers are due"):
+            wait_for_rows(cluster, "troupe_cells WHERE time_ms <> 0 AND name = 'tschedule' ORDER BY shard", False)
 
 
 def requests_go_before_the_replay_and_deletion_of_a_million_events():
-    fire_timers("a million events are replayed and deleted", 1, BULK_ROWS)
+    with Cluster(has_proxies=False) as cluster:
+        last = (*add_timers(cluster, 1, BULK_ROWS), BULK_ROWS)
+        with bulk_work(cluster, "a million events are replayed and deleted"):
+            wait_for_rows(cluster, f"troupe_log WHERE (shard, key, seq) = {last}", False)
 
 
 def requests_go_before_the_purge_of_a_million_entries():
     with Cluster(has_proxies=False) as cluster:
-        def tool(*arguments, lines=None):
-            subprocess.run([BUILD / "troupe", *arguments, "--socket", cluster.nodes[0].admin, "--timeout", "300000"],
-                           input=lines, check=True, stdout=subprocess.DEVNULL, timeout=600)
-
-        tool("pub", "--durable", "--lines", "bulk", lines=b"entry\n" * BULK_ROWS)
-        (last,) = cluster.sql("SELECT (min(shard), max(seq)) FROM troupe_log WHERE key = 'bulk'")
+        add_timers(cluster, BULK_ROWS // 500, body="+")  # LEDGER_BULK_LEN
+        wait_for_rows(cluster, "troupe_log WHERE key = 'bulk'", True)
+        (shard,) = cluster.sql("SELECT shard FROM troupe_log WHERE key = 'bulk' LIMIT 1")
+        last = f"troupe_log WHERE (shard, key, seq) = ({shard}, 'bulk', {BULK_ROWS})"
+        wait_for_rows(cluster, last, True)
         cluster.sql("CHECKPOINT")
         cluster.wait_for_writes(60)
-        with bulk_work(cluster, "a million entries are purged",
-                       f"troupe_log WHERE key = 'bulk' AND (shard, seq) = {last}"):
-            tool("durable", "bulk", "purge", "--seq", "end", "--yes")
+        with bulk_work(cluster, "a million entries are purged"):
+            subprocess.run([BUILD / "troupe", "durable", "bulk", "purge", "--yes", "--socket", cluster.nodes[0].admin],
+                           check=True, stdout=subprocess.DEVNULL, timeout=120)
+            wait_for_rows(cluster, last, False)
 
 
 def no_acknowledged_value_is_lost_under_random_faults():
@@ -544,6 +561,7 @@ if __name__ == "__main__":
         writes_resume_after_a_promotion_behind_pgbouncer,
         either_node_of_two_carries_on_with_the_lease,
         one_node_of_three_carries_on_with_the_lease,
+        a_holder_that_stalls_in_its_renewal_does_not_block_the_lease,
         a_node_is_not_ready_before_its_store_is_verified,
         requests_go_before_a_million_due_timers,
         requests_go_before_the_replay_and_deletion_of_a_million_events,

@@ -39,7 +39,8 @@ class Network:
         self.changed = threading.Condition()
         self.cuts = set()  # Each is the set of a connection's two ends: nodes, or DATABASE.
         self.answers_to_drop = 0  # Of commits with events. The connection closes instead.
-        self.node_to_stall = None  # Its next batch with events is cut off before the Sync.
+        self.node_to_stall = None  # Its next request with `stall_mark` is cut off before the Sync.
+        self.stall_mark = VALUE
 
     def close(self):
         self.heal()
@@ -109,7 +110,7 @@ class Network:
             nonlocal answer
             if VALUE in data:
                 answer = b""
-            if VALUE in data and data.endswith(SYNC) and self.node_to_stall is node:
+            if self.stall_mark in data and data.endswith(SYNC) and self.node_to_stall is node:
                 yield data[:-len(SYNC)]
                 self.cut(node, [DATABASE])
                 self.node_to_stall = None

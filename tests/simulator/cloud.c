@@ -5,6 +5,7 @@
 
 #include "simulator/cloud.h"
 
+#include "simulator/database.h"
 #include "testkit/world.h"
 
 #define CLOUD_FAULTS_MAX 5u
@@ -150,8 +151,10 @@ bool cloud_must_wait(void)
     uint32_t seeds = 0;
     bool is_seed_dead = false;
     bool is_remembered = false;
-    if (plan->strategy == TROUPE_SPLIT_LEASE) {
-        return false;
+    for (uint32_t i = 0; i < record.lives_len && plan->strategy == TROUPE_SPLIT_LEASE; i++) {
+        if (record.lives[i]->was_up && database_may_lose() == EXCUSE_NONE) {
+            return false; /* The lease exists, so any node can take it. */
+        }
     }
     for (uint32_t i = 0; i < plan->nodes; i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {

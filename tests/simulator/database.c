@@ -242,6 +242,9 @@ bool database_must_restart(const trp_plan_player_t *player, uint32_t index)
         troupe_kinds(node, database_check_kind, life);
     }
     has_given_up[life->index] = info.has_failed;
+    if (life->doubts_store && !life->was_up && !trp_plan_has(player, TRP_FAULT_STORE_COPY, index)) {
+        return true; /* Its log asks for a restart with the right URL. */
+    }
     /* A node must give up a copy, and a store that has lost the node's commits. */
     const trp_fault_t *copy = database_fault(TRP_FAULT_STORE_COPY);
     const bool must_give_up =

@@ -394,6 +394,8 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
         member->is_given_up |= cluster_of(member) == cluster_of(life);
     }
     life->has_joined |= strcmp(line->event, "cluster.event") == 0;
+    life->doubts_store |= strcmp(line->event, "cluster.waiting") == 0 &&
+                          strstr(line->fields[1].value, "store.url") != NULL;
     life->has_told_of_wait |= strcmp(line->event, "cluster.waiting") == 0;
     if (strcmp(line->event, "cluster.stopped") != 0) {
         return;
@@ -501,6 +503,17 @@ static bool is_down_for_a_running_node(const life_t *life)
     return false;
 }
 
+static bool awaits_failover(const life_t *life)
+{
+    int32_t lead = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        if (life->opinions[i].is_up && !life->opinions[i].is_down) {
+            lead += can_talk(life, record.lives[i]) ? 1 : -1;
+        }
+    }
+    return life->store_for_ms == 0 && lead >= 0;
+}
+
 void membership_check(uint64_t elapsed_ms)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
@@ -514,9 +527,9 @@ void membership_check(uint64_t elapsed_ms)
             continue;
         }
         const excuse_t excuse =
-            record.hosts[i].is_paused
-                ? EXCUSE_PAUSE
-                : excuse_if(!has_lease() && !is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
+            record.hosts[i].is_paused ? EXCUSE_PAUSE
+            : has_lease()             ? excuse_if(awaits_failover(life), EXCUSE_STORE)
+                          : excuse_if(!is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
         life->given_up_ms += elapsed_ms;
         life->given_up_running_ms += excuse == EXCUSE_NONE ? elapsed_ms : 0;
         life->given_up_excuse = excuse_either(life->given_up_excuse, excuse);

@@ -49,6 +49,7 @@ typedef struct life {
     bool has_ended;  /* It has crashed, or is down or stopping. */
     bool has_failed; /* It has crashed or is down, so it has handed nothing over. */
     bool has_joined;
+    bool doubts_store; /* It founds no cluster, because the last one has refused its database. */
     bool was_up;
     uint64_t up_number;
     uint64_t split_for_ms; /* For how long it has been unable to talk to some member. */

@@ -126,7 +126,7 @@ static void a_majority_without_the_database_loses(void)
     REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){2}, 1));
     troupe_sim_sleep(scene.sim, 6000);
     CHECK_NE_U64(scene_ask(0, key, "get?", 1000, NULL), TROUPE_OK);
-    troupe_sim_sleep(scene.sim, 30000);
+    troupe_sim_sleep(scene.sim, 300000);
     CHECK_EQ_U64(survivors(), 4);
     CHECK_OK(scene_ask(2, key, "get?", 1000, NULL));
     scene_end();
@@ -151,7 +151,7 @@ static void a_crash_during_an_outage_is_settled_after_it(void)
     begin(2);
     set_outage(3);
     REQUIRE_OK(troupe_sim_crash(scene.sim, 0));
-    troupe_sim_sleep(scene.sim, 20000);
+    troupe_sim_sleep(scene.sim, 90000);
     set_outage(0);
     troupe_sim_sleep(scene.sim, 20000);
     CHECK_EQ_U64(survivors(), 2);
@@ -193,6 +193,20 @@ static void an_operator_founds_where_the_lease_cannot_decide(void)
         CHECK_EQ_U64(survivors(), 1);
         scene_end();
     }
+}
+
+static void a_node_founds_nothing_on_a_refused_database(void)
+{
+    begin(3);
+    scene_stop(2);
+    troupe_sim_sleep(scene.sim, 2000);
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 2, true));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 5000);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){2}, 1));
+    troupe_sim_sleep(scene.sim, 70000);
+    CHECK_FALSE(is_up(2));
+    scene_end();
 }
 
 static void take_version(void *context, size_t index, const troupe_store_row_t *row)
@@ -263,6 +277,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_crash_during_an_outage_is_settled_after_it),
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
+    CHECK_CASE(a_node_founds_nothing_on_a_refused_database),
     CHECK_CASE(a_damaged_record_is_replaced),
     CHECK_CASE(a_running_cluster_changes_to_the_lease),
     CHECK_CASE(beside_another_strategy_the_lease_gives_no_right),

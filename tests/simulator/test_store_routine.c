@@ -4,6 +4,7 @@
 /* Durable entities in routine operations: a wrong clock, a node that joins, a cold start. */
 
 #include "simulator/counter.h"
+#include "testkit/store/store_client.h"
 #include "testkit/world.h"
 
 static troupe_store_info_t store_info(uint32_t node)
@@ -46,6 +47,53 @@ static void a_store_is_unverified_until_an_older_member_has_seen_it(void)
     CHECK(troupe_node_is_up(troupe_sim_node(scene.sim, 1)));
     troupe_sim_sleep(scene.sim, 8000);
     CHECK_FALSE(store_info(1).is_unverified);
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 1));
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 1, true)); /* As with a wrong port. */
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK(store_info(1).is_unverified);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 0, true));
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_FALSE(store_info(1).is_unverified);
+    scene_end();
+}
+
+static bool is_password_wrong;
+static troupe_store_t engine;
+
+static troupe_err_t open_with_password(troupe_store_t *store, uint64_t writer, uint64_t node,
+                                       uint64_t *ret_id)
+{
+    return is_password_wrong ? TROUPE_EAUTH : engine.open(store, writer, node, ret_id);
+}
+
+static troupe_err_t create_with_password(const char *url, troupe_store_t **ret_store)
+{
+    REQUIRE_OK(trp_store_client_create(url, ret_store));
+    engine = **ret_store;
+    (*ret_store)->open = open_with_password;
+    return TROUPE_OK;
+}
+
+static void configure_password(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    scene_configure(index, options, user);
+    options->store_create = create_with_password;
+}
+
+static void a_node_rejoins_while_its_password_is_rotated(void)
+{
+    scene_prepare(2, true);
+    scene.options.configure = configure_password;
+    scene.options.rejoin = true;
+    scene_begin();
+    is_password_wrong = true;
+    REQUIRE_OK(troupe_cluster_down(troupe_sim_node(scene.sim, 0),
+                                   troupe_node_uid(troupe_sim_node(scene.sim, 1))));
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK(troupe_node_is_up(troupe_sim_node(scene.sim, 1)));
+    is_password_wrong = false;
+    troupe_sim_sleep(scene.sim, 5000);
+    CHECK_GT_U64(scene_info(1).shards, 0);
     scene_end();
 }
 
@@ -91,6 +139,7 @@ static void large_states_after_many_small_ones_are_loaded_in_steps(void)
 static const check_case_t cases[] = {
     CHECK_CASE(the_timer_of_a_stopped_entity_goes_on_after_the_clock_is_set_back),
     CHECK_CASE(a_store_is_unverified_until_an_older_member_has_seen_it),
+    CHECK_CASE(a_node_rejoins_while_its_password_is_rotated),
     CHECK_CASE(large_states_after_many_small_ones_are_loaded_in_steps),
 };
 

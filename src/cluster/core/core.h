@@ -118,6 +118,8 @@ typedef struct trp_cluster_seed {
 /* The result of one call to the database that has the lease (membership/split_lease.h), and the core's response. */
 typedef struct trp_lease_exchange {
     bool is_answered;
+    bool is_verified;  /* The older members have this database too. */
+    bool is_refused;   /* They have another. */
     bool is_own_write; /* The call has stored `record`, and not just read it. */
     uint64_t asked_at;
     uint64_t version; /* Differs after each write. 0: there is no record. */

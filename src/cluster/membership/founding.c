@@ -61,6 +61,7 @@ static const trp_member_t *founding_next_oldest(const trp_cluster_core_t *core,
 void trp_founding_remember(const trp_cluster_core_t *core, trp_last_view_t *ret_view)
 {
     memset(ret_view, 0, sizeof(*ret_view));
+    ret_view->has_wrong_store = core->lease.is_refused;
     for (const trp_member_t *member = founding_next_oldest(core, NULL);
          member != NULL && ret_view->len < TRP_LAST_VIEW_MAX;
          member = founding_next_oldest(core, member)) {

@@ -18,12 +18,13 @@
 #define SPLIT_BRAIN_UNSTABLE_FACTOR 4  /* Times stable_after: the deadline if changes go on. */
 #define SPLIT_BRAIN_RECONNECT_FACTOR 3 /* Times stable_after: to reconnect after a blackout. */
 #define SPLIT_BRAIN_HEAD_START_FACTOR                                                              \
-    3                             /* Times stable_after: for the larger side, with the lease. */
-#define SPLIT_BRAIN_POLL_MS 1000  /* Time for votes to come in. */
-#define SPLIT_BRAIN_RETRY_MS 500  /* Between polls that did not suffice. */
-#define SPLIT_BRAIN_VOTE_MS 5000  /* How long a vote binds. */
-#define SPLIT_BRAIN_HEARD_MS 1500 /* A target heard this recently blocks the vote. */
-#define SPLIT_BRAIN_PAIR_MS 10000 /* After this, a cluster of two is not just starting. */
+    3 /* Times stable_after: for the larger side, with the lease. */
+#define SPLIT_BRAIN_FAILOVER_FACTOR 10 /* Times blackout. */
+#define SPLIT_BRAIN_POLL_MS 1000       /* Time for votes to come in. */
+#define SPLIT_BRAIN_RETRY_MS 500       /* Between polls that did not suffice. */
+#define SPLIT_BRAIN_VOTE_MS 5000       /* How long a vote binds. */
+#define SPLIT_BRAIN_HEARD_MS 1500      /* A target heard this recently blocks the vote. */
+#define SPLIT_BRAIN_PAIR_MS 10000      /* After this, a cluster of two is not just starting. */
 
 void trp_split_brain_init(trp_cluster_core_t *core)
 {
@@ -449,20 +450,25 @@ static void split_brain_judge_by_lease(trp_cluster_core_t *core)
     }
 }
 
-/* Without the database, a node cannot learn that it has lost. It sends no BYE, which would only shrink its side. */
+/* Without the database, a node cannot learn that it has lost. A side with half of the voters has most likely lost a
+ * member together with the primary, so it waits out a failover. */
 static bool split_brain_lacks_lease(const trp_cluster_core_t *core)
 {
+    if (trp_split_lease_is_confirmed(core) || !split_brain_needs_lease(core)) {
+        return false;
+    }
+    const bool has_half = core->totals.live_settled_len * 2 >= core->settle.settled.len;
     const uint64_t patience =
-        trp_max(core->timings.blackout, SPLIT_BRAIN_UNSTABLE_FACTOR * core->timings.stable_after);
-    return core->time.now >= core->split.first_since + patience &&
-           !trp_split_lease_is_confirmed(core) && split_brain_needs_lease(core);
+        trp_max(core->timings.blackout * (has_half ? SPLIT_BRAIN_FAILOVER_FACTOR : 1),
+                SPLIT_BRAIN_UNSTABLE_FACTOR * core->timings.stable_after);
+    return core->time.now >= core->split.first_since + patience;
 }
 
 static void split_brain_judge(trp_cluster_core_t *core)
 {
     bool wins = false;
     if (split_brain_lacks_lease(core)) {
-        trp_view_stop(core, TRP_STOP_SPLIT);
+        trp_view_stop(core, TRP_STOP_SPLIT); /* A BYE would only shrink this side. */
         return;
     }
     if (core->split.has_verdict ||

@@ -172,8 +172,13 @@ static const char *lease_why_not_take(const trp_cluster_core_t *core, const leas
     }
     const bool has_expired = !join->is_strict && lease_has_expired(core);
     const bool is_still = lease_has_stood_still(core, LEASE_ABANDONED_NS);
-    if (record->cluster == 0) { /* Without a record, a cluster of another strategy may run. */
-        return has_expired || (record->term != 0 && is_still) ? NULL : trp_founding_obstacle(core);
+    if (!join->is_forced && join->last_view != NULL && join->last_view->has_wrong_store) {
+        return "the last cluster has refused this node's database; correct store.url, or run "
+               "`troupe found`";
+    }
+    /* Without a record, a cluster may run with another strategy, or on another database. */
+    if (record->cluster == 0) {
+        return record->term != 0 && is_still ? NULL : trp_founding_obstacle(core);
     }
     if (!is_still) {
         return "a cluster holds the lease in the database, and this node reaches none of its "
@@ -339,7 +344,8 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
                          trp_lease_exchange_t *exchange)
 {
     trp_split_lease_t *lease = &core->lease;
-    const bool may_write = core->self->is_settled && trp_voters_are_known(core);
+    const bool may_write =
+        exchange->is_verified && core->self->is_settled && trp_voters_are_known(core);
     if (record->cluster == core->cluster) {
         lease->term = record->term;
         if (lease_excludes(record, core->self)) {
@@ -412,6 +418,7 @@ void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *ex
     const bool is_calm = core->self->is_settled && core->totals.reachable_len == core->members.len;
     exchange->pause = is_calm ? LEASE_READ_NS : LEASE_READ_SOON_NS;
     core->lease.confirmed_until = 0;
+    core->lease.is_refused = exchange->is_refused;
     if (!exchange->is_answered) {
         core->lease.is_answering = false;
         return;

@@ -152,7 +152,8 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
     err = trp_commit_open(writer);
     trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
                   err == TROUPE_ECLUSTER ? writer->failure : trp_writer_problem(writer, err));
-    if (err == TROUPE_OK || err == TROUPE_EUNREACHABLE) {
+    if (err == TROUPE_OK || err == TROUPE_EUNREACHABLE ||
+        (err == TROUPE_EAUTH && writer->options.is_rejoin)) {
         err = trp_thread_start("troupe-store", writer_run, writer, &writer->thread);
         writer->has_thread = err == TROUPE_OK;
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, "no thread can be started");

@@ -162,13 +162,16 @@ static uint64_t placement_step_kind(trp_entities_t *entities, troupe_kind_t *kin
     return is_ours ? trp_min(next, now + PLACEMENT_STEP_NS) : next;
 }
 
-static void placement_note_releases(trp_entities_t *entities)
+static void placement_note_peers(trp_entities_t *entities)
 {
     bool has_old_topics = false;
+    bool has_writing_peer = false;
     TRP_PEERS_FOREACH (peer, entities) {
+        has_writing_peer |= (peer->flags & TRP_STATUS_WRITES) != 0;
         has_old_topics |= peer->counts_at != 0 && peer->state != 0;
     }
     atomic_store(&entities->has_old_topics, has_old_topics);
+    atomic_store(&entities->has_writing_peer, has_writing_peer);
 }
 
 static void placement_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
@@ -184,7 +187,7 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
             (kind->mode & TRP_OFFER_DURABLE) != 0 ? trp_min(released, kind->generation) : released;
     }
     atomic_store(&entities->store.released, released);
-    placement_note_releases(entities);
+    placement_note_peers(entities);
     uint64_t next = trp_proof_step(entities, now);
     next = trp_min(next, trp_down_notice_step(entities, now));
     next = trp_min(next, trp_peers_check_links(entities, now));

@@ -657,7 +657,8 @@ static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_
         " ON CONFLICT DO NOTHING RETURNING 1),"
         " hit AS (UPDATE troupe_cells SET seq = $4, time_ms = $5, type = $6, version = $7,"
         " body = $8 WHERE shard = $1 AND key = $2 AND name = $3 AND seq = $9 RETURNING 1)"
-        " SELECT count(*) FROM (TABLE added UNION ALL TABLE hit) swapped";
+        " SELECT count(*), set_config('application_name', 'troupe-swap', true)"
+        " FROM (TABLE added UNION ALL TABLE hit) swapped";
     postgres_store_t *self = (postgres_store_t *)store;
     uint64_t len = 0;
     troupe_err_t err = postgres_connect(self);
@@ -667,6 +668,16 @@ static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_
         trp_pg_add_number(&params, seq);
         trp_pg_query(&self->pg, sql, &params);
         err = trp_pg_sync(&self->pg, postgres_take_number, &len);
+    }
+    if (err == TROUPE_EBUSY &&
+        self->pg.conn != NULL) { /* A swap whose Sync never comes keeps its lock. */
+        trp_pg_params_t params = {0};
+        trp_pg_add_bytes(&params, troupe_text_from("troupe-swap"));
+        trp_pg_query(&self->pg,
+                     POSTGRES_TERMINATE
+                     " AND wait_event = 'ClientRead' AND xact_start < now() - interval '1 s'",
+                     &params);
+        (void)!trp_pg_sync(&self->pg, NULL, NULL);
     }
     if (err == TROUPE_OK && len == 0) {
         err = trp_engine_fail(store, TROUPE_EREFUSED, "the cell has changed");

@@ -20,6 +20,7 @@
 #include <troupe/troupe.h>
 
 #define LEDGER_KEYS 32
+#define LEDGER_BULK_LEN 500
 #define LEDGER_TEXT_SIZE 160
 #define CLIENT_PERIOD_MS 10
 #define CLIENT_TIMEOUT_MS 40000
@@ -59,7 +60,15 @@ static troupe_err_t ledger_receive(troupe_actor_t *self, void *state,
     const troupe_text_t key = troupe_entity_self(self).key;
     char event[LEDGER_TEXT_SIZE];
     char reply[2 * LEDGER_TEXT_SIZE];
-    if (message->size == 0) { /* A timer that the test has put into the database. */
+    /* The test puts timers with these two sizes into the database. */
+    if (message->size == 1) {
+        troupe_err_t err = TROUPE_OK;
+        for (int i = 0; i < LEDGER_BULK_LEN && err == TROUPE_OK; i++) {
+            err = troupe_entity_publish(self, "bulk", NULL, TROUPE_TYPE_TEXT, "entry", 5);
+        }
+        return err;
+    }
+    if (message->size == 0) {
         const troupe_err_t err = ledger->count > 0 ? troupe_entity_delete(self) : TROUPE_OK;
         troupe_stop(self);
         return err;

@@ -98,6 +98,8 @@ static void lease_thread_call(lease_thread_t *self, bool is_write)
                              &self->url_hash, NULL);
     }
     trp_lease_exchange_t exchange = {.is_answered = err == TROUPE_OK,
+                                     .is_verified = atomic_load(&entities->is_store_verified),
+                                     .is_refused = atomic_load(&entities->is_store_refused),
                                      .is_own_write = is_write,
                                      .asked_at = asked_at,
                                      .version = self->cell.seq,

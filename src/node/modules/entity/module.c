@@ -14,6 +14,7 @@
 #include "node/module.h"
 #include "node/modules/entity/lease_thread.h"
 #include "node/monitor/prometheus.h"
+#include "node/node_cluster.h"
 #include "store/load.h"
 
 #define ENTITY_REPORT_KINDS_LEN 32u
@@ -394,7 +395,9 @@ static troupe_err_t entity_open_store(trp_node_t *node)
     if (own->store_url == NULL) {
         return TROUPE_OK;
     }
-    troupe_err_t err = trp_entities_open_store(node->modules.entities, own, node->start_problem);
+    troupe_err_t err =
+        trp_entities_open_store(node->modules.entities, own,
+                                trp_node_cluster_is_rejoin(node->cluster), node->start_problem);
     node->failed_option = err != TROUPE_OK ? "store.url" : NULL;
     return err;
 }
