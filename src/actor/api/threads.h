@@ -117,14 +117,10 @@ typedef struct trp_send_batch {
 
 extern TRP_THREAD_LOCAL trp_send_batch_t trp_send_batch;
 
-/* Says how many sends the thread is expected to make. */
-void trp_send_batch_begin(uint32_t len);
 bool trp_send_batch_is_open(void);
 /* These replace trp_dispatcher_borrow_to_send and trp_dispatcher_give_back. With `may_wait`, the send may wait for others. */
 trp_dispatcher_t *trp_send_batch_borrow(trp_runtime_t *runtime, uint32_t index, bool may_wait);
 void trp_send_batch_give_back(trp_dispatcher_t *d, bool may_wait);
-/* Sends what has collected on that node. */
-void trp_send_batch_end(trp_runtime_t *runtime);
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 

@@ -20,6 +20,7 @@
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
 #include "actor/threads/link_wait.h"
+#include "actor/threads/send_batch.h"
 #include "base/cancel.h"
 #include "base/clock.h"
 #include "base/cond.h"

@@ -4,7 +4,8 @@
 /* Collects the sends of a thread that works off a batch of letters. Each frame costs system calls and wake-ups on both
  * nodes, which take longer than a small request itself. */
 
-#include "actor/api/threads.h"
+#include "actor/threads/send_batch.h"
+
 #include "actor/runtime.h"
 #include "actor/scheduler/dispatcher.h"
 

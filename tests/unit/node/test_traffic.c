@@ -11,6 +11,7 @@
 #include "actor/api/threads.h"
 #include "actor/flow/throttle.h"
 #include "actor/runtime.h"
+#include "actor/threads/send_batch.h"
 #include "support/check.h"
 
 #define WAIT_MS ((uint32_t)(10000 * check_slowness()))
