@@ -209,6 +209,23 @@ static void a_node_founds_nothing_on_a_refused_database(void)
     scene_end();
 }
 
+static void a_later_lease_in_another_database_displaces_no_cluster(void)
+{
+    begin(3);
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 2));
+    troupe_sim_sleep(scene.sim, 8000);
+    REQUIRE_OK(troupe_sim_store_copy(scene.sim, 2, true));
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){2}, 1));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 2));
+    CHECK(comes_up(2, 20000));
+    troupe_sim_sleep(scene.sim, 2000);
+    REQUIRE_OK(troupe_sim_heal(scene.sim));
+    troupe_sim_sleep(scene.sim, 20000);
+    CHECK_EQ_U64(survivors(), 3);
+    CHECK_NOT_NULL(strstr(scene.errors, "store.refused"));
+    scene_end();
+}
+
 static void take_version(void *context, size_t index, const troupe_store_row_t *row)
 {
     (void)index;
@@ -278,6 +295,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),
+    CHECK_CASE(a_later_lease_in_another_database_displaces_no_cluster),
     CHECK_CASE(a_damaged_record_is_replaced),
     CHECK_CASE(a_running_cluster_changes_to_the_lease),
     CHECK_CASE(beside_another_strategy_the_lease_gives_no_right),

@@ -121,6 +121,7 @@ typedef struct trp_lease_exchange {
     bool is_verified;  /* The older members have this database too. */
     bool is_refused;   /* They have another. */
     bool is_own_write; /* The call has stored `record`, and not just read it. */
+    uint64_t database; /* Its id, which a copy shares. */
     uint64_t asked_at;
     uint64_t version; /* Differs after each write. 0: there is no record. */
     trp_view_t record;

@@ -214,6 +214,7 @@ typedef struct trp_split_lease {
     bool is_answering; /* The last call to the database succeeded. */
     bool is_refused;
     uint32_t alien_writes; /* Versions in a row that have listed no member. */
+    uint64_t database;
     uint64_t answering_since;
     uint64_t version; /* The last one that was seen. */
     uint64_t changed_at;

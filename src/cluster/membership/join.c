@@ -660,7 +660,11 @@ static bool cluster_merge_is_weaker(const trp_cluster_core_t *core, const trp_wi
     const uint64_t strength = cluster_merge_strength(core);
     const int64_t later_by_ms =
         trp_founding_age_ms(core, other->cluster) - trp_founding_age_ms(core, core->cluster);
-    if (core->lease.term != 0 && other->epoch != 0 && core->lease.term != other->epoch) {
+    /* If each cluster holds a lease just now, one of the databases is a copy. */
+    const bool is_one_lease = other->digest == core->lease.database &&
+                              !(other->seq == 1 && trp_split_lease_is_confirmed(core));
+    if (is_one_lease && core->lease.term != 0 && other->epoch != 0 &&
+        core->lease.term != other->epoch) {
         return core->lease.term < other->epoch; /* The later term has the lease. */
     }
     if (cluster_merge_is_later(standing, other->code, later_by_ms)) {
@@ -676,6 +680,8 @@ void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)
 {
     trp_wire_t wire = {.type = TRP_WIRE_ANNOUNCE,
                        .epoch = core->lease.term,
+                       .digest = core->lease.database,
+                       .seq = trp_split_lease_is_confirmed(core),
                        .code = cluster_merge_standing(core),
                        .to = cluster_merge_strength(core)};
     trp_marks_send(core, to, &wire);

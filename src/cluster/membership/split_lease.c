@@ -418,6 +418,7 @@ void trp_split_lease_exchange(trp_cluster_core_t *core, trp_lease_exchange_t *ex
     const bool is_calm = core->self->is_settled && core->totals.reachable_len == core->members.len;
     exchange->pause = is_calm ? LEASE_READ_NS : LEASE_READ_SOON_NS;
     core->lease.confirmed_until = 0;
+    core->lease.database = exchange->database;
     core->lease.is_refused = exchange->is_refused;
     if (!exchange->is_answered) {
         core->lease.is_answering = false;

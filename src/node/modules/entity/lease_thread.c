@@ -101,6 +101,7 @@ static void lease_thread_call(lease_thread_t *self, bool is_write)
                                      .is_verified = atomic_load(&entities->is_store_verified),
                                      .is_refused = atomic_load(&entities->is_store_refused),
                                      .is_own_write = is_write,
+                                     .database = atomic_load(&entities->store.store_id),
                                      .asked_at = asked_at,
                                      .version = self->cell.seq,
                                      .record = trp_buf_view(&self->record),
