@@ -20,6 +20,10 @@
  * up with many senders. */
 #define OVERTIME_PARTS 16u
 #define OVERTIME_PARTS_MIN 4u
+/* With this many runnable actors, longer turns would push each other's data out of the caches. There is then no overtime for
+ * OVERTIME_CROWD_TURNS. */
+#define OVERTIME_CROWD 512u
+#define OVERTIME_CROWD_TURNS 16384u
 #define OVERTIME_FAST_NS 5000u /* After a shorter turn, overtime has fewer clock checks. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
@@ -239,6 +243,22 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
     return true;
 }
 
+/* Sets the overtime for one pass through the run queue. */
+static void activation_begin_pass(trp_dispatcher_t *d, uint64_t turn)
+{
+    trp_time_slices_t *slices = &trp_core(d)->slices;
+    uint64_t len = 0;
+    for (const troupe_actor_t *next = d->run_first; next != NULL && len < OVERTIME_CROWD;
+         next = next->run_next) {
+        len++;
+    }
+    const bool is_crowded = len == OVERTIME_CROWD;
+    const uint64_t parts = trp_min(trp_max(len, OVERTIME_PARTS_MIN), OVERTIME_PARTS);
+    slices->overtime_ns = 0;
+    slices->overtime_max_ns = is_crowded ? 0 : slices->slice_ns * parts / OVERTIME_PARTS;
+    slices->pass_end = turn + 2 * (is_crowded ? OVERTIME_CROWD_TURNS : len);
+}
+
 /* Lets a quick actor take up to `len` further messages after its turn. */
 static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                   uint32_t len)
@@ -246,14 +266,7 @@ static TRP_NOINLINE void activation_take_overtime(trp_dispatcher_t *d, troupe_ac
     trp_time_slices_t *slices = &trp_core(d)->slices;
     const uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
     if (turn > slices->pass_end) {
-        slices->overtime_ns = 0;
-        slices->pass_end = turn;
-        for (const troupe_actor_t *next = d->run_first; next != NULL; next = next->run_next) {
-            slices->pass_end += 2;
-        }
-        const uint64_t parts = trp_max((slices->pass_end - turn) / 2, OVERTIME_PARTS_MIN);
-        slices->overtime_max_ns =
-            slices->slice_ns * trp_min(parts, OVERTIME_PARTS) / OVERTIME_PARTS;
+        activation_begin_pass(d, turn);
     }
     const uint64_t limit_ns = slices->overtime_max_ns;
     const uint64_t used_ns = slices->overtime_ns;
