@@ -69,6 +69,10 @@ static TRP_NOINLINE bool channel_set_put_any(trp_channel_set_t *channel_set, uin
 {
     trp_channel_t *channel = channel_set->out[target_index];
     bool is_high = trp_channel_put(channel, message);
+    if (channel->outbox_len > 0 && channel->outbox_len % TRP_CHANNEL_CHAIN == 0) {
+        (void)trp_channel_outbox_move(
+            channel); /* The consumer need not wait for a long callback. */
+    }
     channel_set_mark_dirty(channel_set, target_index);
     if (channel->tail - channel->published >= TRP_CHANNEL_CHAIN) {
         channel_set_publish(channel_set, target_index);
