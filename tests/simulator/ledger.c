@@ -126,7 +126,9 @@ static excuse_t may_overlap(const account_t *account, const life_t *life)
     if (plan_has(TRP_FAULT_PAUSE, TRP_FAULT_PAUSE, 1u << life->host)) {
         return EXCUSE_PAUSE;
     }
-    if (account_is_durable(account) && database_may_lose() != EXCUSE_NONE &&
+    const bool needs_store =
+        account_is_durable(account) || record.plan->strategy == TROUPE_SPLIT_LEASE;
+    if (needs_store && database_may_lose() != EXCUSE_NONE &&
         (record.is_copy_harmful || record_now() < record.restored_ms + LEDGER_LEASE_MS)) {
         return database_may_lose(); /* The database does not know of the other owner. */
     }
