@@ -498,7 +498,8 @@ def requests_go_before_a_million_due_timers():
     with Cluster(has_proxies=False) as cluster:
         add_timers(cluster, BULK_ROWS)
         with bulk_work(cluster, "a million timers are due"):
-            wait_for_rows(cluster, "troupe_cells WHERE time_ms <> 0 AND name = 'tschedule' ORDER BY shard", False)
+            wait_for_rows(cluster, "troupe_cells WHERE time_ms <> 0 AND name = 'tschedule' ORDER BY shard, time_ms",
+                          False)
 
 
 def requests_go_before_the_replay_and_deletion_of_a_million_events():
