@@ -24,6 +24,8 @@ typedef struct delivery {
 
 static struct {
     uint32_t subscribed[TOPICS];
+    uint32_t
+        uninformed[TRP_PLAN_FAULTS_MAX]; /* By reader: the nodes that may not know of it yet. */
     uint64_t heard_ms[TRP_PLAN_FAULTS_MAX];
     uint32_t last_seen[TRP_PLAN_FAULTS_MAX][TRP_PLAN_FAULTS_MAX]; /* By reader and sender. */
     uint32_t stale[TRP_PLAN_FAULTS_MAX];
@@ -74,8 +76,26 @@ static bool is_ordered(const step_t *sender)
 
 /* ---- while the program runs ------------------------------------------------------------------ */
 
+/* An acknowledgement does not wait for unreachable members. Each owes the reader everything after its first delivery. */
+static uint32_t unreachable_hosts(uint32_t observer)
+{
+    uint32_t set = 0;
+    for (uint32_t host = 0; host < PROGRAM_NODES && program.hindrance != EXCUSE_NONE; host++) {
+        troupe_node_t *node = troupe_sim_node(record.sim, observer);
+        const troupe_node_t *other = troupe_sim_node(record.sim, host);
+        troupe_member_t member;
+        if (node != NULL && other != NULL &&
+            troupe_cluster_member(node, troupe_node_uid(other), &member) == TROUPE_OK &&
+            member.is_unreachable) {
+            set |= 1u << host;
+        }
+    }
+    return set;
+}
+
 void deliveries_set_subscribed(const step_t *reader, bool is_subscribed)
 {
+    deliveries.uninformed[reader->index] = is_subscribed ? unreachable_hosts(reader->host) : 0;
     uint32_t *set = &deliveries.subscribed[reader->choices[STEP_TOPIC]];
     *set = (*set & ~(1u << reader->index)) | (uint32_t)is_subscribed << reader->index;
 }
@@ -86,6 +106,7 @@ uint32_t deliveries_begin(const step_t *sender)
     uint32_t owed = deliveries.subscribed[sender->choices[STEP_TOPIC]];
     for (uint32_t i = 0; i < record.plan->faults.len; i++) {
         owed &= ~((program.quitting >> program.steps[i].host & 1) << i);
+        owed &= ~((deliveries.uninformed[i] >> sender->host & 1) << i);
     }
     deliveries.items[++deliveries.len] =
         (delivery_t){.sender = sender, .sent_ms = record_now(), .owed = owed};
@@ -137,6 +158,7 @@ uint32_t deliveries_see(const step_t *reader, const void *body)
     EXPECT("at-most-once", (item->seen & (is_job ? UINT32_MAX : 1u << reader->index)) == 0,
            "message %u is seen twice", number);
     item->seen |= 1u << reader->index;
+    deliveries.uninformed[reader->index] &= ~(1u << item->sender->host);
     record.outcome->messages++;
     if (!is_job) {
         see_publish(reader, item->sender, number);
