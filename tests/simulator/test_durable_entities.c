@@ -418,7 +418,7 @@ static void a_missing_link_strands_no_key(void)
             CHECK_OK(scene_ask(node, key, "add?", 1000, &answer));
             CHECK_EQ_U64(answer.count, 2 + node);
         }
-        troupe_sim_heal(scene.sim);
+        CHECK_OK(troupe_sim_heal(scene.sim));
         troupe_sim_sleep(scene.sim, 20000);
         answer = scene_do(0, key, "get?");
         CHECK(answer.count == 4 && answer.node == troupe_node_uid(troupe_sim_node(scene.sim, 1)));

@@ -23,6 +23,7 @@
 static troupe_node_t *nodes[2];
 static troupe_port_t *port; /* On node 0. */
 static troupe_inbox_t *inboxes[2];
+static troupe_ref_t inbox_refs[2]; /* For actors, which outlive the inboxes. */
 static uint32_t topics_len;
 static char bytes[TROUPE_BODY_SIZE_MAX];
 
@@ -43,6 +44,7 @@ static void start(void)
         REQUIRE_OK(troupe_node_start(nodes[i]));
         REQUIRE_OK(troupe_node_wait_up(nodes[i], WAIT_MS));
         REQUIRE_OK(troupe_inbox_open(nodes[i], NULL, &inboxes[i]));
+        inbox_refs[i] = troupe_inbox_ref(inboxes[i]);
     }
     REQUIRE_OK(troupe_port_open(nodes[0], &port));
 }
@@ -211,7 +213,7 @@ static void headers_count_in_a_backlog(void)
 
 static troupe_err_t flooder_send(troupe_actor_t *self, void *state, const void *args TRP_UNUSED)
 {
-    CHECK_OK(troupe_tell(self, troupe_inbox_ref(inboxes[1]), TROUPE_TYPE_BYTES, bytes, 300));
+    CHECK_OK(troupe_tell(self, inbox_refs[1], TROUPE_TYPE_BYTES, bytes, 300));
     return ++*(uint32_t *)state < SENDS
                ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, "", 0)
                : TROUPE_OK;
@@ -281,8 +283,7 @@ static troupe_err_t forwarder_init(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t forwarder_receive(troupe_actor_t *self, void *state TRP_UNUSED,
                                       const troupe_message_t *message)
 {
-    return troupe_forward(self,
-                          troupe_inbox_ref(inboxes[message->type.id == TROUPE_TYPE_BYTES.id]));
+    return troupe_forward(self, inbox_refs[message->type.id == TROUPE_TYPE_BYTES.id]);
 }
 
 /* Node 1 gets each publish as a subscriber, as a job and from the forwarder. Node 0 gets it once. */
