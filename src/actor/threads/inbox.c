@@ -409,6 +409,20 @@ static void inbox_on_cancel(void *context)
     inbox_leave(sleeper->inbox);
 }
 
+static void inbox_block(troupe_inbox_t *inbox, bool is_on_link, int timeout_ms)
+{
+#ifdef TRP_TSAN
+    /* After a cancellation inside a blocking call, ThreadSanitizer no longer sees the thread's locks. */
+    TRP_CANCEL_ON_ENTRY();
+    timeout_ms = (int)trp_min((unsigned)timeout_ms, TRP_HANDLE_CHECK_NS / TRP_NS_PER_MS);
+#endif
+    if (is_on_link) {
+        trp_link_wait_sleep(inbox->runtime, &inbox->handle, inbox->ref.id, timeout_ms);
+    } else {
+        (void)poll(&(struct pollfd){.fd = inbox->fd, .events = POLLIN}, 1, timeout_ms);
+    }
+}
+
 /* With the mutex held, which it releases meanwhile. The thread may be cancelled here. */
 static void inbox_sleep(troupe_inbox_t *inbox, int timeout_ms)
 {
@@ -419,11 +433,7 @@ static void inbox_sleep(troupe_inbox_t *inbox, int timeout_ms)
     }
     inbox_unlock(inbox);
     pthread_cleanup_push(inbox_on_cancel, &sleeper);
-    if (sleeper.is_on_link) {
-        trp_link_wait_sleep(inbox->runtime, &inbox->handle, inbox->ref.id, timeout_ms);
-    } else {
-        (void)poll(&(struct pollfd){.fd = inbox->fd, .events = POLLIN}, 1, timeout_ms);
-    }
+    inbox_block(inbox, sleeper.is_on_link, timeout_ms);
     pthread_cleanup_pop(false);
     inbox_wake_up(&sleeper);
 }
