@@ -689,8 +689,8 @@ void trp_congestion_on_request(trp_dispatcher_t *d, void *payload, size_t size)
     trp_sources_t *sources = &congestion_of(cell)->sources;
     if (request.notice.kind == TRP_NOTICE_REPLIES && congestion_is_inbox(cell)) {
         trp_sources_add_self(d, sources);
-    } else if (request.notice.kind == TRP_NOTICE_FETCH && sources->sets != NULL) {
-        trp_topic_sets_answer(d, sources->sets, request.node, &request.notice);
+    } else if (request.notice.kind == TRP_NOTICE_FETCH) {
+        trp_sources_answer(d, sources, &request);
     }
 }
 

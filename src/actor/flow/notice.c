@@ -12,13 +12,6 @@
 
 #define NOTICE_PAUSE_SIZE offsetof(trp_notice_t, receiver)
 
-bool trp_notice_ignores_topic(trp_dispatcher_t *d, trp_view_t topic)
-{
-    const trp_topic_hooks_t *topics = &d->runtime->topics;
-    return topic.size > 0 && topics->is_lossy != NULL &&
-           topics->is_lossy(topics->context, d, topic);
-}
-
 static bool notice_is_ignored(trp_dispatcher_t *d, const trp_notice_t *notice, trp_view_t topic)
 {
     return notice->kind == TRP_NOTICE_CREDIT && trp_notice_ignores_topic(d, topic);

@@ -68,4 +68,12 @@ static inline trp_notice_level_t trp_notice_level(trp_dispatcher_t *d, uint64_t 
                                         : TRP_NOTICES_NONE;
 }
 
+/* Whether receivers on other nodes may not limit the topic. */
+static inline bool trp_notice_ignores_topic(trp_dispatcher_t *d, trp_view_t topic)
+{
+    const trp_topic_hooks_t *topics = &d->runtime->topics;
+    return topic.size > 0 && topics->is_lossy != NULL &&
+           topics->is_lossy(topics->context, d, topic);
+}
+
 #endif

@@ -352,6 +352,24 @@ void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_pause
     }
 }
 
+void trp_sources_answer(trp_dispatcher_t *d, trp_sources_t *sources,
+                        const trp_notice_request_t *fetch)
+{
+    trp_notice_t notice = fetch->notice;
+    notice.kind = TRP_NOTICE_NAMES;
+    for (uint32_t i = 1; i <= TRP_TOPIC_SET_PAGE_LEN && sources->sets != NULL; i++) {
+        uint8_t bytes[TRP_NOTICE_TEXT_SIZE_MAX];
+        trp_buf_t text = trp_buf_fixed(bytes, sizeof(bytes));
+        const uint32_t len = trp_topic_sets_write(sources->sets, &notice, &text);
+        if (len == 0) {
+            return;
+        }
+        notice.flags = i == TRP_TOPIC_SET_PAGE_LEN ? TRP_NOTICE_PAGE_END : 0;
+        trp_notice_send(d, fetch->node, &notice, trp_buf_view(&text));
+        notice.credits += len;
+    }
+}
+
 /* The receiver's path, a space and the source's name, escaped. */
 static trp_view_t source_describe(const trp_source_t *source, const troupe_actor_t *cell,
                                   troupe_event_t *event)

@@ -58,6 +58,10 @@ void trp_sources_grant(trp_dispatcher_t *d, trp_sources_t *sources, const trp_gr
 
 void trp_sources_lift(trp_dispatcher_t *d, trp_sources_t *sources, bool is_paused_only);
 
+/* Answers a TRP_NOTICE_FETCH, unless the set is gone. */
+void trp_sources_answer(trp_dispatcher_t *d, trp_sources_t *sources,
+                        const trp_notice_request_t *fetch);
+
 /* Raises one event on this node, and one on each other node with a source. */
 void trp_sources_report_stall(trp_dispatcher_t *d, trp_sources_t *sources,
                               const troupe_actor_t *cell);

@@ -148,34 +148,24 @@ static int sets_compare(const void *left, const void *right)
 }
 
 /* The names go in the order of their keys, so that another receiver can continue. */
-void trp_topic_sets_answer(trp_dispatcher_t *d, trp_topic_sets_t *sets, uint64_t node,
-                           const trp_notice_t *fetch)
+uint32_t trp_topic_sets_write(trp_topic_sets_t *sets, trp_notice_t *notice, trp_buf_t *text)
 {
     const set_entry_t *entries = sets->entries;
-    trp_notice_t notice = {.kind = TRP_NOTICE_NAMES,
-                           .space = TRP_FLOW_SET,
-                           .receiver = fetch->receiver,
-                           .subject = fetch->subject};
     uint32_t index = 0;
-    for (; index < sets->len && sets->items[index].id != fetch->subject; index++) {
+    for (; index < sets->len && sets->items[index].id != notice->subject; index++) {
         entries += sets->items[index].len;
     }
-    notice.members = index < sets->len ? sets->items[index].len : 0;
+    notice->members = index < sets->len ? sets->items[index].len : 0;
     if (!sets->is_sorted) {
         qsort(sets->entries, sets->entries_len, sizeof(set_entry_t), sets_compare);
         sets->is_sorted = true;
     }
-    for (uint32_t at = fetch->credits, sent = 0; at < notice.members && notice.flags == 0;) {
-        uint8_t text[TRP_NOTICE_TEXT_SIZE_MAX];
-        size_t size = 0;
-        notice.credits = at;
-        for (; at < notice.members && size + entries[at].size <= sizeof(text); at++) {
-            memcpy(text + size, sets->names.data + entries[at].at, entries[at].size);
-            size += entries[at].size;
-        }
-        notice.flags = ++sent == TRP_TOPIC_SET_PAGE_LEN ? TRP_NOTICE_PAGE_END : 0;
-        trp_notice_send(d, node, &notice, trp_view_make(text, size));
+    uint32_t at = notice->credits;
+    while (at < notice->members &&
+           trp_buf_append(text, sets->names.data + entries[at].at, entries[at].size) == TROUPE_OK) {
+        at++;
     }
+    return at - notice->credits;
 }
 
 bool trp_topic_set_next(trp_view_t *text, trp_destination_t *ret_by)

@@ -48,9 +48,9 @@ void trp_topic_sets_free(trp_topic_sets_t **sets_p);
 const trp_topic_set_t *trp_topic_sets_find(const trp_topic_sets_t *sets,
                                            const trp_arrival_t *arrival);
 
-/* Answers a node's TRP_NOTICE_FETCH, unless the set is gone. */
-void trp_topic_sets_answer(trp_dispatcher_t *d, trp_topic_sets_t *sets, uint64_t node,
-                           const trp_notice_t *fetch);
+/* Writes the text of a TRP_NOTICE_NAMES, and sets its `members`. Returns the number of names, which is 0 at the set's end
+ * or if it is gone. */
+uint32_t trp_topic_sets_write(trp_topic_sets_t *sets, trp_notice_t *notice, trp_buf_t *text);
 
 /* ---- for the sending node -------------------------------------------------------------------- */
 
