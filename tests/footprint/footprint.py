@@ -131,6 +131,7 @@ async def churn_clients(edge):
     with certificates() as keys:
         async with running(BUILD, keys, edge) as cluster:
             nodes = [Node(cluster.nodes[i], None, f"{cluster.folder}/{i}.sock") for i in (0, SERVICE)]
+            await visits(1000)  # The service's node takes this long to fill its caches.
             return await stays_flat(nodes, visits, 200, 16)
 
 
