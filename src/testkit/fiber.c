@@ -400,6 +400,7 @@ uint64_t trp_fiber_read_clock(void)
     trp_fiber_check_thread();
     if (fiber_scheduler.running != NULL && ++fiber_scheduler.reads > FIBER_FREE_READS) {
         trp_world.now += FIBER_READ_NS;
+        trp_world.busy_ns += FIBER_READ_NS;
         if (fiber_scheduler.reads > FIBER_READS_PER_TURN) {
             fiber_yield();
         }

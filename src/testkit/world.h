@@ -68,6 +68,7 @@ typedef struct trp_process {
 
 typedef struct trp_world {
     uint64_t now;
+    uint64_t busy_ns; /* The part of `now` that threads were charged for reading the clock. */
     trp_random_t random;
     trp_world_host_t *hosts; /* NULL: there is no simulation. */
     uint32_t hosts_len;

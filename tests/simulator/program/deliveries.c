@@ -8,6 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "testkit/world.h"
+
 #define DELIVERIES_MAX (TRP_PLAN_FAULTS_MAX * (PROGRAM_SENDS_MAX + 1) + 1)
 #define DELIVERIES_JOB_WAIT_MS 2000u
 #define DELIVERIES_CAPACITY (1000u / PROGRAM_SLOW_MS) /* Of a slow server, in a second. */
@@ -119,6 +121,25 @@ void deliveries_accept(uint32_t number)
     item->is_accepted = (program.doomed >> item->sender->host & 1) == 0;
 }
 
+/* The simulator charges a busy thread 10 us for each reading of the clock, on one processor for all nodes. Behind a
+ * crowd, one pass through a run queue then takes seconds, which says nothing about flow control. */
+static uint64_t gap_clock_ms(void)
+{
+    return record_now() - (program.has_crowd ? trp_world.busy_ns / 1000000 : 0);
+}
+
+/* The message's age, less the time for which a fault may have kept it from its reader's node. */
+static uint64_t unhindered_age_ms(const delivery_t *item)
+{
+    uint64_t since_ms = item->sent_ms;
+    for (uint32_t i = 0; i < record.plan->faults.len; i++) {
+        since_ms += record.plan->faults.items[i].kind < PLAN_READER
+                        ? record.plan->faults.items[i].duration_ms
+                        : 0;
+    }
+    return record_now() > since_ms ? record_now() - since_ms : 0;
+}
+
 /* A sender offers messages without a break until it ends, so a gap between two is the library's. */
 static void see_publish(const step_t *reader, const step_t *sender, uint32_t number)
 {
@@ -128,17 +149,17 @@ static void see_publish(const step_t *reader, const step_t *sender, uint32_t num
     if (reader->choices[STEP_SPEED] == SPEED_QUICK && *last != 0 && program.quitting == 0) {
         const uint32_t stuck = readers_with(STEP_SPEED, SPEED_STUCK) &
                                readers_with(STEP_TOPIC, reader->choices[STEP_TOPIC]);
-        const uint64_t gap_ms = record_now() - deliveries.heard_ms[reader->index];
+        const int64_t gap_ms = (int64_t)(gap_clock_ms() - deliveries.heard_ms[reader->index]);
         EXPECT_UNLESS(program.hindrance, "gap",
                       gap_ms <= PROGRAM_GAP_MS + (stuck != 0 ? PROGRAM_STALL_MS : 0),
-                      "the quick reader %u hears nothing for %" PRIu64 " ms", reader->index,
+                      "the quick reader %u hears nothing for %" PRId64 " ms", reader->index,
                       gap_ms);
     }
     if (reader->choices[STEP_POLICY] == TROUPE_SLOW_KEEP_LATEST &&
         reader->choices[STEP_SPEED] == SPEED_STUCK && reader->choices[STEP_STYLE] != READER_STASH &&
         reader->stays) {
         /* Only one value may wait for it, unless another reader has held the sender back. */
-        const uint64_t age_ms = record_now() - deliveries.items[number].sent_ms;
+        const uint64_t age_ms = unhindered_age_ms(&deliveries.items[number]);
         deliveries.stale[reader->index] += age_ms > PROGRAM_STUCK_MS / 2;
         EXPECT("latest",
                deliveries.stale[reader->index] <= 1 ||
@@ -146,7 +167,7 @@ static void see_publish(const step_t *reader, const step_t *sender, uint32_t num
                "reader %u was given an old value, though %u was waiting", reader->index, number);
     }
     *last = number;
-    deliveries.heard_ms[reader->index] = record_now();
+    deliveries.heard_ms[reader->index] = gap_clock_ms();
 }
 
 uint32_t deliveries_see(const step_t *reader, const void *body)
