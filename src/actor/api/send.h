@@ -124,6 +124,9 @@ troupe_err_t trp_budget_admit(trp_dispatcher_t *d, size_t size, bool is_publish)
 /* Parks the running actor for a moment, after which it checks again. */
 void trp_budget_retry_later(trp_dispatcher_t *d);
 
+/* When links and ports last began to wait for memory; 0 if they do not wait. */
+uint64_t trp_budget_intake_paused_at(const trp_runtime_t *runtime);
+
 /* Changes whenever a working dispatcher leaves a link's frames waiting. */
 uint32_t trp_budget_deferrals(const trp_runtime_t *runtime);
 

@@ -181,6 +181,11 @@ void trp_budget_note_deferral(trp_dispatcher_t *d)
     }
 }
 
+uint64_t trp_budget_intake_paused_at(const trp_runtime_t *runtime)
+{
+    return atomic_load(&budget_of(runtime)->waiting_since[TRP_BUDGET_INTAKE]);
+}
+
 uint32_t trp_budget_deferrals(const trp_runtime_t *runtime)
 {
     return atomic_load(&budget_of(runtime)->deferrals);

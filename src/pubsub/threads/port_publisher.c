@@ -233,12 +233,24 @@ static bool port_remind(troupe_actor_t *cell)
     return publisher->is_reminded;
 }
 
+/* A flooding link takes all memory that becomes free before a waiting port looks again. So a port gets one turn
+ * each time that the intake has opened and closed, up to halfway to the mark that refuses publishes. */
+static bool port_must_wait(trp_runtime_t *runtime, trp_port_publisher_t *publisher)
+{
+    if (!trp_is_throttled(runtime) || !trp_budget_must_wait(runtime, TRP_BUDGET_INTAKE)) {
+        return false;
+    }
+    const uint64_t last_pause_ns = publisher->intake_pause_ns;
+    publisher->intake_pause_ns = trp_budget_intake_paused_at(runtime);
+    return publisher->intake_pause_ns == last_pause_ns ||
+           trp_budget_used(runtime) > runtime->options.ceiling / 16 * 13;
+}
+
 /* Publishes until the buffers are empty or the actor is to be parked. */
 static void port_drain_some(troupe_actor_t *self, void *context)
 {
     (void)context;
-    if (trp_is_throttled(self->dispatcher->runtime) &&
-        trp_budget_must_wait(self->dispatcher->runtime, TRP_BUDGET_INTAKE)) {
+    if (port_must_wait(self->dispatcher->runtime, port_of(self->state))) {
         trp_budget_retry_later(self->dispatcher);
     }
     if (!port_drain(self->dispatcher, self, port_of(self->state), true) && !port_remind(self)) {

@@ -79,7 +79,8 @@ typedef struct trp_port_publisher {
     trp_port_buffer_t *filling;
     uint64_t begun; /* Buffers that have had a record. */
     uint64_t done;
-    bool is_flooded;  /* The last buffer had many bytes. */
+    bool is_flooded;          /* The last buffer had many bytes. */
+    uint64_t intake_pause_ns; /* The start of the last pause of the intake that it saw. */
     bool is_reminded; /* The actor has a message that makes it drain. Only the actor uses this. */
     bool is_over;     /* Closed or stopped. */
     troupe_topic_t handle; /* That `name` is of; generation 0: none. */
