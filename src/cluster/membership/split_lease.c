@@ -346,7 +346,8 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
     trp_split_lease_t *lease = &core->lease;
     const bool may_write =
         exchange->is_verified && core->self->is_settled && trp_voters_are_known(core);
-    if (record->cluster == core->cluster) {
+    const bool has_cluster_left = record->cluster == 0 && record->term == lease->term;
+    if (record->cluster == core->cluster || (has_cluster_left && lease->term != 0)) {
         lease->term = record->term;
         if (lease_excludes(record, core->self)) {
             if (core->self->state < TROUPE_MEMBER_LEAVING) {
@@ -375,13 +376,15 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
     }
 }
 
-/* The last member frees the lease, so that the next cluster need not wait for it. */
+/* The last member frees the lease, so that the next cluster need not wait for it. The term and the epoch
+ * stay, so that the loser of an earlier split still learns that it is down. */
 static void lease_release(const trp_cluster_core_t *core, const lease_record_t *record,
                           trp_buf_t *out)
 {
     if (core->stop_reason == TRP_STOP_LEFT && record->cluster == core->cluster &&
         core->settle.settled.len == 0 && core->settle.epoch > record->epoch) {
-        lease_encode(core, &(lease_record_t){.term = record->term}, &core->settle.settled, out);
+        const lease_record_t head = {.term = record->term, .epoch = core->settle.epoch};
+        lease_encode(core, &head, &core->settle.settled, out);
     }
 }
 
