@@ -18,7 +18,7 @@ BELOW: dict[str, list[str]] = {
     "durable": ["base", "actor", "store", "entity"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "nats": ["base", "contract", "actor", "net/link", "net/gateway", "pubsub", "durable", "rpc"],
-    "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
+    "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub", "rpc"],
 }
 # Only the node's modules use the optional layers. Keep this entry before that of "node": the first match counts.
 BELOW["node/modules"] = [*BELOW, "node"]

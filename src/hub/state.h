@@ -92,6 +92,7 @@ struct troupe_hub {
     troupe_hub_options_t options; /* With their defaults. */
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];
     trp_hub_routes_t routes;
+    _Atomic(const trp_hub_more_routes_t *) more_routes;
     struct trp_presence *presence; /* NULL: no group has presence. */
     troupe_behavior_t behavior;    /* The connections' behavior. */
     troupe_type_t types[TRP_HUB_MAIL_LEN];

@@ -6,6 +6,7 @@
 #include "hub/broadcast/membership.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"
+#include "hub/expose/proxies.h"
 
 #define HTTP_UNAUTHORIZED 401u
 
@@ -23,6 +24,11 @@ bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step
 
 static bool connection_identify(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
 {
+    const troupe_hub_session_t *before = trp_hub_identity_session(connection->identity);
+    if (before == NULL || trp_hub_identity_ends(identity, before) ||
+        !troupe_text_equal(before->user, identity->session.user)) {
+        trp_hub_proxies_close(connection);
+    }
     return trp_hub_connection_check(connection, "session",
                                     trp_hub_membership_identify(connection, identity));
 }

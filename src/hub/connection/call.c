@@ -6,11 +6,13 @@
 #include "base/text.h"
 #include "hub/codec/json.h"
 #include "hub/memory_account.h"
+#include "rpc/client/actor_call.h"
 
 typedef struct deferred {
     trp_hub_call_t call;
     trp_node_link_t link;
     trp_hub_identity_t *identity; /* The identity when the call began. */
+    trp_actor_call_t *nested;
     uint64_t due_ns;
     size_t size;
     char texts[]; /* Its id, and its data. */
@@ -134,6 +136,11 @@ TRP_NOINLINE trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection,
     return NULL;
 }
 
+trp_actor_call_t **trp_hub_call_nested(trp_hub_call_t *deferred)
+{
+    return &TRP_CONTAINER_OF(deferred, deferred_t, call)->nested;
+}
+
 static void deferred_destroy(deferred_t *deferred)
 {
     trp_list_remove(&deferred->link);
@@ -150,6 +157,9 @@ uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now)
             (void)!trp_hub_call_fail(&deferred->call, TROUPE_ETIMEOUT);
         }
         if (deferred->call.is_answered) {
+            if (deferred->nested != NULL) {
+                trp_actor_call_cancel(connection->shard->d, deferred->nested);
+            }
             deferred_destroy(deferred);
         } else if (deferred->due_ns < next) {
             next = deferred->due_ns;

@@ -73,6 +73,10 @@ troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_
 troupe_err_t trp_hub_call_defer(trp_hub_call_t *call);
 trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_ticket_t ticket);
 
+/* Where a deferred call keeps the call to a service that it waits for. If the deferred call ends first, that call is
+ * cancelled. */
+struct trp_actor_call **trp_hub_call_nested(trp_hub_call_t *deferred);
+
 /* Fails expired deferred calls, and frees answered ones. Must not run inside the program's functions. Returns the
  * next deadline, or TRP_CLOCK_NEVER. */
 uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now);

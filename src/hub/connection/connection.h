@@ -70,7 +70,8 @@ typedef struct trp_hub_connection {
     uint32_t running_len; /* Unanswered entries of `calls`. */
     trp_list_t calls;     /* Deferred, the oldest first. */
     troupe_hub_ticket_t last_ticket;
-    trp_list_t waiting; /* request_queue.c */
+    struct trp_hub_proxy *proxies; /* expose/proxies.h */
+    trp_list_t waiting;            /* request_queue.c */
     uint32_t requests_len;
     uint32_t commands_len;
     size_t waiting_size;

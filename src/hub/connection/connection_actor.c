@@ -10,6 +10,7 @@
 #include "hub/connection/output.h"
 #include "hub/connection/pipeline.h"
 #include "hub/connection/request_queue.h"
+#include "hub/expose/proxies.h"
 #include "hub/history/resume.h"
 #include "net/gateway/websocket/websocket.h"
 
@@ -151,6 +152,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     if (was_open && options->hooks.disconnected != NULL) {
         options->hooks.disconnected(self, options->context);
     }
+    trp_hub_proxies_close(connection);
     trp_hub_membership_end(connection);
     trp_hub_auth_refresh(connection); /* Frees a pending refresh. */
     trp_hub_deadline_cancel(connection);

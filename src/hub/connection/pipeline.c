@@ -209,6 +209,12 @@ static void request_route(trp_hub_call_t *call)
 {
     const trp_hub_route_t *route =
         trp_hub_routes_find(&call->request.hub->routes, call->request.action);
+    if (route == NULL) {
+        /* Acquire: pairs with the release in expose/service.c. */
+        route = trp_hub_routes_find_more(
+            atomic_load_explicit(&call->request.hub->more_routes, memory_order_acquire),
+            call->request.action);
+    }
     if (route == NULL && troupe_text_equal(call->request.action, TRP_HUB_TEXT(TRP_HUB_CANCEL))) {
         trp_hub_count(call->connection->shard, TRP_HUB_SUCCEEDED,
                       1); /* Its request has ended already. */

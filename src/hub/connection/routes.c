@@ -56,3 +56,13 @@ const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troup
     return trp_hash_table_find(routes, &routes_kind, trp_hash_bytes(name.data, name.size, 0),
                                routes_matches, &name);
 }
+
+TRP_NOINLINE const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more,
+                                                             troupe_text_t name)
+{
+    const trp_hub_route_t *route = NULL;
+    for (; more != NULL && route == NULL; more = more->next) {
+        route = trp_hub_routes_find(&more->routes, name);
+    }
+    return route;
+}

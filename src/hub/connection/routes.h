@@ -22,6 +22,12 @@ typedef struct trp_hub_route {
 
 typedef trp_hash_table_t trp_hub_routes_t;
 
+/* The routes of an exposed service. An open hub gains such tables, and never loses one. */
+typedef struct trp_hub_more_routes {
+    const struct trp_hub_more_routes *next;
+    trp_hub_routes_t routes;
+} trp_hub_more_routes_t;
+
 /* Reserves space for `len` actions. ENOMEM. */
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len);
 void trp_hub_routes_fini(trp_hub_routes_t *routes);
@@ -32,5 +38,7 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
 
 /* NULL: there is none. */
 const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name);
+const trp_hub_route_t *trp_hub_routes_find_more(const trp_hub_more_routes_t *more,
+                                                troupe_text_t name);
 
 #endif

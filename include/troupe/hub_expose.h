@@ -1,0 +1,70 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Gives the clients of a hub (<troupe/hub.h>) a service or a topic. Nothing is exposed by default.
+ *
+ * Call these functions on every node that has clients, before troupe_hub_listen. The options and their names are copied.
+ * EINVAL: the node's log names the wrong option. Thread rule: any thread but a dispatcher's. Since 0.4. */
+
+#ifndef TROUPE_HUB_EXPOSE_H
+#define TROUPE_HUB_EXPOSE_H
+
+#include <troupe/hub.h>
+
+TROUPE_BEGIN_DECLS
+
+typedef struct troupe_hub_service_options {
+    size_t size;      /* sizeof(troupe_hub_service_options_t) */
+    const char *name; /* Clients call "<name>:<method>". NULL: the service's name. */
+    /* Names of methods, separated by spaces. NULL: all methods, also those that the contract gains later. The hub has no
+     * streams, so a service with a stream needs this list. */
+    const char *methods;
+    /* For a keyed service: the member of `data` in which the client names any key. The servant must check the
+     * principal. */
+    const char *key_member;
+    bool
+        user_is_key; /* For a keyed service: each user reaches only the instance with the user's name. */
+    bool is_anonymous; /* Clients need no session. */
+    uint8_t reserved[6];
+} troupe_hub_service_options_t;
+
+#define TROUPE_HUB_SERVICE_OPTIONS_INIT                                                            \
+    {                                                                                              \
+        sizeof(troupe_hub_service_options_t), 0, 0, 0, false, false,                               \
+        {                                                                                          \
+            0                                                                                      \
+        }                                                                                          \
+    }
+
+/* Makes each method an action, which calls the service with the session's user as the principal. A declared error
+ * reaches the client under its name, such as "shop.declined", and EPERM as `authorization-required`. `service` must
+ * outlive the node. `options` may be NULL. EEXIST: an action's name is taken; ENOMEM. */
+TROUPE_API troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub,
+                                                  const troupe_service_t *service,
+                                                  const troupe_hub_service_options_t *options);
+
+typedef struct troupe_hub_topic_options {
+    size_t size;        /* sizeof(troupe_hub_topic_options_t) */
+    const char *action; /* Of the broadcasts. NULL: the topic's name. */
+    bool is_public;     /* Every connection gets the messages, also an anonymous one. */
+    uint8_t reserved[7];
+} troupe_hub_topic_options_t;
+
+#define TROUPE_HUB_TOPIC_OPTIONS_INIT                                                              \
+    {                                                                                              \
+        sizeof(troupe_hub_topic_options_t), 0, false,                                              \
+        {                                                                                          \
+            0                                                                                      \
+        }                                                                                          \
+    }
+
+/* Passes each message of a topic, or of the topics that match a pattern, to this node's members of the group that has
+ * the topic's name. A message must be JSON text, or a contract's message whose type this node has registered. Any other
+ * counts as a dropped broadcast. On return, the messages of all reachable members arrive. `options` may be NULL.
+ * ESTOPPED, ENOMEM. */
+TROUPE_API troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
+                                                const troupe_hub_topic_options_t *options);
+
+TROUPE_END_DECLS
+
+#endif

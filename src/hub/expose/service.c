@@ -1,0 +1,258 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An exposed service: a handler whose actions call the service's methods. */
+
+#include <troupe/hub_expose.h>
+
+#include "base/cancel.h"
+#include "base/memory.h"
+#include "base/sized.h"
+#include "base/text.h"
+#include "contract/value.h"
+#include "hub/codec/json.h"
+#include "hub/connection/call.h"
+#include "hub/expose/proxies.h"
+#include "rpc/client/actor_call.h"
+
+/* Immutable once the hub has its routes. The node owns it. */
+typedef struct exposed_service {
+    trp_node_cleanup_t cleanup;
+    trp_hub_more_routes_t more;
+    const troupe_service_t *service;
+    char name[TROUPE_HUB_NAME_SIZE_MAX + 1];
+    char key_member[TROUPE_HUB_NAME_SIZE_MAX + 1];
+    bool user_is_key;
+    troupe_hub_handler_t handler;
+    troupe_hub_action_t actions[]; /* By method. */
+} exposed_service_t;
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static const troupe_method_t *service_method_of(const trp_hub_call_t *call)
+{
+    const exposed_service_t *exposed = call->route->handler->context;
+    return &exposed->service->methods[call->route->action - exposed->actions];
+}
+
+static troupe_err_t service_refuse(trp_hub_call_t *call, troupe_hub_error_t error)
+{
+    return trp_hub_call_end(call,
+                            &(troupe_hub_result_t){.error = call->request.hub->errors[error]});
+}
+
+static troupe_err_t service_on_result(troupe_actor_t *self, void *state,
+                                      const troupe_result_t *result, void *context)
+{
+    trp_hub_call_t *call = context;
+    const troupe_method_t *method = service_method_of(call);
+    const troupe_layout_t *raised =
+        result->error == TROUPE_ERAISED ? trp_method_find_error(method, result->raised) : NULL;
+    troupe_hub_result_t answer = {.error = NULL};
+    (void)self;
+    (void)state;
+    *trp_hub_call_nested(call) = NULL;
+    if (result->error == TROUPE_OK) {
+        answer.data = troupe_hub_message(method->reply, result->reply);
+    } else if (raised != NULL) {
+        answer.error = raised->name;
+        answer.data = troupe_hub_message(raised, result->reply);
+    } else if (result->error == TROUPE_EPERM) {
+        answer.error = call->request.hub->errors[TROUPE_HUB_AUTHORIZATION_REQUIRED];
+    } else {
+        answer = trp_hub_call_failure(call, result->error);
+    }
+    (void)!trp_hub_call_end(call,
+                            &answer); /* If the reply is too large, the client gets a failure. */
+    return TROUPE_OK;
+}
+
+static troupe_err_t service_call(trp_hub_call_t *call, const troupe_service_t *service,
+                                 troupe_text_t key)
+{
+    const troupe_call_options_t options = {.size = sizeof(options), .key = key};
+    troupe_request_t outgoing = {NULL, service_method_of(call), call->request.message, &options};
+    troupe_err_t err = trp_hub_proxies_get(call->connection, service, &outgoing.proxy);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if ((outgoing.method->flags & TROUPE_METHOD_ONEWAY) != 0) {
+        return troupe_proxy_send(&outgoing);
+    }
+    err = trp_hub_call_defer(call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_hub_call_t *deferred = trp_hub_call_open(call);
+    return trp_actor_call_begin(call->request.self, &outgoing, service_on_result, deferred,
+                                trp_hub_call_nested(deferred));
+}
+
+static troupe_err_t service_run(troupe_hub_request_t *request)
+{
+    trp_hub_call_t *call = TRP_CONTAINER_OF(request, trp_hub_call_t, request);
+    const exposed_service_t *exposed = call->route->handler->context;
+    const troupe_text_t member = troupe_text_from(exposed->key_member);
+    char buffer[TRP_HUB_QUOTED_SIZE];
+    troupe_text_t key = {NULL, 0};
+    if (exposed->user_is_key) {
+        key = request->session->user;
+        if (key.size == 0) {
+            return service_refuse(call, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+        }
+    } else if (member.size > 0) {
+        (void)trp_hub_json_members(request->data, &member, 1, &key);
+        key = trp_hub_json_name(key, buffer);
+        if (!trp_hub_is_name(key)) {
+            return service_refuse(call, TROUPE_HUB_INVALID_REQUEST);
+        }
+    }
+    return service_call(call, exposed->service, key);
+}
+
+/* ---- exposing -------------------------------------------------------------------------------- */
+
+static void service_destroy(trp_node_cleanup_t *cleanup)
+{
+    exposed_service_t *exposed = TRP_CONTAINER_OF(cleanup, exposed_service_t, cleanup);
+    trp_hub_routes_fini(&exposed->more.routes);
+    trp_free(exposed);
+}
+
+/* Counts the words of a list that equal `word`, or all words if that is NULL. */
+static size_t service_count_words(const char *list, const char *word)
+{
+    size_t len = 0;
+    for (list += strspn(list, " "); *list != '\0'; list += strspn(list, " ")) {
+        const troupe_text_t next = {list, strcspn(list, " ")};
+        len += word == NULL || troupe_text_equal(next, troupe_text_from(word));
+        list += next.size;
+    }
+    return len;
+}
+
+static bool service_exposes(const troupe_hub_service_options_t *options,
+                            const troupe_method_t *method)
+{
+    return options->methods == NULL || service_count_words(options->methods, method->name) > 0;
+}
+
+/* Returns what is wrong with the options, or NULL. */
+static const char *service_validate(const troupe_service_t *service, const char *name,
+                                    const troupe_hub_service_options_t *options)
+{
+    size_t exposed_len = 0;
+    if (!trp_hub_is_name(troupe_text_from(name)) || name[0] == '@' || strchr(name, ':') != NULL) {
+        return "name: must be UTF-8 without a colon, and must not begin with @";
+    }
+    if (options->user_is_key && (options->key_member != NULL || options->is_anonymous)) {
+        return "user_is_key: excludes key_member and is_anonymous";
+    }
+    if (options->key_member != NULL && !trp_hub_is_name(troupe_text_from(options->key_member))) {
+        return "key_member: must be 1 to 255 bytes of UTF-8";
+    }
+    for (uint32_t i = 0; i < service->method_len; i++) {
+        const troupe_method_t *method = &service->methods[i];
+        if (!service_exposes(options, method)) {
+            continue;
+        }
+        if ((method->flags & TROUPE_METHOD_STREAM) != 0) {
+            return "methods: a stream cannot be exposed; list the other methods";
+        }
+        if (strlen(name) + 1 + strlen(method->name) > TROUPE_HUB_NAME_SIZE_MAX) {
+            return "name: with a method's name, it is longer than 255 bytes";
+        }
+        exposed_len++;
+    }
+    return options->methods != NULL && service_count_words(options->methods, NULL) != exposed_len
+               ? "methods: a name is repeated, or is no method of the service"
+               : NULL;
+}
+
+static troupe_err_t service_build_routes(exposed_service_t *exposed,
+                                         const troupe_hub_service_options_t *options)
+{
+    const troupe_service_t *service = exposed->service;
+    troupe_err_t err = trp_hub_routes_init(&exposed->more.routes, service->method_len + 1);
+    for (uint32_t i = 0; err == TROUPE_OK && i < service->method_len; i++) {
+        const troupe_method_t *method = &service->methods[i];
+        if (service_exposes(options, method)) {
+            exposed->actions[i] = (troupe_hub_action_t){method->name, service_run, method->request,
+                                                        options->is_anonymous};
+            err =
+                trp_hub_routes_add(&exposed->more.routes, &exposed->handler, &exposed->actions[i]);
+        }
+    }
+    return err;
+}
+
+static bool service_has_taken_name(const troupe_hub_t *hub, const trp_hub_more_routes_t *more)
+{
+    const trp_hub_route_t *slots = more->routes.slots;
+    for (size_t i = 0; i < trp_hash_table_capacity(&more->routes); i++) {
+        const troupe_text_t name = {slots[i].name, slots[i].name_size};
+        if (name.data != NULL && (trp_hub_routes_find(&hub->routes, name) != NULL ||
+                                  trp_hub_routes_find_more(more->next, name) != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The exchange releases the routes to the connections, and acquires those of another exposing thread. */
+static troupe_err_t service_publish_routes(troupe_hub_t *hub, trp_hub_more_routes_t *more)
+{
+    while (!service_has_taken_name(hub, more)) {
+        if (atomic_compare_exchange_strong_explicit(&hub->more_routes, &more->next, more,
+                                                    memory_order_acq_rel, memory_order_acquire)) {
+            return TROUPE_OK;
+        }
+    }
+    return TROUPE_EEXIST;
+}
+
+/* From its first proxy on, the node checks the versions of a service's servants. So no client has to wait for that. */
+static troupe_err_t service_discover(troupe_node_t *node, const troupe_service_t *service)
+{
+    const troupe_proxy_options_t options = {.size = sizeof(options), .service = service};
+    TRP_CLEANUP(troupe_proxy_close) troupe_proxy_t *proxy = NULL;
+    return troupe_proxy_open(node, &options, &proxy);
+}
+
+troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub, const troupe_service_t *service,
+                                       const troupe_hub_service_options_t *options)
+{
+    TRP_DEFER_CANCEL();
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (!trp_hub_is_usable(hub) || service == NULL || options == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const char *name = options->name != NULL ? options->name : service->name;
+    const char *problem = service_validate(service, name, options);
+    if (problem != NULL) {
+        TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options",
+                "service=%s text=%s", service->name, problem);
+        return TROUPE_EINVAL;
+    }
+    exposed_service_t *exposed =
+        trp_calloc(1, sizeof(*exposed) + service->method_len * sizeof(exposed->actions[0]));
+    if (exposed == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    exposed->cleanup.destroy = service_destroy;
+    exposed->service = service;
+    exposed->user_is_key = options->user_is_key;
+    exposed->handler = (troupe_hub_handler_t){.name = exposed->name, .context = exposed};
+    (void)trp_text_copy(exposed->name, sizeof(exposed->name), name);
+    (void)trp_text_copy(exposed->key_member, sizeof(exposed->key_member),
+                        options->key_member != NULL ? options->key_member : "");
+    troupe_err_t err = service_build_routes(exposed, options);
+    err = err == TROUPE_OK ? service_discover(hub->runtime->node, service) : err;
+    err = err == TROUPE_OK ? service_publish_routes(hub, &exposed->more) : err;
+    if (err != TROUPE_OK) {
+        service_destroy(&exposed->cleanup);
+        return err;
+    }
+    trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
+    return TROUPE_OK;
+}
