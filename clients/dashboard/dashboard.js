@@ -87,7 +87,7 @@ function showMembers(members) {
         ["Actors", ({ report }) => report?.actors],
         ["Waiting senders", ({ report }) => report?.waiting_senders],
         ["Message memory %", ({ report }) => report && Math.round(100 * report.memory_bytes / report.memory_limit)],
-        column("Version", "version"), column("Address", "address"),
+        column("Version", "version"), column("Program", "program"), column("Address", "address"),
     ]);
 }
 

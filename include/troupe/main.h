@@ -20,7 +20,7 @@
 #ifndef TROUPE_MAIN_H
 #define TROUPE_MAIN_H
 
-#include <troupe/config.h>
+#include <troupe/settings.h>
 
 TROUPE_BEGIN_DECLS
 
@@ -29,7 +29,7 @@ TROUPE_BEGIN_DECLS
 typedef troupe_err_t (*troupe_setup_fn)(troupe_node_t *node, troupe_config_t *config, void *user);
 
 /* Runs until a signal or `troupe leave`, and returns an exit code of `troupe node` (docs/reference/commands.md). It takes
- * --config FILE, --check, --help and --KEY=VALUE for each option. Arguments after `--` are left to the program.
+ * --config FILE, --check, --help, --version and --KEY=VALUE for each option. Arguments after `--` are left to the program.
  * `setup` may be NULL. */
 TROUPE_API int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user);
 
@@ -43,11 +43,16 @@ typedef struct troupe_main_options {
      * the threads that use it, and close its ports, inboxes and proxies. */
     void (*after_stop)(troupe_node_t *node, void *user);
     void *user;
+    /* The program's own settings. Their variables are set before `setup`. Since 0.4. */
+    const troupe_setting_t *settings;
+    size_t setting_len;
+    /* The program's version, for --version and as the default of `node.program_version`; may be NULL. Since 0.4. */
+    const char *version;
 } troupe_main_options_t;
 
 #define TROUPE_MAIN_OPTIONS_INIT                                                                   \
     {                                                                                              \
-        sizeof(troupe_main_options_t), 0, 0, 0, 0                                                  \
+        sizeof(troupe_main_options_t), 0, 0, 0, 0, 0, 0, 0                                         \
     }
 
 /* troupe_main for a program with threads of its own. Under both functions, a stopped node is freed only when its last

@@ -203,6 +203,10 @@ typedef struct troupe_node_options {
     const char *store_url_file;
     bool store_resume_after_loss; /* As troupe_store_resume after each loss. Since 0.4. */
     uint8_t store_reserved[7];
+
+    const char *program_version; /* For tools, which show its first 63 bytes. Since 0.4. */
+    uint32_t service_slow_ms;    /* A call that takes so long is logged; 0: 1,000. Since 0.4. */
+    uint32_t service_reserved;
 } troupe_node_options_t;
 
 #ifdef __cplusplus

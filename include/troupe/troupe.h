@@ -29,6 +29,7 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 #include <troupe/hub_client.h>
+#include <troupe/hub_expose.h>
 #include <troupe/hub_kit.h>
 #include <troupe/hub_presence.h>
 #include <troupe/hub_request.h>
@@ -53,6 +54,7 @@
 #include <troupe/service.h>
 #include <troupe/services.h>
 #include <troupe/session.h>
+#include <troupe/settings.h>
 #include <troupe/stats.h>
 #include <troupe/store.h>
 #include <troupe/testkit.h>

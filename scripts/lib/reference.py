@@ -18,7 +18,7 @@ FOLDER = ROOT / "docs/reference/api"
 NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write. -->"
 
 SUBJECTS = {
-    "Nodes": "node node_options config main cluster lookup",
+    "Nodes": "node node_options config settings main cluster lookup",
     "Actors": "actor ref type ask timer offload router",
     "Topics": "pubsub publish history",
     "Threads": "inbox topics",
@@ -27,7 +27,7 @@ SUBJECTS = {
     "Contracts": "contract typed layout",
     "Gateways": "gateway session client framing tls send audience websocket traffic",
     "Protocols": "protocol handler attribute",
-    "Hub": "hub hub_request hub_broadcast hub_presence hub_client hub_kit backplane redis",
+    "Hub": "hub hub_request hub_broadcast hub_expose hub_presence hub_client hub_kit backplane redis",
     "Monitoring": "monitor stats events log",
     "Testing": "testkit",
     "Errors and versions": "error version api",

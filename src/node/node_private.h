@@ -99,6 +99,8 @@ troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *ad
 
 /* The version of a member's library, which may lie in `out`; "": not known. Any thread. */
 const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_RELEASE_SIZE]);
+/* The same for the version of its program. */
+const char *trp_node_program(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_PROGRAM_SIZE]);
 
 #define TRP_NODE_STATE_BIT(state) (1u << (uint32_t)(state))
 

@@ -125,6 +125,17 @@ const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_
     return out;
 }
 
+const char *trp_node_program(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_PROGRAM_SIZE])
+{
+    trp_link_peer_info_t peer;
+    const char *version = node->settings.values.node.program_version;
+    if (uid != node->uid) {
+        version = trp_link_peer(node->link, uid, &peer) == TROUPE_OK ? peer.program : NULL;
+    }
+    (void)trp_text_copy(out, TRP_LINK_PROGRAM_SIZE, version != NULL ? version : "");
+    return out;
+}
+
 /* ---- public ------------------------------------------------------------------------------------ */
 
 troupe_node_state_t troupe_node_state(const troupe_node_t *node)

@@ -11,6 +11,7 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "node/config/cgroup.h"
 #include "node/link_events.h"
 
@@ -105,6 +106,8 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     options.log = &node->log;
     options.uid = node->uid;
     options.cluster = own->cluster_name;
+    (void)trp_text_copy(options.program, sizeof(options.program),
+                        own->program_version != NULL ? own->program_version : "");
     options.name = own->name != NULL ? own->name : bind;
     options.listen = bind;
     options.advertise = own->advertise;

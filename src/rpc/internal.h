@@ -91,6 +91,7 @@ struct trp_rpc {
     const trp_client_t *clients; /* These three as in trp_rpc_options_t. */
     size_t client_len;
     uint32_t dispatch_timeout_ms;
+    uint64_t slow_ns;
     _Atomic bool is_closed;            /* Calls from other nodes are refused. */
     trp_external_outboxes_t *outboxes; /* Plain threads' access to `link`; or NULL. */
     trp_pending_table_t *pending;

@@ -295,7 +295,7 @@ void tool_help(const tool_command_t *command)
         printf("\n%s", TOOL_REMOTE_HELP);
     }
     if (command->has_options) {
-        trp_program_config_help();
+        trp_program_config_help(NULL);
     }
 }
 

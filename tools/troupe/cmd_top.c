@@ -26,7 +26,7 @@ typedef struct top_list {
     const char *key; /* In a member's report. */
     const char
         *order; /* The field whose largest values come first; NULL: the order of the reports. */
-    print_column_t columns[11];
+    print_column_t columns[12];
 } top_list_t;
 
 static const top_list_t top_lists[] = {
@@ -43,7 +43,8 @@ static const top_list_t top_lists[] = {
       {"MADE/s", "made", true},
       {"IN/s", "received", true},
       {"OUT/s", "handed_over", true},
-      {"VERSION", "version", false}}},
+      {"VERSION", "version", false},
+      {"PROGRAM", "program", false}}},
     {"Slowest subscribers and receivers",
      "mailboxes",
      "mail",

@@ -9,10 +9,16 @@
 
 tool_exit_t tool_load_config(const tool_args_t *args, troupe_config_t **ret_config)
 {
-    troupe_err_t err = trp_program_config_load("troupe", tool_flag(args, "config"), args->options,
-                                               args->options_len, ret_config);
-    if (err == TROUPE_OK) {
-        return TOOL_OK;
+    troupe_config_t *config = NULL;
+    if (trp_program_config_create("troupe", &(troupe_main_options_t)TROUPE_MAIN_OPTIONS_INIT,
+                                  &config) != TROUPE_OK) {
+        return TOOL_FAILED;
     }
-    return err == TROUPE_ECONFIG ? TOOL_USAGE : TOOL_FAILED;
+    if (trp_program_config_load("troupe", tool_flag(args, "config"), args->options,
+                                args->options_len, config) != TROUPE_OK) {
+        troupe_config_destroy(&config);
+        return TOOL_USAGE;
+    }
+    *ret_config = config;
+    return TOOL_OK;
 }

@@ -88,6 +88,7 @@ typedef struct trp_link_peer_info {
     trp_link_state_t state;
     char name[256];
     char release[TRP_LINK_RELEASE_SIZE]; /* Of its library; "": it has not greeted yet. */
+    char program[TRP_LINK_PROGRAM_SIZE]; /* The version of its program, or "". */
     char address[304];
     bool is_stalled;
     bool is_direct;      /* Frames for it use a direct lane. */

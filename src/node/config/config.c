@@ -19,6 +19,49 @@
 
 #define CONFIG_LINE_SIZE 640 /* Bytes of one line of errors. */
 
+/* ---- keys ------------------------------------------------------------------------------------- */
+
+const trp_option_t *trp_config_find(const troupe_config_t *config, const char *key)
+{
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        if (strcmp(own->declared.key, key) == 0) {
+            return &own->option;
+        }
+    }
+    return trp_option_find(key);
+}
+
+bool trp_config_is_section(const troupe_config_t *config, const char *key)
+{
+    const size_t size = strlen(key);
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        if (strncmp(own->declared.key, key, size) == 0 && own->declared.key[size] == '.') {
+            return true;
+        }
+    }
+    return trp_option_is_section(key);
+}
+
+const char *trp_config_suggest(const troupe_config_t *config, const char *key)
+{
+    const char *best = NULL;
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        const char *const candidates[] = {own->declared.key, best};
+        best = trp_text_suggest(key, candidates, best != NULL ? 2 : 1);
+    }
+    return best != NULL ? best : trp_option_suggest(key);
+}
+
+trp_config_mark_t *trp_config_mark_of(const troupe_config_t *config, const trp_option_t *option)
+{
+    for (trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        if (&own->option == option) {
+            return &own->mark;
+        }
+    }
+    return &config->marks[trp_option_index(option)];
+}
+
 /* ---- errors ----------------------------------------------------------------------------------- */
 
 void trp_config_begin(troupe_config_t *config)
@@ -84,17 +127,17 @@ troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_p
         return trp_config_complain(config, place, "%s: unknown key; put a blank after the colon",
                                    shown);
     }
-    const char *near = trp_option_suggest(key);
+    const char *near = trp_config_suggest(config, key);
     if (near != NULL) {
         return trp_config_complain(config, place, "%s: unknown key; did you mean %s?", shown, near);
     }
-    return trp_config_complain(config, place,
-                               "%s: unknown key; `troupe node --help` lists all of them", shown);
+    return trp_config_complain(config, place, "%s: unknown key; `%s--help` lists all of them",
+                               shown, config->settings != NULL ? "" : "troupe node ");
 }
 
 trp_config_place_t trp_config_place_of(const troupe_config_t *config, const trp_option_t *option)
 {
-    const trp_config_mark_t *mark = &config->marks[trp_option_index(option)];
+    const trp_config_mark_t *mark = trp_config_mark_of(config, option);
     const trp_config_place_t place = {mark->source, mark->origin, mark->line};
     return place;
 }
@@ -186,12 +229,14 @@ static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_con
 {
     TRP_ASSERT(config != NULL);
     TRP_ASSERT(option != NULL);
-    trp_config_mark_t *mark = &config->marks[trp_option_index(option)];
-    trp_option_values_t scratch = config->values;
+    trp_config_mark_t *mark = trp_config_mark_of(config, option);
+    troupe_string_list_t scratch; /* The largest kind of value. */
+    trp_option_t overridden = *option;
+    overridden.variable = &scratch;
     bool is_weaker = place->source < mark->source;
     char problem[TRP_OPTION_PROBLEM_SIZE];
     /* A value that is overridden is checked all the same: the slip would come up one day. */
-    troupe_err_t err = trp_option_assign(option, is_weaker ? &scratch : &config->values,
+    troupe_err_t err = trp_option_assign(is_weaker ? &overridden : option, &config->values,
                                          &config->arena, items, len, problem);
     if (err == TROUPE_ECONFIG) {
         return trp_config_complain(config, place, "%s: %s", option->about.key, problem);
@@ -332,22 +377,32 @@ troupe_err_t troupe_config_set(troupe_config_t *config, troupe_config_source_t s
     }
     trp_config_begin(config);
     trp_config_place_t place = {source, "command line", 0};
-    const trp_option_t *option = trp_option_find(key);
+    const trp_option_t *option = trp_config_find(config, key);
     if (option == NULL) {
         return trp_config_complain_key(config, &place, key);
     }
     return config_assign_word(config, &place, option, value);
 }
 
-/* The option whose variable this is, or NULL; `size` is that of the variable's name. */
-static const trp_option_t *config_find_variable(const char *name, size_t size)
+static bool config_is_variable_of(const trp_option_t *option, const char *name, size_t size)
 {
+    char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
+    troupe_err_t err = troupe_config_variable(option->about.key, variable, sizeof(variable));
+    TRP_ASSERT(err == TROUPE_OK);
+    return strlen(variable) == size && memcmp(variable, name, size) == 0;
+}
+
+/* The option whose variable this is, or NULL; `size` is that of the variable's name. */
+static const trp_option_t *config_find_variable(const troupe_config_t *config, const char *name,
+                                                size_t size)
+{
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        if (config_is_variable_of(&own->option, name, size)) {
+            return &own->option;
+        }
+    }
     for (size_t i = 0; i < trp_option_len(); i++) {
-        char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
-        troupe_err_t err =
-            troupe_config_variable(trp_option_at(i)->about.key, variable, sizeof(variable));
-        TRP_ASSERT(err == TROUPE_OK);
-        if (strlen(variable) == size && memcmp(variable, name, size) == 0) {
+        if (config_is_variable_of(trp_option_at(i), name, size)) {
             return trp_option_at(i);
         }
     }
@@ -373,7 +428,7 @@ static void config_warn_variable(troupe_config_t *config, const trp_config_place
         return;
     }
     *underscore = '.';
-    const char *near = trp_option_suggest(key);
+    const char *near = trp_config_suggest(config, key);
     char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
     if (near != NULL && troupe_config_variable(near, variable, sizeof(variable)) == TROUPE_OK) {
         trp_config_warn(config, place, "%s: no option; did you mean %s?",
@@ -393,7 +448,7 @@ troupe_err_t troupe_config_load_environment(troupe_config_t *config, const char 
         if (strncmp(*entry, "TROUPE_", 7) != 0 || (*entry)[size] != '=') {
             continue;
         }
-        const trp_option_t *option = config_find_variable(*entry, size);
+        const trp_option_t *option = config_find_variable(config, *entry, size);
         if (option == NULL) {
             config_warn_variable(config, &place, *entry, size);
             continue;
@@ -413,12 +468,33 @@ static void config_add_warning(const trp_problems_t *warnings, const char *key, 
     trp_config_warn(warnings->context, &config_whole, "%s: %s", key, text);
 }
 
+static void config_check_own_settings(troupe_config_t *config)
+{
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        const troupe_setting_t *setting = &own->declared;
+        const trp_config_place_t place = trp_config_place_of(config, &own->option);
+        const bool is_empty =
+            setting->kind <= TROUPE_SETTING_ADDRESS && *(const char **)setting->value == NULL;
+        const char *problem = NULL;
+        if (setting->is_required && (place.origin == NULL || is_empty)) {
+            problem = "is required";
+        } else if (setting->check != NULL) {
+            problem = setting->check(setting->value);
+        }
+        if (problem != NULL) {
+            (void)trp_config_complain(config, place.origin != NULL ? &place : &config_whole,
+                                      "%s: %s", setting->key, problem);
+        }
+    }
+}
+
 troupe_err_t troupe_config_check(troupe_config_t *config)
 {
     if (config == NULL) {
         return TROUPE_EINVAL;
     }
     trp_config_begin(config);
+    config_check_own_settings(config);
     trp_settings_t settings;
     char problem[TRP_OPTION_PROBLEM_SIZE];
     size_t size = config->values.node.size; /* The program's. */
@@ -432,7 +508,7 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
             module->warn_of_options(&settings, &(trp_problems_t){config_add_warning, config});
         }
         trp_settings_fini(&settings);
-        return TROUPE_OK;
+        return trp_config_verdict(config);
     }
     if (err == TROUPE_ENOMEM) {
         return err;
@@ -463,12 +539,12 @@ troupe_err_t troupe_config_get(const troupe_config_t *config, const char *key, c
     if (config == NULL || key == NULL || ret_text == NULL || capacity == 0) {
         return TROUPE_EINVAL;
     }
-    const trp_option_t *option = trp_option_find(key);
+    const trp_option_t *option = trp_config_find(config, key);
     if (option == NULL) {
         return TROUPE_ENOENT;
     }
     if (ret_source != NULL) {
-        *ret_source = config->marks[trp_option_index(option)].source;
+        *ret_source = trp_config_mark_of(config, option)->source;
     }
     return trp_option_show(option, &config->values, ret_text, capacity);
 }

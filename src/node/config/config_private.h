@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <troupe/config.h>
+#include <troupe/settings.h>
 
 #include "base/arena.h"
 #include "base/attr.h"
@@ -27,12 +27,21 @@ typedef struct trp_config_mark {
     uint32_t reading;   /* The file load it was set in, to find keys given twice. */
 } trp_config_mark_t;
 
+/* A setting that the program has declared. */
+typedef struct trp_config_setting {
+    struct trp_config_setting *next;
+    troupe_setting_t declared;
+    trp_option_t option;
+    trp_config_mark_t mark;
+} trp_config_setting_t;
+
 struct troupe_config {
     trp_option_values_t values;
     trp_arena_t arena;
-    trp_config_mark_t *marks; /* One an option, in the table's order. In the store. */
-    uint32_t reading;         /* File loads so far. */
-    const char *url_of_file;  /* What store.url_file held when it was last read. */
+    trp_config_mark_t *marks;       /* One an option, in the table's order. In the store. */
+    uint32_t reading;               /* File loads so far. */
+    const char *url_of_file;        /* What store.url_file held when it was last read. */
+    trp_config_setting_t *settings; /* In the order of their declaration. */
     size_t problems_len;
     trp_buf_t errors; /* Zero-terminated lines, or empty. */
     trp_buf_t warnings;
@@ -44,6 +53,13 @@ typedef struct trp_config_place {
     const char *origin; /* File, "environment" or "command line". */
     uint32_t line;      /* 0: has no lines. */
 } trp_config_place_t;
+
+/* As trp_option_find, trp_option_is_section and trp_option_suggest, but with the program's settings. */
+const trp_option_t *trp_config_find(const troupe_config_t *config, const char *key);
+bool trp_config_is_section(const troupe_config_t *config, const char *key);
+const char *trp_config_suggest(const troupe_config_t *config, const char *key);
+
+trp_config_mark_t *trp_config_mark_of(const troupe_config_t *config, const trp_option_t *option);
 
 /* Forgets the errors and warnings of the call before. */
 void trp_config_begin(troupe_config_t *config);

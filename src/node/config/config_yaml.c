@@ -37,7 +37,7 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
                                    TROUPE_CONFIG_TEXT_SIZE_MAX);
     }
     if (node->tag != NULL) {
-        bool is_secret = trp_option_find(key)->kind == TRP_OPTION_SECRET;
+        bool is_secret = trp_config_find(reader->config, key)->kind == TRP_OPTION_SECRET;
         trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key,
                         is_secret ? "at its start" : node->tag);
     }
@@ -147,23 +147,23 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
     }
     trp_text_format(key, sizeof(key), "%s%s%s", section, section[0] != '\0' ? "." : "",
                     item->key->text);
-    const trp_option_t *option = trp_option_find(key);
+    const trp_option_t *option = trp_config_find(config, key);
     if (option != NULL) {
-        trp_config_mark_t *mark = &config->marks[trp_option_index(option)];
+        trp_config_mark_t *mark = trp_config_mark_of(config, option);
         if (mark->reading == config->reading) {
             return trp_config_complain(config, &place, "%s: is given twice in this file", key);
         }
         mark->reading = config->reading;
         return config_read_value(reader, option, item);
     }
-    if (!trp_option_is_section(key)) {
+    if (!trp_config_is_section(config, key)) {
         /* Top-level keys that begin with x- hold anchors, as in Compose files. */
         if (strncmp(key, "x-", 2) == 0) {
             return TROUPE_OK;
         }
         /* A lone word may be a secret that a comma has cut off. */
         bool is_lone = item->value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL &&
-                       trp_option_suggest(key) == NULL;
+                       trp_config_suggest(config, key) == NULL;
         return is_lone ? trp_config_complain(
                              config, &place,
                              "unknown key without a value; quote a value that has a comma")

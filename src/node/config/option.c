@@ -33,7 +33,8 @@ static const trp_option_t option_table[] = {
 #define OPTION_ROW(key, kind, field, fallback, min, max, choices, help)                            \
     {{(key), OPTION_KIND_TEXT_##kind, (fallback), (choices), (help), (min), (max)},                \
      TRP_OPTION_##kind,                                                                            \
-     offsetof(trp_option_values_t, field)},
+     offsetof(trp_option_values_t, field),                                                         \
+     NULL},
     TRP_OPTION_TABLE(OPTION_ROW)
 #undef OPTION_ROW
 };
@@ -165,9 +166,14 @@ troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capa
     return TROUPE_OK;
 }
 
+static const void *option_field(const trp_option_t *option, const trp_option_values_t *values)
+{
+    return option->variable != NULL ? option->variable : (const char *)values + option->offset;
+}
+
 static bool option_is_unset(const trp_option_t *option, const trp_option_values_t *values)
 {
-    const void *field = (const char *)values + option->offset;
+    const void *field = option_field(option, values);
     switch (option->kind) {
     case TRP_OPTION_U32:
     case TRP_OPTION_ENUM:
@@ -225,7 +231,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(values != NULL);
-    const void *field = (const char *)values + option->offset;
+    const void *field = option_field(option, values);
     char word[TRP_OPTION_KEY_SIZE_MAX] = "";
     const char *text = word;
     if (trp_option_is_list(option)) {
@@ -457,7 +463,8 @@ troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
-    option_job_t job = {option, arena, (char *)values + option->offset, ret_problem};
+    void *field = option->variable != NULL ? option->variable : (char *)values + option->offset;
+    option_job_t job = {option, arena, field, ret_problem};
     ret_problem[0] = '\0';
     switch (option->kind) {
     case TRP_OPTION_BOOL:

@@ -52,7 +52,8 @@ typedef enum trp_option_kind {
 typedef struct trp_option {
     troupe_config_option_t about;
     trp_option_kind_t kind;
-    size_t offset; /* Of the field in trp_option_values_t. */
+    size_t offset;  /* Of the field in trp_option_values_t. */
+    void *variable; /* A program's setting has this in place of a field. */
 } trp_option_t;
 
 size_t trp_option_len(void);

@@ -55,6 +55,8 @@
 #define TRP_OPTION_TABLE_NODE(X)                                                                   \
     X("node.name", TEXT, node.name, "", 0, 0, "",                                                  \
       "Name of the node, for people; without it its address.")                                     \
+    X("node.program_version", TEXT, node.program_version, "", 0, 0, "",                            \
+      "Version of the program, which `troupe members`, `troupe top` and the dashboard show.")      \
     X("node.bind", ADDRESS, node.bind, "", 0, 0, "",                                               \
       "Address to listen on for other nodes, host:port; port 0 takes a free one. Without it the "  \
       "node has no links.")                                                                        \

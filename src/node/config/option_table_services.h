@@ -36,6 +36,8 @@
       "How long a call may wait until it can be sent, where its proxy says nothing else.")         \
     X("services.drain_ms", U32, node.service_drain_ms, "5000", 1, TRP_OPTION_MS_MAX, "",           \
       "How long other nodes' calls may take to end when this one stops; at most half its time.")   \
+    X("services.slow_ms", U32, node.service_slow_ms, "1000", 1, TRP_OPTION_MS_MAX, "",             \
+      "A servant logs a call that takes this long, with its method, key and principal.")           \
     X("services.serve", MAP, serve, "", 0, 0, "",                                                  \
       "Which of its services a program serves, and by which instances (single, call, caller, "     \
       "key), such as bank.teller: key; and their settings, such as bank.teller.queue_len_max: "    \

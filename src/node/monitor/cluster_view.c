@@ -171,6 +171,7 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
                               const troupe_member_t *member, size_t reserve)
 {
     char release[TRP_LINK_RELEASE_SIZE];
+    char program[TRP_LINK_PROGRAM_SIZE];
     const char *state = member->is_self
                             ? troupe_node_state_name(troupe_node_state(&monitor->node->base))
                             : troupe_member_state_name((troupe_member_state_t)member->state);
@@ -179,6 +180,7 @@ static void view_write_member(trp_monitor_t *monitor, trp_json_t *json,
     trp_json_text(json, "address", member->address);
     trp_json_text(json, "name", member->name);
     trp_json_text(json, "version", trp_node_release(monitor->node, member->uid, release));
+    trp_json_text(json, "program", trp_node_program(monitor->node, member->uid, program));
     trp_json_text(json, "state",
                   member->is_unreachable ? "unreachable"
                   : member->is_unlinked  ? "unlinked"

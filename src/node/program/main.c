@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <troupe/version.h>
+
 #include "base/memory.h"
 #include "base/sized.h"
 #include "node/config/option.h"
@@ -21,6 +23,7 @@ typedef struct main_args {
     size_t flags_len;
     bool is_check;
     bool is_help;
+    bool is_version;
 } main_args_t;
 
 static bool main_parse(int argc, char **argv, main_args_t *args)
@@ -32,6 +35,8 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
         char shown[128];
         if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0) {
             args->is_help = true;
+        } else if (strcmp(word, "--version") == 0) {
+            args->is_version = true;
         } else if (strcmp(word, "--check") == 0) {
             args->is_check = true;
         } else if (strcmp(word, "--config") == 0 && i + 1 < argc) {
@@ -59,21 +64,30 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
 
 static trp_exit_t main_run(const main_args_t *args, const troupe_main_options_t *options)
 {
+    TRP_CLEANUP(troupe_config_destroy) troupe_config_t *config = NULL;
+    if (trp_program_config_create(args->name, options, &config) != TROUPE_OK) {
+        return TRP_EXIT_FAILED;
+    }
+    if (args->is_version) {
+        (void)fprintf(stdout, "%s%s%s (Troupe %s)\n", args->name,
+                      options->version != NULL ? " " : "",
+                      options->version != NULL ? options->version : "", troupe_version_text());
+        return TRP_EXIT_OK;
+    }
     if (args->is_help) {
         (void)fprintf(stdout,
                       "%s [flags]\n\nRuns a node of a Troupe cluster.\n\nFlags:\n"
                       "  --config FILE          read options from this YAML file\n"
                       "  --check                check the configuration, and exit\n"
+                      "  --version              the versions of the program and of Troupe\n"
                       "  --help                 this text\n",
                       args->name);
-        trp_program_config_help();
+        trp_program_config_help(config);
         return TRP_EXIT_OK;
     }
-    troupe_config_t *config = NULL;
-    troupe_err_t err =
-        trp_program_config_load(args->name, args->path, args->flags, args->flags_len, &config);
-    if (err != TROUPE_OK) {
-        return err == TROUPE_ECONFIG ? TRP_EXIT_USAGE : TRP_EXIT_FAILED;
+    if (trp_program_config_load(args->name, args->path, args->flags, args->flags_len, config) !=
+        TROUPE_OK) {
+        return TRP_EXIT_USAGE;
     }
     trp_exit_t code = TRP_EXIT_OK;
     if (args->is_check) {
@@ -82,7 +96,6 @@ static trp_exit_t main_run(const main_args_t *args, const troupe_main_options_t 
     } else {
         code = trp_program_run(args->name, config, options);
     }
-    troupe_config_destroy(&config);
     return code;
 }
 

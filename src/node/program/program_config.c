@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "node/config/config_private.h"
 
 #define PROGRAM_COMPLAINT_SIZE 16384
 
@@ -55,31 +56,41 @@ static troupe_err_t config_set_flag(troupe_config_t *config, const char *const *
                              pair[size] == '=' ? pair + size + 1 : flags[++*at]);
 }
 
-/* It goes on after an error, so that all errors are reported at once. */
-troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
-                                     size_t flags_len, troupe_config_t **ret_config)
+troupe_err_t trp_program_config_create(const char *name, const troupe_main_options_t *program,
+                                       troupe_config_t **ret_config)
 {
     troupe_config_t *config = NULL;
     troupe_err_t err = troupe_config_create(&config);
-    if (err != TROUPE_OK) {
-        trp_program_complain(name, "%s", troupe_err_text(err));
+    if (err == TROUPE_OK) {
+        err = troupe_config_declare(config, program->settings, program->setting_len);
+    }
+    if (err == TROUPE_OK && program->version != NULL) {
+        err = troupe_config_set(config, TROUPE_CONFIG_DEFAULT, "node.program_version",
+                                program->version);
+    }
+    if (!config_report(name, config, err)) {
+        troupe_config_destroy(&config);
         return err;
     }
+    *ret_config = config;
+    return TROUPE_OK;
+}
+
+/* It goes on after an error, so that all errors are reported at once. */
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
+                                     size_t flags_len, troupe_config_t *config)
+{
     bool is_good = true;
     for (size_t i = 0; i < flags_len; i++) {
         is_good = config_report(name, config, config_set_flag(config, flags, &i)) && is_good;
     }
-    err = troupe_config_load_environment(config, (const char *const *)environ);
+    troupe_err_t err = troupe_config_load_environment(config, (const char *const *)environ);
     is_good = config_report(name, config, err) && is_good;
     if (path != NULL) {
         is_good = config_report(name, config, troupe_config_load_file(config, path)) && is_good;
     }
-    if (!is_good || !config_report(name, config, troupe_config_check(config))) {
-        troupe_config_destroy(&config);
-        return TROUPE_ECONFIG;
-    }
-    *ret_config = config;
-    return TROUPE_OK;
+    return is_good && config_report(name, config, troupe_config_check(config)) ? TROUPE_OK
+                                                                               : TROUPE_ECONFIG;
 }
 
 const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,
@@ -105,7 +116,7 @@ bool trp_program_config_is_on(const troupe_config_t *config, const char *key)
     return strcmp(trp_program_config_text(config, key, text, sizeof(text)), "true") == 0;
 }
 
-static void help_option(const troupe_config_option_t *option)
+static void help_option(const troupe_config_option_t *option, bool is_required)
 {
     char variable[128] = "";
     if (troupe_config_variable(option->key, variable, sizeof(variable)) != TROUPE_OK) {
@@ -117,14 +128,21 @@ static void help_option(const troupe_config_option_t *option)
     if (option->default_text[0] != '\0') {
         (void)fprintf(stdout, "; default %s", option->default_text);
     }
-    (void)fputc('\n', stdout);
+    (void)fputs(is_required ? "; required\n" : "\n", stdout);
 }
 
-void trp_program_config_help(void)
+void trp_program_config_help(const troupe_config_t *config)
 {
+    if (config != NULL && config->settings != NULL) {
+        (void)fputs("\nSettings of the program, each also a key of the file and a variable:\n",
+                    stdout);
+        for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+            help_option(&own->option.about, own->declared.is_required);
+        }
+    }
     (void)fputs("\nOptions of the node, each also a key of the file and a variable:\n", stdout);
     for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
-        help_option(troupe_config_option(i));
+        help_option(troupe_config_option(i), false);
     }
 }
 

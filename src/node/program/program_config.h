@@ -10,7 +10,7 @@
 
 #include <stdarg.h>
 
-#include <troupe/config.h>
+#include <troupe/main.h>
 
 #include "base/attr.h"
 
@@ -18,13 +18,17 @@
 void trp_program_complain(const char *name, const char *format, ...) TRP_PRINTF(2, 3);
 void trp_program_complain_va(const char *name, const char *format, va_list args) TRP_PRINTF(2, 0);
 
-/* Loads and checks all sources, and writes what is wrong to standard error. A flag is "key=value", or "key" and then
- * its value. `path` may be NULL. ECONFIG, ENOMEM. */
-troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
-                                     size_t flags_len, troupe_config_t **ret_config);
+/* Creates a configuration with the program's settings and version. Writes what is wrong to standard error. */
+troupe_err_t trp_program_config_create(const char *name, const troupe_main_options_t *program,
+                                       troupe_config_t **ret_config);
 
-/* Lists the options on standard output. */
-void trp_program_config_help(void);
+/* Loads and checks all sources, and writes what is wrong to standard error. A flag is "key=value", or "key" and then
+ * its value. `path` may be NULL. ECONFIG. */
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
+                                     size_t flags_len, troupe_config_t *config);
+
+/* Lists the program's settings and the node's options on standard output. `config` may be NULL. */
+void trp_program_config_help(const troupe_config_t *config);
 
 /* The value of an option as text, "" when there is none; into the caller's memory. */
 const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,

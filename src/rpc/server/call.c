@@ -168,6 +168,10 @@ static void call_end_interceptors(troupe_call_t *call, const trp_reply_t *reply)
 void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
 {
     call->is_answered = true;
+    if (TRP_UNLIKELY(reply->status != TROUPE_OK ||
+                     trp_clock_coarse() >= call->taken_ns + call->instance->served->rpc->slow_ns)) {
+        trp_call_log_trouble(call, reply);
+    }
     if (call->counts != NULL) {
         trp_counter_add(&call->counts->errors, reply->status != TROUPE_OK);
         if (call->begun_ns != 0) {

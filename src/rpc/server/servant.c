@@ -114,7 +114,7 @@ static bool call_is_awaited(const troupe_call_t *call)
 {
     trp_rpc_t *rpc = call->instance->served->rpc;
     trp_cancelled_t *cancelled = &rpc->cancelled;
-    bool is_late = call->deadline_ns <= trp_dispatcher_now(call->self->dispatcher);
+    bool is_late = call->deadline_ns <= call->taken_ns;
     bool is_foreign = call->caller.node != rpc->runtime->uid;
     bool is_cancelled = trp_cancelled_take(cancelled, call->caller) ||
                         (is_foreign && trp_cancelled_has_node(cancelled, call->caller.node));
@@ -124,6 +124,11 @@ static bool call_is_awaited(const troupe_call_t *call)
     trp_method_figures_t *row = call_figures(call);
     if (row != NULL) {
         trp_counter_add(is_cancelled ? &row->cancelled : &row->expired, 1);
+    }
+    if (is_late) {
+        const trp_reply_t expired = {.status = TROUPE_ETIMEOUT,
+                                     .text = TROUPE_TEXT("it expired in the servant's queue")};
+        trp_call_log_trouble(call, &expired);
     }
     return false;
 }
@@ -360,6 +365,7 @@ static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_me
     call->is_logged = false;
     call->is_local = false;
     call->due = NULL;
+    call->taken_ns = trp_dispatcher_now(self->dispatcher);
     call->begun_ns = 0;
     call->counts = NULL;
     call->memos.len = 0; /* The items are set when their interceptors begin. */
@@ -370,6 +376,13 @@ void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
 {
     troupe_call_t call;
     call_init(&call, self, message);
+    trp_request_t head;
+    trp_view_t body;
+    if (trp_request_get(trp_view_make(message->body, message->size), &head, &call.headers, &body) ==
+        TROUPE_OK) {
+        call.method =
+            trp_service_method(call.instance->served->service, head.method); /* For the log. */
+    }
     call.id = request->id;
     if ((request->flags & TRP_REQUEST_ONEWAY) != 0) {
         call.caller = troupe_ref_none();

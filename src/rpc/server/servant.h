@@ -81,6 +81,7 @@ struct troupe_call {
     bool is_logged;               /* The request is in the log. */
     bool is_local;                /* The caller has the same tables, and accepts objects. */
     trp_due_t *due;               /* Set if the call is deferred. */
+    uint64_t taken_ns;            /* When the servant took the call, by the coarse clock. */
     uint64_t begun_ns;            /* 0: the call is not timed. */
     trp_method_figures_t *counts; /* The method's counters; may be NULL. */
     trp_memos_t memos;
@@ -161,6 +162,8 @@ static inline troupe_call_t *trp_call_present(troupe_call_t *call)
 
 /* Writes the request to the node's log, or, with `reply`, its answer. */
 void trp_call_log(troupe_call_t *call, const void *request, const trp_reply_t *reply);
+/* Warns of a call that has failed, or was slow. */
+void trp_call_log_trouble(const troupe_call_t *call, const trp_reply_t *reply);
 
 /* ---- deferred calls ---------------------------------------------------------------------- */
 

@@ -17,7 +17,8 @@
 #include "rpc/server/servant.h"
 
 #define CALL_LOG_TEXT_SIZE 4096u /* A longer message is cut off with "...". */
-#define CALL_LOG_PART_SIZE 600u  /* Per record; leaves space for the longest names. */
+#define CALL_LOG_FIELD_SIZE 200u
+#define CALL_LOG_PART_SIZE 600u /* Per record; leaves space for the longest names. */
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
@@ -115,6 +116,43 @@ TRP_NOINLINE void trp_call_log(troupe_call_t *call, const void *request, const t
         call_log_request(call, &call_log);
     }
     call_log_reply(call, reply, &call_log);
+}
+
+static const char *call_log_escape(troupe_text_t text, char out[CALL_LOG_FIELD_SIZE])
+{
+    return trp_text_escape(out, CALL_LOG_FIELD_SIZE, text.data, text.size);
+}
+
+TRP_NOINLINE void trp_call_log_trouble(const troupe_call_t *call, const trp_reply_t *reply)
+{
+    const trp_served_t *served = call->instance->served;
+    const uint64_t now = trp_clock_now();
+    const uint64_t duration_ns = now - call->taken_ns;
+    const bool is_stream =
+        call->method != NULL && (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    const bool is_expired = !is_stream && call->deadline_ns != 0 && now >= call->deadline_ns;
+    const troupe_err_t error =
+        reply->status == TROUPE_ECANCELED && is_expired ? TROUPE_ETIMEOUT : reply->status;
+    /* A declared error is one of the method's results, and a cancellation is the caller's wish. */
+    const bool has_failed =
+        error != TROUPE_OK && error != TROUPE_ERAISED && error != TROUPE_ECANCELED;
+    char key[CALL_LOG_FIELD_SIZE];
+    char principal[CALL_LOG_FIELD_SIZE];
+    char text[CALL_LOG_FIELD_SIZE];
+    if (!has_failed && (is_stream || duration_ns < served->rpc->slow_ns)) {
+        return;
+    }
+    /* The key of a per-caller session may be a secret. */
+    const bool shows_key = served->instances != TROUPE_INSTANCE_CALLER;
+    TRP_LOG_LIMITED(served->rpc->log,
+                    has_failed ? &served->counts->failed_limit : &served->counts->slow_limit, now,
+                    TROUPE_LOG_RPC, TROUPE_LOG_WARN, has_failed ? "call.failed" : "call.slow",
+                    "service=%s method=%s key=%s principal=%s duration_ms=%llu error=%s text=%s",
+                    served->service->name, call->method != NULL ? call->method->name : "?",
+                    shows_key ? call_log_escape(troupe_call_key(call), key) : "",
+                    call_log_escape(troupe_call_principal(call), principal),
+                    (unsigned long long)(duration_ns / TRP_NS_PER_MS), troupe_err_name(error),
+                    has_failed ? call_log_escape(reply->text, text) : "");
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */

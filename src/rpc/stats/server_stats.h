@@ -16,6 +16,7 @@
 
 #include "actor/api/runtime.h"
 #include "base/histogram.h"
+#include "base/log.h"
 
 #define TRP_SERVER_STATS_SAMPLE 8u /* One call in this many is timed. */
 
@@ -32,6 +33,8 @@ typedef struct trp_method_figures {
 /* The counters of one call of troupe_serve. */
 typedef struct trp_server_stats {
     _Atomic bool is_dumped; /* Its messages are logged. */
+    trp_log_limit_t slow_limit;
+    trp_log_limit_t failed_limit;
     /* By method; NULL until used. */
     trp_method_figures_t *_Atomic rows[TRP_DISPATCHERS_MAX];
 } trp_server_stats_t;

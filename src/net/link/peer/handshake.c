@@ -87,6 +87,7 @@ troupe_err_t trp_handshake_send_hello(trp_link_t *link, trp_outbound_t *conn)
         .cluster = trp_view_from_string(link->cluster),
         .name = trp_view_from_string(link->name),
         .release = trp_view_from_string(troupe_version_text()),
+        .program = trp_view_from_string(link->options.program),
         .address = trp_view_from_string(link->advertise),
         .pair = handshake_pair(link, conn, conn->peer, conn->answered),
     };

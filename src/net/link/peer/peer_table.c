@@ -225,5 +225,7 @@ void trp_link_peer_table_describe(trp_link_peer_table_t *registry, trp_peer_t *p
     (void)trp_text_escape(peer->address, sizeof(peer->address), hello->address.data,
                           hello->address.size);
     (void)trp_text_escape(peer->release, sizeof(peer->release), release.data, release.size);
+    (void)trp_text_escape(peer->program, sizeof(peer->program), hello->program.data,
+                          hello->program.size);
     (void)pthread_mutex_unlock(&registry->mutex);
 }

@@ -45,12 +45,14 @@ static void cluster_member(trp_json_t *json, const trp_node_t *node, const troup
     const char *reachable = member->is_unlinked    ? "unlinked"
                             : member->is_suspected ? "suspected"
                                                    : "yes";
+    char program[TRP_LINK_PROGRAM_SIZE];
     char release[TRP_LINK_RELEASE_SIZE];
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "address", member->address);
     trp_json_uid(json, "uid", member->uid);
     trp_json_text(json, "name", member->name);
     trp_json_text(json, "version", trp_node_release(node, member->uid, release));
+    trp_json_text(json, "program", trp_node_program(node, member->uid, program));
     trp_json_text(json, "state", troupe_member_state_name((troupe_member_state_t)member->state));
     trp_json_text(json, "reachable", member->is_unreachable ? "no" : reachable);
     trp_json_u64(json, "up_number", member->up_number);

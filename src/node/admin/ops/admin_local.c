@@ -64,6 +64,8 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     (void)!trp_node_wait_state(node, UINT32_MAX, 0, &state, &reason); /* It has one at once. */
     trp_admin_reply_begin(session);
     trp_json_text(json, "version", troupe_version_text());
+    trp_json_text(json, "program",
+                  options->program_version != NULL ? options->program_version : "");
     trp_json_text(json, "state", troupe_node_state_name(state));
     if (reason != TROUPE_OK) {
         trp_json_text(json, "reason", troupe_err_text(reason));

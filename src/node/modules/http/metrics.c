@@ -99,8 +99,11 @@ troupe_err_t trp_metrics_write(trp_monitor_t *monitor, trp_buf_t *out)
     trp_node_t *node = monitor->node;
     trp_prometheus_t *writer = &(trp_prometheus_t){.out = out};
     trp_node_record_t record;
+    char program[TRP_LINK_PROGRAM_SIZE];
     TRP_METRIC(SUM, "build_info", "version", troupe_version_text(), 1,
                "The version of the library.");
+    TRP_METRIC(SUM, "program_info", "version", trp_node_program(node, node->uid, program), 1,
+               "The version of the program.");
     pthread_mutex_lock(&monitor->collecting);
     trp_report_collect(monitor, NULL, &record);
     trp_prometheus_add(writer, trp_node_counters, "", "", &record);

@@ -406,9 +406,11 @@ static bool rpc_check_files(const trp_settings_t *settings, const trp_problems_t
 static troupe_err_t rpc_create(trp_node_t *node)
 {
     const trp_clients_t *clients = &node->settings.of_modules.clients;
-    const uint32_t timeout_ms = node->settings.values.node.service_dispatch_timeout_ms;
-    const trp_rpc_options_t options = {node->base.runtime, node->link,   &node->log,
-                                       clients->items,     clients->len, timeout_ms};
+    const troupe_node_options_t *own = &node->settings.values.node;
+    const trp_rpc_options_t options = {node->base.runtime,  node->link,
+                                       &node->log,          clients->items,
+                                       clients->len,        own->service_dispatch_timeout_ms,
+                                       own->service_slow_ms};
     return trp_rpc_create(&options, &node->modules.rpc);
 }
 
