@@ -51,6 +51,13 @@ TROUPE_API troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t
                                             const troupe_publish_options_t *options,
                                             troupe_type_t type, const void *body, size_t size);
 
+/* As troupe_publish_with, to a zero-terminated name. A stateful entity's publish leaves as its tells do: after its writes
+ * are committed, and not at all if the callback fails. Any other actor publishes at once. For an object type, `body`
+ * points to the object, which stays the caller's, and `size` is ignored. Since 0.4. */
+TROUPE_API troupe_err_t troupe_publish_committed(troupe_actor_t *self, const char *topic,
+                                                 const troupe_publish_options_t *options,
+                                                 troupe_type_t type, const void *body, size_t size);
+
 /* Finds a header of the message being handled, by name or by index. The text is valid as long as the body, and is not
  * zero-terminated. A forward keeps the headers, except to a node before release 0.3. Also works in `on_reply`. */
 TROUPE_API bool troupe_message_header(const troupe_actor_t *self, const char *name,

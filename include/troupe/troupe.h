@@ -6,6 +6,7 @@
 #ifndef TROUPE_TROUPE_H
 #define TROUPE_TROUPE_H
 
+#include <troupe/abort.h>
 #include <troupe/actor.h>
 #include <troupe/api.h>
 #include <troupe/ask.h>

@@ -1,0 +1,58 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Ending a handler with an error.
+ *
+ *     troupe_abort(self, TROUPE_ABORT_REFUSAL, TROUPE_EREFUSED, "out of stock");
+ *     return troupe_ask_refuse(self, asker, TROUPE_EREFUSED, "out of stock");
+ *
+ * A *handler* begins with a callback, and ends with the first callback that leaves the actor without a hold
+ * (troupe_hold). A durable timer or a consumer's entry stays open until then, and an entity's move waits.
+ *
+ * Thread rule: in a callback of `self`, unless a function says otherwise. Since 0.4. */
+
+#ifndef TROUPE_ABORT_H
+#define TROUPE_ABORT_H
+
+#include <troupe/ask.h>
+#include <troupe/inbox.h>
+
+TROUPE_BEGIN_DECLS
+
+typedef enum troupe_abort {
+    /* The handler declines the request. A stateful entity is loaded again if this callback has written, or if the
+     * handler is a durable timer's. Any other actor goes on. */
+    TROUPE_ABORT_REFUSAL = 1,
+    /* An expected error, such as a timeout, has interrupted the handler. A stateful entity is loaded again. Any other
+     * actor goes on. */
+    TROUPE_ABORT_ERROR,
+    /* The actor fails, as if `receive` had returned the error. */
+    TROUPE_ABORT_CRASH,
+} troupe_abort_t;
+
+/* Ends the handler and its hold. Its durable timer or its entry comes again. Afterwards, answer the ask or the call,
+ * and return TROUPE_OK.
+ *
+ * If an entity is loaded again, all writes of this callback and its messages so far are discarded. Writes of the
+ * handler's earlier callbacks stay, because the asks that followed them have left.
+ *
+ * `text` may be NULL. It is logged with an entity's kind and key, except for a refusal. An `error` that is none counts
+ * as EFAILED. Does nothing outside a callback of `self`. */
+TROUPE_API void troupe_abort(troupe_actor_t *self, troupe_abort_t how, troupe_err_t error,
+                             const char *text);
+
+#define TROUPE_REFUSAL_SIZE_MAX 255u
+
+/* As troupe_ask_fail, with a text, which may be NULL and is cut at the maximum. The asker's `on_reply` gets the text as
+ * the body of its `message`, without a terminator. An asker on a node before release 0.4 gets only the error. */
+TROUPE_API troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t asker,
+                                          troupe_err_t error, const char *text);
+
+/* From now on, if an ask or a request of the inbox is refused with a text, the call returns the error and also sets
+ * its first reply to a letter of TROUPE_TYPE_TEXT. So set that output to NULL before, and always free it. Call this
+ * before other threads use the inbox. */
+TROUPE_API void troupe_inbox_keep_refusals(troupe_inbox_t *inbox);
+
+TROUPE_END_DECLS
+
+#endif
