@@ -59,6 +59,13 @@ static void compare_report(trp_comparison_t *comparison, troupe_change_t change,
     comparison->on_change(comparison->context, change, where, text);
 }
 
+static void compare_rollback(const trp_comparison_t *comparison, trp_rollback_t rollback)
+{
+    if (comparison->on_rollback != NULL) {
+        comparison->on_rollback(comparison->context, rollback);
+    }
+}
+
 /* Compares two limits in the unit `what`. 0 means unlimited. */
 static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place,
                           const char *what, uint32_t before, uint32_t after)
@@ -69,7 +76,9 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
     if (before == 0 || (after != 0 && after < before)) {
         compare_report(comparison, TROUPE_CHANGE_BREAKING, place,
                        "may have only %" PRIu32 " %s, and old peers send more", after, what);
-    } else if (after == 0) {
+        return;
+    }
+    if (after == 0) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        "may have any number of %s; old peers refuse more than %" PRIu32, what,
                        before);
@@ -78,6 +87,7 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
                        "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what,
                        before);
     }
+    compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
 }
 
 /* Reports a new item whose number was reserved. */
@@ -202,6 +212,9 @@ static void compare_type(trp_comparison_t *comparison, const compare_place_t *pl
             comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
             widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s", was,
             is);
+        if (widens) {
+            compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
+        }
         return;
     }
     if (before->value == TROUPE_VALUE_TEXT || before->value == TROUPE_VALUE_BYTES) {
@@ -228,6 +241,9 @@ static void compare_only(trp_comparison_t *comparison, const compare_place_t *pl
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        is_new ? "is new; old peers pass it over"
                               : "is gone; its number should be reserved");
+        if (is_new) {
+            compare_rollback(comparison, TRP_ROLLBACK_FIELD);
+        }
     }
 }
 
@@ -322,6 +338,7 @@ static void compare_choice(trp_comparison_t *comparison, const troupe_layout_enu
     if (was == NULL) {
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
                        "is new; old peers read it as none");
+        compare_rollback(comparison, TRP_ROLLBACK_CHOICE);
     } else if (is == NULL) {
         compare_report(comparison, TROUPE_CHANGE_BREAKING, &place,
                        "is gone, and old peers send it");
@@ -516,6 +533,7 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
         compare_place_t place = {after->messages[i]->name, NULL, 0, NULL};
         if (compare_find_message(before, place.owner) == NULL) {
             compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_rollback(comparison, TRP_ROLLBACK_UNREADABLE);
         }
     }
 }

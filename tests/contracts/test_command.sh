@@ -121,6 +121,11 @@ printf 'contract a;\nmessage b { 1 c: u8; 2 d: u8?; }\n' >new.troupe
 run 0 "$T" check old.troupe new.troupe
 has OUT "can be rolled over: yes, these changes break nothing:"
 has OUT "a.b, field 2 d"
+has OUT "can be rolled back: yes, with limits for stored data:"
+printf 'contract a;\nmessage b { 1 c: u16; }\n' >new.troupe
+run 0 "$T" check old.troupe new.troupe
+has OUT "can be rolled back: only until an entity has stored the new data:"
+has OUT "cannot load"
 printf 'contract a;\nmessage b { 1 c: text; 2 d: u8?; }\n' >new.troupe
 run 1 "$T" check old.troupe new.troupe
 has OUT "can be rolled over: no, because"

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "contract/compare.h"
 #include "format.h"
 #include "json.h"
 #include "layout.h"
@@ -81,6 +82,8 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments)
 typedef struct command_changes {
     trc_out_t breaking;
     trc_out_t compatible;
+    trc_out_t rollback[TRP_ROLLBACK_LEN];
+    char place[TROUPE_PROBLEM_SIZE]; /* The last change is there. */
 } command_changes_t;
 
 static void command_add_change(void *context, troupe_change_t change, const char *place,
@@ -89,6 +92,39 @@ static void command_add_change(void *context, troupe_change_t change, const char
     command_changes_t *changes = context;
     trc_out_format(change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible,
                    "    %s %s\n", place, text);
+    (void)snprintf(changes->place, sizeof(changes->place), "%s", place);
+}
+
+static void command_add_rollback(void *context, trp_rollback_t rollback)
+{
+    command_changes_t *changes = context;
+    trc_out_format(&changes->rollback[rollback], "        %s\n", changes->place);
+}
+
+/* A contract does not say which messages are stored, so each limit has its condition. */
+static void command_tell_rollback(const command_changes_t *changes)
+{
+    static const char *const limits[TRP_ROLLBACK_LEN] = {
+        [TRP_ROLLBACK_FIELD] =
+            "the old program keeps these fields when it saves, unless it changes a list's element\n"
+            "    that has no id; if an event has one, the state must have a list of that message",
+        [TRP_ROLLBACK_CHOICE] = "the old program cannot save an entity that has stored these",
+        [TRP_ROLLBACK_UNREADABLE] =
+            "the old program cannot load these new messages, or values beyond its limits",
+    };
+    const bool is_blocked = changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 ||
+                            changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
+    const bool is_limited = changes->rollback[TRP_ROLLBACK_FIELD].buf.size > 0;
+    (void)printf("can be rolled back: %s\n", is_blocked
+                                                 ? "only until an entity has stored the new data:"
+                                             : is_limited ? "yes, with limits for stored data:"
+                                                          : "yes");
+    for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
+        const trp_buf_t *places = &changes->rollback[i].buf;
+        if (places->size > 0) {
+            (void)printf("    %s:\n%.*s", limits[i], (int)places->size, places->data);
+        }
+    }
 }
 
 static void command_tell_changes(const command_changes_t *changes)
@@ -105,6 +141,9 @@ static void command_tell_changes(const command_changes_t *changes)
     if (compatible->size > 0) {
         (void)fwrite(compatible->data, 1, compatible->size, stdout);
     }
+    if (compatible->size > 0 && breaking->size == 0) {
+        command_tell_rollback(changes);
+    }
 }
 
 static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_t *before,
@@ -114,8 +153,14 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     command_changes_t changes;
     trc_out_init(&changes.breaking);
     trc_out_init(&changes.compatible);
-    troupe_err_t err =
-        troupe_contract_compare(before, after, command_add_change, &changes, &change);
+    for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
+        trc_out_init(&changes.rollback[i]);
+    }
+    trp_comparison_t comparison = {
+        .on_change = command_add_change, .on_rollback = command_add_rollback, .context = &changes};
+    troupe_err_t err = before != NULL && after != NULL
+                           ? trp_compare_run(&comparison, before, after, &change)
+                           : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
         command_tell_changes(&changes);
     } else {
@@ -124,6 +169,9 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     }
     trc_out_fini(&changes.breaking);
     trc_out_fini(&changes.compatible);
+    for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
+        trc_out_fini(&changes.rollback[i]);
+    }
     return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
 }
 
