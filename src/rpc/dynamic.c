@@ -233,8 +233,9 @@ static troupe_err_t dynamic_find(dynamic_t *dynamic)
     return dynamic_no_method(dynamic);
 }
 
-/* Parses the request. An unknown member is refused here, since it is probably a typo. */
-static troupe_err_t dynamic_read(dynamic_t *dynamic, void **ret_message)
+/* Parses the request. From the command line, an unknown member is probably a typo. From a program, it may belong to a
+ * newer contract. */
+static troupe_err_t dynamic_read(dynamic_t *dynamic, bool skips_unknown, void **ret_message)
 {
     const troupe_layout_t *layout = dynamic->method->request;
     trp_view_t body = dynamic->call->body;
@@ -253,7 +254,7 @@ static troupe_err_t dynamic_read(dynamic_t *dynamic, void **ret_message)
         err = troupe_layout_unpack_json(layout, (const char *)body.data, body.size, dynamic->memory,
                                         message, &problem);
     }
-    if (err == TROUPE_OK && problem.text[0] == '\0') {
+    if (err == TROUPE_OK && (skips_unknown || problem.text[0] == '\0')) {
         *ret_message = message;
         return TROUPE_OK;
     }
@@ -404,7 +405,7 @@ troupe_err_t trp_dynamic_prepare(const trp_dynamic_call_t *call, troupe_memory_t
     void *message = NULL;
     dynamic_t dynamic = {.call = call, .memory = memory, .end = ret_end};
     troupe_err_t err = dynamic_find(&dynamic);
-    err = err == TROUPE_OK ? dynamic_read(&dynamic, &message) : err;
+    err = err == TROUPE_OK ? dynamic_read(&dynamic, true, &message) : err;
     ret_request->method = dynamic.method;
     ret_request->message = message;
     return err;
@@ -423,7 +424,7 @@ void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end
     trp_buf_init(&dynamic.json, DYNAMIC_MEMORY_MAX);
     troupe_err_t err = dynamic_find(&dynamic);
     if (err == TROUPE_OK) {
-        err = dynamic_read(&dynamic, &message);
+        err = dynamic_read(&dynamic, false, &message);
     }
     if (err == TROUPE_OK) {
         err = dynamic_connect(&dynamic);

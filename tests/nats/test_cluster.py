@@ -262,6 +262,7 @@ def test_a_client_calls_a_service(a, b):
         equal([each[3:] for each in (call("repeat", note), client.read(), client.read())],
               [("", note)] * 2 + [("", "")])
         equal((call("shout", note).headers, shouts.read().body), ("", "hi"))
+        equal((call("shout", '{"words":"ho","newer":1}').headers, shouts.read().body), ("", "ho"))
         equal(json.loads(call("knock").body), {"hours": 3})
         for method, body, wanted in [("knock", "", "Error: desk.closed"), ("audit", "", "Code: 403"),
                                      ("knok", "", "did you mean knock"), ("repeat", '{"word":1}', "Code: 400")]:
