@@ -30,6 +30,8 @@ foreach(source IN LISTS sources)
     troupe_describe_test(simulator.${name} simulator)
 endforeach()
 
+troupe_contract(test_simulator_handlers "${folder}/load.troupe")
+
 # It looks into the link's outboxes.
 target_include_directories(test_simulator_memory SYSTEM PRIVATE "${TRP_UTHASH_INCLUDE_DIR}" ${TRP_ZMQ_INCLUDE_DIRS})
 

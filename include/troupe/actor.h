@@ -253,7 +253,8 @@ TROUPE_API void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who);
 /* ---- holding --------------------------------------------------------------------------------- */
 
 /* Pauses the mailbox until troupe_release or `timeout_ms` (0: 30,000), like an `await`. Replies to
- * asks, offload results and signals still arrive. EBUSY: already held. */
+ * asks, offload results and signals still arrive. The handler stays open meanwhile (<troupe/abort.h>).
+ * EBUSY: already held. */
 TROUPE_API troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms);
 TROUPE_API void troupe_release(troupe_actor_t *self);
 

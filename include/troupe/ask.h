@@ -19,7 +19,7 @@
 TROUPE_BEGIN_DECLS
 
 typedef struct troupe_reply {
-    troupe_err_t error; /* OK: `message` is the reply. */
+    troupe_err_t error; /* OK: `message` is the reply. Otherwise its body is a text, or empty. */
     troupe_message_t message;
 } troupe_reply_t;
 
@@ -59,6 +59,11 @@ TROUPE_API troupe_ref_t troupe_ask_last(const troupe_actor_t *self);
 /* Ends that ask, so that its `on_reply` is not called any more. The receiver may still handle the question. ENOENT: the
  * ask has ended, or is another actor's; EPERM: it belongs to a service call or a hub's client. */
 TROUPE_API troupe_err_t troupe_ask_cancel(troupe_actor_t *self, troupe_ref_t asker);
+
+/* An ask to nobody: `on_reply` gets ETIMEOUT after that time. Unlike a timer, it also ends during a hold. Errors as
+ * troupe_ask, but the time may be 0. Since 0.4. */
+TROUPE_API troupe_err_t troupe_sleep(troupe_actor_t *self, uint32_t time_ms,
+                                     troupe_reply_fn on_reply, void *context);
 
 TROUPE_END_DECLS
 

@@ -182,7 +182,8 @@ TROUPE_API troupe_err_t troupe_consumer_spawn(troupe_actor_t *self,
                                               const troupe_consumer_options_t *options,
                                               troupe_ref_t *ret_child);
 /* Call it in `receive`. If the message is from that child, calls `fn` for each of its entries and returns true. A
- * durable entity's acknowledgements leave after its writes are committed. */
+ * durable entity's acknowledgements leave after its writes are committed. If `fn` holds the actor (troupe_hold), its
+ * entry stays open until the handler ends (<troupe/abort.h>), and the other entries come in a later message. */
 TROUPE_API bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
                                         troupe_entry_fn fn, void *context);
 

@@ -121,7 +121,8 @@ TROUPE_API uint64_t troupe_entity_seq(const troupe_actor_t *self);
 
 /* All writes of one callback are stored together, or not at all if the callback fails. The entity goes on at once, but
  * its replies, tells, asks and calls leave only when its writes so far are committed. So does troupe_entity_publish of
- * <troupe/durable.h>. For other effects, tell the entity itself a message, which arrives after the commit.
+ * <troupe/durable.h>, and troupe_publish_committed.
+ * For other effects, tell the entity itself a message, which arrives after the commit.
  *
  * EPERM: the kind lacks the store or the callback that the write needs. EAGAIN: the entity is loading. ESTOPPED: it has
  * failed. ETOOBIG: the body, or more than 8 MiB in one callback. EINVAL, ETYPE, EBODY, ENOMEM, ETHREAD. */
@@ -142,7 +143,7 @@ TROUPE_API troupe_err_t troupe_entity_delete(troupe_actor_t *self);
 
 /* Durable timers work as those of <troupe/timer.h> do, but have keys of their own, follow the wall clock, and start
  * their entity if it has stopped. A timer's message overtakes the mailbox, and cannot be stashed or forwarded. It comes
- * again if its receive fails or is not committed. EFULL: the entity has 1,024. */
+ * again if its handler fails, also after a hold, or is not committed. EFULL: the entity has 1,024. */
 TROUPE_API troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key,
                                                  uint64_t delay_ms, troupe_type_t type,
                                                  const void *body, size_t size);

@@ -3,6 +3,12 @@
 
 #include "contract/unknown.h"
 
+#include <string.h>
+
+#include "base/array.h"
+#include "base/hash.h"
+#include "base/map.h"
+#include "base/memory.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
 #include "contract/value.h"
@@ -45,6 +51,9 @@ static bool unknown_take_field(trp_view_t *in, unknown_field_t *ret_field)
 /* The bytes after the head of a map or a list; empty for another type. */
 static trp_view_t unknown_items(trp_view_t value, bool is_map, uint32_t *ret_len)
 {
+    if (value.size == 0) {
+        return value;
+    }
     const uint8_t *end = value.data + value.size;
     const uint8_t *at =
         (is_map ? trp_msgpack_read_map : trp_msgpack_read_list)(value.data, end, ret_len);
@@ -59,75 +68,315 @@ static bool unknown_is_reserved(const uint16_t *reserved, uint32_t len, uint64_t
     return len > 0;
 }
 
+/* NULL: the layout has no such field. */
+static const troupe_layout_field_t *unknown_look_up(const troupe_layout_t *layout, uint64_t number)
+{
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, layout->field_len, layout->fields[at].number < number);
+    return at < layout->field_len && layout->fields[at].number == number ? &layout->fields[at]
+                                                                         : NULL;
+}
+
+static bool unknown_is_new(const troupe_layout_t *layout, uint64_t number)
+{
+    return unknown_look_up(layout, number) == NULL &&
+           !unknown_is_reserved(layout->reserved, layout->reserved_len, number);
+}
+
+/* ---- further elements: each is this head and a message --------------------------------------- */
+
+typedef struct unknown_element {
+    const troupe_layout_t *layout;
+    size_t size;
+} unknown_element_t;
+
+troupe_err_t trp_unknown_add_element(trp_buf_t *elements, const troupe_layout_t *layout,
+                                     trp_view_t message)
+{
+    const unknown_element_t head = {layout, message.size};
+    const troupe_err_t err = trp_buf_append(elements, &head, sizeof(head));
+    return err == TROUPE_OK ? trp_buf_append(elements, message.data, message.size) : err;
+}
+
+/* Returns the element's layout, or NULL at the end. */
+static const troupe_layout_t *unknown_take_element(trp_view_t *in, trp_view_t *ret_message)
+{
+    unknown_element_t head;
+    if (trp_view_take_view(in, sizeof(head), ret_message) != TROUPE_OK) {
+        return NULL;
+    }
+    memcpy(&head, ret_message->data, sizeof(head));
+    return trp_view_take_view(in, head.size, ret_message) == TROUPE_OK ? head.layout : NULL;
+}
+
+static bool unknown_is_list_of(const troupe_layout_field_t *field, const troupe_layout_t *layout)
+{
+    return field->form == TROUPE_FORM_LIST && field->type.value == TROUPE_VALUE_MESSAGE &&
+           strcmp(field->type.message->name, layout->name) == 0;
+}
+
+/* ---- finding --------------------------------------------------------------------------------- */
+
 /* The recursion is as deep as the message, which has unpacked. NOLINTBEGIN(misc-no-recursion) */
 
-static bool unknown_in_value(const troupe_layout_type_t *type, trp_view_t value)
+static trp_unknown_t unknown_in_value(const troupe_layout_type_t *type, trp_view_t value)
 {
     const troupe_layout_enum_t *choices = type->choices;
     uint64_t number = 0;
     if (type->value == TROUPE_VALUE_MESSAGE) {
-        return trp_unknown_find(type->message, value, NULL) != TROUPE_OK;
+        return trp_unknown_find(type->message, value);
     }
-    return type->value == TROUPE_VALUE_ENUM && unknown_read_number(value, &number) && number != 0 &&
-           trp_enum_find(choices, (uint32_t)number) == NULL &&
-           !unknown_is_reserved(choices->reserved, choices->reserved_len, number);
+    const bool is_new = type->value == TROUPE_VALUE_ENUM && unknown_read_number(value, &number) &&
+                        number != 0 && trp_enum_find(choices, (uint32_t)number) == NULL &&
+                        !unknown_is_reserved(choices->reserved, choices->reserved_len, number);
+    return is_new ? TRP_UNKNOWN_CHOICE : TRP_UNKNOWN_NONE;
 }
 
-static bool unknown_in_field(const troupe_layout_field_t *field, trp_view_t value)
+static trp_unknown_t unknown_in_field(const troupe_layout_field_t *field, trp_view_t value)
 {
     const bool is_map = field->form == TROUPE_FORM_MAP;
+    trp_unknown_t worst = TRP_UNKNOWN_NONE;
     uint32_t len = 0;
     if (!is_map && field->form != TROUPE_FORM_LIST) {
         return unknown_in_value(&field->type, value);
     }
     trp_view_t items = unknown_items(value, is_map, &len);
     for (size_t i = 0; unknown_take_value(&items, &value); i++) {
-        if (unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value)) {
-            return true;
-        }
+        const trp_unknown_t found =
+            unknown_in_value(is_map && i % 2 == 0 ? field->key : &field->type, value);
+        worst = found > worst ? found : worst;
     }
-    return false;
+    return worst;
 }
 
-troupe_err_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message, trp_buf_t *fields)
+trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message)
 {
     uint32_t len = 0;
-    uint32_t known = 0;
     trp_view_t items = unknown_items(message, true, &len);
+    trp_unknown_t worst = TRP_UNKNOWN_NONE;
     unknown_field_t field;
-    troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK && unknown_take_field(&items, &field)) {
-        while (known < layout->field_len && layout->fields[known].number < field.number) {
-            known++;
+    while (unknown_take_field(&items, &field)) {
+        const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
+        const trp_unknown_t found = known != NULL ? unknown_in_field(known, field.value)
+                                    : unknown_is_new(layout, field.number) ? TRP_UNKNOWN_FIELD
+                                                                           : TRP_UNKNOWN_NONE;
+        worst = found > worst ? found : worst;
+    }
+    return worst;
+}
+
+/* ---- matching the items of two lists or maps ------------------------------------------------- */
+
+/* A hash of what this program reads of a value. */
+static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value, uint64_t hash)
+{
+    uint32_t len = 0;
+    unknown_field_t field;
+    if (type->value != TROUPE_VALUE_MESSAGE) {
+        return trp_hash_bytes(value.data, value.size, hash);
+    }
+    for (trp_view_t fields = unknown_items(value, true, &len);
+         unknown_take_field(&fields, &field);) {
+        const troupe_layout_field_t *known = unknown_look_up(type->message, field.number);
+        if (known == NULL) {
+            continue;
         }
-        if (known < layout->field_len && layout->fields[known].number == field.number) {
-            err =
-                unknown_in_field(&layout->fields[known], field.value) ? TROUPE_EVERSION : TROUPE_OK;
-        } else if (!unknown_is_reserved(layout->reserved, layout->reserved_len, field.number)) {
-            err = fields != NULL ? trp_buf_append(fields, field.bytes.data, field.bytes.size)
-                                 : TROUPE_EVERSION;
+        const bool is_map = known->form == TROUPE_FORM_MAP;
+        trp_view_t items = known->form >= TROUPE_FORM_LIST
+                               ? unknown_items(field.value, is_map, &len)
+                               : field.value;
+        for (size_t i = 0; unknown_take_value(&items, &value); i++) {
+            hash = unknown_hash(is_map && i % 2 == 0 ? known->key : &known->type, value,
+                                trp_hash_u64(hash + field.number));
+        }
+    }
+    return trp_hash_u64(hash);
+}
+
+/* A hash of an element's id; 0: it has none. */
+static uint64_t unknown_id(const troupe_layout_field_t *list, trp_view_t element)
+{
+    const uint32_t kinds = 1u << TROUPE_VALUE_TEXT | 1u << TROUPE_VALUE_BYTES |
+                           1u << TROUPE_VALUE_U32 | 1u << TROUPE_VALUE_I32 |
+                           1u << TROUPE_VALUE_U64 | 1u << TROUPE_VALUE_I64;
+    uint32_t len = 0;
+    trp_view_t fields = unknown_items(element, true, &len);
+    unknown_field_t first;
+    if (list->form != TROUPE_FORM_LIST || list->type.value != TROUPE_VALUE_MESSAGE ||
+        list->type.message->field_len == 0 || !unknown_take_field(&fields, &first)) {
+        return 0;
+    }
+    const troupe_layout_field_t *id = list->type.message->fields;
+    return id->number == first.number && (kinds >> id->type.value & 1u) != 0
+               ? trp_hash_bytes(first.value.data, first.value.size, 1) | 1u
+               : 0;
+}
+
+typedef struct unknown_item {
+    trp_view_t key; /* Empty in a list. */
+    trp_view_t value;
+    uint64_t hash; /* Of the key, or else of the value. */
+    uint64_t id;
+    size_t next; /* The next old item with that hash, as its index + 1. */
+    const struct unknown_item *partner;
+} unknown_item_t;
+
+/* The old items come first. */
+typedef struct unknown_match {
+    const troupe_layout_field_t *field;
+    unknown_item_t *items;
+    size_t len;
+    size_t capacity;
+    size_t old_len;
+} unknown_match_t;
+
+static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
+{
+    const troupe_layout_field_t *field = match->field;
+    const bool is_map = field->form == TROUPE_FORM_MAP;
+    unknown_item_t item = {0};
+    while ((!is_map || unknown_take_value(&in, &item.key)) &&
+           unknown_take_value(&in, &item.value)) {
+        if (TRP_ARRAY_RESERVE(match->items, match->capacity, match->len + 1, 8) != TROUPE_OK) {
+            return TROUPE_ENOMEM;
+        }
+        item.hash = 1u | (is_map ? unknown_hash(field->key, item.key, 0)
+                                 : unknown_hash(&field->type, item.value, 0));
+        item.id = unknown_id(field, item.value);
+        match->items[match->len++] = item;
+    }
+    return TROUPE_OK;
+}
+
+/* Pairs new items with old ones. Equal items pair in their order. An id that several old items have pairs nothing. */
+static troupe_err_t unknown_pair(const unknown_match_t *match, bool is_by_id)
+{
+    trp_map_t firsts = {0};
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = match->old_len; err == TROUPE_OK && i-- > 0;) {
+        unknown_item_t *old = &match->items[i];
+        const uint64_t hash = is_by_id ? old->id : old->hash;
+        const uint64_t *first = hash != 0 ? trp_map_find(&firsts, hash) : NULL;
+        old->next = first != NULL ? *first : 0;
+        err = hash != 0 ? trp_map_put(&firsts, hash, i + 1) : TROUPE_OK;
+    }
+    for (size_t i = match->old_len; err == TROUPE_OK && i < match->len; i++) {
+        unknown_item_t *item = &match->items[i];
+        const uint64_t hash = is_by_id ? item->id : item->hash;
+        uint64_t *first = hash != 0 && item->partner == NULL ? trp_map_find(&firsts, hash) : NULL;
+        unknown_item_t *old = first != NULL && *first != 0 ? &match->items[*first - 1] : NULL;
+        if (old != NULL && old->partner == NULL && (!is_by_id || old->next == 0)) {
+            old->partner = item;
+            item->partner = old;
+            *first = old->next;
+        }
+    }
+    trp_map_fini(&firsts);
+    return err;
+}
+
+/* ---- merging --------------------------------------------------------------------------------- */
+
+static troupe_err_t unknown_merge_value(const troupe_layout_type_t *type, trp_view_t value,
+                                        trp_view_t old, trp_buf_t *out)
+{
+    return type->value == TROUPE_VALUE_MESSAGE && unknown_in_value(type, old) != TRP_UNKNOWN_NONE
+               ? trp_unknown_merge(type->message, value, old, trp_view_make("", 0), out)
+               : trp_buf_append(out, value.data, value.size);
+}
+
+static troupe_err_t unknown_merge_field(const troupe_layout_field_t *field, trp_view_t value,
+                                        trp_view_t old, trp_view_t elements, trp_buf_t *out)
+{
+    if (field->form < TROUPE_FORM_LIST) {
+        return unknown_merge_value(&field->type, value, old, out);
+    }
+    const bool is_map = field->form == TROUPE_FORM_MAP;
+    if (field->type.value != TROUPE_VALUE_MESSAGE ||
+        (elements.size == 0 && unknown_in_field(field, old) == TRP_UNKNOWN_NONE)) {
+        return trp_buf_append(out, value.data, value.size);
+    }
+    uint32_t len = 0;
+    const trp_view_t items = unknown_items(value, is_map, &len);
+    const troupe_layout_t *layout = NULL;
+    unknown_match_t match = {.field = field};
+    troupe_err_t err = unknown_add_items(&match, unknown_items(old, is_map, &len));
+    while (err == TROUPE_OK && (layout = unknown_take_element(&elements, &old)) != NULL) {
+        err = unknown_is_list_of(field, layout) ? unknown_add_items(&match, old) : TROUPE_OK;
+    }
+    match.old_len = match.len;
+    err = err == TROUPE_OK ? unknown_add_items(&match, items) : err;
+    err = err == TROUPE_OK ? unknown_pair(&match, false) : err;
+    err = err == TROUPE_OK ? unknown_pair(&match, true) : err;
+    err = err == TROUPE_OK ? trp_buf_append(out, value.data, value.size - items.size) : err;
+    for (size_t i = match.old_len; err == TROUPE_OK && i < match.len; i++) {
+        const unknown_item_t *item = &match.items[i];
+        const unknown_item_t before = item->partner != NULL ? *item->partner : (unknown_item_t){0};
+        err = is_map ? trp_buf_append(out, item->key.data, item->key.size) : TROUPE_OK;
+        err = err == TROUPE_OK ? unknown_merge_value(&field->type, item->value, before.value, out)
+                               : err;
+    }
+    trp_free(match.items);
+    return err;
+}
+
+static bool unknown_has_lists_for(const troupe_layout_t *layout, trp_view_t elements)
+{
+    const troupe_layout_t *element = NULL;
+    trp_view_t message;
+    bool has_list = true;
+    while (has_list && (element = unknown_take_element(&elements, &message)) != NULL) {
+        has_list = false;
+        for (uint32_t i = 0; i < layout->field_len; i++) {
+            has_list = has_list || unknown_is_list_of(&layout->fields[i], element);
+        }
+    }
+    return has_list;
+}
+
+/* The number is UINT64_MAX at the end. */
+static unknown_field_t unknown_next_field(trp_view_t *in)
+{
+    unknown_field_t field;
+    return unknown_take_field(in, &field) ? field : (unknown_field_t){.number = UINT64_MAX};
+}
+
+troupe_err_t trp_unknown_merge(const troupe_layout_t *layout, trp_view_t message, trp_view_t old,
+                               trp_view_t elements, trp_buf_t *out)
+{
+    uint8_t head[2 * sizeof(uint64_t)];
+    uint32_t len = 0;
+    uint32_t old_len = 0;
+    unknown_field_t was;
+    if (!unknown_has_lists_for(layout, elements)) {
+        return TROUPE_EVERSION;
+    }
+    old = unknown_items(old, true, &old_len);
+    message = unknown_items(message, true, &len);
+    for (trp_view_t rest = old; unknown_take_field(&rest, &was);) {
+        len += unknown_is_new(layout, was.number);
+    }
+    troupe_err_t err = trp_buf_append(out, head, trp_msgpack_map(head, len));
+    unknown_field_t is = unknown_next_field(&message);
+    for (was = unknown_next_field(&old); err == TROUPE_OK && len > 0;) {
+        const troupe_layout_field_t *field = unknown_look_up(layout, is.number);
+        if (was.number < is.number) {
+            const bool is_kept = unknown_is_new(layout, was.number);
+            err = is_kept ? trp_buf_append(out, was.bytes.data, was.bytes.size) : TROUPE_OK;
+            len -= is_kept;
+            was = unknown_next_field(&old);
+        } else if (field != NULL) {
+            const trp_view_t before = was.number == is.number ? was.value : trp_view_make("", 0);
+            err = trp_buf_append(out, is.bytes.data, is.bytes.size - is.value.size);
+            err = err == TROUPE_OK ? unknown_merge_field(field, is.value, before, elements, out)
+                                   : err;
+            len--;
+            is = unknown_next_field(&message);
+        } else {
+            err = TROUPE_EBODY;
         }
     }
     return err;
 }
 
 /* NOLINTEND(misc-no-recursion) */
-
-troupe_err_t trp_unknown_merge(trp_view_t message, trp_view_t fields, trp_buf_t *out)
-{
-    uint8_t head[2 * sizeof(uint64_t)];
-    uint32_t len = 0;
-    trp_view_t lists[] = {unknown_items(message, true, &len), fields};
-    unknown_field_t next[2];
-    while (unknown_take_field(&fields, &next[1])) {
-        len++;
-    }
-    troupe_err_t err = trp_buf_append(out, head, trp_msgpack_map(head, len));
-    bool has[] = {unknown_take_field(&lists[0], &next[0]), unknown_take_field(&lists[1], &next[1])};
-    for (; err == TROUPE_OK && (has[0] || has[1]); len--) {
-        const size_t i = !has[0] || (has[1] && next[1].number < next[0].number);
-        err = trp_buf_append(out, next[i].bytes.data, next[i].bytes.size);
-        has[i] = unknown_take_field(&lists[i], &next[i]);
-    }
-    return err == TROUPE_OK && len != 0 ? TROUPE_EBODY : err;
-}

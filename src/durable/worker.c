@@ -5,13 +5,17 @@
  *
  *     topic --- entries ---> child --- entries ---> parent
  *           <-- FETCH with -       <-- verdicts ---
- *               verdicts */
+ *               verdicts
+ *
+ * If an entry's handler holds the parent, the verdicts wait for its end, and the child then sends the rest of the batch. */
 
 #include <troupe/timer.h>
 
+#include "actor/api/handler.h"
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/clock.h"
+#include "base/memory.h"
 #include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
@@ -32,6 +36,9 @@ typedef struct worker {
     bool is_ending;
     troupe_inbox_t *inbox; /* These two are a thread's. */
     uint64_t progress_ns;
+    trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
+    size_t settled_size;     /* the verdicts from earlier parts of that batch, */
+    uint64_t batch_until_ns; /* and when it gives the rest back. */
 } worker_t;
 
 /* A topic of release 0.2 stores no options, so the frame also has a value for those that are not given. */
@@ -61,6 +68,7 @@ static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
     }
     memcpy(worker->name, options->name, strlen(options->name) + 1);
     trp_buf_init(&worker->verdicts, WORKER_VERDICTS_SIZE_MAX);
+    trp_buf_init(&worker->batch, UINT32_MAX);
     worker->fetch = (trp_durable_frame_t){
         .op = TRP_DURABLE_FETCH,
         .id = worker->client.id,
@@ -258,21 +266,78 @@ static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
     return TROUPE_OK;
 }
 
-/* The verdicts that worker_on_entries has prepared are failures. They stand if the parent fails or is late. */
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context);
+
+/* Prepares failures as the verdicts. They stand if the parent fails or is late. */
+static troupe_err_t worker_ask_parent(troupe_actor_t *self, worker_t *worker,
+                                      trp_durable_frame_t frame)
+{
+    const uint64_t timeout_ms =
+        trp_min(frame.ack_timeout_ms + frame.ack_timeout_ms / TRP_DURABLE_BATCH_PART,
+                TROUPE_ASK_TIMEOUT_MAX_MS);
+    trp_buf_t before = worker->batch; /* The frame may point into it. */
+    trp_durable_entry_t entry;
+    trp_buf_init(&worker->batch, UINT32_MAX);
+    troupe_err_t err = trp_durable_put_frame(&worker->batch, &frame);
+    if (err == TROUPE_OK) {
+        err = troupe_ask(self, troupe_parent(self), worker->client.type, worker->batch.data,
+                         worker->batch.size, (uint32_t)timeout_ms, worker_on_verdicts, NULL);
+    }
+    worker->settled_size = worker->verdicts.size;
+    while (err == TROUPE_OK && trp_durable_take_entry(&frame.items, &entry)) {
+        worker->fetch.flags |= TRP_DURABLE_BLAMES_ALL;
+        (void)!trp_buf_append_varint(&worker->verdicts, entry.seq << 1);
+    }
+    trp_buf_fini(&before);
+    return err == TROUPE_OK ? err : trp_durable_client_pause(self, &worker->client);
+}
+
+/* Gives the entries after the last one with a verdict. False: there are none, or no time or room for their verdicts. */
+static bool worker_find_rest(const worker_t *worker, trp_durable_frame_t *ret_frame)
+{
+    trp_view_t verdicts = trp_buf_view(&worker->verdicts);
+    trp_durable_entry_t entry;
+    uint64_t last = 0;
+    size_t len = 0;
+    bool is_done = false;
+    if (trp_clock_now() >= worker->batch_until_ns ||
+        trp_durable_read_frame(trp_buf_view(&worker->batch), ret_frame) != TROUPE_OK) {
+        return false;
+    }
+    while (verdicts.size > 0 && trp_durable_take_verdict(&verdicts, &last, &is_done)) {
+        len++;
+    }
+    while (trp_durable_take_entry(&ret_frame->items, &entry) && entry.seq != last) {
+    }
+    trp_view_t beyond = ret_frame->items;
+    while (len + 2 <= TRP_DURABLE_BATCH_LEN && trp_durable_take_entry(&beyond, &entry)) {
+        len += 2;
+    }
+    ret_frame->items.size -= beyond.size;
+    return ret_frame->items.size > 0;
+}
+
 static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
                                        const troupe_reply_t *reply, void *context)
 {
     worker_t *worker = state;
     trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
-    uint8_t handled = TROUPE_OK; /* The result of the parent's worker_handle. */
+    uint8_t handled =
+        TROUPE_OK; /* The result of the parent's worker_handle, or EAGAIN after a hold. */
     (void)context;
     if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
         trp_view_take_u8(&verdicts, &handled) == TROUPE_OK) {
         worker->is_ending = handled == TROUPE_EEND;
         worker->fetch.flags &= ~(uint64_t)TRP_DURABLE_BLAMES_ALL;
-        trp_buf_clear(&worker->verdicts);
+        worker->verdicts.size = worker->settled_size;
         (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
     }
+    trp_durable_frame_t rest;
+    if (handled == TROUPE_EAGAIN && worker_find_rest(worker, &rest)) {
+        return worker_ask_parent(self, worker, rest);
+    }
+    trp_buf_fini(&worker->batch);
     if (handled == TROUPE_EVERSION) {
         return troupe_timer_once(self, WORKER_OLD_TOPIC_TIMER, worker->pause_ms,
                                  worker->client.type, NULL, 0);
@@ -286,7 +351,6 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
 {
     worker_t *worker = state;
     trp_durable_frame_t frame;
-    trp_durable_entry_t entry;
     (void)context;
     if (reply->error != TROUPE_OK ||
         trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_ANSWER, &frame) !=
@@ -299,22 +363,10 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         troupe_stop(self);
         return TROUPE_OK;
     }
-    uint64_t timeout_ms =
-        trp_min(frame.ack_timeout_ms + frame.ack_timeout_ms / TRP_DURABLE_BATCH_PART,
-                TROUPE_ASK_TIMEOUT_MAX_MS);
-    if (frame.items.size == 0) {
-        return worker_fetch(self, worker);
-    }
-    if (troupe_ask(self, troupe_parent(self), worker->client.type, reply->message.body,
-                   reply->message.size, (uint32_t)timeout_ms, worker_on_verdicts,
-                   NULL) != TROUPE_OK) {
-        return trp_durable_client_pause(self, &worker->client);
-    }
-    worker->fetch.flags |= TRP_DURABLE_BLAMES_ALL;
-    while (trp_durable_take_entry(&frame.items, &entry)) {
-        (void)!trp_buf_append_varint(&worker->verdicts, entry.seq << 1);
-    }
-    return TROUPE_OK;
+    worker->batch_until_ns = trp_clock_now() + trp_clock_from_ms((uint32_t)frame.ack_timeout_ms) /
+                                                   TRP_DURABLE_BATCH_PART;
+    return frame.items.size > 0 ? worker_ask_parent(self, worker, frame)
+                                : worker_fetch(self, worker);
 }
 
 static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *args)
@@ -340,6 +392,7 @@ static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     const trp_durable_frame_t frame = worker_frame(worker, 0);
     (void)!trp_durable_client_send(self, &worker->client, &frame, NULL);
     trp_buf_fini(&worker->verdicts);
+    trp_buf_fini(&worker->batch);
 }
 
 static const troupe_behavior_t worker_behavior = {
@@ -365,6 +418,76 @@ troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_o
                             : err;
 }
 
+/* ---- the parent ------------------------------------------------------------------------------ */
+
+typedef struct worker_parent {
+    troupe_actor_t *self;
+    troupe_entry_fn fn;
+    void *context;
+    trp_durable_delivery_t delivery;
+    uint64_t open_seq; /* The entry whose handler goes on; 0: none. */
+    bool is_last;      /* That entry ends the worker. */
+    bool has_failed;   /* The actor fails, and may have discarded the work for earlier entries. */
+} worker_parent_t;
+
+/* The reply to the child, which lacks the verdict on the open entry. */
+typedef struct worker_reply {
+    troupe_ref_t to;
+    troupe_type_t type;
+    uint64_t seq;
+    trp_buf_t buf;
+    uint8_t bytes[];
+} worker_reply_t;
+
+/* ECANCELED ends the batch, and leaves this entry without a verdict. */
+static troupe_err_t worker_call_parent(const troupe_entry_t *entry, void *context)
+{
+    worker_parent_t *parent = context;
+    const bool was_held = trp_handler_goes_on(parent->self);
+    const troupe_err_t result = parent->fn(entry, parent->context);
+    const trp_aborted_t aborted = trp_handler_take_aborted(parent->self);
+    if (aborted != TRP_ABORTED_NO) {
+        parent->has_failed = aborted == TRP_ABORTED_ACTOR;
+        return parent->has_failed ? TROUPE_ECANCELED : TROUPE_EFAILED;
+    }
+    if ((result != TROUPE_OK && result != TROUPE_EEND) || parent->delivery.is_kept || was_held ||
+        !trp_handler_goes_on(parent->self)) {
+        return result;
+    }
+    parent->open_seq = entry->seq;
+    parent->is_last = result == TROUPE_EEND;
+    return TROUPE_ECANCELED;
+}
+
+static void worker_on_handled(troupe_actor_t *self, void *context, troupe_err_t error)
+{
+    worker_reply_t *reply = context;
+    (void)!trp_buf_append_varint(&reply->buf, reply->seq << 1 | (error == TROUPE_OK));
+    if (error != TROUPE_OK) { /* The actor may be ending, so the rest goes back to the topic. */
+        reply->bytes[0] = TROUPE_OK;
+    }
+    (void)!troupe_tell(self, reply->to, reply->type, reply->bytes, reply->buf.size);
+    trp_free(reply);
+}
+
+/* False: no memory. */
+static bool worker_reply_later(const worker_parent_t *parent, const troupe_message_t *message,
+                               trp_view_t verdicts)
+{
+    const size_t capacity = 1 + verdicts.size + TRP_VARINT_SIZE_MAX;
+    const uint8_t handled = parent->is_last ? TROUPE_EEND : TROUPE_EAGAIN;
+    worker_reply_t *reply = trp_alloc(sizeof(*reply) + capacity);
+    if (reply == NULL) {
+        return false;
+    }
+    *reply = (worker_reply_t){message->sender, message->type, parent->open_seq,
+                              trp_buf_fixed(reply->bytes, capacity)};
+    (void)!trp_buf_append(&reply->buf, &handled, sizeof(handled));
+    (void)!trp_buf_append(&reply->buf, verdicts.data, verdicts.size);
+    trp_handler_on_end(parent->self, worker_on_handled, reply);
+    return true;
+}
+
 bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
                              troupe_entry_fn fn, void *context)
 {
@@ -381,10 +504,17 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         frame.op != TRP_DURABLE_ANSWER) {
         return false;
     }
-    troupe_err_t err = worker_handle(
-        node, &frame, &(trp_durable_delivery_t){.fn = fn, .context = context}, &verdicts);
-    bytes[0] = (uint8_t)err;
-    (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
+    worker_parent_t parent = {self, fn, context,
+                              .delivery = {.fn = worker_call_parent, .context = &parent}};
+    (void)trp_handler_take_aborted(self);
+    const troupe_err_t err = worker_handle(node, &frame, &parent.delivery, &verdicts);
+    if (parent.has_failed) {
+        (void)!troupe_reply_error(self, TROUPE_EFAILED);
+    } else if (parent.open_seq == 0 ||
+               !worker_reply_later(&parent, message, trp_buf_view(&verdicts))) {
+        bytes[0] = (uint8_t)(parent.open_seq == 0 ? err : TROUPE_ENOMEM);
+        (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
+    }
     return true;
 }
 

@@ -157,10 +157,12 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
                                              .prefetch = trp_shard_prefetch,
                                              .may_run = trp_lease_may_run,
                                              .ended = trp_instance_ended,
+                                             .aborted = trp_transaction_aborted,
                                              .failed = trp_transaction_failed,
                                              .settle = trp_transaction_settle,
                                              .must_defer = trp_transaction_must_defer,
-                                             .defer = trp_transaction_defer};
+                                             .defer = trp_transaction_defer,
+                                             .defer_effect = trp_transaction_defer_effect};
     *ret_entities = entities;
     return TROUPE_OK;
 }
@@ -235,8 +237,9 @@ void trp_entities_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
 
 /* ---- leaving --------------------------------------------------------------------------------- */
 
-void trp_entities_leave(trp_entities_t *entities)
+void trp_entities_leave(trp_entities_t *entities, uint64_t handlers_until_ns)
 {
+    atomic_store(&entities->handlers_until_ns, handlers_until_ns);
     uint32_t running = TRP_ENTITIES_RUNNING;
     (void)atomic_compare_exchange_strong(&entities->phase, &running, TRP_ENTITIES_LEAVING);
     trp_entities_poke(entities);

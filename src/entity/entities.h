@@ -36,7 +36,7 @@ void trp_entities_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
 /* The rest may be called on any thread. */
 
 /* Gives shards to other nodes that offer their kinds, and keeps running the rest. */
-void trp_entities_leave(trp_entities_t *entities);
+void trp_entities_leave(trp_entities_t *entities, uint64_t handlers_until_ns);
 /* Gives up the shards of all kinds but durable topics. */
 void trp_entities_drain(trp_entities_t *entities);
 

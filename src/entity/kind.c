@@ -76,6 +76,8 @@ void trp_kind_destroy(troupe_kind_t *kind)
     trp_free(kind);
 }
 
+#define KIND_RANK_STAYS (UINT64_C(1) << 63)
+
 /* 0: it does not want the shard. Up number 0 means that the node is not yet known to be up, so it is the youngest. */
 static uint64_t kind_rank(const trp_offer_t *offer, uint32_t shard)
 {
@@ -83,7 +85,7 @@ static uint64_t kind_rank(const trp_offer_t *offer, uint32_t shard)
     if (!offer->counts || (is_singleton && shard != 0)) {
         return 0;
     }
-    uint64_t stays = (offer->flags & TRP_OFFER_LEAVING) == 0 ? UINT64_C(1) << 63 : 0;
+    uint64_t stays = (offer->flags & TRP_OFFER_LEAVING) == 0 ? KIND_RANK_STAYS : 0;
     uint64_t rank = is_singleton ? 0 - offer->up_number * 4 : trp_shard_rank(shard, offer->node);
     return stays | rank >> 1 | 1u;
 }
@@ -105,17 +107,42 @@ const trp_offer_t *trp_kind_wanted_by(const troupe_kind_t *kind, uint32_t shard)
     return best;
 }
 
+static troupe_ref_t kind_target(const trp_offer_t *offer, uint32_t shard)
+{
+    return (troupe_ref_t){
+        offer->node, trp_ticket_make(offer->lane_first + shard % offer->lane_len, offer->index, 0)};
+}
+
 troupe_ref_t trp_kind_locate(troupe_kind_t *kind, uint32_t shard)
 {
-    troupe_ref_t target = troupe_ref_none();
     pthread_mutex_lock(&kind->entities->mutex);
     const trp_offer_t *offer = trp_kind_wanted_by(kind, shard);
-    if (offer != NULL) {
-        target.node = offer->node;
-        target.id = trp_ticket_make(offer->lane_first + shard % offer->lane_len, offer->index, 0);
-    }
+    const troupe_ref_t target = offer != NULL ? kind_target(offer, shard) : troupe_ref_none();
     pthread_mutex_unlock(&kind->entities->mutex);
     return target;
+}
+
+size_t trp_kind_locate_previous(troupe_kind_t *kind, uint32_t shard, troupe_ref_t *ret_targets,
+                                size_t capacity)
+{
+    size_t len = 0;
+    size_t found = 0;
+    pthread_mutex_lock(&kind->entities->mutex);
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    const trp_offer_t *next = trp_kind_wanted_by(kind, shard);
+    for (uint64_t below = UINT64_MAX; found < capacity && below != 0; found += below != 0) {
+        uint64_t best = 0;
+        for (size_t i = 0; i < len; i++) {
+            const uint64_t rank = kind_rank(&offers[i], shard) & ~KIND_RANK_STAYS;
+            if (&offers[i] != next && rank > best && rank < below) {
+                best = rank;
+                ret_targets[found] = kind_target(&offers[i], shard);
+            }
+        }
+        below = best;
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    return found;
 }
 
 void trp_entities_poke(trp_entities_t *entities)

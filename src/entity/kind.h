@@ -44,6 +44,10 @@ const trp_offer_t *trp_kind_wanted_by(const troupe_kind_t *kind, uint32_t shard)
 /* Where to ask for the shard, as a ticket without a tenure; none if nobody wants it. */
 troupe_ref_t trp_kind_locate(troupe_kind_t *kind, uint32_t shard);
 
+/* The same for the other nodes that offer the kind, with the likeliest previous owner first. Returns their number. */
+size_t trp_kind_locate_previous(troupe_kind_t *kind, uint32_t shard, troupe_ref_t *ret_targets,
+                                size_t capacity);
+
 /* Lets placement take a step soon. */
 void trp_entities_poke(trp_entities_t *entities);
 

@@ -69,6 +69,10 @@ typedef struct trp_shard {
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
     uint64_t rescan_at_ns;
     uint64_t opened_ms; /* By the wall clock. */
+    /* A move that waits for a slow handler opens the shard again for a while (lane/move.h). */
+    uint64_t reopened_ns; /* 0: it is not reopened. */
+    uint64_t closes_ns;   /* That handler has ended, and the shard closes at this time; or 0. */
+    uint32_t reopenings_left;
     trp_list_t entities;
     trp_alarm_t alarm;
 } trp_shard_t;
@@ -102,13 +106,15 @@ typedef struct trp_entity_extra {
     struct trp_entity *entity;
     trp_buf_t saved;              /* Without a store: its state, as a row. */
     struct entity_timer **timers; /* Durable ones; a binary heap, the earliest first. */
+    struct entity_timer *firing;  /* Its handler has not succeeded yet. It is not in the heap. */
     uint32_t timers_capacity;
     uint32_t timers_len;
     uint8_t guard; /* trp_guard_state_t */
     /* What a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;
-    trp_buf_t unknown;
+    trp_buf_t unknown;        /* The last state, if it has such parts. */
+    trp_buf_t unknown_events; /* Later events with such parts. */
     trp_alarm_t alarm;
 } trp_entity_extra_t;
 
@@ -168,10 +174,11 @@ typedef struct trp_local {
     trp_entities_t *entities;
     trp_dispatcher_t *d;
     trp_buf_t scratch;
-    trp_buf_t entry;              /* An entry or a state, while it is put together. */
-    trp_log_limit_t log_limit;    /* For failures, */
-    trp_log_limit_t notice_limit; /* and for the rest. */
-    uint32_t tenure;              /* The last one that was given out. */
+    trp_buf_t entry;               /* An entry or a state, while it is put together. */
+    trp_log_limit_t log_limit;     /* For failures, */
+    trp_log_limit_t handler_limit; /* for failed handlers, */
+    trp_log_limit_t notice_limit;  /* and for the rest. */
+    uint32_t tenure;               /* The last one that was given out. */
 
     /* envelope.c */
     trp_buf_t tags; /* By type id. */
@@ -189,8 +196,9 @@ typedef struct trp_local {
     trp_list_t reads;          /* That it has asked for. They follow its rows. */
     trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
     size_t deferred_size;
-    uint64_t position;  /* Of this dispatcher's last append. */
-    uint64_t confirmed; /* The writer's, as far as its rejections were handled here. */
+    troupe_err_t aborted; /* The running entity fails with this when its callback returns. */
+    uint64_t position;    /* Of this dispatcher's last append. */
+    uint64_t confirmed;   /* The writer's, as far as its rejections were handled here. */
 
     /* timers.c */
     trp_map_t timer_failures;
@@ -231,6 +239,13 @@ typedef struct trp_local {
 static inline trp_local_t *trp_local_of(const trp_dispatcher_t *d)
 {
     return d->ext[TRP_EXT_ENTITY];
+}
+
+/* Ends all tickets so far. */
+static inline void trp_shard_begin_tenure(trp_local_t *local, trp_shard_t *shard)
+{
+    local->tenure = local->tenure % ((1u << TRP_TENURE_BITS) - 1) + 1;
+    shard->tenure = local->tenure;
 }
 
 /* Lets the shard's alarm go off at that time at the latest. */

@@ -31,6 +31,8 @@ typedef struct trp_durable trp_durable_t;
 typedef struct trp_kind_extension {
     /* Whether the entity has work that its mailbox does not show. */
     bool (*is_busy)(troupe_actor_t *self);
+    /* When the entity deferred its oldest call that a caller still waits for, or TRP_CLOCK_NEVER. */
+    uint64_t (*deferred_since)(troupe_actor_t *self);
     /* Takes each named cell but the timers, after `restore`. An error fails the entity. */
     troupe_err_t (*on_cell)(troupe_actor_t *self, void *state, const troupe_store_row_t *row);
     bool has_side_key;  /* `on_cell` then also takes the cells of trp_entity_side_key. */
@@ -197,6 +199,8 @@ struct trp_entities {
     _Atomic uint64_t
         confirmed_at; /* When the database last showed no lost split; the same clock. */
     _Atomic uint32_t phase;
+    _Atomic uint64_t
+        handlers_until_ns;       /* The node leaves, and waits for handlers until then; or 0. */
     _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
     _Atomic bool is_poked;
     _Atomic bool has_suspect;       /* One is starting (state/guard.h). */

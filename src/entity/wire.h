@@ -29,6 +29,8 @@
 #define TRP_MARKER_SIZE                                                                            \
     24u /* A marker's body: serial, and from the owner a ticket and its front actor. */
 
+#define TRP_MARKER_REOPENED (UINT64_C(1) << 63) /* In the serial of a probe that was granted. */
+
 typedef enum trp_envelope_op {
     TRP_OP_DELIVER = 1, /* To the owner. */
     TRP_OP_RETURN = 2,  /* Back to the origin: the ticket was stale, or this is a marker. */

@@ -403,7 +403,7 @@ static const struct drain_phase {
 } drain_phases[] = {
     /* Clients first: what they are told may come from anywhere in the cluster. */
     {"clients", 50, IF_STARTED, .of_modules = TRP_PHASE_MOVE_CLIENTS},
-    {"offers", 0, IF_STARTED, .of_modules = TRP_PHASE_REFUSE_WORK},
+    {"offers", 70, IF_STARTED, .of_modules = TRP_PHASE_REFUSE_WORK},
     {"drain", 50, IF_STARTED | IF_STOP, .of_modules = TRP_PHASE_END_SESSIONS},
     {"subscriptions", 20, IF_WAITS | IF_LEAVE, .run = drain_withdraw}, /* Ends its readiness. */
     {"services", 50, IF_STARTED, .of_modules = TRP_PHASE_FINISH_CALLS},

@@ -35,7 +35,7 @@ typedef enum trp_start_stage {
 typedef enum trp_stop_phase {
     TRP_PHASE_CORE, /* No module has a callback here. */
     TRP_PHASE_MOVE_CLIENTS,
-    TRP_PHASE_REFUSE_WORK, /* Must not wait. */
+    TRP_PHASE_REFUSE_WORK, /* Must not wait. Its deadline is for work that has begun. */
     TRP_PHASE_END_SESSIONS,
     TRP_PHASE_FINISH_CALLS,
     TRP_PHASE_HAND_OVER,

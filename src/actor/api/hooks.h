@@ -9,6 +9,7 @@
 #ifndef TROUPE_ACTOR_API_HOOKS_H
 #define TROUPE_ACTOR_API_HOOKS_H
 
+#include <troupe/abort.h>
 #include <troupe/events.h>
 #include <troupe/publish.h>
 #include <troupe/stats.h>
@@ -172,6 +173,14 @@ typedef struct trp_attach_port {
 
 #define TRP_ENTITY_PREFETCH_MAX 16u
 
+/* The head of a struct that describes an effect which must wait for a commit. */
+typedef struct trp_effect {
+    /* Called once, with a copy of the struct. Unless `loss` is OK, the commit has failed or is in doubt. */
+    void (*fn)(trp_dispatcher_t *d, const struct trp_effect *effect, troupe_err_t loss);
+    uint32_t size;   /* The whole struct's. It must fit a message's cell. */
+    uint32_t weight; /* Further bytes that the effect keeps in memory. */
+} trp_effect_t;
+
 typedef struct trp_entity_hooks {
     void *context; /* NULL: the node has no entity module. */
     /* Takes over a user message whose target has the slot TRP_SLOT_ENTITIES. May run inside any callback. */
@@ -185,17 +194,21 @@ typedef struct trp_entity_hooks {
     bool (*may_run)(trp_dispatcher_t *d, troupe_actor_t *cell);
     /* The actor's `stop` has run, and its mail is dropped next. */
     void (*ended)(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+    /* See troupe_abort. True: the callback's work is discarded, and the entity fails when the callback returns. */
+    bool (*aborted)(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error, const char *text);
 
     /* For actors with TRP_CELL_STATEFUL. */
 
     /* A callback has failed. The actor is stopped, and its supervisor is not asked. */
-    void (*failed)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    void (*failed)(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
     /* A callback that called trp_activation_request_settle has returned. */
     void (*settle)(trp_dispatcher_t *d, troupe_actor_t *cell);
     /* Whether a message of that sender must wait for a commit. Asked once a dispatcher has such an actor. */
     bool (*must_defer)(trp_dispatcher_t *d, uint64_t sender);
-    /* Keeps a copy of such a message. A system message is the failure of an ask. EOVERLOAD. */
+    /* Keeps a copy of such a message. EOVERLOAD. */
     troupe_err_t (*defer)(trp_dispatcher_t *d, const trp_outgoing_t *out);
+    /* The same for an effect of the running entity. */
+    troupe_err_t (*defer_effect)(trp_dispatcher_t *d, const trp_effect_t *effect);
 } trp_entity_hooks_t;
 
 /* ---- blocking callers ------------------------------------------------------------------------ */

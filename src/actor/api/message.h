@@ -268,7 +268,7 @@ typedef enum trp_system_kind {
     /* These stay in order with user mail. */
     TRP_SYSTEM_POISON,
     TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
-    TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
+    TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t, and a text. */
     TRP_SYSTEM_OFFLOADED,    /* Body: offload_job_t pointer. */
     TRP_SYSTEM_SELECT,       /* Body: selection_t. */
     TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */

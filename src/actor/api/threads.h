@@ -24,6 +24,7 @@ typedef struct trp_handle {
     _Atomic uint32_t refs;
     _Atomic bool is_closed;
     _Atomic uint8_t link_tries; /* Not 0: its mail comes from other nodes (link_wait.h). */
+    bool keeps_refusals;        /* See troupe_inbox_keep_refusals. */
 } trp_handle_t;
 
 /* Starts with one reference, which trp_handle_close hands to the runtime. */

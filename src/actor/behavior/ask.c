@@ -103,7 +103,7 @@ void trp_ask_reply_count_copies(trp_dispatcher_t *d, trp_message_t *message, siz
 static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
 {
     uint64_t body = 0;
-    if (message->size != sizeof(body)) {
+    if (message->size < sizeof(body)) {
         return false;
     }
     memcpy(&body, trp_message_payload(message), sizeof(body));
@@ -120,15 +120,30 @@ static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
     return ask->copies == 0 || ask->refusals < ask->copies;
 }
 
-/* Converts an ASK_FAILED message into a local failure. */
+/* Converts an ASK_FAILED message into a local failure. If it has a text, it keeps its type, and its first word becomes
+ * the size of that text. */
 static void failure_unpack(trp_message_t *message)
 {
     uint64_t error = TROUPE_EFAILED;
-    if (message->size == sizeof(error)) {
+    uint64_t text_size = 0;
+    if (message->size >= sizeof(error)) {
+        text_size = message->size - sizeof(error);
         memcpy(&error, trp_message_payload(message), sizeof(error));
+        memcpy(trp_message_payload(message), &text_size, sizeof(text_size));
     }
     bool is_known = error > TROUPE_OK && error <= TROUPE_EINTERNAL;
     failure_make(message, message->target, is_known ? (troupe_err_t)error : TROUPE_EFAILED);
+    message->type = text_size > 0 ? TRP_SYSTEM_ASK_FAILED : 0;
+}
+
+static TRP_NOINLINE void failure_show(trp_message_t *message, troupe_reply_t *ret_reply)
+{
+    *ret_reply = (troupe_reply_t){.error = (troupe_err_t)message->size};
+    if (message->type == TRP_SYSTEM_ASK_FAILED) {
+        const uint64_t *words = trp_message_payload(message);
+        ret_reply->message =
+            (troupe_message_t){.body = words + 1, .size = words[0], .type = TROUPE_TYPE_TEXT};
+    }
 }
 
 void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
@@ -202,7 +217,7 @@ troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     trp_balance_take(d, is_failure);
     troupe_reply_t reply;
     if (TRP_UNLIKELY(is_failure)) {
-        reply = (troupe_reply_t){.error = (troupe_err_t)message->size};
+        failure_show(message, &reply);
     } else {
         reply.error = TROUPE_OK;
         trp_message_show(d, message, &reply.message);
@@ -397,6 +412,15 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
     return err;
 }
 
+troupe_err_t troupe_sleep(troupe_actor_t *self, uint32_t time_ms, troupe_reply_fn on_reply,
+                          void *context)
+{
+    uint64_t id = 0;
+    return trp_is_here(self)
+               ? trp_ask_open(self, 0, time_ms > 0 ? time_ms : 1, on_reply, context, &id)
+               : trp_here_error(self);
+}
+
 trp_deadline_t trp_ask_deadline(trp_dispatcher_t *d, uint64_t id)
 {
     const uint64_t end_ns =
@@ -447,6 +471,39 @@ troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
 
 troupe_err_t troupe_ask_fail(troupe_actor_t *self, troupe_ref_t asker, troupe_err_t error)
 {
+    return troupe_ask_refuse(self, asker, error, NULL);
+}
+
+typedef struct ask_refusal {
+    trp_effect_t effect;
+    troupe_ref_t asker;
+    uint8_t body[sizeof(uint64_t) + TROUPE_REFUSAL_SIZE_MAX];
+} ask_refusal_t;
+
+static void ask_send_refusal(trp_dispatcher_t *d, const trp_effect_t *effect, troupe_err_t loss)
+{
+    const ask_refusal_t *refusal = (const ask_refusal_t *)effect;
+    if (loss != TROUPE_OK) {
+        trp_ask_reply_fail(d, refusal->asker, loss);
+        return;
+    }
+    trp_system_send(d, refusal->asker, TRP_SYSTEM_ASK_FAILED, 0, refusal->body,
+                    effect->size - offsetof(ask_refusal_t, body));
+}
+
+/* Cuts a long text between two characters of UTF-8. */
+static size_t ask_text_size(const char *text)
+{
+    size_t size = text != NULL ? strnlen(text, TROUPE_REFUSAL_SIZE_MAX) : 0;
+    while (size > 0 && ((uint8_t)text[size] & 0xc0u) == 0x80u) {
+        size--;
+    }
+    return size;
+}
+
+troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t asker, troupe_err_t error,
+                               const char *text)
+{
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
@@ -459,15 +516,17 @@ troupe_err_t troupe_ask_fail(troupe_actor_t *self, troupe_ref_t asker, troupe_er
     if (asker.node != self->dispatcher->uid && trp_send_is_closed(self->dispatcher)) {
         return TROUPE_ESTOPPED;
     }
+    const uint64_t word = (uint64_t)error;
+    const size_t text_size = ask_text_size(text);
+    ask_refusal_t refusal = {
+        {ask_send_refusal, (uint32_t)(offsetof(ask_refusal_t, body) + sizeof(word) + text_size), 0},
+        .asker = asker};
+    memcpy(refusal.body, &word, sizeof(word));
+    trp_copy(refusal.body + sizeof(word), text, text_size);
     if (trp_cell_is_stateful(self)) {
-        const trp_outgoing_t out = {.to = asker,
-                                    .sender = trp_dispatcher_ref(self->dispatcher, self->id),
-                                    .data = &error,
-                                    .size = sizeof(error),
-                                    .is_system = true};
-        return self->dispatcher->runtime->entities.defer(self->dispatcher, &out);
+        return self->dispatcher->runtime->entities.defer_effect(self->dispatcher, &refusal.effect);
     }
-    trp_ask_reply_fail(self->dispatcher, asker, error);
+    ask_send_refusal(self->dispatcher, &refusal.effect, TROUPE_OK);
     return TROUPE_OK;
 }
 

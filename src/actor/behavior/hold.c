@@ -35,6 +35,10 @@ troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
     d->attention = true;
     extra->hold.fn = hold_fired;
     trp_alarm_set(d, &extra->hold, trp_dispatcher_now_exact(d) + hold_ms * TRP_NS_PER_MS);
+    if (!trp_handler_is_open(self)) {
+        extra->handler.since_ns = d->now;
+        extra->is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
+    }
     /* The answers that the actor waits for must not be stuck behind user mail. */
     if (self->head != NULL) {
         trp_mailbox_promote_answers(d, self);
@@ -58,6 +62,7 @@ void troupe_release(troupe_actor_t *self)
     if (!trp_is_here(self)) {
         return;
     }
+    self->dispatcher->attention |= trp_handler_is_open(self);
     trp_hold_cancel(self->dispatcher, self);
 }
 
@@ -71,5 +76,74 @@ void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
         trp_signal(d, cell, TROUPE_SIGNAL_HOLD_EXPIRED, troupe_ref_none(), TROUPE_ETIMEOUT);
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
+    }
+}
+
+/* ---- handlers -------------------------------------------------------------------------------- */
+
+bool trp_handler_goes_on(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_HELD) != 0 && trp_handler_is_open(cell) &&
+           cell->extra->handler.on_end == NULL;
+}
+
+void trp_handler_on_end(troupe_actor_t *cell, trp_handler_end_fn on_end, void *context)
+{
+    TRP_ASSERT(trp_handler_goes_on(cell));
+    cell->extra->handler.on_end = on_end;
+    cell->extra->handler.context = context;
+}
+
+void trp_handler_end(troupe_actor_t *cell, troupe_err_t error)
+{
+    if (!trp_handler_is_open(cell)) {
+        return;
+    }
+    const trp_open_handler_t handler = cell->extra->handler;
+    cell->extra->handler = (trp_open_handler_t){0};
+    if (handler.on_end != NULL) {
+        handler.on_end(cell, handler.context, error);
+    }
+}
+
+uint64_t trp_handler_since(const troupe_actor_t *cell)
+{
+    return trp_handler_is_open(cell) ? cell->extra->handler.since_ns : TRP_CLOCK_NEVER;
+}
+
+bool trp_handler_expects(const troupe_actor_t *cell, troupe_err_t error)
+{
+    return trp_handler_is_open(cell) && cell->extra->is_asked &&
+           (error == TROUPE_ETIMEOUT || error == TROUPE_ECANCELED || error == TROUPE_EREFUSED ||
+            error == TROUPE_ERAISED || error == TROUPE_EUNREACHABLE || error == TROUPE_EFULL);
+}
+
+trp_aborted_t trp_handler_take_aborted(troupe_actor_t *cell)
+{
+    if (cell->extra == NULL) {
+        return TRP_ABORTED_NO;
+    }
+    const trp_aborted_t aborted = cell->extra->aborted;
+    cell->extra->aborted = TRP_ABORTED_NO;
+    return aborted;
+}
+
+void troupe_abort(troupe_actor_t *self, troupe_abort_t how, troupe_err_t error, const char *text)
+{
+    if (!trp_is_here(self) || trp_core(self->dispatcher)->is_ending) {
+        return;
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    error = error > TROUPE_OK && error <= TROUPE_EINTERNAL ? error : TROUPE_EFAILED;
+    const bool is_replaced = (self->flags & TRP_CELL_ENTITY) != 0 &&
+                             d->runtime->entities.aborted(self, how, error, text);
+    const bool is_crash = how == TROUPE_ABORT_CRASH;
+    trp_hold_cancel(d, self);
+    trp_handler_end(self, error);
+    if (self->extra != NULL) {
+        self->extra->aborted = is_replaced || is_crash ? TRP_ABORTED_ACTOR : TRP_ABORTED_REQUEST;
+    }
+    if (is_crash && !is_replaced) {
+        trp_fail(d, self, error);
     }
 }

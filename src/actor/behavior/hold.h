@@ -15,4 +15,12 @@ void trp_hold_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* A hold reached its deadline: ends it and raises the signal. Inside an activation. */
 void trp_hold_expired(trp_dispatcher_t *d, troupe_actor_t *cell);
 
+static inline bool trp_handler_is_open(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL && cell->extra->handler.since_ns != 0;
+}
+
+/* Whether a request's handler fails only because something that it has waited for was late, absent or unwilling. */
+bool trp_handler_expects(const troupe_actor_t *cell, troupe_err_t error);
+
 #endif

@@ -166,7 +166,7 @@ static bool caller_is_answer(const trp_message_t *message)
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     return trp_id_is_caller(message->target) && trp_id_is_ask(message->target) &&
            (!is_system ||
-            (message->type == TRP_SYSTEM_ASK_FAILED && message->size == sizeof(uint64_t)));
+            (message->type == TRP_SYSTEM_ASK_FAILED && message->size >= sizeof(uint64_t)));
 }
 
 /* Passes the message to the callers' hook, counts it and frees it. */

@@ -96,7 +96,7 @@ static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
     case TRP_SYSTEM_TERMINATED:
         return size == sizeof(trp_terminated_t);
     case TRP_SYSTEM_ASK_FAILED:
-        return size == sizeof(uint64_t);
+        return size >= sizeof(uint64_t) && size <= sizeof(uint64_t) + TROUPE_REFUSAL_SIZE_MAX;
     default:
         return false;
     }

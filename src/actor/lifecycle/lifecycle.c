@@ -68,11 +68,14 @@ void trp_cell_run_init(trp_dispatcher_t *d, troupe_actor_t *cell)
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 {
     if (trp_cell_is_stateful(cell)) {
-        d->runtime->entities.failed(d, cell);
+        d->runtime->entities.failed(d, cell, error);
+        trp_handler_end(cell, error);
         trp_events_failure(d, cell, error);
         trp_stop_begin(d, cell, error);
         return;
     }
+    const bool is_expected = trp_handler_expects(cell, error);
+    trp_handler_end(cell, error);
     if (d->must_stop || (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_SUSPENDED)) != 0) {
         return; /* It ends anyway, or waits for its supervisor already. */
     }
@@ -89,7 +92,7 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
         trp_restart_begin(d, cell, 0);
         return;
     }
-    trp_child_failed_t failed = {cell->id, cell->child_index, (uint32_t)error};
+    trp_child_failed_t failed = {cell->id, cell->child_index, (uint32_t)error, is_expected};
     trp_system_send(d, trp_dispatcher_ref(d, cell->parent), TRP_SYSTEM_CHILD_FAILED, cell->id,
                     &failed, sizeof(failed));
 }
@@ -105,6 +108,7 @@ static void lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_timers_cancel_all(d, cell);
     trp_asks_cancel(d, cell);
     trp_hold_cancel(d, cell);
+    trp_handler_end(cell, TROUPE_ESTOPPED);
 }
 
 void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)

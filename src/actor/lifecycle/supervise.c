@@ -186,7 +186,7 @@ void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_fa
     uint64_t delay_ns = 0;
     troupe_directive_t directive = decide(d, cell, failed);
     bool is_joining = extra->verdict.token != 0; /* A sibling's failure is being dealt with. */
-    if (directive == TROUPE_RESTART && !is_joining &&
+    if (directive == TROUPE_RESTART && !is_joining && !failed->is_expected &&
         !restart_allowed(d, extra, failed->child, &delay_ns)) {
         directive = TROUPE_STOP;
     }

@@ -13,6 +13,7 @@
 
 #include <troupe/actor.h>
 
+#include "actor/api/handler.h"
 #include "actor/behavior/shedding.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"
@@ -49,6 +50,13 @@ typedef struct trp_becomes {
     uint32_t len;
     troupe_receive_fn stack[TROUPE_BECOME_DEPTH_MAX];
 } trp_becomes_t;
+
+/* behavior/hold.c: the open handler. */
+typedef struct trp_open_handler {
+    uint64_t since_ns; /* 0: there is none. */
+    trp_handler_end_fn on_end;
+    void *context;
+} trp_open_handler_t;
 
 /* Steps that an alarm or the end of a child leaves for the actor's next activation. */
 enum {
@@ -95,7 +103,10 @@ struct trp_extra {
     uint32_t
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
+    bool is_asked;   /* The open handler serves an ask or a call. */
+    uint8_t aborted; /* trp_aborted_t */
     trp_alarm_t hold;
+    trp_open_handler_t handler;
     /* delivery/mailbox.c */
     trp_message_t *searched; /* No message of the mailbox up to this one passes a hold. */
     struct trp_mail_index *index;

@@ -4,6 +4,7 @@
 #include "actor/scheduler/activation.h"
 
 #include "actor/behavior/ask_reply.h"
+#include "actor/behavior/hold.h"
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
@@ -63,6 +64,10 @@ static void cell_park(trp_dispatcher_t *d, troupe_actor_t *cell, trp_parking_t *
 /* Acts on what the callback asked for. Parking waits for the end of the activation. */
 static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
+    if (TRP_UNLIKELY(trp_handler_is_open(cell)) &&
+        ((cell->flags & TRP_CELL_HELD) == 0 || d->must_stop)) {
+        trp_handler_end(cell, TROUPE_OK);
+    }
     d->attention = false;
     if (d->must_stop) {
         d->must_stop = false;

@@ -780,3 +780,10 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
     }
     return trp_thread_ask(runtime, &ask);
 }
+
+void troupe_inbox_keep_refusals(troupe_inbox_t *inbox)
+{
+    if (inbox != NULL) {
+        inbox->handle.keeps_refusals = true;
+    }
+}

@@ -69,6 +69,28 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
     return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;
 }
 
+/* With the mutex held. Without memory, the thread gets only the error. */
+static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const troupe_reply_t *reply)
+{
+    trp_thread_ask_t *ask = asker->ask;
+    if (ask == NULL || !ask->handle->keeps_refusals || ask->replies_len > 0) {
+        return;
+    }
+    const trp_incoming_t in = {
+        .data = reply->message.body, .size = reply->message.size, .type = TROUPE_TYPE_TEXT.id};
+    trp_message_t *text = trp_incoming_cell(d, &in, false);
+    troupe_letter_t *letter = text != NULL ? trp_pool_take(&d->pool, 0, true) : NULL;
+    if (letter != NULL) {
+        trp_runtime_ref_letters(d->runtime, 1);
+        trp_letter_init(letter, d->runtime, text);
+        ask->replies[0] = letter;
+    } else if (text != NULL) {
+        trp_message_free(&d->pool, text);
+    }
+    asker->ask = NULL;
+    asker->err = reply->error;
+}
+
 static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                    void *context)
 {
@@ -83,6 +105,10 @@ static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state, const trou
             return TROUPE_OK;
         }
         trp_ask_cancel(self->dispatcher, asker->ask_id);
+    } else if (reply->message.size > 0) {
+        pthread_mutex_lock(&asker->mutex);
+        asker_take_refusal(asker, self->dispatcher, reply);
+        pthread_mutex_unlock(&asker->mutex);
     }
     asker_settle(asker, err);
     return TROUPE_OK;

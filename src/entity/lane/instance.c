@@ -3,6 +3,7 @@
 
 #include "entity/lane/instance.h"
 
+#include "actor/api/handler.h"
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "entity/mail/router.h"
@@ -119,6 +120,7 @@ bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
 static void instance_stop_inside(troupe_actor_t *self, void *context)
 {
     (void)context;
+    trp_handler_end(self, TROUPE_ESTOPPED);
     troupe_stop(self);
 }
 
@@ -126,6 +128,21 @@ void trp_instance_stop(trp_local_t *local, trp_entity_t *entity)
 {
     if ((entity->cell->flags & TRP_CELL_STOPPING) == 0) {
         trp_activation_call(local->d, entity->cell, false, instance_stop_inside, NULL);
+    }
+}
+
+/* A successor is added at the end of the list, so a walk that stops entities is bounded by its first length. */
+void trp_instance_stop_each(trp_local_t *local, trp_shard_t *shard,
+                            bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity))
+{
+    const trp_node_link_t *last = trp_list_last(&shard->entities);
+    trp_node_link_t *link = trp_list_first(&shard->entities);
+    while (link != NULL) {
+        trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
+        link = link != last ? link->next : NULL;
+        if (must_stop(local, entity)) {
+            trp_instance_stop(local, entity);
+        }
     }
 }
 
@@ -182,6 +199,7 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
             entity->extra = NULL;
         }
     } else if (is_closing && trp_rows_take(&saved, &state)) {
+        shard->reopenings_left = 0; /* The key would start here again without its state. */
         trp_router_send_state(local, entity, &state);
     } else if (err != TROUPE_ESTOPPED) {
         trp_stored_report(entity, "successor", entity->seq, err);
@@ -223,6 +241,7 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     if (entity->extra != NULL) {
         trp_buf_fini(&entity->extra->saved);
         trp_buf_fini(&entity->extra->unknown);
+        trp_buf_fini(&entity->extra->unknown_events);
         trp_free(entity->extra);
     }
     if (trp_entity_config(entity)->options.is_singleton && shard->state == TRP_SHARD_OPEN) {

@@ -6,6 +6,7 @@
 #include "actor/api/send.h"
 #include "entity/kind.h"
 #include "entity/lane/instance.h"
+#include "entity/lane/move.h"
 #include "entity/lane/wake.h"
 #include "entity/state/erase.h"
 #include "entity/state/guard.h"
@@ -14,28 +15,10 @@
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
-#define SHARD_CLOSE_NS (10 * TRP_NS_PER_S)  /* For entities to work off their mail. */
-#define SHARD_WAIT_NS (2 * TRP_NS_PER_S)    /* Of that, for those that have none, and only wait. */
 #define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For the next sign of saved states. */
-#define SHARD_POLL_NS (2 * TRP_NS_PER_MS)
 #define SHARD_RETRY_NS TRP_NS_PER_S
 
 /* ---- what its alarm does --------------------------------------------------------------------- */
-
-/* A successor is added at the end of the list, so a walk that stops entities is bounded by its first length. */
-static void shard_stop_entities(trp_local_t *local, trp_shard_t *shard,
-                                bool (*must_stop)(const trp_local_t *local, trp_entity_t *entity))
-{
-    const trp_node_link_t *last = trp_list_last(&shard->entities);
-    trp_node_link_t *link = trp_list_first(&shard->entities);
-    while (link != NULL) {
-        trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
-        link = link != last ? link->next : NULL;
-        if (must_stop(local, entity)) {
-            trp_instance_stop(local, entity);
-        }
-    }
-}
 
 /* The time counts from the sweep after the last mail, so a long callback does not count as idle. */
 static bool shard_entity_is_idle(const trp_local_t *local, trp_entity_t *entity)
@@ -45,41 +28,6 @@ static bool shard_entity_is_idle(const trp_local_t *local, trp_entity_t *entity)
     return now_ms - entity->used_ms >= trp_entity_config(entity)->options.idle_ms &&
            (entity->extra == NULL || entity->extra->saved.size == 0) &&
            trp_instance_is_quiet(local, entity);
-}
-
-/* The other keys of the shard have no owner meanwhile. */
-static bool shard_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
-{
-    const trp_shard_t *shard = entity->shard;
-    const uint64_t now = local->d->now;
-    if (trp_shard_is_lost(local, shard) || trp_instance_is_quiet(local, entity) ||
-        (entity->cell->flags & TRP_CELL_STOPPING) != 0) {
-        return true;
-    }
-    const bool has_work = trp_cell_has_mail(entity->cell) || trp_transaction_is_open(local, entity);
-    if (now + (has_work ? 0 : SHARD_CLOSE_NS - SHARD_WAIT_NS) < shard->until_ns) {
-        return false;
-    }
-    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced",
-                   has_work ? "it has not worked off its mail in 10 s"
-                            : "it has waited for an answer for 2 s");
-    return true;
-}
-
-static void shard_tend_closing(trp_local_t *local, trp_shard_t *shard)
-{
-    troupe_kind_t *kind = shard->lane->config->kind;
-    shard_stop_entities(local, shard, shard_entity_is_done);
-    if (!trp_list_is_empty(&shard->entities)) {
-        trp_shard_wake(local->d, shard, local->d->now + SHARD_POLL_NS);
-        return;
-    }
-    shard->state = TRP_SHARD_ABSENT;
-    trp_alarm_cancel(local->d, &shard->alarm);
-    pthread_mutex_lock(&kind->entities->mutex);
-    trp_shard_set_add(&kind->closed, shard->number);
-    pthread_mutex_unlock(&kind->entities->mutex);
-    trp_entities_poke(kind->entities);
 }
 
 static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)
@@ -104,7 +52,7 @@ static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
         shard_tend_singleton(local, shard);
         return;
     }
-    shard_stop_entities(local, shard, shard_entity_is_idle);
+    trp_instance_stop_each(local, shard, shard_entity_is_idle);
     if (!trp_list_is_empty(&shard->entities)) {
         trp_shard_wake(local->d, shard,
                        local->d->now + trp_clock_from_ms(options->idle_ms / TRP_SHARD_SWEEPS + 1));
@@ -118,10 +66,13 @@ static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (shard->state == TRP_SHARD_RESTORING && d->now < shard->until_ns) {
         trp_shard_wake(d, shard, shard->until_ns);
     } else if (shard->state == TRP_SHARD_CLOSING) {
-        shard_tend_closing(trp_local_of(d), shard);
+        trp_move_step(trp_local_of(d), shard);
     } else if (shard->state != TRP_SHARD_ABSENT) {
         shard->state = TRP_SHARD_OPEN;
         shard_tend_open(trp_local_of(d), shard);
+        if (shard->reopened_ns != 0) {
+            trp_move_step(trp_local_of(d), shard);
+        }
     }
 }
 
@@ -133,19 +84,12 @@ void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number)
     trp_list_init(&shard->entities);
 }
 
-/* Ends all tickets so far. */
-static void shard_begin_tenure(trp_local_t *local, trp_shard_t *shard)
-{
-    local->tenure = local->tenure % ((1u << TRP_TENURE_BITS) - 1) + 1;
-    shard->tenure = local->tenure;
-}
-
 /* Locked. */
 static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind_t *kind)
 {
     bool awaits_states = kind->senders[shard->number] > 0;
     shard->senders = kind->senders[shard->number];
-    shard_begin_tenure(local, shard);
+    trp_shard_begin_tenure(local, shard);
     shard->state = awaits_states ? TRP_SHARD_RESTORING : TRP_SHARD_OPEN;
     shard->until_ns = awaits_states ? local->d->now + SHARD_RESTORE_NS : 0;
     shard->epoch = kind->epochs[shard->number];
@@ -171,14 +115,11 @@ void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
     const trp_shard_set_t held = trp_shard_set_minus(&kind->held, &kind->closed);
     TRP_SHARD_SET_FOREACH (number, &held) {
         trp_shard_t *shard = trp_lane_shard(lane, number);
-        if (shard == NULL || shard->state == TRP_SHARD_CLOSING) {
+        if (shard == NULL || shard->state == TRP_SHARD_CLOSING || shard->reopened_ns != 0) {
             continue;
         }
         if (trp_shard_set_has(&kind->closing, number)) {
-            shard->state = TRP_SHARD_CLOSING;
-            shard->tenure = 0;
-            shard->until_ns = trp_dispatcher_now(d) + SHARD_CLOSE_NS;
-            trp_shard_wake(d, shard, 0);
+            trp_move_begin(local, shard);
         } else if (shard->state == TRP_SHARD_ABSENT) {
             shard_open(local, shard, kind);
         }
@@ -210,6 +151,10 @@ static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
     bool is_for_states = (envelope->trailer.flags & TRP_MAIL_STATE) != 0;
     if (shard != NULL && shard->state == TRP_SHARD_RESTORING && is_for_states) {
         shard->until_ns = local->d->now + SHARD_RESTORE_NS;
+    }
+    if (shard != NULL && envelope->key.size > 0 && shard->reopened_ns != 0 &&
+        (shard->closes_ns == 0 || envelope->message->type == local->entities->local_type.id)) {
+        trp_store_le64(body, trp_load_le64(body) | TRP_MARKER_REOPENED);
     }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
         trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->lane->config->kind->index,
@@ -362,8 +307,8 @@ void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
     trp_shard_t *shard =
         shard_of(local->kinds[trp_ticket_kind(ticket)].lane, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
-        shard_begin_tenure(local,
-                           shard); /* Mail waits at its senders, in case another node takes over. */
+        trp_shard_begin_tenure(
+            local, shard); /* Mail waits at its senders, in case another node takes over. */
         shard = NULL;
     }
     if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_MARKER) != 0)) {

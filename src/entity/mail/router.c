@@ -9,6 +9,8 @@
 
 #define ROUTER_RETRY_MIN_NS (2 * TRP_NS_PER_MS)
 #define ROUTER_RETRY_MAX_NS (200 * TRP_NS_PER_MS)
+#define ROUTER_PROBE_NS (16 * TRP_NS_PER_MS) /* Probes begin when retries are this far apart. */
+#define ROUTER_PROBES_MAX 3u
 #define ROUTER_RESEND_NS TRP_NS_PER_S /* A marker is lost only if a queue is full. */
 #define ROUTER_WAIT_NS (30 * TRP_NS_PER_S)
 /* Above one of these, senders of mail that must wait are parked. Mail is dropped at a mailbox's bounds. */
@@ -21,9 +23,10 @@ typedef struct router_search {
     trp_alarm_t alarm;
     trp_routes_t *routes;
     uint32_t shard;
-    bool is_flushing;   /* `asked` is the old route. */
-    troupe_ref_t asked; /* Where the marker went. */
-    uint64_t serial;    /* Markers before this one do not count. */
+    bool is_flushing;      /* `asked` is the old route. */
+    troupe_ref_t asked;    /* Where the marker went. */
+    uint64_t serial;       /* Markers before this one do not count. */
+    uint64_t probe_serial; /* The same for probes. */
     uint64_t delay_ns;
     uint64_t until_ns;
     bool has_states;    /* It has had some, so it owes their end. */
@@ -36,11 +39,12 @@ typedef struct router_search {
 
 struct trp_routes {
     troupe_kind_t *kind;
-    trp_call_forward_fn forward;
+    const trp_call_forward_t *forward;
     const void *forward_context;
     troupe_ref_t tickets[TROUPE_KIND_SHARDS];
     router_search_t *searches[TROUPE_KIND_SHARDS];
     uint32_t tenures[TROUPE_KIND_SHARDS]; /* Of the last ticket, even if it has ended. */
+    trp_shard_set_t reopened;             /* Their last ticket came from a probe. */
 };
 
 /* NULL: no such kind, or no memory. */
@@ -82,13 +86,14 @@ static void router_send_to(trp_local_t *local, trp_envelope_view_t *envelope, tr
 
 /* Sends an envelope of the module's own. Without memory, the next marker or a deadline makes up for it. */
 static void router_signal(trp_local_t *local, const router_search_t *search, uint8_t flags,
-                          trp_view_t body, troupe_ref_t to)
+                          trp_view_t body, troupe_text_t key, troupe_ref_t to)
 {
     const trp_trailer_t trailer = {.type = TROUPE_TYPE_BYTES.id,
                                    .origin_kind = (uint16_t)search->routes->kind->index,
                                    .shard = (uint16_t)search->shard,
-                                   .flags = flags};
-    trp_message_t *message = trp_envelope_make(local, 0, body, (troupe_text_t){"", 0}, &trailer);
+                                   .flags = flags,
+                                   .key_size = (uint8_t)key.size};
+    trp_message_t *message = trp_envelope_make(local, 0, body, key, &trailer);
     if (message != NULL) {
         trp_envelope_view_t envelope = trp_envelope_view(message);
         /* The id of an ask that never exists: a link keeps asks behind the large bodies of their whole dispatcher. */
@@ -150,8 +155,8 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
         } else if ((envelope.trailer.flags & TRP_MAIL_CALL) == 0 || ticket.node == local->d->uid) {
             router_send_to(local, &envelope, ticket);
         } else if ((message = trp_envelope_open(local, &envelope)) != NULL) {
-            routes->forward(local->d, routes->forward_context, message,
-                            (troupe_ref_t){ticket.node, front});
+            routes->forward->send(local->d, routes->forward_context, message,
+                                  (troupe_ref_t){ticket.node, front});
         }
     }
 }
@@ -164,7 +169,8 @@ static bool router_send_states(trp_local_t *local, router_search_t *search, trou
     const trp_remote_port_t *remote = &d->runtime->remote;
     if (search->states.first == NULL) {
         router_mark_states(search, false);
-        router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0), ticket);
+        router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0),
+                      troupe_text_from(""), ticket);
         return true;
     }
     if (ticket.node != d->uid && remote->is_waiting != NULL &&
@@ -204,6 +210,24 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
 
 /* ---- searching ------------------------------------------------------------------------------- */
 
+/* A probe is a marker whose key is the node that it asks. */
+static void router_probe(trp_local_t *local, const router_search_t *search)
+{
+    const router_search_t copy =
+        *search; /* A lane of this dispatcher may end the search at once. */
+    troupe_ref_t targets[ROUTER_PROBES_MAX];
+    uint8_t body[TRP_MARKER_SIZE] = {0};
+    char key[sizeof(uint64_t)];
+    const size_t len =
+        trp_kind_locate_previous(copy.routes->kind, copy.shard, targets, ROUTER_PROBES_MAX);
+    trp_store_le64(body, copy.probe_serial);
+    for (size_t i = 0; i < len; i++) {
+        trp_store_le64(key, targets[i].node);
+        router_signal(local, &copy, TRP_MAIL_MARKER, trp_view_make(body, sizeof(body)),
+                      (troupe_text_t){key, sizeof(key)}, targets[i]);
+    }
+}
+
 /* Markers leave only from the alarm, because a lane of this dispatcher answers inside the call. */
 static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
@@ -221,11 +245,19 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         return;
     }
     trp_alarm_set(d, alarm, d->now + ROUTER_RESEND_NS);
+    const trp_routes_t *routes = search->routes;
+    const uint32_t shard = search->shard;
     if (!troupe_ref_is_none(search->asked)) {
         uint8_t body[TRP_MARKER_SIZE] = {0};
         trp_store_le64(body, search->serial);
         router_signal(local, search, TRP_MAIL_MARKER | (search->has_states ? TRP_MAIL_STATE : 0),
-                      trp_view_make(body, sizeof(body)), search->asked);
+                      trp_view_make(body, sizeof(body)), troupe_text_from(""), search->asked);
+    }
+    search = routes->searches[shard];
+    if (search != NULL && !search->is_flushing && !search->has_states &&
+        (search->returned.first != NULL || search->waiting.first != NULL) &&
+        (search->delay_ns >= ROUTER_PROBE_NS || trp_shard_set_has(&routes->reopened, shard))) {
+        router_probe(local, search);
     }
 }
 
@@ -245,6 +277,7 @@ static router_search_t *router_search(trp_local_t *local, trp_routes_t *routes, 
     search->alarm.fn = router_on_alarm;
     search->routes = routes;
     search->shard = shard;
+    search->probe_serial = ++local->serial;
     search->asked = routes->tickets[shard];
     search->is_flushing = !troupe_ref_is_none(search->asked);
     search->delay_ns = ROUTER_RETRY_MIN_NS;
@@ -256,6 +289,36 @@ static router_search_t *router_search(trp_local_t *local, trp_routes_t *routes, 
     return search;
 }
 
+/* The previous owner may stop soon after the move. So its ticket serves only for the mail that waits now. */
+static void router_on_probe(trp_local_t *local, router_search_t *search,
+                            const trp_envelope_view_t *probe)
+{
+    const uint8_t *body = probe->body.data;
+    const troupe_ref_t ticket = {trp_load_le64(probe->key.data), trp_load_le64(body + 8)};
+    trp_routes_t *routes = search->routes;
+    const uint32_t shard = search->shard;
+    if (trp_load_le64(body) != (search->probe_serial | TRP_MARKER_REOPENED) ||
+        trp_id_slot(ticket.id) != TRP_SLOT_ENTITIES || search->is_flushing || search->has_states) {
+        return;
+    }
+    trp_shard_set_add(&routes->reopened, shard);
+    router_end_search(local, search, ticket, trp_load_le64(body + 16));
+    if (ticket.node != local->d->uid) {
+        (void)router_search(local, routes, shard);
+    }
+}
+
+/* A new front is announced within moments. The front of a node that stops is not announced any more. */
+static bool router_may_forward(const trp_local_t *local, const router_search_t *search,
+                               troupe_ref_t front)
+{
+    const trp_routes_t *routes = search->routes;
+    const troupe_err_t err = routes->forward != NULL && front.node != local->d->uid
+                                 ? routes->forward->check(routes->forward_context, front)
+                                 : TROUPE_OK;
+    return err == TROUPE_ENOENT ? search->delay_ns == ROUTER_RETRY_MAX_NS : err != TROUPE_ENOTREADY;
+}
+
 static void router_on_marker(trp_local_t *local, router_search_t *search, const uint8_t *body)
 {
     const troupe_ref_t ticket = {search->asked.node, trp_load_le64(body + 8)};
@@ -265,9 +328,12 @@ static void router_on_marker(trp_local_t *local, router_search_t *search, const 
     search->is_flushing = false;
     local->states_size -= search->states_size;
     search->states_size = 0;
-    if (is_owner && !search->has_states) {
-        router_end_search(local, search, ticket, trp_load_le64(body + 16));
-    } else if (was_flushing || (is_owner && router_send_states(local, search, ticket))) {
+    const troupe_ref_t front = {ticket.node, trp_load_le64(body + 16)};
+    if (is_owner && !search->has_states && router_may_forward(local, search, front)) {
+        trp_shard_set_remove(&search->routes->reopened, search->shard);
+        router_end_search(local, search, ticket, front.id);
+    } else if (was_flushing ||
+               (is_owner && search->has_states && router_send_states(local, search, ticket))) {
         router_ask_at(local, search, 0);
     } else {
         router_ask_at(local, search, local->d->now + search->delay_ns);
@@ -290,8 +356,10 @@ void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
     uint8_t flags = envelope->trailer.flags;
     if ((flags & (TRP_MAIL_MARKER | TRP_MAIL_LAST)) != 0) {
         router_search_t *search = routes != NULL ? routes->searches[shard] : NULL;
-        if ((flags & TRP_MAIL_MARKER) != 0 && search != NULL &&
-            trp_load_le64(envelope->body.data) == search->serial) {
+        const bool is_marker = (flags & TRP_MAIL_MARKER) != 0 && search != NULL;
+        if (is_marker && envelope->key.size == sizeof(uint64_t)) {
+            router_on_probe(local, search, envelope);
+        } else if (is_marker && trp_load_le64(envelope->body.data) == search->serial) {
             router_on_marker(local, search, envelope->body.data);
         }
         trp_balance_take(local->d, TRP_USER);
@@ -358,14 +426,14 @@ void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope)
     }
 }
 
-troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, trp_call_forward_fn fn,
-                                    const void *context)
+troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind,
+                                    const trp_call_forward_t *forward, const void *context)
 {
     trp_routes_t *routes = router_routes(local, kind);
     if (routes == NULL) {
         return TROUPE_ENOMEM;
     }
-    routes->forward = fn;
+    routes->forward = forward;
     routes->forward_context = context;
     return TROUPE_OK;
 }
@@ -410,6 +478,7 @@ static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t sha
     router_search_t *search = routes->searches[shard];
     uint64_t node = routes->tickets[shard].node;
     if (search != NULL) {
+        search->probe_serial = ++local->serial;
         search->is_flushing = search->is_flushing && search->asked.node != gone;
         search->delay_ns = ROUTER_RETRY_MIN_NS;
         if (!search->is_flushing) {

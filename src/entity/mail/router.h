@@ -11,6 +11,8 @@
  * An owner returns every envelope whose ticket has ended, and a ticket never becomes valid again. So when the marker is
  * back, all that was not delivered is back too, and goes before the mail that has waited meanwhile.
  *
+ * While that node gives no ticket, *probes* ask whether the previous owner has reopened the shard (lane/move.h).
+ *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ENTITY_MAIL_ROUTER_H
@@ -18,10 +20,14 @@
 
 #include "entity/mail/envelope.h"
 
-/* Sends a service's request, which is a message with its caller as the sender, to the front actor of the node that
- * owns its key. Takes the message over. */
-typedef void (*trp_call_forward_fn)(trp_dispatcher_t *d, const void *context,
-                                    trp_message_t *request, troupe_ref_t front);
+/* How a service's requests reach the front actor of the node that owns their key. */
+typedef struct trp_call_forward {
+    /* ENOTREADY: the versions of the contract are being compared. ENOENT: that front is not announced. */
+    troupe_err_t (*check)(const void *context, troupe_ref_t front);
+    /* Takes over a request, which is a message with its caller as the sender. */
+    void (*send)(trp_dispatcher_t *d, const void *context, trp_message_t *request,
+                 troupe_ref_t front);
+} trp_call_forward_t;
 
 /* The ticket with which a shard's mail leaves at once, or none. */
 troupe_ref_t trp_router_ticket(const trp_local_t *local, uint32_t kind, uint32_t shard);
@@ -33,8 +39,8 @@ void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope);
 void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope);
 
 /* Says what happens to a kind's envelopes with TRP_MAIL_CALL whose owner is another node. ENOMEM. */
-troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, trp_call_forward_fn fn,
-                                    const void *context);
+troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind,
+                                    const trp_call_forward_t *forward, const void *context);
 
 /* Sends the saved state of an entity that has stopped here to its next owner, ahead of other mail. */
 void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,

@@ -14,7 +14,7 @@
 typedef struct trp_entity_call {
     troupe_entity_t to;
     bool may_start; /* Otherwise it is dropped if its entity does not run. */
-    trp_call_forward_fn forward;
+    const trp_call_forward_t *forward;
     const void *context;
 } trp_entity_call_t;
 

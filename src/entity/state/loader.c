@@ -145,6 +145,7 @@ static void loader_start(troupe_actor_t *self)
     atomic_fetch_sub(&config->kind->loading, 1);
     troupe_err_t err =
         config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
+    err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "start", entity->seq, err);
         trp_fail(self->dispatcher, self, err);

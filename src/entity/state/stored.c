@@ -14,6 +14,7 @@ trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
         entity->extra->entity = entity;
         trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
         trp_buf_init(&entity->extra->unknown, TRP_TRANSACTION_SIZE_MAX);
+        trp_buf_init(&entity->extra->unknown_events, TRP_TRANSACTION_SIZE_MAX);
     }
     return entity->extra;
 }
@@ -58,47 +59,71 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
         trp_types_find(types, row->type.data, row->type.size, &id) == TROUPE_OK
             ? trp_types_at(types, id.id)->layout
             : NULL;
-    if (layout == NULL || trp_unknown_find(layout, body, NULL) == TROUPE_OK) {
+    const trp_unknown_t unknown =
+        layout != NULL ? trp_unknown_find(layout, body) : TRP_UNKNOWN_NONE;
+    if (unknown == TRP_UNKNOWN_NONE) {
         return TROUPE_OK;
     }
     trp_entity_extra_t *extra = trp_entity_extra(entity);
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = TROUPE_EVERSION;
+    extra->would_erase |= unknown == TRP_UNKNOWN_CHOICE;
     if (is_state) {
         trp_buf_clear(&extra->unknown);
         extra->unknown_type = id.id;
-        err = trp_unknown_find(layout, body, &extra->unknown);
+        return trp_buf_append(&extra->unknown, body.data, body.size);
     }
-    extra->would_erase |= err == TROUPE_EVERSION;
-    return err == TROUPE_EVERSION ? TROUPE_OK : err;
+    const troupe_err_t err = trp_unknown_add_element(&extra->unknown_events, layout, body);
+    extra->would_erase |= err == TROUPE_ETOOBIG;
+    return err == TROUPE_ETOOBIG ? TROUPE_OK : err;
+}
+
+/* The state that is being saved becomes the one that the next save inherits from. */
+static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const troupe_layout_t *layout,
+                                           trp_view_t state)
+{
+    const size_t size = extra->unknown.size;
+    trp_buf_clear(&extra->unknown);
+    if (trp_unknown_find(layout, state) != TRP_UNKNOWN_NONE &&
+        trp_buf_append(&extra->unknown, state.data, state.size) != TROUPE_OK) {
+        extra->unknown.size = size;
+        return TROUPE_ENOMEM;
+    }
+    trp_buf_clear(&extra->unknown_events);
+    trp_buf_trim(&extra->unknown_events, 0);
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
                                      troupe_store_row_t *row)
 {
-    const trp_entity_extra_t *extra = entity->extra;
-    trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
-    if (extra == NULL || (!extra->would_erase && extra->unknown.size == 0)) {
+    trp_entity_extra_t *extra = entity->extra;
+    if (extra == NULL || extra->unknown.size + extra->unknown_events.size == 0) {
         return TROUPE_OK;
     }
-    if (extra->would_erase || extra->unknown_type != type.id) {
+    trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
+    const troupe_layout_t *layout = trp_types_at(entity->cell->dispatcher->types, type.id)->layout;
+    troupe_err_t err = TROUPE_EVERSION;
+    trp_buf_clear(out);
+    if (layout != NULL && !extra->would_erase &&
+        (extra->unknown.size == 0 || extra->unknown_type == type.id)) {
+        err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size),
+                                trp_buf_view(&extra->unknown), trp_buf_view(&extra->unknown_events),
+                                out);
+    }
+    if (err == TROUPE_EVERSION) {
         trp_stored_log(
             entity, TROUPE_LOG_ERROR, "entity.save_refused",
             "the save would erase what a newer contract has stored; upgrade this program, or "
             "reserve the numbers that it has removed");
-        return TROUPE_EVERSION;
     }
-    trp_buf_clear(out);
-    troupe_err_t err = trp_unknown_merge(trp_view_make(row->body.data, row->body.size),
-                                         trp_buf_view(&extra->unknown), out);
-    const uint32_t size_max =
-        trp_types_at(entity->cell->dispatcher->types, type.id)->layout->size_max;
+    if (err != TROUPE_OK || out->size > trp_or(layout->size_max, TROUPE_ENTITY_BODY_SIZE_MAX)) {
+        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    }
     row->body = (troupe_text_t){(const char *)out->data, out->size};
-    return err == TROUPE_OK && out->size > trp_or(size_max, TROUPE_ENTITY_BODY_SIZE_MAX)
-               ? TROUPE_ETOOBIG
-               : err;
+    extra->unknown_type = type.id;
+    return stored_replace_unknown(extra, layout, trp_buf_view(out));
 }
 
 void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const char *event,
@@ -125,4 +150,19 @@ void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t se
                     trp_entity_config(entity)->kind->name,
                     trp_text_escape(text, sizeof(text), key.data, key.size), what,
                     (unsigned long long)seq, troupe_err_name(error));
+}
+
+void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, const char *text)
+{
+    char escaped[2][TRP_LOG_TEXT_SIZE_MAX / 2];
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    trp_local_t *local = trp_local_of(d);
+    const troupe_text_t key = trp_entity_key(entity);
+    text = text != NULL ? text : troupe_err_text(error);
+    TRP_LOG_LIMITED(local->entities->log, &local->handler_limit, d->now, TROUPE_LOG_ENTITY,
+                    TROUPE_LOG_WARN, "entity.handler_failed", "kind=%s key=%s error=%s text=%s",
+                    trp_entity_config(entity)->kind->name,
+                    trp_text_escape(escaped[0], sizeof(escaped[0]), key.data, key.size),
+                    troupe_err_name(error),
+                    trp_text_escape(escaped[1], sizeof(escaped[1]), text, strlen(text)));
 }

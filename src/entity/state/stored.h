@@ -18,12 +18,11 @@ trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity);
 troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
                                 const troupe_store_row_t *row);
 
-/* After a state or an event was delivered: notes what its contract message has that this program does not know. A
- * state's own fields can be carried over to the next state. Anything else would be erased by a save. ENOMEM. */
+/* Keeps a loaded state or event if its contract message has parts that this program does not know. ENOMEM. */
 troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row,
                                      bool is_state);
 
-/* Adds those fields to a state that is being saved. EVERSION: the save would erase something; ETOOBIG, ENOMEM. */
+/* Adds those parts to a state that is being saved. EVERSION: the save would erase something; ETOOBIG, ENOMEM. */
 troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
                                      troupe_store_row_t *row);
 
@@ -34,5 +33,8 @@ void trp_stored_log(const trp_entity_t *entity, troupe_log_level_t level, const 
 /* Logs why an entity has failed, with its kind and key. */
 void trp_stored_report(const trp_entity_t *entity, const char *what, uint64_t seq,
                        troupe_err_t error);
+
+/* The same for a handler. `text` may be NULL. */
+void trp_stored_report_handler(const trp_entity_t *entity, troupe_err_t error, const char *text);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "entity/state/timers.h"
 
+#include "actor/api/handler.h"
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/number.h"
@@ -221,6 +222,11 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
         timers_remove(entity, timer);
         trp_free(timer);
     }
+    if (entity->extra != NULL && entity->extra->firing != NULL) { /* It is still stored. */
+        due_ms = trp_clock_wall_ms();
+        trp_free(entity->extra->firing);
+        entity->extra->firing = NULL;
+    }
     if (entity->extra != NULL) {
         trp_free(entity->extra->timers);
         entity->extra->timers = NULL;
@@ -231,6 +237,15 @@ uint64_t trp_entity_timers_fini(trp_entity_t *entity)
 
 /* ---- setting and cancelling ------------------------------------------------------------------ */
 
+/* The cell of a firing timer stays as it is until the handler has succeeded, even if that handler sets it again. */
+static troupe_err_t timers_write(trp_entity_t *entity, troupe_store_row_t *row)
+{
+    const entity_timer_t *firing = entity->extra->firing;
+    return firing != NULL && troupe_text_equal(firing->row.name, row->name)
+               ? TROUPE_OK
+               : trp_transaction_write(entity, row);
+}
+
 /* Writes the timer's cell, and replaces the one of that key. */
 static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *row)
 {
@@ -239,7 +254,7 @@ static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *r
         return TROUPE_EFULL;
     }
     entity_timer_t *timer = timers_make(entity, row);
-    troupe_err_t err = timer != NULL ? trp_transaction_write(entity, &timer->row) : TROUPE_ENOMEM;
+    troupe_err_t err = timer != NULL ? timers_write(entity, &timer->row) : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
         trp_free(timer);
         return err;
@@ -256,7 +271,7 @@ static troupe_err_t timers_write_removal(trp_entity_t *entity, const entity_time
 {
     troupe_store_row_t row = {
         .op = TROUPE_STORE_DELETE, .key = timer->row.key, .name = timer->row.name};
-    return trp_transaction_write(entity, &row);
+    return timers_write(entity, &row);
 }
 
 static troupe_err_t timers_cancel(trp_entity_t *entity, entity_timer_t *timer)
@@ -341,7 +356,29 @@ void trp_entity_timers_release_guard(trp_entity_t *entity)
     }
 }
 
-/* The timer is removed or reset in the transaction of its own receive. */
+/* The timer is removed or reset in the last transaction of its handler. After an error the entity ends, and the timer
+ * is loaded again. */
+static void timers_on_handled(troupe_actor_t *self, void *context, troupe_err_t error)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    entity_timer_t *timer = context;
+    TRP_ASSERT(entity->extra->firing == timer);
+    if (error == TROUPE_OK && !entity->has_failed) {
+        entity_timer_t *next = timers_find(entity, trp_load_be64(timer->row.name.data + 1));
+        entity->extra->firing = NULL;
+        error =
+            next != NULL ? timers_write(entity, &next->row) : timers_write_removal(entity, timer);
+        if (error != TROUPE_OK) {
+            trp_fail(self->dispatcher, self, error);
+        }
+    }
+    timers_note_result(entity, &timer->row, error != TROUPE_OK || entity->has_failed);
+    if (entity->extra->firing == NULL) {
+        trp_free(timer);
+    }
+    trp_entity_timers_release_guard(entity);
+}
+
 static void timers_fire(troupe_actor_t *self, void *context)
 {
     trp_entity_t *entity = trp_entity_of(self);
@@ -355,14 +392,16 @@ static void timers_fire(troupe_actor_t *self, void *context)
     } else {
         next.time_ms = now_ms + period_ms;
     }
-    troupe_err_t err =
-        period_ms != 0 ? timers_put(entity, &next) : timers_write_removal(entity, timer);
-    if (err == TROUPE_OK) {
-        err = trp_stored_deliver(self, self->receive, &timer->row);
+    TRP_ASSERT(entity->extra->firing == NULL);
+    entity->extra->firing = timer;
+    troupe_err_t err = period_ms != 0 ? timers_put(entity, &next) : TROUPE_OK;
+    err = err == TROUPE_OK ? trp_stored_deliver(self, self->receive, &timer->row) : err;
+    err = err == TROUPE_OK ? trp_local_of(self->dispatcher)->aborted : err;
+    if (err == TROUPE_OK && trp_handler_goes_on(self)) {
+        trp_handler_on_end(self, timers_on_handled, timer);
+        return;
     }
-    timers_note_result(entity, &timer->row, err != TROUPE_OK || entity->has_failed);
-    trp_free(timer);
-    trp_entity_timers_release_guard(entity);
+    timers_on_handled(self, timer, err);
     if (err != TROUPE_OK) {
         trp_stored_report(entity, "timer", entity->seq, err);
         trp_fail(self->dispatcher, self, err);

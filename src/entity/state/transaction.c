@@ -77,6 +77,9 @@ troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row
         row->body.size > TROUPE_STORE_BODY_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
+    if (trp_local_of(d)->aborted != TROUPE_OK) {
+        return TROUPE_ESTOPPED;
+    }
     if (row->shard != TRP_STORE_OUTBOX_SHARD) {
         row->shard = trp_entity_config(entity)->kind->id + entity->shard->number;
     }
@@ -91,7 +94,13 @@ static troupe_ref_t transaction_receiver(trp_message_t *message)
     return (troupe_ref_t){trp_message_extension(message)[0], message->target};
 }
 
-/* A message of type 0 stands for troupe_reply_error, and is not counted. */
+/* A message of type 0 holds an effect, and is not counted. */
+static void transaction_run_effect(trp_dispatcher_t *d, trp_message_t *message, troupe_err_t loss)
+{
+    const trp_effect_t *effect = trp_message_payload(message);
+    effect->fn(d, effect, loss);
+}
+
 static void transaction_release(trp_dispatcher_t *d, trp_message_t *message)
 {
     if (message->type != 0) {
@@ -99,9 +108,7 @@ static void transaction_release(trp_dispatcher_t *d, trp_message_t *message)
         trp_send_on(d, message, transaction_receiver(message));
         return;
     }
-    troupe_err_t error = TROUPE_OK;
-    memcpy(&error, trp_message_payload(message), sizeof(error));
-    trp_ask_reply_fail(d, transaction_receiver(message), error);
+    transaction_run_effect(d, message, TROUPE_OK);
     trp_message_free(&d->pool, message);
 }
 
@@ -116,6 +123,8 @@ static void transaction_drop(trp_dispatcher_t *d, trp_message_t *message, troupe
         trp_balance_keep(d, -1);
         trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, to, trp_message_sender(d, message),
                             message->type, NULL);
+    } else {
+        transaction_run_effect(d, message, error);
     }
     trp_message_free(&d->pool, message);
 }
@@ -317,28 +326,69 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
     } else {
         trp_copy(trp_message_payload(message), out->data, out->size);
     }
-    message->type = out->is_system ? 0 : out->type;
+    message->type = out->type;
     message->sender = out->sender.id;
-    if (!out->is_system) {
-        trp_balance_enter(d, TRP_USER, TRP_MADE);
-    }
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_transaction_send(trp_local_of(d), message, out->to);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_transaction_defer_effect(trp_dispatcher_t *d, const trp_effect_t *effect)
+{
+    TRP_ASSERT(effect->size <= TRP_INLINE_SIZE_MAX - sizeof(uint64_t));
+    trp_message_t *message = trp_message_take(&d->pool, TRP_DEFERRED_WORDS, effect->size, false);
+    if (message == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    memcpy(trp_message_payload(message), effect, effect->size);
+    message->size += effect->weight;
+    message->type = 0;
+    message->sender = d->current->id;
+    trp_transaction_send(trp_local_of(d), message, troupe_ref_none());
     return TROUPE_OK;
 }
 
 /* ---- the end of a callback ------------------------------------------------------------------- */
 
 /* An answer fails with EFAILED. If it is for the message that failed, that ask already has its own error. */
-void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell)
+static void transaction_discard(trp_local_t *local)
 {
-    trp_local_t *local = trp_local_of(d);
     trp_message_t *message = NULL;
-    trp_entity_of(cell)->has_failed = true;
     trp_buf_clear(&local->rows);
     trp_buf_trim(&local->rows, TRP_TRANSACTION_KEEP_MAX);
     while ((message = trp_mail_queue_pop(&local->sent)) != NULL) {
-        transaction_drop(d, message, TROUPE_EFAILED);
+        transaction_drop(local->d, message, TROUPE_EFAILED);
     }
+}
+
+void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
+{
+    trp_entity_t *entity = trp_entity_of(cell);
+    if (entity->has_started && !entity->has_failed && trp_local_of(d)->aborted == TROUPE_OK) {
+        trp_stored_report_handler(entity, error, NULL);
+    }
+    entity->has_failed = true;
+    transaction_discard(trp_local_of(d));
+}
+
+/* A write has changed the entity's memory too, and so has a firing timer. Only a new load undoes that. */
+bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
+                             const char *text)
+{
+    trp_local_t *local = trp_local_of(cell->dispatcher);
+    const trp_entity_t *entity = trp_entity_of(cell);
+    const bool has_changed =
+        local->rows.size > 0 || (entity->extra != NULL && entity->extra->firing != NULL);
+    if (how != TROUPE_ABORT_REFUSAL) {
+        trp_stored_report_handler(entity, error, text);
+    }
+    if (trp_cell_is_stateful(cell) && local->aborted == TROUPE_OK &&
+        (how != TROUPE_ABORT_REFUSAL || has_changed)) {
+        transaction_discard(local);
+        local->aborted = error;
+        trp_activation_request_settle(local->d);
+    }
+    return local->aborted != TROUPE_OK;
 }
 
 /* Without a store, the rows are states, and the last one counts. One without a type is a deletion. */
@@ -375,7 +425,7 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_local_t *local = trp_local_of(d);
     trp_entity_t *entity = trp_entity_of(cell);
     if (entity->has_failed) { /* Its callback may have gone on, and `stop` follows. */
-        trp_transaction_failed(d, cell);
+        transaction_discard(local);
     }
     troupe_err_t err = local->rows.size > 0 ? transaction_commit(local, entity) : TROUPE_OK;
     trp_buf_clear(&local->rows);
@@ -392,6 +442,10 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     local->sent.first = NULL;
     while ((message = trp_mail_queue_pop(&sent)) != NULL) {
         transaction_send_at(local, message, transaction_position(local, entity));
+    }
+    if (TRP_UNLIKELY(local->aborted != TROUPE_OK)) { /* Only now, so that its answer has left. */
+        trp_fail(d, cell, local->aborted);
+        local->aborted = TROUPE_OK;
     }
     if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL && !trp_parking_is_entered(d)) {
         (void)trp_lease_may_run(d, cell); /* Ends its turn. */

@@ -36,10 +36,13 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
 bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity);
 
 /* The hooks of these names, and the writer's task. */
-void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell);
+bool trp_transaction_aborted(troupe_actor_t *cell, troupe_abort_t how, troupe_err_t error,
+                             const char *text);
+void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
 bool trp_transaction_must_defer(trp_dispatcher_t *d, uint64_t sender);
 troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out);
+troupe_err_t trp_transaction_defer_effect(trp_dispatcher_t *d, const trp_effect_t *effect);
 void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* Drops what still waits. */

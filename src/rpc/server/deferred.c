@@ -155,6 +155,7 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
         return err;
     }
     due->is_open = true;
+    due->since_ns = shard->d->now;
     due->is_remote = call->caller.node != shard->d->uid;
     if (due->is_remote) {
         drain_add_due(shard->rpc);

@@ -335,8 +335,9 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
     const bool is_call = request.kind == TRP_REQUEST_CALL;
     const bool is_singleton = router->kind != NULL && router->instances != TROUPE_INSTANCE_KEY;
     const bool has_instance = name.size > 0 || is_singleton;
-    const bool is_served =
-        request.contract == router->service->hash && request.method != TRP_METHOD_DESCRIBE;
+    const bool is_served = (request.contract == router->service->hash ||
+                            trp_served_takes_forward(router, request.flags, request.contract)) &&
+                           request.method != TRP_METHOD_DESCRIBE;
     if (is_call && !is_served && !(has_instance && trp_request_is_probe(&request))) {
         return trp_servant_take(self, state, message); /* Sends the description or a refusal. */
     }

@@ -8,6 +8,7 @@
 #include "entity/lane/host.h"
 #include "entity/mail/send.h"
 #include "net/link/limits.h"
+#include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"
 
 /* Callers choose a front by the offers that they know. This long after a change, their calls to the old
@@ -47,9 +48,25 @@ static bool key_front_is_busy(troupe_actor_t *self)
     return trp_instance_of(self)->due_len > 0;
 }
 
+/* A stream has no deadline as a whole. */
+static uint64_t key_front_deferred_since(troupe_actor_t *self)
+{
+    if (!key_front_is_busy(self)) {
+        return TRP_CLOCK_NEVER;
+    }
+    TRP_LIST_FOREACH (link, &trp_instance_of(self)->dues) {
+        const trp_due_t *due = TRP_CONTAINER_OF(link, trp_due_t, link);
+        if (due->stream == NULL && due->call.deadline_ns > self->dispatcher->now) {
+            return due->since_ns;
+        }
+    }
+    return TRP_CLOCK_NEVER;
+}
+
 troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_options_t *options)
 {
     static const trp_kind_extension_t extension = {.is_busy = key_front_is_busy,
+                                                   .deferred_since = key_front_deferred_since,
                                                    .linger_ns = KEY_FRONT_LINGER_NS};
     troupe_kind_options_t kind = *TRP_SIZED_READ_OPTIONAL(options->kind);
     kind.name = kind.name != NULL ? kind.name : front->service->name;
@@ -57,15 +74,50 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
     kind.idle_ms = kind.idle_ms != 0 ? kind.idle_ms : options->idle_ms;
     kind.entities_max = kind.entities_max != 0 ? kind.entities_max : front->instances_max;
     kind.spawn = &front->spawn;
+    const troupe_err_t err =
+        trp_service_directory_open(&front->rpc->directory, front->service, &front->versions);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_rpc_check_versions(front->rpc);
     return trp_host_configure(trp_entities_of(front->rpc->runtime->node), &kind, &extension,
                               &front->kind);
 }
 
 /* ---- to another node ------------------------------------------------------------------------- */
 
+/* Gives the version of another front, if that is compatible with this one. ENOENT, ENOTREADY, EVERSION. */
+static troupe_err_t key_front_version(const trp_served_t *front, troupe_ref_t other,
+                                      uint64_t *ret_contract)
+{
+    trp_service_directory_t *directory = &front->rpc->directory;
+    trp_balancer_choice_t choice = {.servant = other};
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    if (!trp_service_directory_look_up(directory, front->service->name, &choice)) {
+        return TROUPE_ENOENT;
+    }
+    const troupe_err_t err =
+        trp_service_directory_compare(directory, front->versions, choice.contract, 0, text);
+    if (err == TROUPE_OK) {
+        *ret_contract = choice.contract;
+    }
+    return err;
+}
+
+static troupe_err_t key_front_check(const void *context, troupe_ref_t owner)
+{
+    const trp_served_t *front = context;
+    uint64_t contract = 0;
+    const troupe_err_t err = key_front_version(front, owner, &contract);
+    if (err == TROUPE_ENOTREADY) { /* Repeats a check that has failed. */
+        trp_rpc_check_versions(front->rpc);
+    }
+    return err;
+}
+
 /* Copies a request into the shard's buffer, packed, with the time that is left in place of its deadline. */
 static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *front,
-                                   const troupe_message_t *message)
+                                   const troupe_message_t *message, troupe_ref_t owner)
 {
     const trp_view_t frame = trp_view_make(message->body, message->size);
     trp_request_t head;
@@ -82,6 +134,9 @@ static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *f
     }
     if (err != TROUPE_OK) {
         return err;
+    }
+    if (head.kind == TRP_REQUEST_CALL && head.method != TRP_METHOD_DESCRIBE) {
+        (void)!key_front_version(front, owner, &head.contract); /* Otherwise the owner judges. */
     }
     uint64_t now = trp_clock_now();
     head.flags &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
@@ -100,7 +155,7 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
 {
     trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
     const troupe_message_t message = trp_message_view(d, request);
-    troupe_err_t err = key_front_pack(shard, context, &message);
+    troupe_err_t err = key_front_pack(shard, context, &message, owner);
     const trp_incoming_t packed = {.sender = message.sender,
                                    .data = shard->frame.data,
                                    .size = shard->frame.size,
@@ -125,8 +180,9 @@ void trp_key_front_pass(troupe_actor_t *self, const troupe_message_t *message,
     if (TRP_UNLIKELY(!state->is_offering)) {
         state->is_offering = trp_host_offer(self, front->kind) == TROUPE_OK;
     }
+    static const trp_call_forward_t forward = {key_front_check, key_front_forward};
     const trp_entity_call_t call = {
-        {front->kind->kind, key}, request->kind == TRP_REQUEST_CALL, key_front_forward, front};
+        {front->kind->kind, key}, request->kind == TRP_REQUEST_CALL, &forward, front};
     troupe_err_t err = key.size <= TROUPE_ENTITY_KEY_SIZE_MAX
                            ? trp_entity_pass_call(self, message, &call)
                            : TROUPE_ETOOBIG;

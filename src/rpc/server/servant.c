@@ -326,6 +326,15 @@ static uint64_t request_deadline(const trp_dispatcher_t *d, const troupe_message
     return is_bulk && left_ns != 0 ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
 }
 
+TRP_NOINLINE bool trp_served_takes_forward(const trp_served_t *served, uint8_t flags,
+                                           uint64_t contract)
+{
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    return (flags & TRP_REQUEST_PASSED) != 0 && served->versions != NULL &&
+           trp_service_directory_compare(&served->rpc->directory, served->versions, contract, 0,
+                                         text) == TROUPE_OK;
+}
+
 static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_request_t *request,
                                  trp_view_t body)
 {
@@ -334,7 +343,8 @@ static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_req
         call_describe(call, trp_request_is_probe(request));
         return TROUPE_OK;
     }
-    if (TRP_UNLIKELY(request->contract != service->hash)) {
+    if (TRP_UNLIKELY(request->contract != service->hash) &&
+        !trp_served_takes_forward(call->instance->served, request->flags, request->contract)) {
         call_refuse_version(call, request->contract);
         return TROUPE_OK;
     }

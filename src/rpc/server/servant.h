@@ -51,6 +51,7 @@ struct trp_served {
     void *args; /* A copy of the program's spawn arguments. */
     uint32_t instances_max;
     const struct trp_kind_config *kind; /* NULL: the instances are not entities. */
+    trp_entry_t *versions; /* For entities and their front: the verdicts on other versions. */
     /* Only for a host's instances. */
     uint32_t idle_ms; /* Idle timeout; 0: none. */
     bool is_once;     /* The instance stops after its first answer. */
@@ -96,6 +97,7 @@ struct trp_due {
     uint32_t next_free; /* Index + 1. */
     bool is_open;
     bool is_remote; /* The caller is on another node. */
+    uint64_t since_ns;
     trp_alarm_t alarm;
     trp_rpc_buffer_t headers; /* A copy, because the request's message is freed. */
     troupe_call_t call;
@@ -116,6 +118,8 @@ static inline trp_instance_t *trp_instance_of(troupe_actor_t *self)
 
 /* The method of that number; NULL: there is none. */
 const troupe_method_t *trp_service_method(const troupe_service_t *service, uint16_t number);
+/* Whether a call of another version was forwarded by a front whose version is compatible. */
+bool trp_served_takes_forward(const trp_served_t *served, uint8_t flags, uint64_t contract);
 /* Serves one request message. */
 troupe_err_t trp_servant_take(troupe_actor_t *self, void *state, const troupe_message_t *message);
 /* Answers a request with an error. */

@@ -258,7 +258,9 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     router->instances_max =
         options->instances_max != 0 ? options->instances_max : TRP_SERVANT_INSTANCES_MAX;
     *ret_router = router;
-    return is_kind ? trp_key_front_configure(router, options) : TROUPE_OK;
+    err = is_kind ? trp_key_front_configure(router, options) : TROUPE_OK;
+    worker->versions = router->versions;
+    return err;
 }
 
 static bool servant_is_good(const troupe_servant_t *servant)

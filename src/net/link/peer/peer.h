@@ -122,6 +122,7 @@ struct trp_peer {
         was_described; /* It accepts no type descriptions; it was sent one. */
     _Atomic bool takes_runs;
     _Atomic bool counts_copies;      /* TRP_LINK_CAP_COPIES. */
+    _Atomic bool takes_refusals;     /* TRP_LINK_CAP_REFUSALS. */
     _Atomic bool can_drain;          /* TRP_LINK_CAP_DRAIN. */
     _Atomic uint8_t notice_level;    /* TRP_LINK_CAP_NOTICES, TRP_LINK_CAP_CREDITS. */
     _Atomic bool takes_requests;     /* TRP_LINK_CAP_REQUESTS. */
@@ -232,6 +233,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->lacks_descriptions, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_runs, (capabilities & TRP_LINK_CAP_RUNS) != 0);
+    atomic_store(&peer->takes_refusals, (capabilities & TRP_LINK_CAP_REFUSALS) != 0);
     atomic_store(&peer->can_drain, (capabilities & TRP_LINK_CAP_DRAIN) != 0);
     const uint8_t with_credit =
         (capabilities & TRP_LINK_CAP_TOPIC_SETS) != 0 ? TRP_NOTICES_SETS : TRP_NOTICES_CREDITS;

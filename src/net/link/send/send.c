@@ -349,6 +349,12 @@ static TRP_NOINLINE troupe_drop_t send_slow(trp_outbox_t *outbox, trp_out_t *out
         envelope.size = (uint32_t)what->size;
         return send_urgent(outbox, out, &envelope, trp_view_make(what->data, what->size));
     }
+    if (what->is_system && what->type == TRP_SYSTEM_ASK_FAILED && what->size > sizeof(uint64_t) &&
+        !atomic_load(&out->peer->takes_refusals)) {
+        trp_outgoing_t without_text = *what;
+        without_text.size = sizeof(uint64_t);
+        return send_any(outbox, out, &without_text, NULL, &envelope);
+    }
     return send_any(outbox, out, what, NULL, &envelope);
 }
 

@@ -404,8 +404,7 @@ static troupe_err_t entity_open_store(trp_node_t *node)
 
 static troupe_err_t entity_refuse_work(trp_node_t *node, uint64_t deadline_ns)
 {
-    (void)deadline_ns;
-    trp_entities_leave(node->modules.entities);
+    trp_entities_leave(node->modules.entities, deadline_ns);
     return TROUPE_OK;
 }
 

@@ -1,0 +1,140 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/lane/move.h"
+
+#include "actor/api/handler.h"
+#include "base/number.h"
+#include "entity/kind.h"
+#include "entity/lane/instance.h"
+#include "entity/state/lease.h"
+#include "entity/state/stored.h"
+#include "entity/state/transaction.h"
+
+#define MOVE_CLOSE_NS (10 * TRP_NS_PER_S)   /* For entities to work off their mail. */
+#define MOVE_WAIT_NS (2 * TRP_NS_PER_S)     /* For an entity that has only open asks or streams. */
+#define MOVE_HANDLER_NS (60 * TRP_NS_PER_S) /* For a handler that serves no call with a deadline. */
+#define MOVE_SLOW_NS (100 * TRP_NS_PER_MS)  /* Other keys wait this long for a handler. */
+#define MOVE_POLL_NS (2 * TRP_NS_PER_MS)
+#define MOVE_REOPENED_POLL_NS (10 * TRP_NS_PER_MS)
+#define MOVE_REOPENINGS_MAX                                                                        \
+    3u /* New handlers begin in a reopened shard, so a move needs a bound. */
+
+static void move_close(trp_local_t *local, trp_shard_t *shard)
+{
+    shard->state = TRP_SHARD_CLOSING;
+    shard->tenure = 0;
+    shard->reopened_ns = 0;
+    shard->closes_ns = 0;
+    shard->until_ns = trp_dispatcher_now(local->d) + MOVE_CLOSE_NS;
+    trp_shard_wake(local->d, shard, 0);
+}
+
+void trp_move_begin(trp_local_t *local, trp_shard_t *shard)
+{
+    const bool is_leaving = atomic_load(&local->entities->handlers_until_ns) != 0;
+    shard->reopenings_left = is_leaving ? 1 : MOVE_REOPENINGS_MAX;
+    if (shard->state != TRP_SHARD_OPEN) {
+        shard->reopenings_left = 0;
+    }
+    move_close(local, shard);
+}
+
+/* When the oldest handler began that the move must wait for, or TRP_CLOCK_NEVER. A call that is deferred without a hold
+ * may be waiting for mail, so it counts only while the shard can still take some. */
+static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard)
+{
+    const trp_kind_extension_t *extension = &shard->lane->config->extension;
+    const uint64_t now = local->d->now;
+    const uint64_t until_ns = atomic_load(&local->entities->handlers_until_ns);
+    const bool may_serve = shard->reopened_ns != 0 || shard->reopenings_left > 0;
+    uint64_t oldest = TRP_CLOCK_NEVER;
+    if (trp_shard_is_lost(local, shard) || (until_ns != 0 && now >= until_ns) ||
+        (shard->reopened_ns == 0 && now >= shard->until_ns)) {
+        return oldest;
+    }
+    TRP_LIST_FOREACH (link, &shard->entities) {
+        troupe_actor_t *cell = TRP_CONTAINER_OF(link, trp_entity_t, link)->cell;
+        if (trp_clock_add(trp_handler_since(cell), MOVE_HANDLER_NS) > now) {
+            oldest = trp_min(oldest, trp_handler_since(cell));
+        }
+        if (may_serve && extension->deferred_since != NULL) {
+            oldest = trp_min(oldest, extension->deferred_since(cell));
+        }
+    }
+    return oldest;
+}
+
+/* The other keys of the shard have no owner meanwhile. */
+static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
+{
+    const trp_shard_t *shard = entity->shard;
+    const uint64_t now = local->d->now;
+    if (trp_shard_is_lost(local, shard) || trp_instance_is_quiet(local, entity) ||
+        (entity->cell->flags & TRP_CELL_STOPPING) != 0) {
+        return true;
+    }
+    const bool has_work = trp_cell_has_mail(entity->cell) || trp_transaction_is_open(local, entity);
+    if (now + (has_work ? 0 : MOVE_CLOSE_NS - MOVE_WAIT_NS) < shard->until_ns) {
+        return false;
+    }
+    trp_stored_log(entity, TROUPE_LOG_WARN, "entity.move_forced",
+                   has_work ? "it has not worked off its mail in 10 s"
+                            : "it has waited too long for an answer");
+    return true;
+}
+
+static void move_stop_entities(trp_local_t *local, trp_shard_t *shard)
+{
+    troupe_kind_t *kind = shard->lane->config->kind;
+    trp_instance_stop_each(local, shard, move_entity_is_done);
+    if (!trp_list_is_empty(&shard->entities)) {
+        trp_shard_wake(local->d, shard, local->d->now + MOVE_POLL_NS);
+        return;
+    }
+    shard->state = TRP_SHARD_ABSENT;
+    trp_alarm_cancel(local->d, &shard->alarm);
+    pthread_mutex_lock(&kind->entities->mutex);
+    trp_shard_set_add(&kind->closed, shard->number);
+    pthread_mutex_unlock(&kind->entities->mutex);
+    trp_entities_poke(kind->entities);
+}
+
+/* Before it closes again, the shard answers no probes for a while, so that forwarded calls arrive and keep their order. */
+static void move_step_reopened(trp_local_t *local, trp_shard_t *shard, uint64_t oldest_ns)
+{
+    const uint64_t now = local->d->now;
+    TRP_ASSERT(shard->state == TRP_SHARD_OPEN);
+    if (shard->closes_ns == 0 && oldest_ns > shard->reopened_ns) {
+        shard->closes_ns = now + shard->lane->config->extension.linger_ns;
+    }
+    if (shard->closes_ns != 0 && now >= shard->closes_ns) {
+        move_close(local, shard);
+    } else {
+        trp_shard_wake(local->d, shard, now + MOVE_REOPENED_POLL_NS);
+    }
+}
+
+void trp_move_step(trp_local_t *local, trp_shard_t *shard)
+{
+    const uint64_t now = local->d->now;
+    const uint64_t oldest_ns = move_oldest_handler(local, shard);
+    if (shard->reopened_ns != 0) {
+        move_step_reopened(local, shard, oldest_ns);
+        return;
+    }
+    TRP_ASSERT(shard->state == TRP_SHARD_CLOSING && shard->tenure == 0);
+    if (oldest_ns == TRP_CLOCK_NEVER) {
+        move_stop_entities(local, shard);
+        return;
+    }
+    if (shard->reopenings_left > 0 &&
+        now >= trp_max(oldest_ns, shard->until_ns - MOVE_CLOSE_NS) + MOVE_SLOW_NS) {
+        shard->reopenings_left--;
+        shard->state = TRP_SHARD_OPEN;
+        shard->reopened_ns = now;
+        shard->until_ns = 0;
+        trp_shard_begin_tenure(local, shard);
+    }
+    trp_shard_wake(local->d, shard, now + MOVE_POLL_NS);
+}

@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Giving up a shard. Its entities must finish their handlers first, and the other keys should not wait for a slow one:
+ *
+ *     OPEN --> CLOSING --all entities have stopped--> ABSENT
+ *               |   ^
+ *     a handler |   | it has ended
+ *       is slow v   |
+ *             reopened: OPEN, and routers find it by probes (mail/router.h)
+ *
+ * Thread rule: owner dispatcher, outside callbacks. */
+
+#ifndef TROUPE_ENTITY_LANE_MOVE_H
+#define TROUPE_ENTITY_LANE_MOVE_H
+
+#include "entity/local.h"
+
+/* Begins to close a shard that placement gives up. */
+void trp_move_begin(trp_local_t *local, trp_shard_t *shard);
+
+/* Takes the next step for a shard that is closing or reopened, and sets its alarm. */
+void trp_move_step(trp_local_t *local, trp_shard_t *shard);
+
+#endif

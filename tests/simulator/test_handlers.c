@@ -1,0 +1,427 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Handlers that hold their actor: with timers, entries, errors, moves and new versions of a contract. */
+
+#include "load.troupe.h"
+#include "simulator/counter.h"
+
+#define TOPIC "jobs"
+#define ENTRIES 8u
+#define CALLERS 8u
+#define KEY_SIZE 16u
+
+static struct handlers_seen {
+    uint32_t tries;
+    troupe_abort_t how; /* The first try aborts so; 0: it does not. */
+    troupe_err_t error; /* Or it returns this. */
+    uint32_t done[ENTRIES + 1];
+    uint32_t callers;
+    uint32_t calls;
+    uint32_t version; /* For the next node that starts. */
+    bool is_over;
+} seen;
+
+typedef struct waiter {
+    uint64_t count;
+    troupe_ref_t asker;
+    troupe_due_t due;
+} waiter_t;
+
+static troupe_err_t wait_for(troupe_actor_t *self, uint32_t time_ms, troupe_reply_fn then)
+{
+    CHECK_OK(troupe_hold(self, UINT32_MAX));
+    return troupe_sleep(self, time_ms, then, NULL);
+}
+
+static troupe_err_t finish_work(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                void *context TRP_UNUSED)
+{
+    waiter_t *waiter = state;
+    CHECK_ERR(reply->error, TROUPE_ETIMEOUT);
+    troupe_release(self);
+    CHECK_OK(counter_add(self, &waiter->count));
+    if (seen.tries == 1 && seen.how != 0) {
+        troupe_abort(self, seen.how, TROUPE_ETIMEOUT, "the bank is late");
+    }
+    return seen.tries == 1 ? seen.error : TROUPE_OK;
+}
+
+static troupe_err_t waiter_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    if (memchr(message->body, '!', message->size) != NULL) {
+        CHECK_OK(troupe_publish_committed(self, TOPIC, NULL, message->type, message->body,
+                                          message->size));
+    }
+    if (is_command(message, "arm")) {
+        CHECK_OK(troupe_entity_timer_once(self, 1, 100, TROUPE_TYPE_TEXT, "work", 4));
+    } else if (is_command(message, "work")) {
+        seen.tries++;
+        if (scene.kind.is_durable) { /* This must not replace the stored timer yet. */
+            CHECK_OK(troupe_entity_timer_once(self, 1, 3600000, TROUPE_TYPE_TEXT, "get", 3));
+        }
+        return wait_for(self, 15000, finish_work);
+    } else if (is_command(message, "undo") || is_command(message, "deny")) {
+        CHECK_OK(is_command(message, "undo") ? counter_add(self, state) : TROUPE_OK);
+        troupe_abort(self, TROUPE_ABORT_REFUSAL, TROUPE_EREFUSED, NULL);
+        return troupe_ask_refuse(self, message->sender, TROUPE_EREFUSED, "sold out");
+    }
+    return counter_receive(self, state, message);
+}
+
+static const troupe_behavior_t waiter_behavior = {.size = sizeof(troupe_behavior_t),
+                                                  .name = KIND,
+                                                  .state_size = sizeof(waiter_t),
+                                                  .receive = waiter_receive};
+
+static void prepare(uint32_t nodes, bool is_durable)
+{
+    seen = (struct handlers_seen){0};
+    scene_prepare(nodes, is_durable);
+    scene.kind.behavior = &waiter_behavior;
+}
+
+/* ---- timers and errors ----------------------------------------------------------------------- */
+
+static void a_timer_comes_again_unless_its_whole_handler_succeeds(void)
+{
+    enum { SUCCESS, RETURN = TROUPE_ABORT_CRASH + 1, CRASH, STOP };
+    for (uint32_t way = SUCCESS; way <= STOP; way++) {
+        prepare(1, true);
+        seen.how = way < RETURN ? way : 0;
+        seen.error = way == RETURN ? TROUPE_ETIMEOUT : TROUPE_OK;
+        scene_begin();
+        (void)scene_do(0, "a", "arm?");
+        troupe_sim_sleep(scene.sim, 500);
+        if (way >= CRASH) {
+            CHECK_OK((way == CRASH ? troupe_sim_crash : troupe_sim_stop)(scene.sim, 0));
+            troupe_sim_sleep(scene.sim, 14000);
+            REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        }
+        troupe_sim_sleep(scene.sim, 40000);
+        (void)scene_do(0, "a", "stop?");
+        CHECK_EQ_U64(scene_do(0, "a", "get?").count, 1);
+        troupe_sim_sleep(scene.sim, 100);
+        CHECK_EQ_U64(seen.tries, way == SUCCESS ? 1 : 2);
+        scene_end();
+    }
+}
+
+static void check_refusal(uint32_t node, const char *command)
+{
+    troupe_letter_t *letter = NULL;
+    CHECK_ERR(troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"),
+                                      TROUPE_TYPE_TEXT, command, strlen(command), PATIENCE_MS,
+                                      &letter),
+              TROUPE_EREFUSED);
+    CHECK(letter != NULL && troupe_letter_message(letter)->size == 8 &&
+          is_command(troupe_letter_message(letter), "sold out"));
+    troupe_letter_free(&letter);
+}
+
+static void a_refusal_keeps_its_text_and_stores_nothing(void)
+{
+    prepare(2, true);
+    scene_begin();
+    (void)scene_do(0, "a", "add?");
+    for (uint32_t node = 0; node < 2; node++) {
+        troupe_inbox_keep_refusals(scene.inboxes[node]);
+        check_refusal(node, "deny");
+        check_refusal(node, "undo");
+        CHECK_EQ_U64(scene_do(node, "a", "get?").count, 1);
+        scene_check_balance(node);
+    }
+    CHECK_EQ_U64(scene_info(0).started + scene_info(1).started,
+                 3); /* Only a write needs a new load. */
+    scene_end();
+}
+
+static void a_publish_can_wait_for_the_commit(void)
+{
+    troupe_probe_t *probe = NULL;
+    troupe_message_t message;
+    prepare(1, true);
+    scene_begin();
+    REQUIRE_OK(troupe_sim_probe(scene.sim, 0, &probe));
+    CHECK_OK(troupe_probe_subscribe(probe, TOPIC));
+    (void)scene_do(0, "a", "get?");
+    CHECK_OK(troupe_sim_store_delay(scene.sim, 0, 500));
+    scene_tell(0, "a", "add!");
+    scene_tell(0, "a", "fail!");
+    scene_tell(0, "a", "undo!");
+    CHECK_OK(troupe_probe_expect_silence(probe, 400));
+    REQUIRE_OK(troupe_probe_expect(probe, PATIENCE_MS, &message));
+    CHECK(is_command(&message, "add!"));
+    CHECK_OK(troupe_probe_expect_silence(probe, 8000));
+    scene_check_balance(0);
+    scene_end();
+}
+
+static troupe_err_t pass_error(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                               void *context TRP_UNUSED)
+{
+    CHECK_OK(troupe_ask_fail(self, ((waiter_t *)state)->asker, TROUPE_EAGAIN));
+    return reply->error;
+}
+
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    ((waiter_t *)state)->asker = message->sender;
+    return wait_for(self, 0, pass_error);
+}
+
+static void timeouts_of_requests_do_not_stop_an_actor(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .state_size = sizeof(waiter_t), .receive = relay_receive};
+    troupe_ref_t relay;
+    troupe_letter_t *letter = NULL;
+    prepare(1, false);
+    scene_begin();
+    REQUIRE_OK(troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &relay));
+    for (uint32_t i = 0; i < 30; i++) {
+        CHECK_ERR(troupe_inbox_ask(scene.inboxes[0], relay, TROUPE_TYPE_TEXT, "", 0, PATIENCE_MS,
+                                   &letter),
+                  TROUPE_EAGAIN);
+    }
+    scene_end();
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+static troupe_err_t finish_entry(troupe_actor_t *self, void *state,
+                                 const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    if (++seen.tries == 2) {
+        troupe_abort(self, seen.how, TROUPE_ETIMEOUT, NULL);
+    } else {
+        seen.done[((waiter_t *)state)->count]++;
+    }
+    return TROUPE_OK;
+}
+
+typedef struct taker {
+    troupe_actor_t *self;
+    waiter_t *waiter;
+} taker_t;
+
+/* Every third entry needs no wait. */
+static troupe_err_t take_entry(const troupe_entry_t *entry, void *context)
+{
+    const taker_t *taker = context;
+    taker->waiter->count = entry->seq;
+    if (entry->seq % 3 != 0) {
+        return wait_for(taker->self, 100, finish_entry);
+    }
+    if (entry->failures == 0) {
+        troupe_abort(taker->self, TROUPE_ABORT_REFUSAL, TROUPE_EREFUSED, NULL);
+    } else {
+        seen.done[entry->seq]++;
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t consumer_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                  const void *args TRP_UNUSED)
+{
+    const troupe_consumer_options_t options = {
+        .size = sizeof(options), .topic = TOPIC, .name = "all"};
+    return troupe_consumer_spawn(self, &options, NULL);
+}
+
+static troupe_err_t consumer_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
+{
+    CHECK(troupe_consumer_receive(self, message, take_entry, &(taker_t){self, state}));
+    return TROUPE_OK;
+}
+
+static troupe_err_t fill_topic(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    for (uint32_t i = 0; i < ENTRIES; i++) {
+        CHECK_OK(troupe_entity_publish(self, TOPIC, NULL, TROUPE_TYPE_TEXT, "job", 3));
+    }
+    return TROUPE_OK;
+}
+
+static void an_entry_stays_open_until_its_handler_ends(void)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .state_size = sizeof(waiter_t),
+                                               .init = consumer_init,
+                                               .receive = consumer_receive};
+    for (troupe_abort_t how = TROUPE_ABORT_ERROR; how <= TROUPE_ABORT_CRASH; how++) {
+        prepare(1, true);
+        seen.how = how;
+        scene.kind.start = fill_topic;
+        scene_begin();
+        (void)scene_do(0, "a", "get?");
+        REQUIRE_OK(
+            troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &(troupe_ref_t){0}));
+        troupe_sim_sleep(scene.sim, 20000);
+        for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+            CHECK_EQ_U64(seen.done[seq], 1);
+        }
+        scene_check_balance(0);
+        scene_end();
+    }
+}
+
+/* ---- moves ----------------------------------------------------------------------------------- */
+
+/* Finds another key of the same shard. */
+static void find_neighbor(const char *key, char ret_key[KEY_SIZE])
+{
+    uint32_t number = 0;
+    do {
+        (void)snprintf(ret_key, KEY_SIZE, "n%u", number++);
+    } while (trp_shard_of_key(troupe_text_from(ret_key)) !=
+             trp_shard_of_key(troupe_text_from(key)));
+}
+
+/* The new node takes about half of the keys. */
+static void check_move(bool is_durable)
+{
+    enum { KEYS = 12, ROUNDS = 20 };
+    char keys[KEYS][2][KEY_SIZE];
+    answer_t answer = {0};
+    prepare(2, is_durable);
+    scene_begin();
+    scene_stop(1);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        (void)snprintf(keys[i][0], KEY_SIZE, "key%u", i);
+        find_neighbor(keys[i][0], keys[i][1]);
+        (void)scene_do(0, keys[i][1], "add?");
+        scene_tell(0, keys[i][0], "work");
+    }
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    for (uint32_t round = 0; round < ROUNDS; round++) {
+        troupe_sim_sleep(scene.sim, 1000);
+        for (uint32_t i = 0; i < KEYS; i++) {
+            CHECK_OK(scene_ask(round % 2, keys[i][1], "add?", 1000, &answer));
+            CHECK_EQ_U64(answer.count, round + 2);
+        }
+    }
+    for (uint32_t i = 0; i < KEYS; i++) {
+        CHECK_EQ_U64(scene_do(1, keys[i][0], "get?").count, 1);
+    }
+    CHECK_EQ_U64(scene_info(1).shards, scene_info(1).shards_wanted);
+    scene_check_balance(0);
+    scene_check_balance(1);
+    scene_end();
+}
+
+static void a_move_waits_for_a_handler_and_holds_up_no_other_key(void)
+{
+    check_move(false);
+    check_move(true);
+}
+
+/* ---- versions -------------------------------------------------------------------------------- */
+
+static troupe_err_t finish_call(troupe_actor_t *self, void *state,
+                                const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    waiter_t *waiter = state;
+    troupe_release(self);
+    CHECK_OK(counter_add(self, &waiter->count));
+    return load_mirror_echo_reply(troupe_call_due(self, waiter->due),
+                                  &(load_number_t){.value = (int64_t)waiter->count});
+}
+
+static troupe_err_t serve_slowly(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                 const load_number_t *time_ms)
+{
+    CHECK_OK(troupe_call_defer(call, &((waiter_t *)state)->due));
+    return wait_for(self, (uint32_t)time_ms->value, finish_call);
+}
+
+static const troupe_service_t *next_version(void)
+{
+    static troupe_service_t service;
+    static uint8_t description[1024];
+    const troupe_service_t *const services[] = {&service};
+    const troupe_contract_t contract = {.services = services, .service_len = 1};
+    service = load_mirror_service;
+    service.revision++;
+    service.description = description;
+    CHECK_OK(troupe_contract_describe(&contract, description, sizeof(description),
+                                      &service.description_size));
+    service.hash = troupe_description_hash(description, service.description_size);
+    CHECK(service.hash != load_mirror_service.hash);
+    return &service;
+}
+
+/* Node 0 only calls. */
+static troupe_err_t start_service(uint32_t index, troupe_node_t *node, void *user TRP_UNUSED)
+{
+    static const load_mirror_methods_t methods = {.echo = serve_slowly};
+    const troupe_serve_options_t options = {.size = sizeof(options), .kind = &scene.kind};
+    troupe_servant_t servant = load_mirror_servant(&methods, &waiter_behavior);
+    servant.service = seen.version == 2 ? next_version() : servant.service;
+    CHECK_OK(troupe_inbox_open(node, NULL, &scene.inboxes[index]));
+    return index > 0 ? troupe_serve(node, &servant, &options, &(troupe_ref_t){0}) : TROUPE_OK;
+}
+
+/* Callers come in pairs with keys of one shard. In every other pair, one makes slow calls. */
+static void keep_calling(troupe_node_t *node, void *user TRP_UNUSED)
+{
+    const uint32_t number = seen.callers++;
+    const troupe_proxy_options_t to = {.size = sizeof(to), .service = &load_mirror_service};
+    const load_number_t time_ms = {.value = number % 4 == 0 ? 2500 : 40};
+    char keys[2][KEY_SIZE];
+    troupe_proxy_t *proxy = NULL;
+    (void)snprintf(keys[0], KEY_SIZE, "key%u", number / 2);
+    find_neighbor(keys[0], keys[1]);
+    const troupe_call_options_t options = {.size = sizeof(options),
+                                           .key = troupe_text_from(keys[number % 2])};
+    CHECK_OK(troupe_proxy_open(node, &to, &proxy));
+    for (uint64_t count = 1; !seen.is_over; count++, seen.calls++) {
+        troupe_result_t result = TROUPE_RESULT_INIT;
+        CHECK_OK(load_mirror_echo(proxy, &time_ms, &options, &result));
+        const load_number_t *reply = load_mirror_echo_result(&result);
+        seen.is_over |= reply == NULL;
+        CHECK(reply == NULL || (uint64_t)reply->value == count);
+        troupe_result_free(&result);
+    }
+    troupe_proxy_close(&proxy);
+    seen.callers--;
+}
+
+static void a_compatible_version_is_deployed_and_rolled_back_without_a_failed_call(void)
+{
+    prepare(4, true);
+    scene.options.on_start = start_service;
+    scene_begin();
+    for (uint32_t i = 0; i < CALLERS; i++) {
+        CHECK_OK(troupe_sim_thread(scene.sim, 0, keep_calling, NULL));
+    }
+    for (seen.version = 2; seen.version > 0; seen.version--) {
+        for (uint32_t node = 1; node < 4; node++) {
+            troupe_sim_sleep(scene.sim, 2000);
+            scene_stop(node);
+            REQUIRE_OK(troupe_sim_start_all(scene.sim));
+        }
+    }
+    seen.is_over = true;
+    while (seen.callers > 0) {
+        troupe_sim_sleep(scene.sim, 100);
+    }
+    CHECK_GT_U64(seen.calls, 500);
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_timer_comes_again_unless_its_whole_handler_succeeds),
+    CHECK_CASE(a_refusal_keeps_its_text_and_stores_nothing),
+    CHECK_CASE(a_publish_can_wait_for_the_commit),
+    CHECK_CASE(timeouts_of_requests_do_not_stop_an_actor),
+    CHECK_CASE(an_entry_stays_open_until_its_handler_ends),
+    CHECK_CASE(a_move_waits_for_a_handler_and_holds_up_no_other_key),
+    CHECK_CASE(a_compatible_version_is_deployed_and_rolled_back_without_a_failed_call),
+};
+
+CHECK_MAIN("simulator.handlers", cases)
