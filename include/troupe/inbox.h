@@ -130,6 +130,10 @@ TROUPE_API troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_beha
 TROUPE_API troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path,
                                            troupe_ref_t *ret_ref);
 
+/* For an inbox that only sends and asks: from now on it discards its mail, which counts as handled. Call it before
+ * the first send. Since 0.4. */
+TROUPE_API void troupe_inbox_discard_mail(troupe_inbox_t *inbox);
+
 TROUPE_END_DECLS
 
 #endif

@@ -53,7 +53,7 @@ TROUPE_API troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t
 
 /* As troupe_publish_with, to a zero-terminated name. A stateful entity's publish leaves as its tells do: after its writes
  * are committed, and not at all if the callback fails. Any other actor publishes at once. For an object type, `body`
- * points to the object, which stays the caller's, `size` is ignored, and headers are EINVAL. Since 0.4. */
+ * points to the object, which stays the caller's, and `size` is ignored. Since 0.4. */
 TROUPE_API troupe_err_t troupe_publish_committed(troupe_actor_t *self, const char *topic,
                                                  const troupe_publish_options_t *options,
                                                  troupe_type_t type, const void *body, size_t size);

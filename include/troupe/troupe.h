@@ -41,9 +41,11 @@
 #include <troupe/log.h>
 #include <troupe/lookup.h>
 #include <troupe/main.h>
+#include <troupe/meter.h>
 #include <troupe/monitor.h>
 #include <troupe/node.h>
 #include <troupe/node_options.h>
+#include <troupe/object.h>
 #include <troupe/offload.h>
 #include <troupe/protocol.h>
 #include <troupe/publish.h>

@@ -19,7 +19,7 @@ NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write
 
 SUBJECTS = {
     "Nodes": "node node_options config settings main cluster lookup",
-    "Actors": "actor ref type ask abort timer offload router",
+    "Actors": "actor ref type object ask abort timer offload router",
     "Topics": "pubsub publish history",
     "Threads": "inbox topics",
     "Entities": "entity durable lease store",
@@ -28,7 +28,7 @@ SUBJECTS = {
     "Gateways": "gateway session client framing tls send audience websocket traffic",
     "Protocols": "protocol handler attribute",
     "Hub": "hub hub_request hub_broadcast hub_expose hub_presence hub_client hub_kit backplane redis",
-    "Monitoring": "monitor stats events log",
+    "Monitoring": "monitor meter stats events log",
     "Testing": "testkit",
     "Errors and versions": "error version api",
 }

@@ -15,6 +15,7 @@
 #include <troupe/type.h>
 
 #include "base/attr.h"
+#include "base/bytes.h"
 #include "base/view.h"
 
 /* ---- the depot ------------------------------------------------------------------------------- */
@@ -139,6 +140,7 @@ struct troupe_body {
     _Atomic uint32_t refs;
     uint16_t type;
     bool is_object;     /* `object` holds the value, and `free_object` frees it. */
+    bool has_headers;   /* Objects only: `data` holds their size as a u16, and the headers. */
     trp_depot_t *depot; /* The depot that is charged. */
     size_t size;        /* Bytes of `data`; 0 for objects. */
     size_t charge;      /* Bytes charged. */
@@ -170,6 +172,9 @@ static inline const uint8_t *trp_body_bytes(const trp_body_t *body)
 
 static inline trp_view_t trp_body_headers(const trp_body_t *body)
 {
+    if (body->has_headers) {
+        return trp_view_make(body->data + sizeof(uint16_t), trp_load_le16(body->data));
+    }
     return body->is_object || body->headers_size == 0
                ? trp_view_make(NULL, 0)
                : trp_view_make(body->data + body->size, body->headers_size);

@@ -41,6 +41,7 @@ typedef struct trp_monitor_addition {
     struct trp_monitor_addition *_Atomic next; /* The series of a family follow each other. */
     troupe_ready_fn check;                     /* NULL: it is a metric. */
     troupe_metric_fn read;
+    struct troupe_meter *meter; /* In place of `read`. Owned. */
     void *user;
     char name[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
     char label[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
