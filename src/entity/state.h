@@ -211,6 +211,8 @@ struct trp_entities {
     _Atomic uint32_t routes_waiting;              /* Of all dispatchers. */
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */
     _Atomic uint64_t gone[TRP_ENTITIES_GONE_LEN]; /* The last members that went down; a ring. */
+    _Atomic uint64_t
+        left[TRP_ENTITIES_GONE_LEN]; /* The same, with 0 for each that did not leave in order. */
     troupe_kind_t *kinds[TRP_KINDS_MAX];
     _Atomic uint16_t kinds_by_id[4 * TRP_KINDS_MAX]; /* Indexes + 1, with linear probing. */
     pthread_mutex_t relay_mutex;

@@ -358,6 +358,10 @@ void trp_placement_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
         trp_peer_lease_on_down(entities, peer, trp_clock_now());
     }
     if (is_gone) {
+        atomic_store(&entities->left[entities->gone_len % TRP_ENTITIES_GONE_LEN],
+                     peer->state == TROUPE_MEMBER_LEAVING || peer->state == TROUPE_MEMBER_EXITING
+                         ? member->uid
+                         : 0);
         atomic_store(&entities->gone[entities->gone_len++ % TRP_ENTITIES_GONE_LEN], member->uid);
         trp_peers_remove(entities, peer);
     } else {

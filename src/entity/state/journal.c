@@ -61,6 +61,16 @@ bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node)
     return trp_entities_is_gone(trp_local_of(self->dispatcher)->entities, node);
 }
 
+bool trp_journal_has_left(const troupe_actor_t *self, uint64_t node)
+{
+    const trp_entities_t *entities = trp_local_of(self->dispatcher)->entities;
+    bool has_left = false;
+    for (size_t i = 0; i < TRP_ENTITIES_GONE_LEN && !has_left; i++) {
+        has_left = atomic_load(&entities->left[i]) == node;
+    }
+    return has_left;
+}
+
 bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node)
 {
     const trp_entities_t *entities = trp_local_of(self->dispatcher)->entities;

@@ -20,6 +20,8 @@ bool trp_journal_is_full(const troupe_actor_t *self);
 
 /* Whether the node is one of the last members that went down. */
 bool trp_journal_is_gone(const troupe_actor_t *self, uint64_t node);
+/* Whether such a member had announced that it leaves. */
+bool trp_journal_has_left(const troupe_actor_t *self, uint64_t node);
 
 /* Whether the node is this one, or a peer that is not known to have ended. */
 bool trp_journal_is_alive(const troupe_actor_t *self, uint64_t node);
