@@ -80,6 +80,7 @@ typedef struct trp_runtime_core {
     void (*on_unused)(troupe_node_t *node);
     _Atomic uint32_t retired_next;
     trp_node_cleanup_t *_Atomic retired[TRP_RETIRED_LEN];
+    trp_log_limit_t local_log_limit; /* For objects that cannot leave the node. */
 } trp_runtime_core_t;
 
 static inline trp_runtime_core_t *trp_runtime_core(const trp_runtime_t *runtime)

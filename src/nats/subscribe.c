@@ -5,7 +5,10 @@
 
 #include <troupe/contract.h>
 
+#include <troupe/typed.h>
+
 #include "base/memory.h"
+#include "base/text.h"
 #include "contract/value.h"
 #include "nats/state.h"
 #include "pubsub/publish/group.h"
@@ -367,13 +370,22 @@ bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *m
         return true;
     }
     const trp_type_t *type = trp_types_at(client->self->dispatcher->types, message->type.id);
-    if (type == NULL || type->layout == NULL ||
-        (type->encode == NULL && type->fixed_size != type->layout->size) ||
-        trp_layout_write_json(type->layout, message->body, json) != TROUPE_OK) {
+    if (type == NULL || type->layout == NULL) {
         return false;
     }
+    /* A C++ program that was built with release 0.3 keeps the message packed. */
+    const bool is_packed = type->encode == NULL && type->fixed_size != type->layout->size;
+    void *copy = NULL;
+    troupe_err_t err = is_packed
+                           ? troupe_layout_unpack_copy(type->layout, message->body, message->size,
+                                                       TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
+                           : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = trp_layout_write_json(type->layout, is_packed ? copy : message->body, json);
+    }
+    troupe_layout_free(copy);
     *ret_body = trp_buf_view(json);
-    return true;
+    return err == TROUPE_OK;
 }
 
 static troupe_drop_t subscribe_send(trp_nats_client_t *client, subscription_t *subscription,
@@ -429,6 +441,11 @@ static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
     trp_buf_t json;
     troupe_drop_t reason = TROUPE_DROP_NO_MEMORY;
     if (!trp_nats_body_of(client, message, &json, &out.body)) {
+        char text[TROUPE_EVENT_TEXT_SIZE];
+        TRP_LOG_LIMITED(d->runtime->log, &client->shard->log_limit, d->now, TROUPE_LOG_GATEWAY,
+                        TROUPE_LOG_WARN, "nats.no_json", "type=%s subject=%s",
+                        trp_types_at(d->types, message->type.id)->name,
+                        trp_text_escape(text, sizeof(text), subject.data, subject.size));
         reason = TROUPE_DROP_UNKNOWN_TYPE;
     } else if (out.reply.size == 0 || subscribe_remember(client, out.reply, message->sender)) {
         reason = subscribe_send(client, subscription, &out);

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "actor/api/object.h"
 #include "base/bytes.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
@@ -162,11 +163,18 @@ static bool pubsub_hooks_body(trp_dispatcher_t *d, const trp_link_topic_in_t *in
 {
     what->data = in->body.data;
     what->size = (uint32_t)(in->shared != NULL ? in->shared->size : in->body.size);
-    if (in->shared != NULL && (in->trailer.headers.size == 0 || in->shared->is_object)) {
+    if (in->shared != NULL && in->trailer.headers.size == 0) {
         what->shared = trp_body_ref(in->shared);
         return true;
     }
     what->headers = in->trailer.headers;
+    if (in->shared != NULL &&
+        in->shared->is_object) { /* Other dispatchers share it, so it takes no headers. */
+        what->size = (uint32_t)in->body.size;
+        const bool is_copied = trp_publication_share(d, what);
+        what->size = 0;
+        return is_copied && trp_object_from_bytes(d->runtime, &what->shared) == TROUPE_OK;
+    }
     return trp_publication_fit(d, what);
 }
 

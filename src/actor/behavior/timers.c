@@ -7,6 +7,7 @@
 
 #include <troupe/timer.h>
 
+#include "actor/api/object.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
@@ -26,6 +27,7 @@ typedef struct trp_actor_timer {
     uint64_t due_ns;
     bool is_queued; /* A firing is in the mailbox, so further ones are skipped. */
     troupe_type_t type;
+    trp_body_t *object; /* Not NULL: `body` holds this pointer. */
     size_t size;
     unsigned char body[];
 } trp_actor_timer_t;
@@ -47,6 +49,7 @@ static void timer_end(trp_dispatcher_t *d, trp_actor_timer_t *timer)
 {
     trp_alarm_cancel(d, &timer->alarm);
     trp_table_remove(&timer->cell->extra->timers, &timer->entry);
+    trp_body_unref(timer->object);
     trp_free(timer);
 }
 
@@ -66,6 +69,10 @@ static trp_message_t *firing_new(trp_dispatcher_t *d, const trp_actor_timer_t *t
     trp_message_extension(message)[1] = timer->turn;
     if (timer->size > 0) {
         memcpy(trp_message_payload(message), timer->body, timer->size);
+    }
+    if (timer->object != NULL) {
+        message->flags |= TRP_MESSAGE_SHARED;
+        message->size = trp_body_weight(trp_body_ref(timer->object));
     }
     return message;
 }
@@ -122,10 +129,10 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
 static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    if (!trp_types_fits(d->types, type, size)) {
+    if (size != TROUPE_SIZE_OBJECT && !trp_types_fits(d->types, type, size)) {
         return trp_types_check(d->types, type, size);
     }
-    if (size > TIMER_SIZE_MAX) {
+    if (size != TROUPE_SIZE_OBJECT && size > TIMER_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
     return (self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending ? TROUPE_ESTOPPED
@@ -147,12 +154,18 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     if (err == TROUPE_OK && body == NULL && spec.size > 0) {
         err = TROUPE_EINVAL;
     }
+    if (err == TROUPE_OK && spec.size == TROUPE_SIZE_OBJECT) {
+        err = trp_object_copy(d->runtime, spec.type, body, trp_view_make(NULL, 0), &spec.object);
+        body = (const void *)&spec.object;
+        spec.size = sizeof(trp_body_t *);
+    }
     if (err != TROUPE_OK) {
         return err;
     }
     trp_extra_t *extra = trp_extra_get(self);
     trp_actor_timer_t *timer = trp_alloc(sizeof(*timer) + spec.size);
     if (extra == NULL || timer == NULL) {
+        trp_body_unref(spec.object);
         trp_free(timer);
         return TROUPE_ENOMEM;
     }
@@ -166,6 +179,7 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t spec, co
     }
     err = timer_enter(d, extra, timer);
     if (err != TROUPE_OK) {
+        trp_body_unref(spec.object);
         trp_free(timer);
         return err;
     }

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/object.h"
 #include "actor/api/stats.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
@@ -121,10 +122,82 @@ static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_lette
     return err;
 }
 
+static troupe_err_t send_count_invalid(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                                       troupe_err_t err)
+{
+    troupe_drop_t reason = err == TROUPE_ETOOBIG ? TROUPE_DROP_OVERSIZE
+                           : err == TROUPE_ETYPE ? TROUPE_DROP_UNKNOWN_TYPE
+                                                 : TROUPE_DROP_BAD_BODY;
+    trp_drop_new(d, TRP_MADE, reason, spec->to, troupe_ref_none(), spec->type.id);
+    return err;
+}
+
+troupe_err_t trp_send_copy_object(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                                  trp_view_t headers, trp_body_t **ret_body)
+{
+    const troupe_err_t err = trp_object_copy(d->runtime, spec->type, spec->body, headers, ret_body);
+    if (err == TROUPE_OK) {
+        return TROUPE_OK;
+    }
+    return err == TROUPE_EOVERLOAD ? send_refused(d) : send_count_invalid(d, spec, err);
+}
+
+/* `shared` is NULL, or stands for the body. */
+static TRP_ALWAYS_INLINE troupe_err_t send_with_deadline(trp_dispatcher_t *d,
+                                                         const trp_letter_spec_t *spec,
+                                                         trp_body_t *shared,
+                                                         trp_deadline_t deadline)
+{
+    const troupe_ref_t sender = trp_dispatcher_ref(d, spec->sender);
+    if (spec->to.node != d->uid) {
+        const trp_outgoing_t out = {.to = spec->to,
+                                    .sender = sender,
+                                    .data = spec->body,
+                                    .size = spec->size,
+                                    .shared = shared,
+                                    .type = spec->type.id,
+                                    .deadline = deadline};
+        return send_remote(d, &out);
+    }
+    const trp_incoming_t in = {.target = spec->to.id,
+                               .sender = sender,
+                               .data = spec->body,
+                               .size = spec->size,
+                               .shared = shared,
+                               .type = spec->type.id,
+                               .deadline = deadline};
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    if (message == NULL) {
+        return send_refused(d);
+    }
+    send_spend(d, message->size);
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    trp_route(d, message);
+    return TROUPE_OK;
+}
+
+/* For a body that is no valid bytes. */
+static TRP_NOINLINE troupe_err_t send_object(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                                             trp_deadline_t deadline)
+{
+    if (spec->size != TROUPE_SIZE_OBJECT) {
+        return trp_send_invalid(d, spec);
+    }
+    const trp_letter_spec_t empty = {spec->to, spec->sender, spec->type, NULL, 0};
+    trp_body_t *body = NULL;
+    troupe_err_t err = trp_send_copy_object(d, spec, trp_view_make(NULL, 0), &body);
+    if (err == TROUPE_OK) {
+        err = deadline != 0 ? send_with_deadline(d, &empty, body, deadline)
+                            : trp_send_shared(d, spec->to, spec->sender, body);
+    }
+    trp_body_unref(body);
+    return err;
+}
+
 TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
-        return trp_send_invalid(d, spec);
+        return send_object(d, spec, 0);
     }
     bool is_deferred = trp_send_must_defer(d, spec->sender);
     if (TRP_UNLIKELY(spec->to.node != d->uid || is_deferred)) {
@@ -160,34 +233,13 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
 TRP_NOINLINE troupe_err_t trp_send_question(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
                                             trp_deadline_t deadline)
 {
-    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec) ||
-                     trp_send_must_defer(d, spec->sender))) {
+    if (TRP_UNLIKELY(trp_send_must_defer(d, spec->sender))) {
         return trp_send(d, spec);
     }
-    const troupe_ref_t sender = trp_dispatcher_ref(d, spec->sender);
-    if (spec->to.node != d->uid) {
-        const trp_outgoing_t out = {.to = spec->to,
-                                    .sender = sender,
-                                    .data = spec->body,
-                                    .size = spec->size,
-                                    .type = spec->type.id,
-                                    .deadline = deadline};
-        return send_remote(d, &out);
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
+        return send_object(d, spec, deadline);
     }
-    const trp_incoming_t in = {.target = spec->to.id,
-                               .sender = sender,
-                               .data = spec->body,
-                               .size = spec->size,
-                               .type = spec->type.id,
-                               .deadline = deadline};
-    trp_message_t *message = trp_incoming_cell(d, &in, false);
-    if (message == NULL) {
-        return send_refused(d);
-    }
-    send_spend(d, spec->size);
-    trp_balance_enter(d, TRP_USER, TRP_MADE);
-    trp_route(d, message);
-    return TROUPE_OK;
+    return send_with_deadline(d, spec, NULL, deadline);
 }
 
 void trp_send_state_change(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
@@ -216,11 +268,7 @@ TRP_NOINLINE troupe_err_t trp_send_invalid(trp_dispatcher_t *d, const trp_letter
     troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
     err = err == TROUPE_OK && spec_lacks_body(spec) ? TROUPE_EINVAL : err;
     TRP_ASSERT(err != TROUPE_OK);
-    troupe_drop_t reason = err == TROUPE_ETOOBIG ? TROUPE_DROP_OVERSIZE
-                           : err == TROUPE_ETYPE ? TROUPE_DROP_UNKNOWN_TYPE
-                                                 : TROUPE_DROP_BAD_BODY;
-    trp_drop_new(d, TRP_MADE, reason, spec->to, troupe_ref_none(), spec->type.id);
-    return err;
+    return send_count_invalid(d, spec, err);
 }
 
 TRP_NOINLINE troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
@@ -449,7 +497,9 @@ troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type, const 
         return TROUPE_EINVAL;
     }
     if (!trp_types_fits(d->types, type, size)) {
-        return trp_types_check(d->types, type, size);
+        return size == TROUPE_SIZE_OBJECT
+                   ? trp_object_copy(d->runtime, type, data, trp_view_make(NULL, 0), ret_body)
+                   : trp_types_check(d->types, type, size);
     }
     trp_body_t *body = trp_body_copy(d->runtime->depot, type.id, data, size);
     if (body == NULL) {

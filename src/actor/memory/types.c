@@ -5,6 +5,7 @@
 
 #include <troupe/events.h>
 
+#include "actor/api/object.h"
 #include "actor/api/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -78,13 +79,54 @@ static troupe_err_t options_check(const troupe_type_options_t *options)
     return TROUPE_OK;
 }
 
-static bool type_equals(const trp_type_t *type, const troupe_type_options_t *options,
-                        size_t size_max)
+static size_t options_size_max(const troupe_type_options_t *options)
 {
-    return type->version == options->version && type->size_max == size_max &&
-           type->fixed_size == options->fixed_size && type->encode == options->encode &&
-           type->decode == options->decode && type->free_object == options->free_object &&
-           type->layout == options->layout && type->weigh == options->weigh;
+    const size_t size_max = options->size_max == 0 ? TROUPE_BODY_SIZE_MAX : options->size_max;
+    return options->fixed_size == 0 ? size_max : options->fixed_size;
+}
+
+/* Each shared object may have its own copy of a contract's tables. */
+static bool layout_equals(const troupe_layout_t *a, const troupe_layout_t *b)
+{
+    if (a == b || a == NULL || b == NULL) {
+        return a == b;
+    }
+    bool is_equal =
+        a->hash != 0 && a->hash == b->hash && a->size == b->size && a->field_len == b->field_len;
+    for (uint32_t i = 0; is_equal && i < a->field_len; i++) {
+        is_equal = a->fields[i].offset == b->fields[i].offset;
+    }
+    return is_equal;
+}
+
+/* A layout defines the encoding, so its codecs are interchangeable. */
+static bool type_equals(const trp_type_t *type, const troupe_type_options_t *options)
+{
+    return type->version == options->version && type->size_max == options_size_max(options) &&
+           type->fixed_size == options->fixed_size && type->free_object == options->free_object &&
+           type->weigh == options->weigh && layout_equals(type->layout, options->layout) &&
+           (type->layout != NULL ||
+            (type->encode == options->encode && type->decode == options->decode));
+}
+
+static const trp_type_t *type_of_node(troupe_node_t *node, troupe_type_t type)
+{
+    return node != NULL ? trp_types_at(&trp_node_runtime(node)->types, type.id) : NULL;
+}
+
+bool troupe_type_matches(troupe_node_t *node, troupe_type_t type,
+                         const troupe_type_options_t *options)
+{
+    const trp_type_t *found = type_of_node(node, type);
+    options = TRP_SIZED_READ(options);
+    return found != NULL && !found->is_local && options != NULL && options->name != NULL &&
+           strcmp(found->name, options->name) == 0 && type_equals(found, options);
+}
+
+const troupe_layout_t *troupe_type_layout(troupe_node_t *node, troupe_type_t type)
+{
+    const trp_type_t *found = type_of_node(node, type);
+    return found != NULL ? found->layout : NULL;
 }
 
 static trp_type_t *type_new(const troupe_type_options_t *options, size_t size_max)
@@ -143,9 +185,7 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
     if (err != TROUPE_OK) {
         return err;
     }
-    size_t size_max = options->size_max == 0 ? TROUPE_BODY_SIZE_MAX : options->size_max;
-    size_max = options->fixed_size == 0 ? size_max : options->fixed_size;
-    trp_type_t *type = type_new(options, size_max);
+    trp_type_t *type = type_new(options, options_size_max(options));
     if (type == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -155,7 +195,7 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
     if (found == NULL) {
         err = types_add(types, type);
         found = &type->entry;
-    } else if (!type_equals(TRP_CONTAINER_OF(found, trp_type_t, entry), options, size_max)) {
+    } else if (!type_equals(TRP_CONTAINER_OF(found, trp_type_t, entry), options)) {
         err = TROUPE_EEXIST;
     }
     pthread_mutex_unlock(&types->mutex);

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/object.h"
 #include "actor/flow/notice.h"
 #include "actor/threads/post.h"
 #include "base/assert.h"
@@ -106,7 +107,9 @@ typedef struct remote_request {
 static void remote_end(const trp_runtime_t *runtime, const remote_request_t *request)
 {
     if (request->reservation != NULL) {
-        runtime->remote.vacate(request->reservation, request->body->size);
+        runtime->remote.vacate(request->reservation, request->body->is_object
+                                                         ? trp_body_weight(request->body)
+                                                         : request->body->size);
     }
     trp_body_unref(request->body);
 }
@@ -221,7 +224,7 @@ static TRP_NOINLINE troupe_err_t external_send(trp_runtime_t *runtime,
         (!troupe_ref_is_none(letter->from) && letter->from.node != runtime->uid)) {
         return TROUPE_EINVAL;
     }
-    if (!trp_types_fits(&runtime->types, letter->type, letter->size)) {
+    if (!trp_types_fits(&runtime->types, letter->type, letter->size) && letter->shared == NULL) {
         return trp_types_check(&runtime->types, letter->type, letter->size);
     }
     bool is_local = letter->to.node == runtime->uid;
@@ -267,11 +270,28 @@ troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter
     return external_send(runtime, letter, false);
 }
 
+static TRP_NOINLINE troupe_err_t external_tell_object(const trp_external_tell_t *tell)
+{
+    trp_external_letter_t letter = tell->letter;
+    troupe_err_t err = trp_runtime_is_inherited(tell->runtime)
+                           ? TROUPE_EINVAL
+                           : trp_object_copy(tell->runtime, letter.type, letter.body,
+                                             trp_view_make(NULL, 0), &letter.shared);
+    if (err == TROUPE_OK) {
+        letter.size = trp_body_weight(letter.shared);
+        err = external_send(tell->runtime, &letter, tell->is_reply);
+        trp_body_unref(letter.shared);
+    }
+    return err;
+}
+
 troupe_err_t trp_external_tell(void *context, uint64_t deadline_ns)
 {
     trp_external_tell_t *tell = context;
     tell->letter.deadline_ns = deadline_ns;
-    return external_send(tell->runtime, &tell->letter, tell->is_reply);
+    return TRP_UNLIKELY(tell->letter.size == TROUPE_SIZE_OBJECT)
+               ? external_tell_object(tell)
+               : external_send(tell->runtime, &tell->letter, tell->is_reply);
 }
 
 bool trp_external_has_space(trp_runtime_t *runtime, const trp_external_letter_t *letter)

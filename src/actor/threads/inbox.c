@@ -13,6 +13,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "actor/api/object.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -43,6 +44,7 @@ struct troupe_inbox {
     trp_handle_t handle;      /* All users together hold a reference. */
     bool is_stopped;          /* The actor is gone. */
     bool is_signaled;
+    bool discards_mail;
     bool waits_on_link; /* A reader sleeps on the link instead of `fd`. */
     int fd;
     trp_runtime_t *runtime; /* A reference, as long as there are users. */
@@ -217,7 +219,9 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    if (!trp_mutex_lock_soon(&inbox_of(state)->queue.mutex)) {
+    if (TRP_UNLIKELY(inbox_of(state)->discards_mail)) {
+        (void)!troupe_reply_error(self, TROUPE_EREFUSED);
+    } else if (!trp_mutex_lock_soon(&inbox_of(state)->queue.mutex)) {
         trp_message_t *unread = trp_message_detach(d);
         unread->next = NULL;
         trp_mailbox_prepend(d, self, unread, unread);
@@ -761,7 +765,7 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
     if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
-    if (!trp_types_fits(&runtime->types, type, size)) {
+    if (!trp_types_fits(&runtime->types, type, size) && size != TROUPE_SIZE_OBJECT) {
         return trp_types_check(&runtime->types, type, size);
     }
     trp_letter_spec_t question = {to, 0, type, body, size};
@@ -785,5 +789,12 @@ void troupe_inbox_keep_refusals(troupe_inbox_t *inbox)
 {
     if (inbox != NULL) {
         inbox->handle.keeps_refusals = true;
+    }
+}
+
+void troupe_inbox_discard_mail(troupe_inbox_t *inbox)
+{
+    if (inbox != NULL) {
+        inbox->discards_mail = true;
     }
 }

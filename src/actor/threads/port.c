@@ -1,6 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
+#include "actor/api/object.h"
 #include "actor/threads/external_send.h"
 #include "base/memory.h"
 
@@ -61,6 +62,7 @@ troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t
     trp_external_tell_t tell = {port->runtime, {to, from, type, body, size, 0, NULL}, false};
     troupe_err_t err = trp_handle_try(&port->handle, timeout_ms, trp_external_tell, &tell);
     if (TRP_UNLIKELY(err == TROUPE_EFULL) && port->publisher != NULL) {
+        tell.letter.size = size != TROUPE_SIZE_OBJECT ? size : 0;
         port->hooks->refused(port->publisher, &tell.letter);
     }
     return err;

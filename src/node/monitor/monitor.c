@@ -5,6 +5,7 @@
 
 #include "node/monitor/monitor.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/memory.h"
@@ -12,6 +13,7 @@
 #include "base/text.h"
 #include "base/tsan.h"
 #include "node/monitor/cluster_view.h"
+#include "node/monitor/meter.h"
 #include "node/monitor/report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/state.h"
@@ -61,6 +63,7 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
     for (trp_monitor_addition_t *next = monitor->additions; next != NULL;) {
         trp_monitor_addition_t *addition = next;
         next = addition->next;
+        trp_free(addition->meter);
         trp_free(addition);
     }
     for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
@@ -97,9 +100,20 @@ static bool name_is_good(const char *name)
            name[strspn(name, letters)] == '\0' && name[0] > '9' && strncmp(name, "__", 2) != 0;
 }
 
-/* The link at which the addition belongs: behind its family, or at the end. */
+static bool meter_is_alike(const troupe_meter_t *a, const troupe_meter_t *b)
+{
+    if (a == NULL || b == NULL) {
+        return a == b;
+    }
+    return a->bound_len == b->bound_len &&
+           memcmp(a->bounds, b->bounds, a->bound_len * sizeof(double)) == 0;
+}
+
+/* The link at which the addition belongs: behind its family, or at the end. If its meter exists already, the result is
+ * EEXIST, and that meter replaces `*meter`. */
 static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_addition_t *addition,
-                                   trp_monitor_addition_t *_Atomic **ret_link)
+                                   trp_monitor_addition_t *_Atomic **ret_link,
+                                   troupe_meter_t **meter)
 {
     trp_monitor_addition_t *_Atomic *end = &monitor->additions;
     trp_monitor_addition_t *_Atomic *family_end = NULL;
@@ -111,7 +125,15 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
             strcmp(other->name, addition->name) != 0) {
             continue;
         }
-        if (strcmp(other->label, addition->label) == 0 &&
+        if (!meter_is_alike(other->meter, *meter)) {
+            return TROUPE_EEXIST;
+        }
+        if (*meter != NULL &&
+            memcmp(other->meter->labels, (*meter)->labels, sizeof((*meter)->labels)) == 0) {
+            *meter = other->meter;
+            return TROUPE_EEXIST;
+        }
+        if (*meter == NULL && strcmp(other->label, addition->label) == 0 &&
             strcmp(other->label_value, addition->label_value) == 0) {
             return TROUPE_EEXIST;
         }
@@ -122,7 +144,7 @@ static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_add
 }
 
 static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *metric,
-                                 troupe_ready_fn check)
+                                 troupe_ready_fn check, troupe_meter_t **meter)
 {
     trp_monitor_t *monitor = trp_node_of(node)->monitor;
     trp_monitor_addition_t *_Atomic *link = NULL;
@@ -132,6 +154,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
         return TROUPE_ENOMEM;
     }
     addition->check = check;
+    addition->meter = *meter;
     addition->read = metric->read;
     addition->user = metric->user;
     memcpy(addition->help, metric->help, help_size);
@@ -142,7 +165,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
                             metric->label_value);
     }
     pthread_mutex_lock(&monitor->mutex);
-    troupe_err_t err = addition_place(monitor, addition, &link);
+    troupe_err_t err = addition_place(monitor, addition, &link, meter);
     if (err == TROUPE_OK) {
         addition->next = *link;
         trp_tsan_give(addition);
@@ -162,15 +185,21 @@ troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, tro
         !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX)) {
         return TROUPE_EINVAL;
     }
-    return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check);
+    return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check,
+                        &(troupe_meter_t *){NULL});
+}
+
+static bool family_is_good(const char *name, const char *help)
+{
+    return name_is_good(name) && strncmp(name, "troupe_", strlen("troupe_")) != 0 &&
+           text_is_good(help, SIZE_MAX);
 }
 
 troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
 {
     metric = TRP_SIZED_READ(metric);
     if (!trp_node_is_usable(node) || metric == NULL || metric->read == NULL ||
-        !name_is_good(metric->name) || strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
-        !text_is_good(metric->help, SIZE_MAX)) {
+        !family_is_good(metric->name, metric->help)) {
         return TROUPE_EINVAL;
     }
     if (metric->label != NULL &&
@@ -178,5 +207,88 @@ troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_
          !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX))) {
         return TROUPE_EINVAL;
     }
-    return addition_add(node, metric, NULL);
+    return addition_add(node, metric, NULL, &(troupe_meter_t *){NULL});
+}
+
+/* ---- meters ---------------------------------------------------------------------------------- */
+
+static bool meter_add_label(troupe_meter_t *meter, troupe_label_t label)
+{
+    if (!name_is_good(label.name) || strcmp(label.name, "le") == 0 ||
+        !text_is_good(label.value, TROUPE_MONITOR_NAME_SIZE_MAX)) {
+        return false;
+    }
+    size_t at = meter->label_len++;
+    for (; at > 0 && strcmp(meter->labels[at - 1].name, label.name) > 0; at--) {
+        meter->labels[at] = meter->labels[at - 1];
+    }
+    memset(&meter->labels[at], 0, sizeof(meter->labels[at]));
+    (void)trp_text_copy(meter->labels[at].name, sizeof(meter->labels[at].name), label.name);
+    (void)trp_text_copy(meter->labels[at].value, sizeof(meter->labels[at].value), label.value);
+    return at == 0 || strcmp(meter->labels[at - 1].name, label.name) != 0;
+}
+
+static bool meter_init(troupe_meter_t *meter, const troupe_meter_options_t *options)
+{
+    bool is_good = options->label_len <= (options->labels != NULL ? TROUPE_METER_LABELS_MAX : 0) &&
+                   options->bound_len <= (options->bounds != NULL ? TROUPE_METER_BOUNDS_MAX : 0);
+    for (size_t i = 0; is_good && i < options->label_len; i++) {
+        is_good = meter_add_label(meter, options->labels[i]);
+    }
+    for (size_t i = 0; is_good && i < options->bound_len; i++) {
+        meter->bounds[meter->bound_len++] = options->bounds[i];
+        is_good = isfinite(meter->bounds[i]) && (i == 0 || meter->bounds[i] > meter->bounds[i - 1]);
+    }
+    return is_good;
+}
+
+troupe_err_t troupe_meter_open(troupe_node_t *node, const troupe_meter_options_t *options,
+                               troupe_meter_t **ret_meter)
+{
+    options = TRP_SIZED_READ(options);
+    if (!trp_node_is_usable(node) || options == NULL || ret_meter == NULL ||
+        !family_is_good(options->name, options->help)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_meter_t *made = trp_calloc(1, sizeof(*made));
+    if (made == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const troupe_metric_t family = {.name = options->name, .help = options->help};
+    troupe_meter_t *found = made;
+    const troupe_err_t err =
+        meter_init(made, options) ? addition_add(node, &family, NULL, &found) : TROUPE_EINVAL;
+    const bool is_open = err == TROUPE_OK || found != made;
+    if (is_open) {
+        *ret_meter = found;
+    }
+    if (err != TROUPE_OK) {
+        trp_free(made);
+    }
+    return is_open ? TROUPE_OK : err;
+}
+
+void troupe_meter_add(troupe_meter_t *meter, double value)
+{
+    double sum = troupe_meter_value(meter);
+    while (!atomic_compare_exchange_weak_explicit(&meter->value, &sum, sum + value,
+                                                  memory_order_relaxed, memory_order_relaxed)) {
+    }
+    size_t at = meter->bound_len;
+    if (at > 0) {
+        while (at > 0 && value <= meter->bounds[at - 1]) {
+            at--;
+        }
+        atomic_fetch_add_explicit(&meter->buckets[at], 1, memory_order_relaxed);
+    }
+}
+
+void troupe_meter_set(troupe_meter_t *meter, double value)
+{
+    atomic_store_explicit(&meter->value, value, memory_order_relaxed);
+}
+
+double troupe_meter_value(const troupe_meter_t *meter)
+{
+    return atomic_load_explicit(&meter->value, memory_order_relaxed);
 }

@@ -12,6 +12,7 @@
 #include "base/histogram.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "node/monitor/meter.h"
 
 #define KEY_SIZE 320
 #define VALUES_MAX 48u
@@ -82,18 +83,22 @@ void trp_prometheus_family(trp_prometheus_t *writer, const char *name, const cha
                suffix != NULL && strcmp(suffix, "_total") == 0 ? " counter\n" : " gauge\n");
 }
 
-void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
-                           const char *label_value, double value)
+static const char *format_double(char out[32], double value, int digits)
 {
-    char number[32] = "NaN";
-    if (!isnan(value)) {
-        (void)trp_text_format(number, sizeof(number), "%.17g", value);
-    }
-    char *comma = strchr(number, ','); /* The decimal sign of the program's locale. */
+    (void)trp_text_format(out, 32, "%.*g", digits, value);
+    char *comma = strchr(out, ','); /* The decimal sign of the program's locale. */
     if (comma != NULL) {
         *comma = '.';
     }
-    put_series(writer, name, (const char *const[]){label, label_value, ""}, number);
+    return isnan(value) ? "NaN" : out;
+}
+
+void trp_prometheus_series(trp_prometheus_t *writer, const char *name, const char *label,
+                           const char *label_value, double value)
+{
+    char number[32];
+    put_series(writer, name, (const char *const[]){label, label_value, ""},
+               format_double(number, value, 17));
 }
 
 void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const char *const *labels,
@@ -102,6 +107,43 @@ void trp_prometheus_labelled(trp_prometheus_t *writer, const char *name, const c
     char number[32];
     (void)trp_text_format(number, sizeof(number), "%llu", (unsigned long long)value);
     put_series(writer, name, labels, number);
+}
+
+void trp_prometheus_meter(trp_prometheus_t *writer, const char *name, const char *help,
+                          const troupe_meter_t *meter)
+{
+    const char *labels[2 * TROUPE_METER_LABELS_MAX + 3];
+    const char **last = labels;
+    char number[32];
+    for (size_t i = 0; i < meter->label_len; i++) {
+        *last++ = meter->labels[i].name;
+        *last++ = meter->labels[i].value;
+    }
+    last[0] = last[2] = "";
+    const double value = atomic_load_explicit(&meter->value, memory_order_relaxed);
+    if (meter->bound_len == 0) {
+        if (help != NULL) {
+            trp_prometheus_family(writer, name, help);
+        }
+        put_series(writer, name, labels, format_double(number, value, 17));
+        return;
+    }
+    if (help != NULL) {
+        put_family(writer, name, help, " histogram\n");
+    }
+    uint64_t count = 0;
+    last[0] = "le";
+    for (size_t i = 0; i <= meter->bound_len; i++) {
+        count += atomic_load_explicit(&meter->buckets[i], memory_order_relaxed);
+        last[1] = i < meter->bound_len ? format_double(number, meter->bounds[i], 15) : "+Inf";
+        put(writer, name);
+        trp_prometheus_labelled(writer, "_bucket", labels, count);
+    }
+    last[0] = "";
+    put(writer, name);
+    put_series(writer, "_sum", labels, format_double(number, value, 17));
+    put(writer, name);
+    trp_prometheus_labelled(writer, "_count", labels, count);
 }
 
 /* ---- tables ---------------------------------------------------------------------------------- */

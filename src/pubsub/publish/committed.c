@@ -3,12 +3,10 @@
 
 /* Publishes that wait for the commit of their entity. */
 
-#include "base/memory.h"
+#include "actor/api/object.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/request.h"
-
-#define COMMITTED_OBJECT_SIZE 512u /* The first guess. */
 
 typedef struct committed_publish {
     trp_effect_t effect;
@@ -40,58 +38,20 @@ static void committed_send(trp_dispatcher_t *d, const trp_effect_t *effect, trou
     trp_body_unref(publish->body);
 }
 
-/* A type has no function that copies an object, so this encodes and decodes it. */
-static troupe_err_t committed_copy_object(const trp_type_t *type, const void *object,
-                                          trp_body_t *body)
-{
-    uint8_t small[COMMITTED_OBJECT_SIZE];
-    void *large = NULL;
-    void *copy = NULL;
-    size_t size = 0;
-    troupe_err_t err = type->encode(object, small, sizeof(small), &size);
-    err = err == TROUPE_OK && size > type->size_max ? TROUPE_ETOOBIG : err;
-    if (err == TROUPE_OK && size > sizeof(small)) {
-        size_t written = 0;
-        large = trp_alloc(size);
-        err = large != NULL ? type->encode(object, large, size, &written) : TROUPE_ENOMEM;
-        err = err == TROUPE_OK && written > size ? TROUPE_EBODY : err;
-        size = written;
-    }
-    err = err == TROUPE_OK ? type->decode(large != NULL ? large : small, size, &copy) : err;
-    trp_free(large);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    if (!trp_body_set_object(body, copy, trp_type_weigh(type, copy, size))) {
-        type->free_object(copy);
-        return TROUPE_EOVERLOAD;
-    }
-    body->type = type->id;
-    body->free_object = type->free_object;
-    return TROUPE_OK;
-}
-
 /* The caller releases `publish->body`, also after an error. */
 static troupe_err_t committed_copy(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
                                    const troupe_publish_options_t *options,
                                    committed_publish_t *publish)
 {
     const trp_type_t *type = trp_types_at(d->types, spec->type.id);
-    if (type != NULL && type->encode != NULL) {
-        if (spec->body == NULL || options->headers_len > 0) {
-            return TROUPE_EINVAL;
-        }
-        publish->body = trp_body_new(d->runtime->depot, 0, false);
-        return publish->body != NULL ? committed_copy_object(type, spec->body, publish->body)
-                                     : TROUPE_EOVERLOAD;
-    }
-    if (!trp_types_fits(d->types, spec->type, spec->size) ||
-        (spec->body == NULL && spec->size > 0)) {
+    const bool is_object = type != NULL && type->encode != NULL;
+    const size_t size = is_object ? TROUPE_SIZE_OBJECT : spec->size;
+    if ((!is_object && !trp_types_fits(d->types, spec->type, size)) ||
+        (spec->body == NULL && size > 0)) {
         return trp_send_invalid(d, spec);
     }
-    return trp_publish_headers_body_new(d->runtime->depot, spec->type.id,
-                                        trp_view_make(spec->body, spec->size), options->headers,
-                                        options->headers_len, &publish->body);
+    return trp_publish_headers_body_new(d->runtime, spec->type.id, trp_view_make(spec->body, size),
+                                        options->headers, options->headers_len, &publish->body);
 }
 
 /* Flow control charges the publish now, while its sender runs. */

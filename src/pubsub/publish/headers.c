@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/object.h"
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "base/bytes.h"
@@ -39,7 +40,7 @@ troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t l
     return TROUPE_OK;
 }
 
-troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
+troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t bytes,
                                           const troupe_header_t *headers, size_t len,
                                           trp_body_t **ret_body)
 {
@@ -49,7 +50,10 @@ troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp
     if (err != TROUPE_OK) {
         return err;
     }
-    *ret_body = trp_body_with_headers(depot, type, bytes, encoded);
+    if (bytes.size == TROUPE_SIZE_OBJECT) {
+        return trp_object_copy(runtime, (troupe_type_t){type}, bytes.data, encoded, ret_body);
+    }
+    *ret_body = trp_body_with_headers(runtime->depot, type, bytes, encoded);
     return *ret_body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
 }
 
@@ -108,13 +112,13 @@ troupe_err_t troupe_tell_with_headers(troupe_actor_t *self, troupe_ref_t to,
                                       const void *body, size_t size)
 {
     if (!trp_is_here(self) || headers.len == 0 || (body == NULL && size > 0) ||
-        !trp_types_fits(self->dispatcher->types, type, size)) {
+        (!trp_types_fits(self->dispatcher->types, type, size) && size != TROUPE_SIZE_OBJECT)) {
         return troupe_tell(self, to, type, body, size);
     }
     trp_dispatcher_t *d = self->dispatcher;
     trp_body_t *shared = NULL;
-    troupe_err_t err = trp_publish_headers_body_new(
-        d->runtime->depot, type.id, trp_view_make(body, size), headers.items, headers.len, &shared);
+    troupe_err_t err = trp_publish_headers_body_new(d->runtime, type.id, trp_view_make(body, size),
+                                                    headers.items, headers.len, &shared);
     if (err == TROUPE_EOVERLOAD) {
         trp_events_overload(d);
     }

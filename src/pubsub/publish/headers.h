@@ -13,6 +13,7 @@
 #include <troupe/publish.h>
 
 #include "actor/api/message.h"
+#include "actor/api/runtime.h"
 #include "base/view.h"
 
 /* Encodes a program's headers into `buffer`. EINVAL, ETOOBIG. */
@@ -20,7 +21,7 @@ troupe_err_t trp_publish_headers_encode(const troupe_header_t *headers, size_t l
                                         uint8_t buffer[TROUPE_PUBLISH_HEADERS_SIZE_MAX],
                                         trp_view_t *ret_encoded);
 /* A shared body with copies of the bytes and of a program's headers. EINVAL, ETOOBIG, EOVERLOAD. */
-troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp_view_t body,
+troupe_err_t trp_publish_headers_body_new(trp_runtime_t *runtime, uint16_t type, trp_view_t body,
                                           const troupe_header_t *headers, size_t len,
                                           trp_body_t **ret_body);
 

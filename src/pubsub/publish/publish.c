@@ -5,6 +5,7 @@
 
 #include "pubsub/publish/publish.h"
 
+#include "actor/api/object.h"
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -79,12 +80,24 @@ static inline void publish_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t
     trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
 }
 
-static TRP_NOINLINE troupe_err_t publish_misfit(trp_pubsub_shard_t *shard,
-                                                const troupe_actor_t *self, troupe_type_t type,
-                                                size_t size)
+/* For a body that is no valid bytes. */
+static TRP_NOINLINE troupe_err_t publish_object(trp_pubsub_shard_t *shard,
+                                                const troupe_actor_t *self,
+                                                trp_route_cache_topic_t *topic, troupe_type_t type,
+                                                trp_view_t body)
 {
-    trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, NULL, size};
-    return trp_send_invalid(shard->d, &spec);
+    const trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body.data, body.size};
+    if (body.size != TROUPE_SIZE_OBJECT) {
+        return trp_send_invalid(shard->d, &spec);
+    }
+    trp_publication_t what = {.sender = self->id, .type = type.id};
+    troupe_err_t err = trp_send_copy_object(shard->d, &spec, trp_view_make(NULL, 0), &what.shared);
+    err = err == TROUPE_OK ? trp_publish_admit(shard, topic, trp_body_weight(what.shared)) : err;
+    if (err == TROUPE_OK) {
+        publish_go(shard, topic, &what);
+    }
+    trp_body_unref(what.shared);
+    return err;
 }
 
 /* A body that is too large for a cell: written once, shared by all receivers. */
@@ -107,7 +120,7 @@ static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe
 {
     if (TRP_UNLIKELY(!trp_types_fits(shard->d->types, type, body.size) ||
                      (body.data == NULL && body.size > 0))) {
-        return publish_misfit(shard, self, type, body.size);
+        return publish_object(shard, self, topic, type, body);
     }
     const troupe_err_t refusal = trp_publish_admit(shard, topic, body.size);
     if (refusal != TROUPE_OK) {

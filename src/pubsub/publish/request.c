@@ -3,6 +3,7 @@
 
 #include "pubsub/publish/request.h"
 
+#include "actor/api/object.h"
 #include "actor/api/stats.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
@@ -51,19 +52,27 @@ void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     }
 }
 
+static TRP_NOINLINE troupe_err_t request_copy_object(trp_pubsub_shard_t *shard,
+                                                     trp_route_cache_topic_t *topic,
+                                                     const trp_letter_spec_t *spec,
+                                                     trp_publication_t *what)
+{
+    const troupe_err_t err = trp_send_copy_object(shard->d, spec, what->headers, &what->shared);
+    what->size = 0;
+    what->headers.size = 0;
+    return err == TROUPE_OK ? trp_publish_admit(shard, topic, trp_body_weight(what->shared)) : err;
+}
+
 /* Checks the body, and copies it into a shared one if it is large. */
 static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                     const troupe_publish_options_t *options,
                                     const trp_letter_spec_t *spec)
 {
     trp_dispatcher_t *d = shard->d;
-    if (!trp_types_fits(d->types, spec->type, spec->size) ||
+    const bool is_object = spec->size == TROUPE_SIZE_OBJECT;
+    if ((!trp_types_fits(d->types, spec->type, spec->size) && !is_object) ||
         (spec->body == NULL && spec->size > 0)) {
         return trp_send_invalid(d, spec);
-    }
-    const troupe_err_t refusal = trp_publish_admit(shard, topic, spec->size);
-    if (refusal != TROUPE_OK) {
-        return refusal;
     }
     const trp_choice_t choice = {options->routing, options->never_wait, options->key};
     trp_publication_t what = {.sender = spec->sender,
@@ -72,9 +81,14 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
                               .type = spec->type.id};
     what.deadline = trp_id_is_ask(spec->sender) ? trp_ask_deadline(d, spec->sender) : 0;
     uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
-    const troupe_err_t err =
+    troupe_err_t err =
         trp_publish_headers_encode(options->headers, options->headers_len, headers, &what.headers);
+    if (err == TROUPE_OK) {
+        err = is_object ? request_copy_object(shard, topic, spec, &what)
+                        : trp_publish_admit(shard, topic, spec->size);
+    }
     if (err != TROUPE_OK) {
+        trp_body_unref(what.shared);
         return err;
     }
     if (!trp_publication_fit(d, &what)) {

@@ -256,7 +256,7 @@ troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t
     trp_body_t *body = NULL;
     troupe_err_t err = trp_types_check(&runtime->types, reply->type, reply->size);
     if (err == TROUPE_OK) {
-        err = trp_publish_headers_body_new(runtime->depot, reply->type.id,
+        err = trp_publish_headers_body_new(runtime, reply->type.id,
                                            trp_view_make(reply->body, reply->size), headers.items,
                                            headers.len, &body);
     }

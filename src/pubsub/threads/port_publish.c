@@ -5,6 +5,7 @@
 
 #include "pubsub/threads/port_publish.h"
 
+#include "actor/api/object.h"
 #include "base/cancel.h"
 #include "base/cond.h"
 #include "base/sized.h"
@@ -89,8 +90,7 @@ static TRP_ALWAYS_INLINE void port_append(trp_port_publisher_t *publisher,
         at += sizeof(*extra) + trp_port_pad(extra->headers_size);
     }
     if (extra != NULL && extra->shared != NULL) {
-        buffer->weight +=
-            (extra->shared->size + extra->shared->headers_size) / TRP_PORT_SHARED_FACTOR;
+        buffer->weight += trp_body_weight(extra->shared) / TRP_PORT_SHARED_FACTOR;
     } else {
         trp_copy(at, publish->body.data, publish->body.size);
         at += trp_port_pad(publish->body.size);
@@ -257,11 +257,13 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
                   .choice = {options->routing, options->never_wait, options->key},
                   .to = options->to,
                   .request = *request}};
+    const bool is_object = publish.body.size == TROUPE_SIZE_OBJECT;
+    publish.body.size = is_object ? 0 : publish.body.size;
     uint8_t headers[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     troupe_err_t err =
         trp_publish_headers_encode(options->headers, options->headers_len, headers, &with.headers);
     if (err == TROUPE_OK &&
-        (publish.body.size + trp_port_pad(with.headers.size) > TRP_PORT_INLINE_MAX ||
+        (is_object || publish.body.size + trp_port_pad(with.headers.size) > TRP_PORT_INLINE_MAX ||
          with.headers.size > TRP_INLINE_HEADERS_MAX)) {
         if (trp_is_throttled(runtime) && !options->never_wait) {
             const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
@@ -272,9 +274,14 @@ static TRP_NOINLINE troupe_err_t port_send_extra(troupe_port_t *port, port_publi
             (void)!port_pace(&publish, 0, true);
             return err;
         }
-        with.extra.shared =
-            trp_body_with_headers(runtime->depot, publish.type.id, publish.body, with.headers);
-        err = with.extra.shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
+        if (is_object) {
+            err = trp_object_copy(runtime, publish.type, publish.body.data, with.headers,
+                                  &with.extra.shared);
+        } else {
+            with.extra.shared =
+                trp_body_with_headers(runtime->depot, publish.type.id, publish.body, with.headers);
+            err = with.extra.shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
+        }
     } else {
         with.extra.headers_size = (uint32_t)with.headers.size;
     }
@@ -293,7 +300,8 @@ static inline troupe_err_t port_check(troupe_port_t *port, port_publish_t *publi
                            ? TROUPE_EINVAL
                            : trp_port_get(port, &publish->publisher);
     if (TRP_LIKELY(err == TROUPE_OK) &&
-        TRP_UNLIKELY(!trp_types_fits(&port->runtime->types, publish->type, publish->body.size))) {
+        TRP_UNLIKELY(!trp_types_fits(&port->runtime->types, publish->type, publish->body.size)) &&
+        publish->body.size != TROUPE_SIZE_OBJECT) {
         return trp_types_check(&port->runtime->types, publish->type, publish->body.size);
     }
     return err;
@@ -477,7 +485,8 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
 {
     TRP_CANCEL_ON_ENTRY();
     options = TRP_SIZED_READ_OPTIONAL(options);
-    port_publish_t publish = {.handle = topic, .body = {body, size}};
+    port_publish_t publish = {.handle = topic,
+                              .body = {body, size != TROUPE_SIZE_OBJECT ? size : 0}};
     troupe_publish_report_t report = {0};
     const size_t answer_size =
         options != NULL && options->wants_report != 0 ? sizeof(report) : sizeof(report.published);

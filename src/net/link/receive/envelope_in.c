@@ -8,6 +8,7 @@
 #include <troupe/publish.h>
 
 #include "actor/api/mailbox.h"
+#include "actor/api/object.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
 #include "net/link/wire/trailer.h"
@@ -98,14 +99,22 @@ static troupe_drop_t incoming_body_with_headers(trp_outbox_t *outbox,
     trp_envelope_in_t incoming = *whole;
     incoming.body.size -= size;
     incoming.shared = NULL;
-    if (!trp_types_fits(outbox->d->types, (troupe_type_t){whole->envelope->type},
-                        incoming.body.size)) {
-        return incoming_body(outbox, &incoming, ret_body); /* An object, or a drop. */
+    const trp_type_t *type = trp_types_at(outbox->d->types, whole->envelope->type);
+    const bool is_object =
+        type != NULL && type->decode != NULL && incoming.body.size <= type->size_max;
+    if (!is_object && !trp_types_fits(outbox->d->types, (troupe_type_t){whole->envelope->type},
+                                      incoming.body.size)) {
+        return incoming_body(outbox, &incoming, ret_body); /* A drop. */
     }
     troupe_drop_t reason = incoming_copy(outbox->d, whole->envelope->type, whole->body, ret_body);
     if (reason == TROUPE_DROP_LEN) {
         (*ret_body)->size -= size;
         (*ret_body)->headers_size = size;
+        const troupe_err_t err =
+            is_object ? trp_object_from_bytes(outbox->d->runtime, ret_body) : TROUPE_OK;
+        if (err != TROUPE_OK) {
+            return err == TROUPE_EOVERLOAD ? TROUPE_DROP_OVERLOAD : TROUPE_DROP_BAD_BODY;
+        }
     }
     return reason;
 }

@@ -256,8 +256,7 @@ static void send_set_deadline(const trp_outbox_t *outbox, const trp_out_t *out,
 static void send_add_headers(const trp_out_t *out, const trp_outgoing_t *what,
                              trp_envelope_t *envelope, send_bytes_t *bytes)
 {
-    const size_t size =
-        what->shared != NULL && !what->shared->is_object ? what->shared->headers_size : 0;
+    const size_t size = bytes->body != NULL ? bytes->body->headers_size : 0;
     if (size > 0 && envelope->kind == TRP_ENVELOPE_USER && !trp_id_is_caller(what->to.id) &&
         bytes->view.size + size <= TROUPE_BULK_SIZE_MAX &&
         atomic_load(&out->peer->takes_requests)) {
@@ -527,7 +526,7 @@ static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *o
 {
     trp_view_t bytes;
     const bool is_plain = send_is_plain_publish(out, publish, &bytes);
-    const size_t size = bytes.size + trp_wire_trailer_size(&publish->trailer);
+    size_t size = bytes.size + trp_wire_trailer_size(&publish->trailer);
     envelope->flags |= TRP_WIRE_TRAILER_FLAG;
     if (is_plain && size <= TRP_LINK_ORDINARY_SIZE_MAX) {
         envelope->size = (uint32_t)size;
@@ -537,13 +536,20 @@ static trp_remote_verdict_t send_with_trailer(trp_outbox_t *outbox, trp_out_t *o
         trp_outbox_wrote(outbox, out, trp_wire_envelope_size(envelope->flags, size), false);
         return verdict;
     }
+    send_bytes_t gathered;
+    const troupe_drop_t reason = send_gather(outbox, &publish->body, &gathered);
+    trp_body_unref(gathered.body); /* The publish keeps its body, and an object its encoding. */
+    if (reason != TROUPE_DROP_LEN) {
+        return send_refused(reason);
+    }
+    size += gathered.view.size - bytes.size;
     trp_link_publish_t joined = *publish;
     joined.body.size = size;
     joined.body.shared = trp_body_new(outbox->link->runtime->depot, size, false);
     if (joined.body.shared == NULL) {
         return send_refused(TROUPE_DROP_OVERLOAD);
     }
-    trp_wire_put_with_trailer(joined.body.shared->data, bytes, &publish->trailer);
+    trp_wire_put_with_trailer(joined.body.shared->data, gathered.view, &publish->trailer);
     /* The trailer may have moved the publish to the bulk lane. */
     if (size <= TRP_LINK_ORDINARY_SIZE_MAX || send_admit(outbox, out, &joined.body, &verdict)) {
         verdict = send_publish_slow(outbox, out, &joined, envelope, verdict);

@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 #include "node/module.h"
+#include "node/monitor/meter.h"
 #include "node/monitor/prometheus.h"
 #include "node/monitor/report.h"
 #include "node/monitor/snapshot.h"
@@ -82,6 +83,12 @@ static void metrics_program(trp_prometheus_t *writer, const trp_monitor_t *monit
     for (const trp_monitor_addition_t *metric = monitor->additions; metric != NULL;
          metric = metric->next) {
         trp_tsan_take(metric);
+        if (metric->meter != NULL) {
+            trp_prometheus_meter(writer, metric->name,
+                                 strcmp(family, metric->name) != 0 ? metric->help : NULL,
+                                 metric->meter);
+            family = metric->name;
+        }
         if (metric->read == NULL) {
             continue;
         }
