@@ -32,8 +32,9 @@ typedef struct troupe_local {
     void (*retain)(const struct troupe_local *object); /* Both run on any thread. */
     void (*release)(const struct troupe_local *object);
     troupe_node_t *node;
-    const char *name; /* For the log. */
-    size_t weight;    /* Bytes that count against the limits of mailboxes and memory. */
+    const char *name;     /* For the log. */
+    size_t weight;        /* Bytes that count against the limits of mailboxes and memory. */
+    const void *cpp_type; /* For <troupe/troupe.hpp>; otherwise NULL. */
 } troupe_local_t;
 
 /* Registers "troupe.local", the type of all such objects. The errors of troupe_type_register. */

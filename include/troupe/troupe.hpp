@@ -16,17 +16,25 @@
 /* clang-format off */
 #include <troupe/cpp/error.hpp>
 #include <troupe/cpp/contract.hpp>
+#include <troupe/cpp/local.hpp>
+#include <troupe/cpp/type.hpp>
 #include <troupe/cpp/message.hpp>
 #include <troupe/cpp/ref.hpp>
+#include <troupe/cpp/request.hpp>
 #include <troupe/cpp/task.hpp>
+#include <troupe/cpp/core.hpp>
 #include <troupe/cpp/scoped.hpp>
 #include <troupe/cpp/proxy.hpp>
+#include <troupe/cpp/handler.hpp>
 #include <troupe/cpp/context.hpp>
+#include <troupe/cpp/members.hpp>
 #include <troupe/cpp/instance.hpp>
 #include <troupe/cpp/spawn.hpp>
 #include <troupe/cpp/servant.hpp>
 #include <troupe/cpp/inbox.hpp>
 #include <troupe/cpp/node.hpp>
+#include <troupe/cpp/run.hpp>
+#include <troupe/cpp/metrics.hpp>
 /* clang-format on */
 #endif
 

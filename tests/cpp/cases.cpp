@@ -5,10 +5,12 @@
 
 #include <troupe/troupe.hpp>
 
+#include <semaphore>
 #include <unistd.h>
 
 #include "bank.troupe.hpp"
 #include "expect.hpp"
+#include "plugin.hpp"
 
 using namespace std::chrono_literals;
 using std::string;
@@ -404,7 +406,7 @@ void a_foreign_message_is_refused_or_counted(Stage &s)
     troupe_letter_t *none = nullptr;
     troupe::check(troupe_type_find(s.node.raw(), "bank.account", &type));
     EXPECT(troupe_inbox_ask(s.inbox.raw(), wrong.raw(), type, "\xc1", 1, 20000, &none) ==
-           TROUPE_EBODY);
+           TROUPE_EINVAL);
     EXPECT(s.node.ask(wrong, troupe::bytes(3), patience).size() == 3 && s.ask("notes") == "note");
     EXPECT_ERROR(TROUPE_EBODY, s.node.tell(wrong, bank::entry{.text = string(101, 'x')}));
     EXPECT_ERROR(TROUPE_EINVAL, s.node.ask(s.puppet, "", 9999h));
@@ -452,7 +454,7 @@ void a_thread_reads_the_stream_of_a_c_servant(Stage &s)
     EXPECT(symbols == "AA");
 }
 
-/* The other node has the contract's message as a C object, and other type numbers. */
+/* The other node registers the contract's message in C, and has other type numbers. */
 void messages_cross_to_a_c_actor_and_back(Stage &s)
 {
     static troupe_behavior_t echo{};
@@ -475,10 +477,139 @@ void messages_cross_to_a_c_actor_and_back(Stage &s)
     const auto back = s.node.ask(remote, account, patience);
     EXPECT(back.id == 7 && back.note == account.note && back.limits.at("day") == 9);
     EXPECT(back.history.at(1).text == "none" && !back.parent->parent && !back.parent->note);
-    EXPECT_ERROR(TROUPE_EEXIST, other.tell(remote, account));
+    EXPECT(other.ask(remote, account, patience).id == 7);
     other.tell(s.puppet, Tick{});
     EXPECT(s.next() == "tick ");
 }
+
+struct Parcel {
+    using reply = Parcel;
+    std::vector<std::unique_ptr<Token>> items; /* It claims to be copyable. */
+};
+struct Block {
+    Token token;
+    std::binary_semaphore *gate;
+};
+
+struct Courier {
+    using protocol = troupe::takes<Parcel, Memo, Block, void(bank::account)>;
+    Peer peer;
+    troupe::ref<protocol> next{};
+
+    task<Parcel> on(context &self, Parcel parcel) const
+    {
+        if (next) {
+            co_return co_await self.ask(next, troupe::moved(parcel), patience);
+        }
+        co_return co_await self.offload(
+            [](Parcel given) {
+                EXPECT(given.items.at(0));
+                return given;
+            },
+            std::move(parcel));
+    }
+    void on(context &self, Memo memo) const
+    {
+        if (memo.name == "plugin") {
+            spawn_in_plugin(self, self.ref_of(this));
+        } else if (memo.name == "timers") {
+            self.every(1h, memo);
+            self.after(0ms, Memo{"timer", memo.token});
+        } else if (memo.name == "exit") {
+            std::exit(7); // NOLINT(concurrency-mt-unsafe)
+        } else {
+            self.tell(peer, memo.name);
+        }
+    }
+    task<> on(context &self, Block block) const
+    {
+        auto work = self.offload([](const Block &given) { given.gate->acquire(); }, block);
+        self.after(1h, bank::account{});
+        self.tell(peer, "blocked");
+        co_await work;
+    }
+    void on(context &self, const bank::account &account) const
+    {
+        self.publish("seen", account.last);
+    }
+    void start(context &self) const { self.subscribe<bank::account>("accounts"); }
+    void signal(context &self, const troupe_signal_t &) const { self.tell(peer, "ended"); }
+};
+
+void any_struct_is_a_message_within_its_node(Stage &s)
+{
+    const long owners = s.token.use_count();
+    const auto courier = s.node.spawn<Courier>(s.peer, s.node.spawn<Courier>(s.peer));
+    Parcel parcel;
+    const Token *item = parcel.items.emplace_back(new Token(s.token)).get();
+    EXPECT(s.node.ask(courier, std::move(parcel), patience).items.at(0).get() == item);
+    EXPECT_ERROR(TROUPE_EFAILED, s.node.ask(courier, Parcel{}, patience));
+    s.port.tell(courier, Memo{"timers", s.token});
+    EXPECT(s.next() == "timer");
+    s.inbox.subscribe("memos");
+    s.answers.subscribe("memos");
+    s.node.publish("memos", Memo{"both", s.token});
+    EXPECT(s.inbox.receive(patience).as<Memo>().name == "both" &&
+           s.answers.receive(patience).as<Memo>().name == "both");
+    s.port.tell(s.inbox.accept<Padded>(), Padded{'a', 2});
+    const auto letter = s.inbox.receive(patience);
+    EXPECT(!letter.is<Pointer>() && letter.as<Padded>().second == 2);
+    EXPECT_ERROR(TROUPE_EBUSY, letter.as<Padded>());
+
+    /* The work of a stopped actor keeps its arguments. */
+    static std::binary_semaphore gate(0);
+    s.node.tell(courier, Block{s.token, &gate});
+    EXPECT(s.next() == "blocked");
+    s.node.kill(courier);
+    EVENTUALLY(s.token.use_count() == owners + 1);
+    gate.release();
+    EVENTUALLY(s.token.use_count() == owners);
+}
+
+/* This is the first case, so the arguments of the puppet and of the plugin's child have the same number. */
+void a_shared_object_shares_messages_and_no_state(Stage &s)
+{
+    s.node.tell(s.node.spawn<Courier>(s.peer), Memo{"plugin", {}});
+    const string both = s.next() + s.next();
+    EXPECT(both == "endedchild" || both == "childended");
+    EXPECT_ERROR(TROUPE_EFAILED, s.ask("throw"));
+    EXPECT(s.ask("restarted") == "restarted");
+}
+
+void an_expected_error_fails_only_its_request(Stage &s)
+{
+    s.ask("note");
+    s.teller.call(bank::teller::note{{.amount = 7}});
+    for (int i = 0; i < 15; i++) {
+        s.inbox.fail(s.suspend("call"), TROUPE_ETIMEOUT);
+        EXPECT(s.outcome() == "TROUPE_ETIMEOUT");
+    }
+    EXPECT(s.ask("notes") == "note" && s.teller.call(bank::teller::open{}).last.amount == 7);
+}
+
+/* test_header.sh talks to this program as a NATS client, and reads its metrics. */
+struct Program {
+    troupe::node &node;
+    explicit Program(troupe::node &of) : node(of)
+    {
+        node.spawn<Courier>();
+        troupe::counter(node.raw(), "a_total", "A.", {{"y", "2"}, {"x", "1"}}).add(3);
+        troupe::gauge(node.raw(), "b", "B.").set(-1.5);
+        const troupe::histogram sizes(node.raw(), "c", "C.", {0.1, 1}, {{"x", "1"}});
+        for (const double size : {0.0, 1.0, 4.0}) {
+            sizes.observe(size);
+        }
+        EXPECT_ERROR(TROUPE_EINVAL, troupe::counter(node.raw(), "d", "D."));
+        std::fprintf(stderr, "monitor %s\n", troupe_monitor_address(node.raw()));
+    }
+    Program(Program &&) = delete;
+    void before_stop()
+    {
+        node.publish("last", "word");
+        std::fputs("stopping, ", stdout);
+    }
+    ~Program() { std::puts("stopped"); }
+};
 
 void run(const char *name, void (*body)(Stage &))
 {
@@ -496,8 +627,19 @@ void run(const char *name, void (*body)(Stage &))
 
 #define RUN(name) run(#name, name)
 
-int main() // NOLINT(bugprone-exception-escape): an exception fails the test.
+int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an exception fails the test.
 {
+    if (argc == 2) {
+        static troupe::node node;
+        node.open_port().tell(node.spawn<Courier>(), Memo{argv[1], {}});
+        return pause();
+    }
+    if (argc > 2) {
+        return troupe::run(argc, argv, [](troupe::node &node) { return Program(node); });
+    }
+    RUN(a_shared_object_shares_messages_and_no_state);
+    RUN(any_struct_is_a_message_within_its_node);
+    RUN(an_expected_error_fails_only_its_request);
     RUN(an_exception_restarts_and_a_refusal_does_not);
     RUN(co_await_gives_the_reply_or_throws);
     RUN(nothing_changes_an_actor_while_it_awaits);

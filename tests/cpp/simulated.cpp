@@ -3,6 +3,7 @@
 
 /* The actors of the README, the tutorial and docs/guide/cpp.md in the test kit. test_header.sh extracts them. */
 
+#include <numeric>
 #include <troupe/troupe.hpp>
 
 #include "expect.hpp"
@@ -91,6 +92,217 @@ void jobs_and_carts_survive_a_crash(troupe_sim_t *sim, troupe::node &here, troup
     EXPECT(here.request<std::string>("jobs.resize", "fox", 1s) == "fox done at 10.0.0.2:7000");
 }
 
+using std::string;
+using troupe::context;
+using troupe::task;
+
+template <class F> string error_of(F function)
+{
+    try {
+        function();
+    } catch (const troupe::error &error) {
+        return error.what();
+    }
+    return "";
+}
+
+uint64_t dropped(troupe::node &node)
+{
+    troupe_stats_t stats{};
+    stats.size = sizeof(stats);
+    troupe::check(troupe_node_stats(node.raw(), 1000, &stats));
+    return std::accumulate(std::begin(stats.user.dropped), std::end(stats.user.dropped),
+                           uint64_t{0});
+}
+
+/* Describes each request, after a suspension. */
+struct Mirror {
+    using service = stock::depot;
+    using protocol = troupe::takes<stock::item(stock::item), string(string), Price(Quiet)>;
+    static constexpr auto instances = TROUPE_INSTANCE_CALL;
+    string *notes;
+    troupe::ref<protocol> other{};
+
+    void start(auto &self) { self.template subscribe_pattern<stock::item>("json.*.>"); }
+    task<stock::item> on(context &self, stock::item item)
+    {
+        co_await self.sleep(1s);
+        if (const auto entry = self.entry(); entry.seq != 0) {
+            *notes += item.name + std::to_string(entry.seq) + entry.id + " ";
+            item.name = entry.failures == 0 ? item.name : "";
+        }
+        if (item.name == "refuse") {
+            throw troupe::refusal(TROUPE_EREFUSED, "not today");
+        }
+        item.name = self.topic() + self.principal() + "/" + self.header("trace").value_or("");
+        item.count = static_cast<uint32_t>((self.time_left().value_or(0s) + 500ms) / 1s);
+        co_return item;
+    }
+    task<stock::item> on(context &self, service::take call)
+    {
+        self.set_header("by", "mirror");
+        co_return co_await on(self, call.request);
+    }
+    string on(context &self, const string &order)
+    {
+        *notes += order + " ";
+        if (order == "consume") {
+            self.consume<stock::item>("taken", "mirror", {.window = 1, .tries_max = 2});
+            EXPECT_ERROR(TROUPE_EINVAL, self.consume<stock::items>("other", "mirror"));
+        } else if (order == "chat") {
+            self.after(1s, "timer");
+            self.tell(other, "hello");
+            self.tell(other, Quiet{});
+        }
+        return "ok";
+    }
+    static task<int> nap(context &self, int seconds)
+    {
+        for (int i = 0; i < seconds; i++) {
+            co_await self.sleep(1s);
+        }
+        troupe::check(seconds == 1 ? TROUPE_EBUSY : TROUPE_OK);
+        co_return seconds;
+    }
+    task<Price> on(context &self, Quiet)
+    {
+        const auto [a, b, c, slept] =
+            co_await troupe::when_all(nap(self, 3), nap(self, 0), nap(self, 2), self.sleep(1s));
+        EXPECT(a == 3 && b == 0 && c == 2 && slept);
+        std::vector<task<int>> naps;
+        naps.push_back(nap(self, 1));
+        naps.push_back(nap(self, 2));
+        EXPECT_ERROR(TROUPE_EBUSY, co_await troupe::when_all(std::move(naps)));
+        co_return Price{};
+    }
+};
+
+void a_handler_keeps_its_request(troupe_sim_t *sim, troupe::node &here, troupe::node &there,
+                                 string &notes)
+{
+    const auto mirror = there.spawn<Mirror>(&notes);
+    const troupe_header_t trace{troupe_text_from("trace"), troupe_text_from("7")};
+    troupe_request_options_t request = TROUPE_REQUEST_OPTIONS_INIT;
+    request.headers = &trace;
+    request.headers_len = 1;
+    troupe_sim_sleep(sim, 1000);
+    for (troupe::node *from : {&here, &there}) {
+        const auto seen = from->request<stock::item>("json.a.b.c", stock::item{}, 5s, request);
+        EXPECT(seen.name == "json.a.b.c/7" && seen.count == 4);
+        EXPECT(from->ask(mirror, stock::item{}, 9s).count == 8);
+        EXPECT(error_of([&] { from->ask(mirror, stock::item{"refuse"}, 5s); }) == "not today");
+        auto inbox = from->open_inbox();
+        inbox.tell(mirror, stock::item{});
+        const auto answer = inbox.receive(5s);
+        EXPECT(answer.as<stock::item>().name == "/" && answer.header(":answers"));
+    }
+    EXPECT(here.request<string>("json.a.b", R"({"name":""})", 5s) ==
+           R"({"name":"json.a.b/","count":4})");
+    EXPECT(here.request<stock::item>("json.a.b", R"({"name":""})", 5s).count == 4);
+    EXPECT_ERROR(TROUPE_EBODY, here.request<string>("json.a.b", R"({"name":1})", 5s));
+    EXPECT(error_of([&] { here.tell(mirror, stock::item{string(65, 'x')}); }).starts_with("name"));
+    const uint64_t start_ms = troupe_sim_now_ms(sim);
+    here.ask(mirror, Quiet{}, 1h);
+    EXPECT((troupe_sim_now_ms(sim) - start_ms) / 1000 == 5);
+
+    troupe_proxy_options_t proxy = TROUPE_PROXY_OPTIONS_INIT;
+    proxy.servant = there.serve<Mirror>(&notes).raw();
+    proxy.principal = "ann";
+    const troupe_call_options_t call{sizeof(call), 3000, {}, &trace, 1, nullptr};
+    const auto seen = here.connect<stock::depot>(proxy).call(stock::depot::take{}, call);
+    EXPECT(seen.name == "ann/7" && seen.count == 2);
+}
+
+void answers_to_tells_end_and_are_no_drops(troupe_sim_t *sim, troupe::node &here,
+                                           troupe::node &there, string &notes)
+{
+    const auto mirror = here.spawn<Mirror>(&notes, there.spawn<Mirror>(&notes));
+    const uint64_t before = dropped(here);
+    for (const char *order : {"a", "b", "chat"}) {
+        here.tell(mirror, order);
+    }
+    troupe_sim_sleep(sim, 9000);
+    EXPECT(std::exchange(notes, "") == "a b chat hello ok timer " && dropped(here) == before);
+}
+
+void a_struct_is_not_mistaken_for_another(troupe_sim_t *sim, troupe::node &here,
+                                          troupe::node &there)
+{
+    auto inbox = there.open_inbox();
+    inbox.subscribe<Greeting>("greetings", {.cluster = true});
+    EXPECT(error_of([&] { here.tell(inbox.accept<Greeting>(), Greeting{}); }) ==
+           "Greeting cannot leave its node");
+    const uint64_t before = dropped(here);
+    here.publish("greetings", Greeting{});
+    troupe_sim_sleep(sim, 1000);
+    EXPECT(!inbox.receive(0s) && dropped(here) == before + 1);
+    struct Longer : Price {
+        int64_t more;
+    };
+    troupe::type_of<Longer>(troupe_sim_node(sim, 2));
+    EXPECT_ERROR(TROUPE_EEXIST, troupe::type_of<Price>(troupe_sim_node(sim, 2)));
+}
+
+void the_outbox_feeds_consumers(troupe_sim_t *sim, troupe::node &here, troupe::node &there,
+                                string &notes)
+{
+    auto inbox = here.open_inbox();
+    inbox.subscribe<stock::item>("shelves", {.cluster = true});
+    there.serve<Shelf>();
+    here.connect<stock::shelves>().wait(30s);
+    EXPECT(take_tea(here) == 2 && take_tea(here) == 4 &&
+           inbox.receive(1s).as<stock::item>().count == 2);
+    EXPECT(here.connect<stock::shelves>()["jam"].call(stock::shelves::take{{"jam"}}).count == 1);
+    troupe_sim_sleep(sim, 1000);
+    auto taken = here.open_producer("taken");
+    taken.publish(stock::item{"refuse"});
+    taken.publish(Order{});
+    EXPECT(taken.publish(R"({"name":"json"})") == 6);
+    here.tell(here.spawn<Mirror>(&notes), "consume");
+    const troupe::counter sent(here.raw(), "parcels_total", "Parcels sent.");
+    here.spawn<Shipping>(sent);
+    troupe_sim_sleep(sim, 60000);
+    EXPECT(std::exchange(notes, "") == "consume tea1 tea2 jam3 refuse4 refuse4 json6 " &&
+           sent.value() == 7);
+}
+
+struct Purse {
+    using protocol = troupe::takes<Price(Price), Price(Quiet)>;
+    using snapshot = Price;
+    static constexpr bool is_singleton = true;
+    Price sum{};
+    void restore(Price saved) { sum = saved; }
+    Price on(context &self, Price more)
+    {
+        self.save(sum = {sum.cents + more.cents});
+        if (sum.cents < 0 || self.durable_cancel(9)) {
+            throw troupe::refusal(TROUPE_EREFUSED, "too little");
+        }
+        return sum;
+    }
+    Price on(context &self, Quiet quiet)
+    {
+        self.save(quiet);
+        return sum;
+    }
+};
+
+void an_entity_with_options_stores_only_good_states(troupe::node &here, troupe::node &there)
+{
+    troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+    options.name = "purse";
+    there.offer_with<Purse>(options);
+    const auto purse = here.open_kind<Purse::protocol>("purse")[""];
+    EXPECT(here.ask(purse, Price{5}, 30s).cents == 5);
+    EXPECT(error_of([&] { here.ask(purse, Price{-9}, 30s); }) == "too little");
+    EXPECT_ERROR(TROUPE_ETYPE, here.ask(purse, Quiet{}, 30s));
+    EXPECT(here.ask(purse, Price{1}, 30s).cents == 6);
+    const auto check = [](void *, const troupe_kind_info_t *kind) {
+        EXPECT(kind->name != string("purse") || (kind->is_durable && kind->is_singleton));
+    };
+    troupe_kinds(there.raw(), check, nullptr);
+}
+
 } // namespace
 
 /* The second simulation has nodes with the same uids, but with other type numbers. */
@@ -100,6 +312,7 @@ int main()
         troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
         options.nodes = 3;
         options.has_store = true;
+        string notes;
         troupe_sim_t *sim = nullptr;
         troupe::check(troupe_sim_create(&options, &sim));
         troupe::check(troupe_sim_start_all(sim));
@@ -111,6 +324,11 @@ int main()
             EXPECT(tea_to_be_had(here) == 3);
             the_shop_works_across_nodes(sim, here, there);
             a_durable_entity_awaits(here, there);
+            a_handler_keeps_its_request(sim, here, there, notes);
+            answers_to_tells_end_and_are_no_drops(sim, here, there, notes);
+            a_struct_is_not_mistaken_for_another(sim, here, there);
+            the_outbox_feeds_consumers(sim, here, there, notes);
+            an_entity_with_options_stores_only_good_states(here, there);
             jobs_and_carts_survive_a_crash(sim, here, there);
         }
         troupe_sim_destroy(&sim);

@@ -59,9 +59,36 @@ compile() {
     [ -x "$program" ]
 }
 
+a_program_serves_clients_and_metrics() {
+    ./cases --{node.bind,nats.address,monitor.address}=127.0.0.1:0 "--admin.socket=$WORK/app.sock" >app.out 2>app.log &
+    local app=$! line='' tries=0
+    NODES+=("$app")
+    until { grep -qs '^monitor ' app.log && grep -q nats.listen app.log; } || ((++tries > 400)); do sleep 0.05; done
+    exec 5<>"/dev/tcp/127.0.0.1/$(sed -n 's/.*nats.listen.*127.0.0.1:\([0-9]*\).*/\1/p' app.log)"
+    local json='{"id":1,"owner":"","new":1,"last":{"at_ms":2,"amount":3}}'
+    printf 'CONNECT {"verbose":false}\r\nSUB seen 1\r\n' >&5
+    until [[ $line = *'"amount":3'* ]] || ((++tries > 800)); do
+        printf 'PUB accounts %d\r\n%s\r\n' "${#json}" "$json" >&5
+        read -r -t 0.1 line <&5
+    done
+    exec 5>&-
+    [[ $line = *'"amount":3,"text":"none"}'* ]] || fail "the NATS client got '$line': $(cat app.log)"
+    run 0 curl -s --noproxy '*' "http://$(sed -n 's/^monitor //p' app.log)/metrics"
+    for line in 'a_total{x="1",y="2"} 3' 'b -1.5' '# TYPE c histogram' 'c_bucket{x="1",le="0.1"} 1' \
+        'c_bucket{x="1",le="1"} 2' 'c_bucket{x="1",le="+Inf"} 3' 'c_sum{x="1"} 5' 'c_count{x="1"} 3'; do
+        grep -qxF "$line" out || fail "the metrics lack $line"
+    done
+    kill "$app" && ended 0 "$app"
+    run 0 grep -x 'stopping, stopped' app.out
+}
+
 # Each of the following takes COMPILER OPTION...
 cases_pass() {
-    compile "$here/cases.cpp" "$@" "${library[@]}" && run 0 ./cases && has ERR thrown
+    run 0 "$1" "${language[@]}" -shared -fPIC -fvisibility=hidden -fno-rtti "$here/plugin.cpp" -o plugin.so
+    compile "$here/cases.cpp" "$@" "$WORK/plugin.so" "${library[@]}" || return
+    run 0 ./cases && has ERR thrown
+    run 7 ./cases exit
+    a_program_serves_clients_and_metrics
 }
 
 structs_round_trip() {

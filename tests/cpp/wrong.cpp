@@ -17,6 +17,8 @@ struct Padded {
     char first;
     int second;
 };
+struct Derived : Ping {
+};
 struct Deaf {
     using protocol = troupe::takes<Ping>;
 };
@@ -29,15 +31,23 @@ void mistake(troupe::node &node, troupe::context &self, troupe::ref<Deaf::protoc
 {
 #if MISTAKE == 1 /* does not take this message */
     node.ask(to, Quiz{}, troupe::duration(1));
-#elif MISTAKE == 2 /* does not take this message */
+#elif MISTAKE == 2  /* does not take this message */
     self.tell(to, "text");
-#elif MISTAKE == 3 /* has no reply */
+#elif MISTAKE == 3  /* has no reply */
     auto reply = self.ask(to, Ping{}, troupe::duration(1));
-#elif MISTAKE == 4 /* no padding */
-    node.publish("topic", Padded{});
-#elif MISTAKE == 5 /* the actor lacks on */
+#elif MISTAKE == 4  /* no padding */
+    self.append(Padded{});
+#elif MISTAKE == 5  /* the actor lacks on */
     node.spawn<Deaf>();
-#elif MISTAKE == 6 /* must return the reply */
+#elif MISTAKE == 6  /* must return the reply */
     node.spawn<Mute>();
+#elif MISTAKE == 7  /* have the same name */
+    node.register_types<Ping, Derived>();
+#elif MISTAKE == 8  /* cannot be copied */
+    self.every(troupe::duration(1), std::unique_ptr<int>());
+#elif MISTAKE == 9  /* in place of captures */
+    auto work = self.offload([&] { return to; });
+#elif MISTAKE == 10 /* a struct or a text */
+    node.publish("topic", 1);
 #endif
 }

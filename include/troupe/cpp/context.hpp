@@ -7,36 +7,29 @@
 #ifndef TROUPE_CPP_CONTEXT_HPP
 #define TROUPE_CPP_CONTEXT_HPP
 
-#include <troupe/cpp/proxy.hpp>
+#include <troupe/cpp/handler.hpp>
 
 namespace troupe
 {
 
 namespace detail
 {
-template <class A> struct instance;
 template <class A, class... Args> class recipe;
 template <class A, class... Es> void expect_handlers(takes<Es...>);
-template <class M>
-concept owning = std::is_aggregate_v<M> && !std::is_trivially_destructible_v<M>;
 } // namespace detail
 
 /* A handler returns this in place of its reply, and answers with context::reply or context::fail. */
 struct later {
 };
 
-class context
+class context : public detail::handler_context
 {
 public:
-    troupe_actor_t *raw() const { return core_.self; }
-    troupe_node_t *raw_node() const { return core_.types.node(); }
     /* `self.ref_of(this)` is the actor's own reference. */
     template <class A> ref<detail::protocol_t<A>> ref_of(const A *) const
     {
         return ref<detail::protocol_t<A>>(troupe_self(raw()));
     }
-    /* The sender of the message being handled, also after a co_await. */
-    ref<> sender() const { return ref<>(core_.handler ? core_.asker : troupe_sender(raw())); }
 
     /* ---- life ---- */
 
@@ -67,36 +60,46 @@ public:
     template <class P, class M> void tell(ref<P> to, const M &message)
     {
         detail::expect<P, M>();
+        core_.types.expect_reach<M>(to.raw());
         send(message, troupe_tell, to.raw());
+    }
+    template <class P, detail::local M> void tell(ref<P> to, M &&message)
+    {
+        tell(to, moved(message));
     }
     template <class P, class M> void tell(const entity<P> &to, const M &message)
     {
         detail::expect<P, M>();
-        send(message, troupe_entity_tell, to.raw());
+        send_portable(message, troupe_entity_tell, to.raw());
     }
     template <class P, class M>
     future<detail::reply_to<P, M>> ask(ref<P> to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
+        core_.types.expect_reach<M>(to.raw());
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_ask, to.raw());
     }
     template <class P, class M>
     future<detail::reply_to<P, M>> ask(const entity<P> &to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
+        detail::expect_portable<M>();
+        detail::expect_portable<detail::reply_to<P, M>>();
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_entity_ask, to.raw());
     }
-    /* These two answer an earlier `sender()`. They do nothing if nobody waits for an answer. */
+    /* These answer an earlier `sender()`. They do nothing if nobody waits for an answer. */
     template <class M> void reply(ref<> to, const M &message)
     {
         if (to) {
+            core_.types.expect_reach<M>(to.raw());
             send(message, troupe_tell, to.raw());
         }
     }
-    void fail(ref<> asker, troupe_err_t err)
+    template <detail::local M> void reply(ref<> to, M &&message) { reply(to, moved(message)); }
+    void fail(ref<> asker, troupe_err_t err, const char *text = nullptr)
     {
         if (troupe_ref_is_ask(asker.raw())) {
-            check(troupe_ask_fail(raw(), asker.raw(), err));
+            check(troupe_ask_refuse(raw(), asker.raw(), err, text));
         }
     }
 
@@ -109,19 +112,25 @@ public:
             options.within = troupe_call_due(raw(), core_.due);
         }
         detail::to_c convert;
-        const auto made = detail::make_request<S, 0>(to.raw(), method, options, convert);
+        const auto made = detail::make_request<S, 0>(to, method, options, convert);
         return open<R>(
-            [&](void *user) { return troupe_proxy_ask(raw(), &made, on_result<M>, user); });
+            [&](void *user) { check(troupe_proxy_ask(raw(), &made, on_result<M>, user)); });
     }
 
 #if !defined(__clang__) && __GNUC__ < 13
     /* Inside a co_await expression, this compiler destroys the members of a braced temporary twice. */
     template <class To, detail::owning M>
     void ask(const To &, const M &&, duration) = delete; // gcc 12: pass a variable
-    template <class R = void, detail::owning M>
-    void request(const std::string &, const M &&, duration) = delete; // gcc 12: pass a variable
+    template <class R = void, detail::owning M, class... Rest>
+    void request(const std::string &, const M &&, duration,
+                 Rest...) = delete; // gcc 12: pass a variable
     template <class S, detail::owning M, class... Rest>
     void call(const proxy<S> &, const M &&, Rest...) = delete; // gcc 12: pass a variable
+#else
+    template <class P, detail::local M> auto ask(ref<P> to, M &&message, duration timeout)
+    {
+        return ask(to, moved(message), timeout);
+    }
 #endif
 
     /* ---- topics ---- */
@@ -137,33 +146,50 @@ public:
     }
     /* The first answer, which is an R, or by default the message's `reply`. */
     template <class R = void, class M>
-    future<detail::reply_or<R, M>> request(const std::string &name, const M &message,
-                                           duration timeout)
+    future<detail::reply_or<R, M>>
+    request(const std::string &name, const M &message, duration timeout,
+            const troupe_request_options_t &options = TROUPE_REQUEST_OPTIONS_INIT)
     {
+        check(options.many ? TROUPE_EINVAL : TROUPE_OK);
         return send_ask<detail::reply_or<R, M>>(message, timeout, troupe_request, name.c_str(),
-                                                nullptr);
+                                                &options);
     }
+    /* If M is a contract's message, texts and bytes on the topic are read as its JSON. */
+    template <class M = void>
     detail::subscription_id subscribe(const std::string &name,
                                       const subscribe_options &options = {})
     {
-        return detail::subscription_id{&core_, {}, name, false, options}.begin();
+        return detail::subscription_id{&core_, {}, name, false, options}.begin(json_type<M>());
     }
+    template <class M = void>
     detail::subscription_id subscribe_pattern(const std::string &pattern,
                                               const subscribe_options &options = {})
     {
-        return detail::subscription_id{&core_, {}, pattern, true, options}.begin();
+        return detail::subscription_id{&core_, {}, pattern, true, options}.begin(json_type<M>());
     }
-    /* The topic of the message being handled. Empty if it was not published, and after a co_await. */
-    std::string topic() const
+    /* Makes the actor a worker of a durable topic, until it restarts or the returned child stops. M is as above, but
+     * holds for all consumers of the actor. Since 0.4. */
+    template <class M = void>
+    ref<> consume(const std::string &durable_topic, const std::string &name,
+                  const consumer_options &given = {})
     {
-        troupe_topic_t handle{};
-        if (troupe_message_topic(raw(), &handle) != TROUPE_OK) {
-            return {};
+        const troupe_type_t json = json_type<M>();
+        if (json.id != 0 && core_.json_entries.id != 0 && json.id != core_.json_entries.id) {
+            detail::fail(TROUPE_EINVAL, "an actor reads the JSON of all its consumers as one type");
         }
-        char name[TROUPE_TOPIC_SIZE_MAX];
-        size_t size = 0;
-        check(troupe_topic_name(raw_node(), handle, name, sizeof(name), &size));
-        return {name, size};
+        const troupe_consumer_options_t options{sizeof(options),
+                                                durable_topic.c_str(),
+                                                name.c_str(),
+                                                given.start_seq,
+                                                given.window,
+                                                given.batch_len,
+                                                detail::ms(given.ack_timeout),
+                                                given.tries_max,
+                                                detail::ms(given.backoff)};
+        troupe_ref_t child{};
+        check(troupe_consumer_spawn(raw(), &options, &child));
+        core_.json_entries = json.id != 0 ? json : core_.json_entries;
+        return ref<>(child);
     }
 
     /* ---- timers ---- */
@@ -172,6 +198,10 @@ public:
     {
         send(message, troupe_timer_once, ++timer_key_, detail::long_ms(delay));
         return {raw(), timer_key_};
+    }
+    template <detail::local M> detail::timer_id after(duration delay, M &&message)
+    {
+        return after(delay, moved(message));
     }
     template <class M> detail::timer_id every(duration period, const M &message)
     {
@@ -186,86 +216,60 @@ public:
         const troupe_text_t text = troupe_entity_self(raw()).key;
         return {text.data, text.size};
     }
-    template <class M> void save(const M &state) { send(state, troupe_entity_save); }
-    template <class M> void append(const M &event) { send(event, troupe_entity_append); }
-    template <class M> void compact(const M &state) { send(state, troupe_entity_compact); }
+    template <class M> void save(const M &state) { send_state(state, troupe_entity_save); }
+    template <class M> void append(const M &event) { send_portable(event, troupe_entity_append); }
+    template <class M> void compact(const M &state) { send_state(state, troupe_entity_compact); }
     void erase() { check(troupe_entity_delete(raw())); }
     template <class M> void durable_after(uint64_t id, duration delay, const M &message)
     {
-        send(message, troupe_entity_timer_once, id, detail::long_ms(delay));
+        send_portable(message, troupe_entity_timer_once, id, detail::long_ms(delay));
     }
     template <class M> void durable_every(uint64_t id, duration period, const M &message)
     {
-        send(message, troupe_entity_timer_every, id, detail::long_ms(period));
+        send_portable(message, troupe_entity_timer_every, id, detail::long_ms(period));
     }
-    void durable_cancel(uint64_t id) { check(troupe_entity_timer_cancel(raw(), id)); }
+    /* False: there was no such timer. */
+    bool durable_cancel(uint64_t id)
+    {
+        const troupe_err_t err = troupe_entity_timer_cancel(raw(), id);
+        check(err == TROUPE_ENOENT ? TROUPE_OK : err);
+        return err == TROUPE_OK;
+    }
+    /* Appends to a durable topic, together with the entity's other writes. Since 0.4. */
+    template <class M>
+    void outbox(const std::string &durable_topic, const M &message, std::string_view id = {})
+    {
+        const troupe_entry_options_t options{sizeof(options), detail::to_text(id), nullptr, 0};
+        send_portable(message, troupe_entity_publish, durable_topic.c_str(), &options);
+    }
+    /* Publishes to a plain topic, once the entity's writes are committed. Since 0.4. */
+    template <class M>
+    void publish_committed(const std::string &name, const M &message,
+                           const troupe_publish_options_t &options = TROUPE_PUBLISH_OPTIONS_INIT)
+    {
+        send(message, troupe_publish_committed, name.c_str(), &options);
+    }
 
 private:
     template <class A> friend struct detail::instance;
-    explicit context(troupe_actor_t *actor) : core_(actor) {}
+    explicit context(troupe_actor_t *actor) : handler_context(actor) {}
 
-    template <class M, class F, class... Target>
-    void send(const M &message, F function, Target... target)
+    template <class M> troupe_type_t json_type()
     {
-        const auto body = core_.types.encode(message);
-        check(function(raw(), target..., body.type, body.data(), body.size()));
+        return detail::generated<M> ? core_.types.get<M>() : troupe_type_t{};
     }
 
-    template <class R, class M, class F, class... Target>
-    future<R> send_ask(const M &message, duration timeout, F function, Target... target)
+    /* An entity with any other state could never be loaded again. */
+    template <class M, class F> void send_state(const M &state, F function)
     {
-        core_.types.get<R>(); /* A node drops a reply whose type it does not know. */
-        const auto body = core_.types.encode(message);
-        return open<R>([&](void *user) {
-            return function(raw(), target..., body.type, body.data(), body.size(),
-                            detail::ms(timeout), on_reply<R>, user);
-        });
-    }
-
-    template <class R, class F> future<R> open(F begin)
-    {
-        auto made = std::make_shared<detail::pending_reply<R>>();
-        made->core = &core_;
-        made->place = core_.asks.insert(core_.asks.end(), made);
-        if (auto err = begin(made.get())) {
-            core_.asks.erase(made->place);
-            detail::fail(err);
+        const troupe_type_t type = core_.types.get<detail::stored<M>>();
+        if (core_.snapshot.id != 0 && type.id != core_.snapshot.id &&
+            !(detail::is_predefined(type) && detail::is_predefined(core_.snapshot))) {
+            detail::fail(TROUPE_ETYPE, "the saved state is not the actor's snapshot type");
         }
-        return future<R>(std::move(made));
+        send_portable(state, function);
     }
 
-    template <class R>
-    static troupe_err_t on_reply(troupe_actor_t *, void *, const troupe_reply_t *answer,
-                                 void *user) noexcept
-    {
-        auto &ended = *static_cast<detail::pending_reply<R> *>(user);
-        ended.outcome.thrown = detail::attempt([&] {
-            check(answer->error);
-            if constexpr (!std::is_void_v<R>) {
-                const troupe_type_t type = ended.core->types.template get<R>();
-                check(detail::holds<R>(answer->message, type) ? TROUPE_OK : TROUPE_ETYPE);
-                ended.outcome.value.emplace(detail::decode<R>(answer->message));
-            }
-        });
-        return ended.core->complete(ended);
-    }
-
-    template <class M>
-    static troupe_err_t on_result(troupe_actor_t *, void *, const troupe_result_t *answer,
-                                  void *user) noexcept
-    {
-        auto &ended = *static_cast<detail::pending_reply<detail::call_reply<M>> *>(user);
-        ended.outcome.thrown = detail::attempt([&] {
-            if constexpr (std::is_void_v<detail::call_reply<M>>) {
-                detail::read_result<M>(*answer);
-            } else {
-                ended.outcome.value.emplace(detail::read_result<M>(*answer));
-            }
-        });
-        return ended.core->complete(ended);
-    }
-
-    detail::actor_core core_;
     uint64_t timer_key_ = uint64_t{1} << 62; /* Lower keys are left to the C functions. */
     std::map<uint64_t, detail::scoped<detail::arguments_id>> arguments_; /* By the child's id. */
 };

@@ -188,38 +188,77 @@ template <class M> M own(const void *c_struct)
     return from_c::make<M>(*static_cast<const typename message_of<M>::c_type *>(c_struct));
 }
 
-} // namespace detail
-
-/* The contract's MessagePack encoding. EBODY and ETOOBIG come with a text that names the field. */
-template <detail::generated M> std::string pack(const M &message)
+template <class M, class F> std::string write(const M &message, F pack)
 {
-    detail::to_c convert;
+    to_c convert;
     const void *view = convert.view(message);
     std::string packed;
     size_t size = 256;
     while (size > packed.size()) {
         packed.resize(size);
         troupe_problem_t problem;
-        if (auto err = troupe_layout_pack(detail::message_of<M>::layout, view, packed.data(),
-                                          packed.size(), &size, &problem)) {
-            detail::fail(err, problem.text);
+        if (auto err =
+                pack(message_of<M>::layout, view, packed.data(), packed.size(), &size, &problem)) {
+            fail(err, problem.text);
         }
     }
     packed.resize(size);
     return packed;
 }
 
+template <class M, class F> M read(std::string_view packed, F unpack)
+{
+    arena room(TROUPE_MESSAGE_MEMORY_MAX);
+    typename message_of<M>::c_type view;
+    troupe_problem_t problem;
+    if (auto err = unpack(message_of<M>::layout, packed.data(), packed.size(), &room.memory, &view,
+                          &problem)) {
+        fail(err, problem.text);
+    }
+    return own<M>(&view);
+}
+
+} // namespace detail
+
+/* The contract's MessagePack encoding. EBODY and ETOOBIG come with a text that names the field. */
+template <detail::generated M> std::string pack(const M &message)
+{
+    return detail::write(message, troupe_layout_pack);
+}
+
 template <detail::generated M> M unpack(std::string_view packed)
 {
-    detail::arena arena(TROUPE_MESSAGE_MEMORY_MAX);
-    typename detail::message_of<M>::c_type view;
-    troupe_problem_t problem;
-    if (auto err = troupe_layout_unpack(detail::message_of<M>::layout, packed.data(), packed.size(),
-                                        &arena.memory, &view, &problem)) {
-        detail::fail(err, problem.text);
-    }
-    return detail::own<M>(&view);
+    return detail::read<M>(packed, troupe_layout_unpack);
 }
+
+/* The same for JSON. Unknown members are skipped. Since 0.4, as is the rest. */
+template <detail::generated M> std::string to_json(const M &message)
+{
+    return detail::write(message, troupe_layout_pack_json);
+}
+
+template <detail::generated M> M from_json(std::string_view json)
+{
+    return detail::read<M>(json, troupe_layout_unpack_json);
+}
+
+/* The C tables of a message and of a service. */
+template <detail::generated M>
+constexpr const troupe_layout_t *layout_of = detail::message_of<M>::layout;
+template <class S> constexpr const troupe_service_t *table_of = detail::service_of<S>::table;
+
+/* A message as its C struct, for a C function. It borrows from the message. */
+template <detail::generated M> class c_view
+{
+public:
+    explicit c_view(const M &message) { convert_(message, view_); }
+    explicit c_view(const M &&) = delete;
+    const auto *get() const { return &view_; }
+
+private:
+    detail::to_c convert_;
+    typename detail::message_of<M>::c_type view_{};
+};
 
 } // namespace troupe
 

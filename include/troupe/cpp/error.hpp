@@ -27,6 +27,8 @@ public:
     {
     }
     troupe_err_t code;
+    /* Set if an actor's ask or call has failed. If a handler lets such an error pass, only its request fails. */
+    bool is_expected = false;
 };
 
 /* A handler throws this to fail the ask or call alone. The actor goes on. */
@@ -44,6 +46,21 @@ namespace detail
     throw error(err, text);
 }
 
+[[noreturn, gnu::noinline, gnu::cold]] inline void fail_expected(troupe_err_t err,
+                                                                 const char *text = "")
+{
+    error made(err, text);
+    made.is_expected = true;
+    throw error(made);
+}
+
+inline troupe_text_t to_text(std::string_view text) { return {text.data(), text.size()}; }
+
+inline std::string to_string(troupe_text_t text)
+{
+    return std::string(std::string_view(text.data, text.size));
+}
+
 /* A negative time has passed already. */
 inline uint64_t long_ms(duration time)
 {
@@ -59,7 +76,7 @@ inline uint32_t ms(duration time)
  * call, and its threads share the runtime's stack of caught exceptions. */
 struct failure {
     troupe_err_t code = TROUPE_EFAILED;
-    bool is_refusal = false;
+    troupe_abort_t how = TROUPE_ABORT_CRASH;
     char text[TROUPE_PROBLEM_SIZE] = "unknown exception";
 
     explicit failure(const std::exception_ptr &thrown) noexcept
@@ -67,9 +84,10 @@ struct failure {
         try {
             std::rethrow_exception(thrown);
         } catch (const refusal &caught) {
-            is_refusal = true;
+            how = TROUPE_ABORT_REFUSAL;
             set(caught.code, caught);
         } catch (const error &caught) {
+            how = caught.is_expected ? TROUPE_ABORT_ERROR : how;
             set(caught.code, caught);
         } catch (const std::bad_alloc &caught) {
             set(TROUPE_ENOMEM, caught);

@@ -28,11 +28,12 @@ public:
     {
         return raw_ && detail::holds<M>(message(), detail::type_cache(node_.get()).get<M>());
     }
-    /* ETYPE: it is another message. ETIMEOUT: there is none. */
+    /* Also reads a contract's message from JSON. ETYPE: it is another message. ETIMEOUT: there is none. */
     template <class M> M as() const
     {
         if constexpr (!std::is_void_v<M>) {
-            check(!raw_ || is<M>() ? TROUPE_OK : TROUPE_ETYPE);
+            check(detail::reads_as<M>(message(), type_of<M>(node_.get())) ? TROUPE_OK
+                                                                          : TROUPE_ETYPE);
             return detail::decode<M>(message());
         }
     }
@@ -43,6 +44,13 @@ public:
         size_t size = 0;
         const char *name = raw_ ? troupe_letter_topic(raw(), &size) : nullptr;
         return name != nullptr ? std::string(name, size) : std::string();
+    }
+    std::optional<std::string> header(const std::string &name) const
+    {
+        troupe_text_t value;
+        return troupe_letter_header(raw(), name.c_str(), &value)
+                   ? std::optional(detail::to_string(value))
+                   : std::nullopt;
     }
 
 private:
@@ -73,7 +81,13 @@ public:
     void tell(ref<P> to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
+        types_.expect_reach<M>(to.raw());
         send(message, timeout, troupe_port_tell, to.raw(), troupe_ref_none());
+    }
+    template <class P, detail::local M>
+    void tell(ref<P> to, M &&message, duration timeout = send_timeout)
+    {
+        tell(to, moved(message), timeout);
     }
     template <class M>
     void publish(const std::string &topic, const M &message, duration timeout = send_timeout)
@@ -96,7 +110,8 @@ private:
     void send(const M &message, duration timeout, F function, Target... target)
     {
         const auto body = types_.encode(message);
-        check(function(raw(), target..., body.type, body.data(), body.size(), detail::ms(timeout)));
+        body.check(
+            function(raw(), target..., body.type, body.data(), body.size(), detail::ms(timeout)));
     }
     detail::type_cache types_;
     std::shared_ptr<troupe_port_t> raw_;
@@ -113,6 +128,7 @@ public:
         troupe_inbox_t *made = nullptr;
         check(troupe_inbox_open(node.get(), &options, &made));
         raw_ = detail::share(made, troupe_inbox_close, node);
+        troupe_inbox_keep_refusals(made);
     }
     troupe_inbox_t *raw() const { return raw_.get(); }
     /* Registers the messages, so that they can arrive from other nodes, and gives a reference that takes them. */
@@ -149,24 +165,38 @@ public:
     void tell(ref<P> to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
+        types_.expect_reach<M>(to.raw());
         send(message, timeout, troupe_inbox_tell, to.raw());
+    }
+    template <class P, detail::local M>
+    void tell(ref<P> to, M &&message, duration timeout = send_timeout)
+    {
+        tell(to, moved(message), timeout);
     }
     template <class P, class M>
     void tell(const entity<P> &to, const M &message, duration timeout = send_timeout)
     {
         detail::expect<P, M>();
+        detail::expect_portable<M>();
         send(message, timeout, troupe_inbox_entity_tell, to.raw());
     }
     template <class P, class M>
     detail::reply_to<P, M> ask(ref<P> to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
+        types_.expect_reach<M>(to.raw());
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_inbox_ask, to.raw());
+    }
+    template <class P, detail::local M> auto ask(ref<P> to, M &&message, duration timeout)
+    {
+        return ask(to, moved(message), timeout);
     }
     template <class P, class M>
     detail::reply_to<P, M> ask(const entity<P> &to, const M &message, duration timeout)
     {
         detail::expect<P, M, true>();
+        detail::expect_portable<M>();
+        detail::expect_portable<detail::reply_to<P, M>>();
         return send_ask<detail::reply_to<P, M>>(message, timeout, troupe_inbox_entity_ask,
                                                 to.raw());
     }
@@ -182,35 +212,79 @@ public:
         };
         return send_ask<detail::reply_or<R, M>>(message, timeout, first, topic.c_str());
     }
-    /* These two answer the sender of a letter. */
+    /* These answer the sender of a letter. They do nothing if nobody waits for an answer. */
     template <class M> void reply(ref<> to, const M &message, duration timeout = send_timeout)
     {
-        send(message, timeout, troupe_inbox_reply, to.raw());
+        if (to) {
+            types_.expect_reach<M>(to.raw());
+            send(message, timeout, troupe_inbox_reply, to.raw());
+        }
+    }
+    template <detail::local M> void reply(ref<> to, M &&message, duration timeout = send_timeout)
+    {
+        reply(to, moved(message), timeout);
     }
     void fail(ref<> asker, troupe_err_t err)
     {
-        check(troupe_inbox_reply_error(raw(), asker.raw(), err));
+        if (troupe_ref_is_ask(asker.raw())) {
+            check(troupe_inbox_reply_error(raw(), asker.raw(), err));
+        }
     }
 
 private:
-    template <class M, class F, class Target, class... Out>
-    void send(const M &message, duration timeout, F function, Target target, Out... out)
+    template <class M, class F, class Target>
+    void send(const M &message, duration timeout, F function, Target target)
     {
         const auto body = types_.encode(message);
-        check(function(raw(), target, body.type, body.data(), body.size(), detail::ms(timeout),
-                       out...));
+        body.check(
+            function(raw(), target, body.type, body.data(), body.size(), detail::ms(timeout)));
     }
     template <class R, class M, class F, class Target>
     R send_ask(const M &message, duration timeout, F function, Target target)
     {
         types_.get<R>(); /* A node drops a reply whose type it does not know. */
         troupe_letter_t *answer = nullptr;
-        send(message, timeout, function, target, &answer);
-        return letter(answer, node_).as<R>();
+        const auto body = types_.encode(message);
+        const troupe_err_t err = function(raw(), target, body.type, body.data(), body.size(),
+                                          detail::ms(timeout), &answer);
+        const letter taken(answer, node_);
+        if (err != TROUPE_OK && taken) {
+            detail::fail(err, taken.as<std::string>().c_str());
+        }
+        body.check(err);
+        return taken.as<R>();
     }
     detail::shared_node node_;
     detail::type_cache types_;
     std::shared_ptr<troupe_inbox_t> raw_;
+};
+
+/* Appends to a durable topic, for one thread at a time. Since 0.4. */
+class producer
+{
+public:
+    /* See node::open_producer. */
+    producer(const detail::shared_node &node, const std::string &topic) : types_(node.get())
+    {
+        troupe_producer_t *made = nullptr;
+        check(troupe_producer_open(node.get(), topic.c_str(), 0, &made));
+        raw_ = detail::share(made, troupe_producer_close, node);
+    }
+    troupe_producer_t *raw() const { return raw_.get(); }
+    /* Returns the entry's number after its commit. */
+    template <class M> uint64_t publish(const M &message, duration timeout = send_timeout)
+    {
+        detail::expect_portable<M>();
+        const auto body = types_.encode(message);
+        uint64_t seq = 0;
+        body.check(troupe_producer_publish(raw(), body.type, body.data(), body.size(),
+                                           detail::ms(timeout), &seq));
+        return seq;
+    }
+
+private:
+    detail::type_cache types_;
+    std::shared_ptr<troupe_producer_t> raw_;
 };
 
 } // namespace troupe

@@ -6,87 +6,10 @@
 #ifndef TROUPE_CPP_INSTANCE_HPP
 #define TROUPE_CPP_INSTANCE_HPP
 
-#include <troupe/cpp/context.hpp>
+#include <troupe/cpp/members.hpp>
 
 namespace troupe::detail
 {
-
-template <class A, class M>
-using handler_result =
-    decltype(std::declval<A &>().on(std::declval<context &>(), std::declval<M>()));
-template <class A, class M>
-concept handles = requires
-{
-    typename handler_result<A, M>;
-};
-template <class A, class M, class R>
-concept answers = std::is_same_v<handler_result<A, M>, R>;
-template <class A>
-concept has_snapshot = requires
-{
-    typename A::snapshot;
-};
-template <class A>
-concept has_events = requires
-{
-    typename A::events;
-};
-template <class A>
-concept has_start = requires
-{
-    &A::start;
-};
-template <class A>
-concept has_stop = requires
-{
-    &A::stop;
-};
-template <class A>
-concept has_signal = requires
-{
-    &A::signal;
-};
-template <class A>
-concept has_subscribed = requires
-{
-    &A::subscribed;
-};
-template <class A>
-concept has_supervise = requires
-{
-    &A::supervise;
-};
-
-/* The numbers of a protocol's messages on one node. Making it registers them, and their replies. */
-template <class P> struct type_numbers;
-template <class... Es> struct type_numbers<takes<Es...>> {
-    troupe_type_t of[sizeof...(Es) + 1];
-    explicit type_numbers([[maybe_unused]] type_cache &types)
-        : of{types.get<typename entry<Es>::message>()...}
-    {
-        (types.get<typename entry<Es>::reply>(), ...);
-    }
-};
-
-/* A message that the actor cannot read is its sender's fault. The ask fails, or the message becomes a dead letter. */
-[[gnu::cold]] inline void reject(troupe_actor_t *self, troupe_err_t err) noexcept
-{
-    if (troupe_reply_error(self, err) == TROUPE_ENOENT) {
-        ignore(troupe_forward(self, troupe_ref_none()));
-    }
-}
-
-/* The library fails the ask with the error that `receive` returns. */
-[[gnu::cold, gnu::noinline]] inline troupe_err_t
-receive_failed(troupe_actor_t *self, const std::exception_ptr &thrown) noexcept
-{
-    const failure failed(thrown);
-    if (!failed.is_refusal) {
-        return failed.log(troupe_actor_node(self));
-    }
-    ignore(troupe_reply_error(self, failed.code));
-    return TROUPE_OK;
-}
 
 /* The state of the C actor. */
 template <class A> struct instance {
@@ -101,19 +24,39 @@ template <class A> struct instance {
         : self(raw), numbers(self.core_.types), actor(make())
     {
         core().wants_acks = has_subscribed<A>;
+        if constexpr (has_snapshot<A>) {
+            core().snapshot = core().types.template get<typename A::snapshot>();
+        }
     }
     ~instance() { core().abandon(); }
     actor_core &core() { return self.core_; }
     static instance &at(void *state) { return *static_cast<instance *>(state); }
 
+    /* A question in JSON gets JSON, because the asker's node may not know the contract. */
+    template <class M, class R>
+    void answer(troupe_ref_t to, [[maybe_unused]] bool is_json, R &reply)
+    {
+        if constexpr (std::is_same_v<M, R> || (predefined<M> && predefined<R>)) {
+            if (troupe_ref_equal(to, troupe_self(self.raw()))) {
+                return; /* The same handler would run again. */
+            }
+        }
+        if constexpr (generated<M> && generated<R>) {
+            if (is_json) {
+                return self.answer(to, troupe::to_json(reply));
+            }
+        }
+        self.answer(to, moved(reply));
+    }
+
     /* The message lives in this frame, so the handler may take it by reference. */
-    template <class M, class R> task<> await_handler(M message)
+    template <class M, class R> task<> await_handler(M message, [[maybe_unused]] bool is_json)
     {
         if constexpr (std::is_void_v<R>) {
             co_await actor.on(self, std::move(message));
         } else {
-            const R reply = co_await actor.on(self, std::move(message));
-            self.reply(self.sender(), reply);
+            R reply = co_await actor.on(self, std::move(message));
+            answer<M>(core().asker, is_json, reply);
         }
     }
 
@@ -121,6 +64,7 @@ template <class A> struct instance {
     {
         core().asker = asker;
         core().due = due;
+        core().is_starting = false;
         core().begin(std::move(handler));
     }
 
@@ -128,11 +72,13 @@ template <class A> struct instance {
     void invoke(const troupe_message_t &raw, Given &&message)
     {
         if constexpr (answers<A, M, task<R>>) {
-            begin(await_handler<M, R>(std::forward<Given>(message)), raw.sender);
+            begin(await_handler<M, R>(std::forward<Given>(message), is_predefined(raw.type)),
+                  raw.sender);
         } else if constexpr (answers<A, M, void> || answers<A, M, later>) {
             actor.on(self, std::forward<Given>(message));
         } else if constexpr (answers<A, M, R>) {
-            self.reply(ref<>(raw.sender), actor.on(self, std::forward<Given>(message)));
+            R reply = actor.on(self, std::forward<Given>(message));
+            answer<M>(raw.sender, is_predefined(raw.type), reply);
         }
     }
 
@@ -140,12 +86,17 @@ template <class A> struct instance {
     {
         using M = typename entry<E>::message;
         using R = typename entry<E>::reply;
-        if constexpr (generated<M>) {
-            M message;
-            if (const auto thrown = attempt([&] { message = decode<M>(raw); })) {
-                reject(self.raw(), failure(thrown).code);
+        if constexpr (generated<M> || local<M>) {
+            if (local<M> && !holds<M>(raw, raw.type)) {
+                return false;
+            }
+            result<M> message;
+            message.set([&] { return decode<M>(raw); });
+            if (message) {
+                invoke<M, R>(raw, std::move(*message.value));
             } else {
-                invoke<M, R>(raw, std::move(message));
+                const failure failed(message.thrown);
+                core().reject(raw, failed.code, failed.text);
             }
         } else if constexpr (fixed_size<M> != 0 && alignof(M) <= 8 && handles<A, const M &>) {
             /* Bodies are aligned to 8 bytes, so the handler needs no copy. */
@@ -161,13 +112,17 @@ template <class A> struct instance {
     bool dispatch([[maybe_unused]] const troupe_message_t &message, takes<Es...>)
     {
         [[maybe_unused]] const troupe_type_t *type = numbers.of;
-        return ((message.type.id == (type++)->id && handle<Es>(message)) || ...) ||
-               ((predefined<typename entry<Es>::message> && is_predefined(message.type) &&
+        [[maybe_unused]] troupe_type_t given = message.type;
+        if constexpr ((generated<typename entry<Es>::message> || ...)) {
+            given = is_predefined(given) ? core().json_type(given) : given;
+        }
+        return ((given.id == (type++)->id && handle<Es>(message)) || ...) ||
+               ((predefined<typename entry<Es>::message> && is_predefined(given) &&
                  handle<Es>(message)) ||
                 ...);
     }
 
-    static troupe_err_t receive(troupe_actor_t *raw, void *state,
+    static troupe_err_t receive(troupe_actor_t *, void *state,
                                 const troupe_message_t *message) noexcept
     {
         const auto thrown = attempt([&]() -> void {
@@ -179,10 +134,28 @@ template <class A> struct instance {
                 }
             }
             if (!at(state).dispatch(*message, protocol_t<A>())) {
-                reject(raw, TROUPE_ETYPE);
+                at(state).receive_other(*message);
             }
         });
-        return thrown ? receive_failed(raw, thrown) : TROUPE_OK;
+        if (thrown) {
+            at(state).core().abort(failure(thrown), message->sender);
+        }
+        return TROUPE_OK;
+    }
+
+    /* A consumer's batch comes back to `receive`, entry by entry. */
+    [[gnu::noinline]] void receive_other(const troupe_message_t &message)
+    {
+        const auto each = [](const troupe_entry_t *next, void *state) noexcept {
+            at(state).core().entry = next;
+            const troupe_err_t err = receive(nullptr, state, &next->message);
+            at(state).core().entry = nullptr;
+            return err;
+        };
+        if (core().entry != nullptr || troupe_consumer_receive == nullptr ||
+            !troupe_consumer_receive(self.raw(), &message, each, this)) {
+            core().reject(message, TROUPE_ETYPE, "not in the actor's protocol");
+        }
     }
 
     static troupe_err_t start(troupe_actor_t *, void *state) noexcept
@@ -194,6 +167,7 @@ template <class A> struct instance {
                     it.actor.start(it.self);
                 } else {
                     it.begin(it.actor.start(it.self), troupe_ref_none());
+                    it.core().is_starting = true;
                 }
             }
         });
@@ -262,6 +236,7 @@ template <class A> struct instance {
 
     template <class... Es> void apply_one(const troupe_message_t &event, takes<Es...>)
     {
+        (expect_portable<Es>(), ...);
         const bool is_known = ((is<Es>(event) && (actor.apply(decode<Es>(event)), true)) || ...);
         check(is_known ? TROUPE_OK : TROUPE_ETYPE);
     }
@@ -279,6 +254,7 @@ template <class A> struct instance {
         type_cache types(node);
         type_numbers<protocol_t<A>>{types};
         if constexpr (has_snapshot<A>) {
+            expect_portable<typename A::snapshot>();
             types.get<typename A::snapshot>();
             options.restore = restore;
         }

@@ -45,8 +45,11 @@ public:
     }
     ~node()
     {
-        if (is_owner_) {
-            stop();
+        if (is_owner_ && troupe_node_stop(raw(), detail::ms(stop_timeout)) == TROUPE_ETHREAD) {
+            /* A handler has called exit(). The node's threads still run, so its memory must stay. */
+            [[maybe_unused]] static const void *volatile kept;
+            kept = new (std::nothrow)
+                std::pair(static_cast<port &>(*this), static_cast<inbox &>(*this));
         }
     }
 
@@ -69,6 +72,9 @@ public:
     {
         return troupe::inbox(handle_, options);
     }
+    producer open_producer(const std::string &topic) { return {handle_, topic}; }
+    /* For messages that only clients of this node receive. Actors register their own. Since 0.4. */
+    template <class... Ms> void register_types() { accept<Ms...>(); }
 
     /* Makes an actor from copies of the arguments, and again at each restart. */
     template <class A, class... Args> ref<detail::protocol_t<A>> spawn(Args... args)
@@ -92,7 +98,7 @@ public:
     {
         troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
         options.name = name.c_str();
-        options.is_durable = detail::has_snapshot<A> || detail::has_events<A>;
+        options.is_durable = detail::is_durable<A>();
         return offer_with<A>(options, std::move(args)...);
     }
     template <class A, class... Args>
@@ -100,7 +106,7 @@ public:
     {
         detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
-        detail::instance<A>::describe(raw(), options);
+        describe<A>(options);
         options.behavior = recipe.behavior(options);
         options.spawn = &recipe.options;
         troupe_kind_t *made = nullptr;
@@ -116,7 +122,7 @@ public:
         return kind<Protocol>(found);
     }
 
-    /* Serves `A::service`. */
+    /* Serves `A::service`. If A has a `snapshot` or `events`, the service is keyed and durable. */
     template <class A, class... Args> ref<detail::protocol_t<A>> serve(Args... args)
     {
         return serve_with<A>(TROUPE_SERVE_OPTIONS_INIT, std::move(args)...);
@@ -128,9 +134,14 @@ public:
         detail::expect_handlers<A>(detail::protocol_t<A>());
         detail::recipe<A, Args...> recipe(options.spawn, std::move(args)...);
         troupe_kind_options_t keyed = TROUPE_KIND_OPTIONS_INIT;
-        if (options.kind != nullptr) {
-            keyed = *std::exchange(options.kind, &keyed);
-            detail::instance<A>::describe(raw(), keyed);
+        if (options.instances == TROUPE_INSTANCE_SINGLE) {
+            options.instances = detail::instances_of<A>();
+        }
+        if (options.kind != nullptr || options.instances == TROUPE_INSTANCE_KEY) {
+            keyed.is_durable = detail::is_durable<A>();
+            keyed = options.kind != nullptr ? *options.kind : keyed;
+            options.kind = &keyed;
+            describe<A>(keyed);
         }
         options.spawn = &recipe.options;
         const troupe_method_fn *functions = detail::method_table<A>(typename service::methods());
@@ -148,11 +159,29 @@ public:
     }
 
 private:
-    /* Nobody reads the inbox, so it drops the replies to tells, and never holds up their senders. */
+    /* Nobody reads the inbox, so it discards the replies to tells, and never holds up their senders. */
     node(const detail::shared_node &handle, bool is_owner)
         : port(handle), inbox(handle, {sizeof(troupe_inbox_options_t), nullptr, 1, 0}),
           handle_(handle), is_owner_(is_owner)
     {
+        troupe_inbox_discard_mail(inbox::raw());
+    }
+
+    /* C options cannot tell false from unset. Without a store, their state survives a move but no crash. */
+    template <class A> void describe(troupe_kind_options_t &options)
+    {
+        if (detail::is_durable<A>() && !options.is_durable) {
+            troupe_store_info_t store{};
+            store.size = sizeof(store);
+            options.is_durable = troupe_store_info(raw(), &store) != TROUPE_ENOENT;
+            if (!options.is_durable) {
+                troupe_logf(raw(), TROUPE_LOG_WARN, "entity.not_durable",
+                            "%s needs store.url, or the member is_durable = false",
+                            detail::local_type_of<A>.name);
+            }
+        }
+        options.is_singleton = options.is_singleton || detail::singleton<A>;
+        detail::instance<A>::describe(raw(), options);
     }
 
     static void print(const troupe_log_record_t *record, void *)
@@ -210,19 +239,6 @@ private:
     detail::shared_node handle_;
     bool is_owner_;
 };
-
-/* troupe_main: flags, a log, signals and rejoining. Calls `setup(node &)` for each new node, and returns the exit code.
- * The reference is valid for the call. */
-template <class F> int run(int argc, char **argv, F setup)
-{
-    const auto call = [](troupe_node_t *raw, troupe_config_t *, void *user) {
-        return detail::guard(raw, [&] {
-            node borrowed(raw);
-            (*static_cast<F *>(user))(borrowed);
-        });
-    };
-    return troupe_main(argc, argv, call, &setup);
-}
 
 } // namespace troupe
 

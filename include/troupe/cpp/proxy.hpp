@@ -29,16 +29,22 @@ inline constexpr troupe_call_options_t call_defaults = TROUPE_CALL_OPTIONS_INIT;
 
 template <class M> using call_reply = typename method_of<M>::reply;
 
-template <class S, uint32_t form, class M>
-troupe_request_t make_request(troupe_proxy_t *proxy, const M &method,
-                              const troupe_call_options_t &options, to_c &convert)
+template <class S, uint32_t form, class Proxy, class M>
+troupe_request_t make_request(const Proxy &proxy, const M &method, troupe_call_options_t &options,
+                              to_c &convert)
 {
     static_assert(std::is_same_v<typename method_of<M>::service, S>,
                   "troupe: the service has no such method");
     static_assert(method_of<M>::form == form,
                   "troupe: use send if one-way, stream for a stream, or else call");
-    troupe_request_t request{proxy, &service_of<S>::table->methods[method_of<M>::index], nullptr,
-                             &options};
+    if (!proxy.key().empty()) {
+        if (options.key.size > 0) {
+            fail(TROUPE_EINVAL, "both the proxy and the options have a key");
+        }
+        options.key = to_text(proxy.key());
+    }
+    troupe_request_t request{proxy.raw(), &service_of<S>::table->methods[method_of<M>::index],
+                             nullptr, &options};
     if constexpr (!std::is_empty_v<M>) {
         request.message = convert.view(method.request);
     }
@@ -91,37 +97,45 @@ public:
         raw_ = detail::share(made, troupe_proxy_close, node);
     }
     troupe_proxy_t *raw() const { return raw_.get(); }
+    /* A proxy for one key of a keyed service. Since 0.4. */
+    proxy operator[](std::string_view key) const
+    {
+        proxy keyed = *this;
+        keyed.key_ = key;
+        return keyed;
+    }
+    const std::string &key() const { return key_; }
     void wait(duration timeout) const { check(troupe_proxy_wait(raw(), detail::ms(timeout))); }
 
     template <class M>
     detail::call_reply<M> call(const M &method,
-                               const troupe_call_options_t &options = detail::call_defaults) const
+                               troupe_call_options_t options = detail::call_defaults) const
     {
         detail::thread_call state;
         const auto request =
-            detail::make_request<Service, 0>(raw(), method, options, state.convert);
+            detail::make_request<Service, 0>(*this, method, options, state.convert);
         state.result.error = troupe_proxy_call(&request, &state.result);
         return detail::read_result<M>(state.result);
     }
 
     /* Calls a one-way method, also from an actor. */
     template <class M>
-    void send(const M &method, const troupe_call_options_t &options = detail::call_defaults) const
+    void send(const M &method, troupe_call_options_t options = detail::call_defaults) const
     {
         detail::to_c convert;
         const auto request =
-            detail::make_request<Service, TROUPE_METHOD_ONEWAY>(raw(), method, options, convert);
+            detail::make_request<Service, TROUPE_METHOD_ONEWAY>(*this, method, options, convert);
         check(troupe_proxy_send(&request));
     }
 
     /* Calls `each(reply)` until the stream ends. `timeout` is for each reply. An exception cancels the stream. */
     template <class M, class F>
     void stream(const M &method, duration timeout, F each,
-                const troupe_call_options_t &options = detail::call_defaults) const
+                troupe_call_options_t options = detail::call_defaults) const
     {
         detail::thread_call state;
         const auto request = detail::make_request<Service, TROUPE_METHOD_STREAM>(
-            raw(), method, options, state.convert);
+            *this, method, options, state.convert);
         check(troupe_proxy_begin(&request, &state.slot));
         while ((state.result.error = troupe_slot_next(state.slot, detail::ms(timeout),
                                                       &state.result)) != TROUPE_EEND) {
@@ -131,6 +145,7 @@ public:
 
 private:
     std::shared_ptr<troupe_proxy_t> raw_;
+    std::string key_;
 };
 
 } // namespace troupe

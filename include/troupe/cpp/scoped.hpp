@@ -9,7 +9,7 @@
 
 #include <mutex>
 
-#include <troupe/cpp/task.hpp>
+#include <troupe/cpp/core.hpp>
 
 namespace troupe
 {
@@ -76,9 +76,12 @@ struct subscription_id {
         return actor == other.actor && inbox.lock() == other.inbox.lock() && name == other.name &&
                is_pattern == other.is_pattern && given.group == other.given.group;
     }
-    subscription_id begin() &&
+    subscription_id begin(troupe_type_t json = {}) &&
     {
         check(change(true));
+        if (json.id != 0) {
+            actor->json_topics.push_back({name, given.group, is_pattern, json});
+        }
         return std::move(*this);
     }
     /* The library ends the subscriptions of an actor that stops. A restart keeps them, so that it loses no message. */
@@ -108,6 +111,10 @@ struct subscription_id {
                 is_pattern ? troupe_inbox_unsubscribe_pattern : troupe_inbox_unsubscribe;
             return open ? (is_on ? on : off)(open.get(), name.c_str(), &options) : TROUPE_ESTOPPED;
         }
+        std::erase_if(actor->json_topics, [&](const json_topic &known) {
+            return known.name == name && known.group == given.group &&
+                   known.is_pattern == is_pattern;
+        });
         if (is_pattern) {
             return (is_on ? troupe_subscribe_pattern : troupe_unsubscribe_pattern)(
                 actor->self, name.data(), name.size(), &options);
@@ -145,8 +152,11 @@ template <class T> std::shared_ptr<T> share(T *handle, void (*close)(T **), shar
 }
 
 /* Spawn arguments that cannot be copied as bytes lie in a table, and the actor gets their number. While a node stops,
- * their owner may end before the actor does. A restart then finds no entry, where a pointer would dangle. */
+ * their owner may end before the actor does. A restart then finds no entry, where a pointer would dangle.
+ * Each shared object may have a table of its own, so an id names its table. */
 struct arguments_id {
+    struct table;
+    table *home = nullptr;
     uint64_t number = 0;
     bool operator==(const arguments_id &) const = default;
 
@@ -166,19 +176,19 @@ struct arguments_id {
     {
         const std::lock_guard lock(all().mutex);
         all().entries.emplace(++all().last, std::move(arguments));
-        return {all().last};
+        return {&all(), all().last};
     }
     std::shared_ptr<const void> find() const
     {
-        const std::lock_guard lock(all().mutex);
-        const auto found = all().entries.find(number);
-        return found != all().entries.end() ? found->second : nullptr;
+        const std::lock_guard lock(home->mutex);
+        const auto found = home->entries.find(number);
+        return found != home->entries.end() ? found->second : nullptr;
     }
     void cancel() const noexcept
     {
         if (const auto outlives_lock = number != 0 ? find() : nullptr) {
-            const std::lock_guard lock(all().mutex);
-            all().entries.erase(number);
+            const std::lock_guard lock(home->mutex);
+            home->entries.erase(number);
         }
     }
 };

@@ -70,10 +70,10 @@ void run_method(instance<A> &it, [[maybe_unused]] troupe_call_t *call,
     }
     if constexpr (answers<A, M, task<call_reply<M>>>) {
         if (method_of<M>::form != TROUPE_METHOD_ONEWAY) {
-            check(troupe_call_defer(call, &due));
-            it.core().fail_due = [](actor_core &core, troupe_err_t err, const char *text) noexcept {
-                fail_call(troupe_call_due(core.self, core.due), err, text);
-            };
+            if (auto err = troupe_call_defer(call, &due)) {
+                fail_expected(err);
+            }
+            it.core().call = troupe_call_due(it.self.raw(), due);
         }
         it.begin(await_method(it, std::move(method), due), troupe_ref_none(), due);
     } else if constexpr (answers<A, M, void>) {
@@ -87,6 +87,11 @@ template <class A, class M>
 troupe_err_t serve_method(troupe_actor_t *self, void *state, troupe_call_t *call,
                           const void *request) noexcept
 {
+    static constexpr call_functions functions{troupe_call_due, troupe_call_fail, troupe_call_header,
+                                              troupe_call_principal, troupe_call_left_ms};
+    actor_core &core = instance<A>::at(state).core();
+    core.calls = &functions;
+    core.call = call;
     troupe_due_t due{};
     auto thrown = attempt([&] {
         if constexpr (method_of<M>::form == TROUPE_METHOD_STREAM) {
@@ -100,16 +105,11 @@ troupe_err_t serve_method(troupe_actor_t *self, void *state, troupe_call_t *call
         call = due.id != 0 ? troupe_call_due(self, due) : call;
         thrown = attempt([&] { raise_call(call, thrown, typename method_of<M>::errors()); });
     }
-    if (!thrown) {
-        return TROUPE_OK;
+    if (thrown) {
+        core.abort(failure(thrown), {}, due);
     }
-    const failure failed(thrown);
-    fail_call(call, failed.code, failed.text);
-    if (failed.is_refusal) {
-        return TROUPE_OK;
-    }
-    /* Only a fault takes a servant to its supervisor. */
-    return failed.log(troupe_actor_node(self)) >= TROUPE_ENOMEM ? failed.code : TROUPE_EINTERNAL;
+    core.call = nullptr;
+    return TROUPE_OK;
 }
 
 template <class A, class... Ms> const troupe_method_fn *method_table(list<Ms...>)

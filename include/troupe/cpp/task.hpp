@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Coroutines of handlers, and the replies that they wait for. Only in the callbacks of their actor. Since 0.3. */
+/* Coroutines of handlers. Only in the callbacks of their actor. Since 0.3. */
 
 #ifndef TROUPE_CPP_TASK_HPP
 #define TROUPE_CPP_TASK_HPP
 
 #include <coroutine>
-#include <list>
+#include <tuple>
 
-#include <troupe/cpp/ref.hpp>
+#include <troupe/cpp/request.hpp>
 
 namespace troupe
 {
@@ -21,6 +21,17 @@ template <class R> struct result {
 
     explicit operator bool() const { return !thrown; }
     troupe_err_t code() const { return thrown ? detail::failure(thrown).code : TROUPE_OK; }
+    /* Keeps what the function returns or throws. */
+    template <class F> void set(F &&function) noexcept
+    {
+        thrown = detail::attempt([&] {
+            if constexpr (std::is_void_v<R>) {
+                function();
+            } else {
+                value.emplace(function());
+            }
+        });
+    }
     /* Moves the value out, or throws. */
     R get()
     {
@@ -65,6 +76,7 @@ template <class R = void> class [[nodiscard]] task
 public:
     struct promise_type : detail::returns<R> {
         std::coroutine_handle<> caller = std::noop_coroutine();
+        bool has_started = false;
         promise_type() = default;
         task get_return_object() { return task(handle::from_promise(*this)); }
         std::suspend_always initial_suspend() noexcept { return {}; }
@@ -87,7 +99,9 @@ public:
     bool await_ready()
     {
         check(frame_ ? TROUPE_OK : TROUPE_EINVAL);
-        frame_.resume();
+        if (!std::exchange(frame_.promise().has_started, true)) {
+            frame_.resume();
+        }
         return frame_.done();
     }
     void await_suspend(std::coroutine_handle<> caller) { frame_.promise().caller = caller; }
@@ -103,178 +117,73 @@ private:
 namespace detail
 {
 
-/* A function object that, unlike std::function, need not be copyable. */
-struct job : pinned {
-    virtual ~job() = default;
-    virtual void run() = 0;
-};
+template <class T> using awaited = decltype(std::declval<T &>().await_resume());
+template <class T> using value_of = typename decltype(result<awaited<T>>::value)::value_type;
 
-template <class F> std::unique_ptr<job> make_job(F function)
+template <class T>
+task<> settle(T waited, std::optional<value_of<T>> &value, std::exception_ptr &first_thrown)
 {
-    struct closure : job {
-        F body;
-        explicit closure(F &&given) : body(std::move(given)) {}
-        void run() override { body(); }
-    };
-    return std::unique_ptr<job>(new closure(std::move(function)));
-}
-
-/* An open ask. Once it has ended, it resumes `waiter` or runs `callback`. */
-struct pending {
-    actor_core *core = nullptr;
-    std::list<std::shared_ptr<pending>>::iterator place;
-    std::coroutine_handle<> waiter;
-    std::unique_ptr<job> callback;
-    bool is_done = false;
-};
-
-template <class R> struct pending_reply : pending {
-    result<R> outcome;
-};
-
-/* An error that another service has raised is not one of this method. */
-inline void fail_call(troupe_call_t *call, troupe_err_t err, const char *text) noexcept
-{
-    if (call != nullptr) {
-        ignore(troupe_call_fail(
-            call, err == TROUPE_ERAISED || err == TROUPE_EEND ? TROUPE_EFAILED : err, text));
+    try {
+        if constexpr (std::is_void_v<awaited<T>>) {
+            co_await std::move(waited);
+            value = true;
+        } else {
+            value.emplace(co_await std::move(waited));
+        }
+    } catch (...) {
+        first_thrown = first_thrown ? first_thrown : std::current_exception();
     }
 }
 
-/* What an actor has in flight. After a stop or a restart the library calls no `on_reply`, so the actor owns it all. */
-struct actor_core : pinned {
-    troupe_actor_t *self;
-    type_cache types;
-    std::optional<task<>> handler; /* At most one is suspended, */
-    troupe_ref_t asker{};          /* and owes an answer to this sender */
-    troupe_due_t due{};            /* or to this call. */
-    /* Set by servants only, so that other actors link with a core build. */
-    void (*fail_due)(actor_core &, troupe_err_t, const char *) noexcept = nullptr;
-    std::list<std::shared_ptr<pending>> asks;
-    std::list<std::shared_ptr<pending>>
-        postponed; /* Callbacks and signals that wait for `handler`. */
-    bool is_stopping = false;
-    bool wants_acks = false; /* Of its subscriptions. */
-
-    explicit actor_core(troupe_actor_t *actor) : self(actor), types(troupe_actor_node(actor)) {}
-
-    /* Runs a handler until it first suspends. An exception before that is the caller's. */
-    void begin(task<> started)
-    {
-        if (handler.emplace(std::move(started)).await_ready()) {
-            if (auto thrown = end_handler()) {
-                std::rethrow_exception(thrown);
-            }
-        }
+/* Starts all parts, and waits for them. No part may throw: the asks of the others refer to their frames. */
+template <class Parts> task<> join(Parts &parts, const std::exception_ptr &first_thrown)
+{
+    for (auto &part : parts) {
+        part.await_ready();
     }
-
-    std::exception_ptr end_handler() noexcept
-    {
-        auto thrown = handler->frame_.promise().outcome.thrown;
-        handler.reset();
-        return thrown;
+    for (auto &part : parts) {
+        co_await std::move(part);
     }
-
-    void fail_asker(troupe_err_t err, const char *text) noexcept
-    {
-        if (due.id != 0) {
-            fail_due(*this, err, text);
-        } else {
-            ignore(troupe_ask_fail(self, asker, err));
-        }
+    if (first_thrown) {
+        std::rethrow_exception(first_thrown);
     }
-
-    troupe_err_t complete(pending &ask) noexcept
-    {
-        ask.is_done = true;
-        const auto waiter = ask.waiter;
-        if (ask.callback) {
-            postponed.splice(postponed.end(), asks, ask.place);
-        } else {
-            asks.erase(ask.place);
-        }
-        return run_postponed(waiter ? resume(waiter) : TROUPE_OK);
-    }
-
-    troupe_err_t resume(std::coroutine_handle<> waiter) noexcept
-    {
-        troupe_release(self);
-        waiter.resume();
-        const auto thrown = handler->frame_.done() ? end_handler() : nullptr;
-        if (!thrown) {
-            return TROUPE_OK;
-        }
-        const failure failed(thrown);
-        fail_asker(failed.code, failed.text);
-        return failed.is_refusal ? TROUPE_OK : failed.log(types.node());
-    }
-
-    /* Runs them after a failure too, because the supervisor may resume the actor. Returns the first error. */
-    troupe_err_t run_postponed(troupe_err_t err) noexcept
-    {
-        while (!handler && !postponed.empty()) {
-            const troupe_err_t own =
-                guard(types.node(), [&] { postponed.front()->callback->run(); });
-            postponed.pop_front();
-            err = err != TROUPE_OK ? err : own;
-        }
-        return err;
-    }
-
-    /* Comes before the actor's destructor, because locals and captures may refer to its members. */
-    void abandon() noexcept
-    {
-        is_stopping = true;
-        if (handler) {
-            handler.reset();
-            fail_asker(TROUPE_ESTOPPED, nullptr);
-        }
-        asks.clear();
-        postponed.clear();
-    }
-};
+}
 
 } // namespace detail
 
-/* The reply to an ask, a request or a call that is on its way. Use it once, by co_await or by `then`; a second use
- * throws EINVAL. If it is destroyed unused, the reply is discarded. */
-template <class R> class [[nodiscard]] future
+/* Runs tasks and futures together until all have ended. Gives their results, with `true` for void, or throws the
+ * earliest exception. Since 0.4. */
+template <class... Ts> task<std::tuple<detail::value_of<Ts>...>> when_all(Ts... all)
 {
-public:
-    explicit future(std::shared_ptr<detail::pending_reply<R>> ask) : ask_(std::move(ask)) {}
-    future(future &&) noexcept = default;
-    future &operator=(future &&) noexcept = default;
+    std::tuple<std::optional<detail::value_of<Ts>>...> values;
+    std::exception_ptr thrown;
+    std::vector<task<>> parts;
+    std::apply(
+        [&](auto &...value) {
+            (parts.push_back(detail::settle(std::move(all), value, thrown)), ...);
+        },
+        values);
+    co_await detail::join(parts, thrown);
+    co_return std::apply([](auto &...value) { return std::make_tuple(std::move(*value)...); },
+                         values);
+}
 
-    /* Calls `callback(result<R>)` in the actor, which handles other messages meanwhile. */
-    template <class F> void then(F callback)
-    {
-        const bool is_done = await_ready();
-        const auto ask = std::move(ask_);
-        if (is_done) {
-            callback(std::move(ask->outcome));
-            return;
-        }
-        ask->callback =
-            detail::make_job([call = std::move(callback), outcome = &ask->outcome]() mutable {
-                call(std::move(*outcome));
-            });
+template <class T> task<std::vector<detail::value_of<T>>> when_all(std::vector<T> all)
+{
+    std::vector<std::optional<detail::value_of<T>>> values(all.size());
+    std::exception_ptr thrown;
+    std::vector<task<>> parts;
+    for (size_t i = 0; i < all.size(); i++) {
+        parts.push_back(detail::settle(std::move(all[i]), values[i], thrown));
     }
-
-    bool await_ready() const
-    {
-        check(ask_ ? TROUPE_OK : TROUPE_EINVAL);
-        return ask_->is_done;
+    co_await detail::join(parts, thrown);
+    std::vector<detail::value_of<T>> results;
+    results.reserve(values.size());
+    for (auto &value : values) {
+        results.push_back(std::move(*value));
     }
-    void await_suspend(std::coroutine_handle<> waiter)
-    {
-        check(troupe_hold(ask_->core->self, UINT32_MAX)); /* The ask has the deadline. */
-        ask_->waiter = waiter;
-    }
-    R await_resume() { return ask_->outcome.get(); }
-
-private:
-    std::shared_ptr<detail::pending_reply<R>> ask_;
-};
+    co_return results;
+}
 
 } // namespace troupe
 

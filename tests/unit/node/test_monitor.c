@@ -55,6 +55,40 @@ static void what_would_spoil_a_scrape_is_refused(void)
     troupe_node_destroy(&node);
 }
 
+static void a_meter_is_found_by_its_name_and_labels(void)
+{
+    const troupe_label_t labels[] = {{"a", "1"}, {"b", "22"}, {"a", "1"}};
+    const double bounds[] = {1, 2, 2};
+    const troupe_meter_options_t good = {sizeof(good), "size", "Help.", labels, 2, NULL, 0};
+    const troupe_node_options_t node_options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_meter_options_t options = good;
+    troupe_node_t *node = NULL;
+    troupe_meter_t *first = NULL;
+    troupe_meter_t *second = NULL;
+    CHECK_OK(troupe_node_create(&node_options, &node));
+    CHECK_OK(troupe_meter_open(node, &options, &first));
+    options.labels++;
+    CHECK_OK(troupe_meter_open(node, &options, &second));
+    troupe_meter_set(first, 5);
+    troupe_meter_add(second, 2);
+    CHECK_EQ_U64((uint64_t)troupe_meter_value(first), 7);
+    options.label_len = 1;
+    CHECK_OK(troupe_meter_open(node, &options, &second));
+    CHECK(first != second);
+    CHECK_ERR(add(node, "size", "c", "3"), TROUPE_EEXIST);
+    options.bound_len = 2;
+    CHECK_ERR(troupe_meter_open(node, &options, &second), TROUPE_EINVAL);
+    options.bounds = bounds;
+    CHECK_ERR(troupe_meter_open(node, &options, &second), TROUPE_EEXIST);
+    options.bound_len = 3;
+    CHECK_ERR(troupe_meter_open(node, &options, &second), TROUPE_EINVAL);
+    options = good;
+    options.label_len = 3;
+    CHECK_ERR(troupe_meter_open(node, &options, &second), TROUPE_EINVAL);
+    CHECK_ERR(troupe_meter_open(node, NULL, &second), TROUPE_EINVAL);
+    troupe_node_destroy(&node);
+}
+
 static void a_taken_port_fails_the_start(void)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
@@ -106,6 +140,7 @@ static void a_heavy_key_is_found_among_many_light_ones(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(what_would_spoil_a_scrape_is_refused),
+    CHECK_CASE(a_meter_is_found_by_its_name_and_labels),
     CHECK_CASE(a_taken_port_fails_the_start),
     CHECK_CASE(a_table_has_a_bounded_number_of_series),
     CHECK_CASE(a_heavy_key_is_found_among_many_light_ones),

@@ -1,0 +1,247 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The part of a context that describes the current request, and makes futures. Since 0.4. */
+
+#ifndef TROUPE_CPP_HANDLER_HPP
+#define TROUPE_CPP_HANDLER_HPP
+
+#include <troupe/cpp/proxy.hpp>
+
+namespace troupe::detail
+{
+
+template <class A> struct instance;
+template <class M>
+concept owning = std::is_aggregate_v<M> && !std::is_trivially_destructible_v<M>;
+
+/* It owns all that the work uses, because the actor may end first. */
+template <class R, class F> struct offloaded {
+    F function;
+    result<R> outcome{};
+    pending_reply<R> *ask = nullptr;
+
+    static troupe_err_t work(void *user) noexcept
+    {
+        auto &it = *static_cast<offloaded *>(user);
+        it.outcome.set(it.function);
+        return TROUPE_OK;
+    }
+    static troupe_err_t done(troupe_actor_t *self, void *, troupe_err_t err, void *user) noexcept
+    {
+        const std::unique_ptr<offloaded> it(static_cast<offloaded *>(user));
+        if (self == nullptr) {
+            return TROUPE_OK;
+        }
+        it->ask->outcome.set([&] {
+            check(err);
+            return it->outcome.get();
+        });
+        return it->ask->core->complete(*it->ask);
+    }
+};
+
+class handler_context
+{
+public:
+    troupe_actor_t *raw() const { return core_.self; }
+    troupe_node_t *raw_node() const { return core_.types.node(); }
+
+    /* ---- the message, call or entry being handled, also after a co_await ---- */
+
+    ref<> sender() const
+    {
+        if (core_.handler) {
+            return ref<>(core_.asker);
+        }
+        return core_.entry != nullptr ? ref<>() : ref<>(troupe_sender(raw()));
+    }
+    /* Empty if the message was not published. */
+    std::string topic() const { return core_.kept ? core_.kept->topic : topic_of(raw()); }
+    /* Empty for an anonymous caller, and outside a call. */
+    std::string principal() const { return core_.request().principal; }
+    entry_info entry() const { return core_.request().entry; }
+    /* None if the request carries no deadline. */
+    std::optional<duration> time_left() const
+    {
+        const auto end_ms = core_.request().deadline_ms;
+        const uint64_t now_ms = request_info::now_ms(raw());
+        return end_ms ? std::optional(duration(std::max(*end_ms, now_ms) - now_ms)) : std::nullopt;
+    }
+    /* ECANCELED: the call has ended, as a one-way call does at its first suspension. */
+    std::optional<std::string> header(const std::string &name) const
+    {
+        if (const troupe_call_t *call = raw_call()) {
+            const troupe_text_t value = core_.calls->header(call, name.c_str());
+            return value.size > 0 ? std::optional(to_string(value)) : std::nullopt;
+        }
+        const request_info request = core_.request();
+        if (request.is_call) {
+            fail_expected(TROUPE_ECANCELED, "the call has ended, and its headers are gone");
+        }
+        for (const auto &[key, value] : request.headers) {
+            if (key == name) {
+                return value;
+            }
+        }
+        return std::nullopt;
+    }
+    /* Adds a header to the answer of a call. EINVAL outside a call. */
+    void set_header(const std::string &name, std::string_view value)
+    {
+        if (raw_call() != nullptr || !core_.request().is_call) {
+            check(troupe_call_set_header(raw_call(), name.c_str(), to_text(value)));
+        }
+    }
+    /* Null outside a call, and once it has ended. Valid until the next co_await. */
+    troupe_call_t *raw_call() const { return core_.open_call(); }
+
+    /* ---- waiting ---- */
+
+    future<void> sleep(duration time)
+    {
+        const auto wake = [](troupe_actor_t *, void *, const troupe_reply_t *end,
+                             void *user) noexcept {
+            return finish<void>(
+                user, [&] { check(end->error == TROUPE_ETIMEOUT ? TROUPE_OK : end->error); });
+        };
+        return open<void>([&](void *user) { check(troupe_sleep(raw(), ms(time), wake, user)); });
+    }
+
+    /* Calls `function` on a pool thread, with copies of the arguments. */
+    template <class F, class... Args> auto offload(F function, Args... args)
+    {
+        static_assert(
+            std::is_empty_v<F> || std::is_pointer_v<F>,
+            "troupe: offloaded work may outlive its actor, so pass arguments in place of captures");
+        auto bound = [function, ... kept = std::move(args)]() mutable {
+            return function(std::move(kept)...);
+        };
+        using R = decltype(bound());
+        using owner = offloaded<R, decltype(bound)>;
+        return open<R>([&](pending_reply<R> *ask) {
+            auto *made = new owner{std::move(bound), {}, ask};
+            if (auto err = troupe_offload(raw(), owner::work, owner::done, made)) {
+                delete made;
+                fail(err);
+            }
+        });
+    }
+
+protected:
+    explicit handler_context(troupe_actor_t *actor) : core_(actor) {}
+
+    template <class M, class F, class... Target>
+    void send(const M &message, F function, Target... target)
+    {
+        const auto body = core_.types.encode(message);
+        body.check(function(raw(), target..., body.type, body.data(), body.size()));
+    }
+
+    template <class M, class... Rest> void send_portable(const M &message, Rest... rest)
+    {
+        expect_portable<M>();
+        send(message, rest...);
+    }
+
+    template <class R, class M, class F, class... Target>
+    future<R> send_ask(const M &message, duration timeout, F function, Target... target)
+    {
+        core_.types.get<R>(); /* A node drops a reply whose type it does not know. */
+        const auto body = core_.types.encode(message);
+        return open<R>([&](void *user) {
+            body.check(function(raw(), target..., body.type, body.data(), body.size(), ms(timeout),
+                                on_reply<R>, user));
+        });
+    }
+
+    /* Sends a handler's result. A teller may ignore it, and no type occurs twice in a chain of such answers. */
+    template <class R> void answer(troupe_ref_t to, const R &reply)
+    {
+        core_.types.expect_reach<R>(to);
+        if (troupe_ref_is_ask(to)) {
+            send(reply, troupe_tell, to);
+        } else if (const std::string chain = to.id != 0 ? extend_chain(name_of<stored<R>>()) : "";
+                   !chain.empty()) {
+            const troupe_header_t mark{to_text(answers_header), to_text(chain)};
+            send(reply, troupe_tell_with_headers, to, troupe_header_list_t{&mark, 1});
+        }
+    }
+    std::string extend_chain(const std::string &type) const
+    {
+        const std::string chain = header(answers_header).value_or(" ");
+        const bool is_new =
+            chain.size() < chain_size_max && chain.find(' ' + type + ' ') == chain.npos;
+        return is_new ? chain + type + ' ' : "";
+    }
+
+    template <class R, class F> future<R> open(F begin)
+    {
+        auto made = std::make_shared<pending_reply<R>>();
+        made->core = &core_;
+        made->place = core_.asks.insert(core_.asks.end(), made);
+        try {
+            begin(made.get());
+        } catch (...) {
+            core_.asks.erase(made->place);
+            rethrow_expected(false);
+        }
+        return future<R>(std::move(made));
+    }
+
+    /* A request that could not be sent may be the program's mistake. */
+    [[noreturn, gnu::cold]] static void rethrow_expected(bool was_sent)
+    {
+        try {
+            throw;
+        } catch (error &caught) {
+            caught.is_expected =
+                was_sent || (caught.code != TROUPE_EINVAL && caught.code != TROUPE_EBODY &&
+                             caught.code < TROUPE_ENOMEM);
+            throw;
+        }
+    }
+
+    template <class R, class F> static troupe_err_t finish(void *user, F read) noexcept
+    {
+        auto &ended = *static_cast<pending_reply<R> *>(user);
+        ended.outcome.set([&] {
+            try {
+                return read();
+            } catch (...) {
+                rethrow_expected(true);
+            }
+        });
+        return ended.core->complete(ended);
+    }
+
+    template <class R>
+    static troupe_err_t on_reply(troupe_actor_t *, void *, const troupe_reply_t *reply,
+                                 void *user) noexcept
+    {
+        return finish<R>(user, [&] {
+            if (reply->error != TROUPE_OK) {
+                fail(reply->error, std::string(bytes_of(reply->message)).c_str());
+            }
+            if constexpr (!std::is_void_v<R>) {
+                type_cache &types = static_cast<pending_reply<R> *>(user)->core->types;
+                check(reads_as<R>(reply->message, types.get<R>()) ? TROUPE_OK : TROUPE_ETYPE);
+                return decode<R>(reply->message);
+            }
+        });
+    }
+
+    template <class M>
+    static troupe_err_t on_result(troupe_actor_t *, void *, const troupe_result_t *reply,
+                                  void *user) noexcept
+    {
+        return finish<call_reply<M>>(user, [&] { return read_result<M>(*reply); });
+    }
+
+    static constexpr size_t chain_size_max = 4096;
+    actor_core core_;
+};
+
+} // namespace troupe::detail
+
+#endif
