@@ -66,7 +66,7 @@ static uint32_t client_timeout_ms(const trp_durable_client_t *client,
            (CLIENT_TIMEOUT_MS << trp_min(client->misses, CLIENT_DOUBLINGS_MAX));
 }
 
-static uint32_t client_miss(trp_durable_client_t *client)
+uint32_t trp_durable_client_miss(trp_durable_client_t *client)
 {
     return TRP_DURABLE_PAUSE_MS << trp_min(client->misses++, CLIENT_PAUSE_DOUBLINGS_MAX);
 }
@@ -76,14 +76,22 @@ static uint32_t client_miss(trp_durable_client_t *client)
 troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_client_t *client,
                                      const trp_durable_frame_t *frame, troupe_reply_fn on_reply)
 {
+    return trp_durable_client_ask(self, client, frame, on_reply, NULL);
+}
+
+troupe_err_t trp_durable_client_ask(troupe_actor_t *self, const trp_durable_client_t *client,
+                                    const trp_durable_frame_t *frame, troupe_reply_fn on_reply,
+                                    void *context)
+{
     const troupe_entity_t to = troupe_entity(client->kind, client->topic);
     trp_buf_t out;
     trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
     troupe_err_t err = trp_durable_put_frame(&out, frame);
     if (err == TROUPE_OK) {
-        err = on_reply != NULL ? troupe_entity_ask(self, to, client->type, out.data, out.size,
-                                                   client_timeout_ms(client, frame), on_reply, NULL)
-                               : troupe_entity_tell(self, to, client->type, out.data, out.size);
+        err = on_reply != NULL
+                  ? troupe_entity_ask(self, to, client->type, out.data, out.size,
+                                      client_timeout_ms(client, frame), on_reply, context)
+                  : troupe_entity_tell(self, to, client->type, out.data, out.size);
     }
     trp_buf_fini(&out);
     return err;
@@ -91,7 +99,8 @@ troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_cli
 
 troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client)
 {
-    return troupe_timer_once(self, CLIENT_PAUSE_TIMER, client_miss(client), client->type, NULL, 0);
+    return troupe_timer_once(self, CLIENT_PAUSE_TIMER, trp_durable_client_miss(client),
+                             client->type, NULL, 0);
 }
 
 /* ---- from threads ---------------------------------------------------------------------------- */
@@ -108,7 +117,7 @@ static troupe_err_t client_sleep(trp_durable_client_t *client, troupe_inbox_t *i
                                  uint64_t deadline_ns)
 {
     troupe_letter_t *letter = NULL;
-    uint64_t pause_ms = trp_min(client_miss(client), trp_clock_left_ms(deadline_ns));
+    uint64_t pause_ms = trp_min(trp_durable_client_miss(client), trp_clock_left_ms(deadline_ns));
     troupe_err_t err = troupe_inbox_receive(inbox, (uint32_t)pause_ms, &letter);
     troupe_letter_free(&letter);
     if (err != TROUPE_OK && err != TROUPE_ETIMEOUT) {
@@ -177,7 +186,7 @@ static troupe_err_t client_decode(trp_types_t *types, troupe_type_t id,
     return *ret_body != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* What lies behind the pointer that a callback gets. */
+/* A callback gets a pointer to the first field, from which the functions troupe_entry_* find the others. */
 typedef struct client_entry {
     troupe_entry_t entry;
     trp_durable_extras_t extras;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What producers, workers and readers share: a topic's address, requests with retries, and entries for callbacks.
+/* Code for producers, workers and readers: a topic's address, requests with retries, and entries for callbacks.
  *
  * Thread rule: a client belongs to its actor or thread. */
 
@@ -21,7 +21,7 @@ typedef struct trp_durable_client {
     troupe_type_t type;
     uint64_t id;       /* Random, and not 0. */
     uint32_t misses;   /* Requests in a row that got no answer. */
-    bool ends_if_full; /* Of a producer: it does not wait for room in the store. */
+    bool ends_if_full; /* The producer does not wait for room in the store. */
     char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
 } trp_durable_client_t;
 
@@ -47,6 +47,12 @@ troupe_err_t trp_durable_client_read(const trp_durable_client_t *client,
 /* From an actor: asks the topic, or tells it if `on_reply` is NULL. */
 troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_client_t *client,
                                      const trp_durable_frame_t *frame, troupe_reply_fn on_reply);
+/* The same, with a context for `on_reply`. */
+troupe_err_t trp_durable_client_ask(troupe_actor_t *self, const trp_durable_client_t *client,
+                                    const trp_durable_frame_t *frame, troupe_reply_fn on_reply,
+                                    void *context);
+/* Counts a request that got no answer, and returns the milliseconds until the next try. */
+uint32_t trp_durable_client_miss(trp_durable_client_t *client);
 /* From an actor: counts a miss, and sends the actor an empty message when it is time to try again. */
 troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client);
 
@@ -59,7 +65,7 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
 troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
                                      const trp_durable_frame_t *frame);
 
-/* What a callback can tell its worker, beside its result. */
+/* One call of an entry's callback. The callback sets the flags through the functions troupe_entry_*. */
 typedef struct trp_durable_delivery {
     bool is_given_up;
     troupe_err_t (*progress)(void *worker); /* NULL: the worker is no thread. */

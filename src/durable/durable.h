@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a node keeps for durable topics: the topics of its producers, and gauges for the monitor.
+/* A node's state for durable topics: the topics of its producers, and gauges for the monitor.
  *
  * Thread rule: any thread, unless a function says otherwise. */
 
@@ -52,12 +52,12 @@ typedef struct trp_durable_reading {
 
 /* The highest gauges of one sort, the highest first. */
 typedef struct trp_durable_top {
-    uint64_t sum; /* Of all, also those that are left out. */
+    uint64_t sum; /* Includes the gauges that are left out. */
     size_t len;
     trp_durable_reading_t readings[TRP_DURABLE_TOP_LEN];
 } trp_durable_top_t;
 
-/* Of the topics that run on this node. */
+/* Covers the topics that run on this node. */
 typedef struct trp_durable_report {
     trp_durable_top_t lag;
     trp_durable_top_t dead;

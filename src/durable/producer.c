@@ -7,8 +7,8 @@
  *     entries   | the batch in flight | waiting ...
  *     senders   |  batch_len refs     | ...
  *
- * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. If the producer gives
- * up, it is the error in 1 byte.
+ * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. For an ask from this
+ * node, a ninth byte marks a duplicate. If the producer gives up, the receipt is the error in 1 byte.
  *
  * A durable entity needs no producer: it writes its entries to the outbox (entity/fence/outbox.h). Beside a member of
  * release 0.2, whose topics do not read the outbox, it asks its producer as any actor does. */
@@ -25,24 +25,24 @@
 #include "entity/state/journal.h"
 
 #define PRODUCER_WINDOW 1000u
-#define PRODUCER_FRAMING_SIZE_MAX 64u /* Of a new entry, or of a wrapper. */
+#define PRODUCER_FRAMING_SIZE_MAX 64u /* The overhead of an entry or a wrapper. */
 #define PRODUCER_QUEUE_SIZE_MAX (64u * 1024u * 1024u)
 #define PRODUCER_THREAD_SIZE_MAX                                                                   \
     (16u * 1024u * 1024u)         /* In flight; well below the queue's bound. */
-#define PRODUCER_RECEIPTS_LEN 64u /* That a thread takes at a time. */
-#define PRODUCER_CHECK_MS 1000u   /* So often a waiting thread checks that the actor runs. */
+#define PRODUCER_RECEIPTS_LEN 64u /* A thread takes this many receipts at a time. */
+#define PRODUCER_CHECK_MS 1000u   /* A waiting thread checks this often that the actor runs. */
 
 typedef struct producer_state {
     trp_durable_client_t client;
     trp_buf_t entries;
-    trp_buf_t senders; /* Of troupe_ref_t. */
+    trp_buf_t senders; /* A troupe_ref_t for each entry. */
     uint64_t batch;    /* The number of the last batch. */
     size_t batch_len;  /* 0: no batch is in flight. */
     size_t batch_size;
     uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
     bool has_ids;      /* In the batch in flight. */
     bool has_retried;
-    troupe_err_t error; /* What the senders get if the actor stops. */
+    troupe_err_t error; /* The senders get this error if the actor stops. */
 } producer_state_t;
 
 /* ---- the actor ------------------------------------------------------------------------------- */
@@ -90,17 +90,19 @@ static troupe_err_t producer_begin_batch(troupe_actor_t *self, producer_state_t 
 
 /* False: a thread will miss this receipt. An ask ends by its own timeout. */
 static bool producer_send_receipt(troupe_actor_t *self, const producer_state_t *producer,
-                                  size_t index, uint64_t seq)
+                                  size_t index, uint64_t seq, bool is_duplicate)
 {
     troupe_ref_t to;
-    uint8_t receipt[sizeof(seq)];
+    uint8_t receipt[sizeof(seq) + 1] = {0};
     memcpy(&to, producer->senders.data + index * sizeof(to), sizeof(to));
     trp_store_le64(receipt, seq != 0 ? seq : (uint64_t)producer->error);
     if (seq == 0 && trp_id_is_ask(to.id)) {
         trp_ask_reply_fail(self->dispatcher, to, producer->error);
         return true;
     }
-    return troupe_tell(self, to, producer->client.type, receipt, seq != 0 ? sizeof(receipt) : 1) ==
+    const size_t size =
+        sizeof(seq) + (is_duplicate && trp_id_is_ask(to.id) && to.node == self->dispatcher->uid);
+    return troupe_tell(self, to, producer->client.type, receipt, seq != 0 ? size : 1) ==
                TROUPE_OK ||
            trp_id_is_ask(to.id);
 }
@@ -131,7 +133,7 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
     for (size_t i = 0; i < producer->batch_len && are_sent; i++) {
         trp_durable_entry_t receipt = {.seq = frame.seq - producer->batch_len + 1 + i};
         (void)trp_durable_take_entry(&frame.items, &receipt); /* With ids, each has its own. */
-        are_sent = producer_send_receipt(self, producer, i, receipt.seq);
+        are_sent = producer_send_receipt(self, producer, i, receipt.seq, receipt.failures != 0);
     }
     trp_buf_consume(&producer->entries, producer->batch_size);
     trp_buf_trim(&producer->entries, TRP_DURABLE_FRAME_SIZE_MAX);
@@ -190,7 +192,7 @@ static void producer_stop(troupe_actor_t *self, void *state, troupe_err_t reason
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_FORGET, .id = producer->client.id};
     (void)reason;
     for (size_t i = 0; i < producer->senders.size / sizeof(troupe_ref_t); i++) {
-        (void)producer_send_receipt(self, producer, i, 0);
+        (void)producer_send_receipt(self, producer, i, 0, false);
     }
     if (producer->batch > 0 && !producer->has_retried) {
         (void)!trp_durable_client_send(self, &producer->client, &frame, NULL);
@@ -383,7 +385,14 @@ troupe_err_t troupe_producer_ask(troupe_actor_t *self, troupe_ref_t producer, tr
 
 static uint64_t producer_read_receipt(const troupe_message_t *message)
 {
-    return message->size == sizeof(uint64_t) ? trp_load_le64(message->body) : 0;
+    return message->size == sizeof(uint64_t) || message->size == sizeof(uint64_t) + 1
+               ? trp_load_le64(message->body)
+               : 0;
+}
+
+bool trp_producer_is_duplicate(const troupe_reply_t *reply)
+{
+    return reply->error == TROUPE_OK && reply->message.size > sizeof(uint64_t);
 }
 
 uint64_t troupe_producer_seq(const troupe_reply_t *reply)

@@ -28,4 +28,7 @@ struct troupe_producer {
 troupe_err_t trp_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
                                bool ends_if_full, troupe_producer_t **ret_producer);
 
+/* Whether the reply to troupe_producer_ask_with says that the topic already had the entry's id. Any thread. */
+bool trp_producer_is_duplicate(const troupe_reply_t *reply);
+
 #endif

@@ -49,6 +49,15 @@ troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *en
     return err;
 }
 
+troupe_err_t trp_durable_put_settlement(trp_buf_t *out, const trp_durable_settlement_t *settlement)
+{
+    const troupe_lease_t *lease = &settlement->lease;
+    const uint64_t numbers[] = {lease->seq, lease->id, lease->generation, settlement->verdict,
+                                settlement->delay_ms};
+    const troupe_err_t err = trp_buf_reserve(out, TRP_ARRAY_LEN(numbers) * TRP_VARINT_SIZE_MAX);
+    return err == TROUPE_OK ? trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)) : err;
+}
+
 trp_view_t trp_durable_signal(trp_durable_op_t op, uint64_t flags,
                               uint8_t bytes[TRP_DURABLE_SIGNAL_SIZE_MAX])
 {
@@ -96,13 +105,29 @@ bool trp_durable_take_verdict(trp_view_t *in, uint64_t *ret_seq, bool *ret_is_do
     return true;
 }
 
+bool trp_durable_take_settlement(trp_view_t *in, trp_durable_settlement_t *ret_settlement)
+{
+    trp_durable_settlement_t taken;
+    uint64_t *const numbers[] = {&taken.lease.seq, &taken.lease.id, &taken.lease.generation,
+                                 &taken.verdict, &taken.delay_ms};
+    if (!trp_durable_take_numbers(in, numbers, TRP_ARRAY_LEN(numbers)) ||
+        taken.verdict < TROUPE_LEASE_DONE || taken.verdict > TRP_DURABLE_GIVE_BACK ||
+        taken.delay_ms > UINT32_MAX) {
+        return false;
+    }
+    *ret_settlement = taken;
+    return true;
+}
+
 static bool wire_items_are_good(uint8_t op, trp_view_t items)
 {
+    trp_durable_settlement_t settlement;
     trp_durable_entry_t entry;
     bool is_done = false;
     for (uint32_t len = 0; len < TRP_DURABLE_BATCH_LEN && items.size > 0; len++) {
         if (op == TRP_DURABLE_FETCH ? !trp_durable_take_verdict(&items, &entry.seq, &is_done)
-                                    : !trp_durable_take_entry(&items, &entry)) {
+            : op == TRP_DURABLE_SETTLE_MANY ? !trp_durable_take_settlement(&items, &settlement)
+                                            : !trp_durable_take_entry(&items, &entry)) {
             return false;
         }
     }
@@ -125,6 +150,16 @@ static bool wire_fields_are_good(const trp_durable_frame_t *frame)
     case TRP_DURABLE_SETTLE:
         return frame->id != 0 && frame->len >= TROUPE_LEASE_DONE &&
                frame->len <= TROUPE_LEASE_WORKING;
+    case TRP_DURABLE_PULL:
+        return frame->id != 0 && frame->len <= TRP_DURABLE_BATCH_LEN &&
+               frame->wait_ms <= TRP_DURABLE_WAIT_MAX_MS;
+    case TRP_DURABLE_CONFIGURE:
+        return frame->name.size > 0 && frame->window <= TROUPE_CONSUMER_WINDOW_MAX &&
+               frame->ack_timeout_ms <= UINT32_MAX &&
+               (frame->tries_max <= TRP_DURABLE_TRIES_MAX ||
+                frame->tries_max == TROUPE_CONSUMER_TRIES_UNLIMITED);
+    case TRP_DURABLE_SETTLE_MANY:
+    case TRP_DURABLE_DESCRIBE:
     case TRP_DURABLE_SEEK:
         return frame->name.size > 0;
     case TRP_DURABLE_READ:

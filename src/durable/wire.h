@@ -4,7 +4,7 @@
 /* The frames of durable topics. docs/reference/wire/durable.md specifies them.
  *
  *     frame    op | name | 12 numbers | items
- *     items    entries, or the verdicts of a FETCH
+ *     items    entries, the verdicts of a FETCH, or the settlements of a SETTLE_MANY
  *
  * Thread rule: any thread. */
 
@@ -26,7 +26,7 @@
 /* A frame takes entries up to this number, or until it has reached this size. */
 #define TRP_DURABLE_BATCH_LEN 1000u
 #define TRP_DURABLE_BATCH_SIZE (256u * 1024u)
-#define TRP_DURABLE_WAIT_MAX_MS 5000u /* Of a FETCH. */
+#define TRP_DURABLE_WAIT_MAX_MS 5000u /* The longest wait of a FETCH or a PULL. */
 #define TRP_DURABLE_TRIES_MAX 254u
 /* A consumer's defaults. */
 #define TRP_DURABLE_ACK_TIMEOUT_MS 30000u
@@ -57,7 +57,12 @@ typedef enum trp_durable_op {
     TRP_DURABLE_PURGE,
     TRP_DURABLE_RESEND,
     TRP_DURABLE_REMOVE,
-    TRP_DURABLE_SETTLE, /* Since 0.4. */
+    /* A topic of release 0.3 refuses the rest. */
+    TRP_DURABLE_SETTLE,
+    TRP_DURABLE_PULL, /* A FETCH for a worker outside the cluster, which keeps every entry. */
+    TRP_DURABLE_SETTLE_MANY,
+    TRP_DURABLE_DESCRIBE,  /* One consumer. */
+    TRP_DURABLE_CONFIGURE, /* Creates a consumer or sets its options, and describes it. */
 } trp_durable_op_t;
 
 /* Release 0.2 sends none of these, and ignores them. */
@@ -77,8 +82,8 @@ enum {
 /* Fields that an op does not use are zero. */
 typedef struct trp_durable_frame {
     uint8_t op;
-    trp_view_t name; /* Of a consumer. */
-    uint64_t id;     /* Of a producer or a worker. */
+    trp_view_t name; /* The consumer's name. */
+    uint64_t id;     /* Identifies a producer, a worker or a lease. */
     uint64_t seq;
     uint64_t len;
     uint64_t wait_ms;
@@ -88,12 +93,12 @@ typedef struct trp_durable_frame {
     uint64_t backoff_ms;
     uint64_t age_ms;
     union {
-        uint64_t size; /* Of a RETAIN. */
+        uint64_t size; /* The size limit in a RETAIN. */
         uint64_t flags;
     };
-    uint64_t serial; /* Of a FETCH: how many of its worker's fetches were answered. */
+    uint64_t serial; /* In a FETCH: how many of its worker's fetches were answered. */
     uint64_t
-        generation; /* Of a FETCH: that of the cursor which gave the entries of its verdicts. */
+        generation; /* The generation under which the entries of the verdicts were delivered. */
     trp_view_t items;
 } trp_durable_frame_t;
 
@@ -110,7 +115,7 @@ typedef struct trp_durable_entry {
     trp_view_t body;
 } trp_durable_entry_t;
 
-/* What a wrapper adds to an entry. */
+/* The fields that a wrapper adds to an entry. */
 typedef struct trp_durable_extras {
     trp_view_t id;
     trp_view_t headers; /* Names and values, each a block. */
@@ -122,6 +127,21 @@ typedef struct trp_durable_extras {
 
 /* These verdicts for the number 0 qualify the failure that follows them. */
 enum { TRP_DURABLE_GIVES_UP = 0, TRP_DURABLE_KEEPS = 1 };
+
+/* A verdict beside those of troupe_lease_verdict_t: the entry has not reached its worker, so no failure is counted. */
+#define TRP_DURABLE_GIVE_BACK (TROUPE_LEASE_WORKING + 1u)
+
+/* The verdict on one lease. */
+typedef struct trp_durable_settlement {
+    troupe_lease_t lease;
+    uint64_t verdict;
+    uint64_t delay_ms; /* Replaces the back-off when a pulled entry is retried. */
+} trp_durable_settlement_t;
+
+/* Appends all of it or nothing. ETOOBIG, ENOMEM. */
+troupe_err_t trp_durable_put_settlement(trp_buf_t *out, const trp_durable_settlement_t *settlement);
+/* False: the bytes are cut off, or a field is out of range. */
+bool trp_durable_take_settlement(trp_view_t *in, trp_durable_settlement_t *ret_settlement);
 
 /* The id of the leases on the entries that a FETCH takes. Never 0. */
 static inline uint64_t trp_durable_lease_id(uint64_t worker, uint64_t serial)

@@ -20,6 +20,11 @@ static troupe_err_t put_again(trp_buf_t *out, trp_durable_frame_t frame)
            trp_durable_take_verdict(&items, &entry.seq, &is_done)) {
         err = trp_buf_append_varint(out, entry.seq << 1 | is_done);
     }
+    for (trp_durable_settlement_t settlement; err == TROUPE_OK &&
+                                              frame.op == TRP_DURABLE_SETTLE_MANY &&
+                                              trp_durable_take_settlement(&items, &settlement);) {
+        err = trp_durable_put_settlement(out, &settlement);
+    }
     while (err == TROUPE_OK && trp_durable_take_entry(&items, &entry)) {
         err = trp_durable_put_entry(out, &entry);
     }
@@ -34,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (trp_durable_read_frame(in, &frame) != TROUPE_OK) {
         return 0;
     }
-    trp_buf_init(&out, size + TRP_VARINT_SIZE_MAX);
+    trp_buf_init(&out, size + (size_t)5 * TRP_VARINT_SIZE_MAX);
     if (put_again(&out, frame) != TROUPE_OK || !trp_view_equal(trp_buf_view(&out), in)) {
         abort();
     }

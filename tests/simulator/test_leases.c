@@ -190,7 +190,48 @@ static void misuse_is_refused_and_a_seek_ends_a_lease(void)
     troupe_sim_destroy(&sim);
 }
 
+static troupe_err_t keep_any(const troupe_entry_t *entry, void *context)
+{
+    CHECK_OK(troupe_entry_keep(entry, &leases[entry->seq == 1 ? 1 : 2]));
+    return note(entry, context);
+}
+
+static void large_kept_entries_fill_the_window(void)
+{
+    static const uint8_t body[60000];
+    troupe_node_t *node = begin(check_seed());
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    for (uint32_t i = 0; i < 100; i++) {
+        REQUIRE_OK(
+            troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
+    }
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 2000, keep_any, &seen), TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(seen.len, 100);
+    settle(node, 1, TROUPE_LEASE_GIVE_UP); /* The topic must read the body again. */
+    troupe_sim_sleep(sim, 1000);
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &seen));
+    CHECK(seen.last.origin_seq == 1 && seen.last.message.size == sizeof(body));
+    troupe_sim_destroy(&sim);
+}
+
+static void an_orderly_stop_of_a_worker_fails_no_entry(void)
+{
+    troupe_node_t *node = begin(check_seed());
+    consumer.tries_max = 1;
+    publish(node, 1, 1);
+    CHECK_EQ_U64(take(node), 1);
+    REQUIRE_OK(troupe_sim_stop(sim, CLIENT));
+    troupe_sim_sleep(sim, 3000);
+    CHECK(take(troupe_sim_node(sim, 0)) == 1 && seen.last.failures == 0);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(large_kept_entries_fill_the_window),
+    CHECK_CASE(an_orderly_stop_of_a_worker_fails_no_entry),
     CHECK_CASE(each_kept_entry_has_its_own_verdict_and_timeout),
     CHECK_CASE(a_kept_entry_stays_held_through_moves),
     CHECK_CASE(a_window_of_one_keeps_its_order_through_moves),

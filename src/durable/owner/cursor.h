@@ -18,7 +18,7 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
 /* Answers the waiting workers, so that they ask the next owner, and frees all cursors. */
 void trp_durable_cursors_fini(trp_durable_topic_t *topic);
 
-/* Handles a FETCH, a PROGRESS, a SEEK or a DELETE. */
+/* Handles a request that names a consumer, other than a RESEND. */
 troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                         const trp_durable_frame_t *frame);
 /* Gives a new entry to the consumers that have caught up. Follow it with trp_durable_cursors_serve. */

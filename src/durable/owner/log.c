@@ -66,15 +66,13 @@ static troupe_text_t log_key(const trp_durable_topic_t *topic, bool is_side,
     return is_side ? trp_entity_side_key(entity, side) : trp_entity_key(entity);
 }
 
-troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name)
+troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name, trp_view_t type)
 {
     char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
     troupe_store_row_t row = {.op = topic->cell.size > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
                               .key = log_key(topic, name.data[0] <= 'Z', key),
                               .name = trp_durable_text(name),
-                              .type = name.data[0] == TRP_DURABLE_CELL_CURSOR
-                                          ? trp_durable_text(topic->leases)
-                                          : troupe_text_from(""),
+                              .type = trp_durable_text(type),
                               .version = troupe_entity_epoch(topic->self),
                               .body = trp_durable_text(trp_buf_view(&topic->cell))};
     return trp_journal_write(topic->self, &row);
@@ -86,7 +84,7 @@ troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
     trp_buf_clear(&topic->cell);
     troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, len);
     err = err == TROUPE_OK ? trp_buf_append(&topic->cell, rest.data, rest.size) : err;
-    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, name) : err;
+    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, name, trp_view_make(NULL, 0)) : err;
 }
 
 static troupe_err_t log_put_state(trp_durable_topic_t *topic)

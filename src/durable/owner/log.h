@@ -38,7 +38,7 @@ typedef struct trp_durable_log {
     bool is_dead;
     uint64_t expired; /* The number of the last row that was removed. */
     uint64_t last;
-    uint64_t size;    /* Of the bodies up to `counted`. */
+    uint64_t size;    /* The bytes of the bodies up to `counted`. */
     uint64_t counted; /* Below `last` after a purge, or if release 0.2 wrote the state. */
 
     uint32_t trim_len;   /* Rows that retention is reading; 0: none. */
@@ -62,12 +62,12 @@ typedef struct trp_durable_topic {
     uint64_t loaded_epoch; /* and the epoch of the owner that wrote it. */
 
     trp_buf_t
-        bad_cells; /* Rows that remove them. While there are any, the topic can only be deleted. */
+        bad_cells; /* Deletions of unreadable cells. If there are any, the topic can only be deleted. */
 
     uint64_t unreadable; /* The entry that a read has last failed to find; 0: none. */
-    trp_list_t reads;    /* That wait for their page. */
+    trp_list_t reads;    /* Requests that wait for a page. */
     uint32_t reads_len;
-    trp_list_t marks; /* Of producers. */
+    trp_list_t marks; /* The last batch of each producer. */
     trp_map_t marks_by_id;
     uint64_t mail_ns; /* When the last message was handled, by trp_clock_boot. */
     uint64_t
@@ -75,7 +75,7 @@ typedef struct trp_durable_topic {
     trp_list_t id_blocks; /* The oldest first. */
     trp_map_t ids;
     size_t ids_len;
-    trp_buf_t new_ids;      /* That are in no block yet. */
+    trp_buf_t new_ids;      /* Ids that are in no block yet. */
     bool is_reading_outbox; /* A page is in flight, */
     bool is_outbox_due;     /* and may lack the newest cells. */
     uint64_t outbox_from;   /* The clock at which that page begins. */
@@ -102,11 +102,11 @@ troupe_err_t trp_durable_answer_add(trp_durable_topic_t *topic, const trp_durabl
                                     uint64_t flags);
 /* The answer leaves after the writes so far are committed. Its asker retries if it is lost. */
 void trp_durable_answer_send(trp_durable_topic_t *topic, troupe_ref_t to);
-/* Both in one. */
+/* Begins and sends an answer without entries. */
 troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uint64_t seq);
 
-/* Writes `cell` as the cell of that name, or removes that if it is empty. */
-troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name);
+/* Stores `cell` under that name, with `type` in its type column. An empty `cell` removes the row. */
+troupe_err_t trp_durable_log_put_cell(trp_durable_topic_t *topic, trp_view_t name, trp_view_t type);
 /* The same for numbers and further bytes. */
 troupe_err_t trp_durable_log_put(trp_durable_topic_t *topic, trp_view_t name,
                                  const uint64_t *numbers, size_t len, trp_view_t rest);
@@ -148,7 +148,7 @@ struct trp_durable_read {
     trp_node_link_t link;
     trp_durable_read_fn fn;
     troupe_ref_t asker;
-    uint64_t last;             /* Of the log, when the request came. */
+    uint64_t last;             /* The log's last number when the request came. */
     trp_durable_frame_t frame; /* Without its items. */
     uint8_t name[];
 };

@@ -197,7 +197,8 @@ static troupe_err_t topic_append(trp_durable_topic_t *topic, topic_mark_t *mark,
     return err == TROUPE_OK ? topic_write_mark(topic, mark, true) : err;
 }
 
-/* With ids, the numbers of a batch need not follow each other. They are worked out alike for a retry. */
+/* A duplicate gets the number of the first entry with its id, so each entry needs its own receipt. The receipts are
+ * computed from the mark and the ids, which gives a retried batch the same answer. */
 static troupe_err_t topic_confirm(trp_durable_topic_t *topic, const topic_mark_t *mark,
                                   const trp_durable_frame_t *frame)
 {
@@ -207,8 +208,8 @@ static troupe_err_t topic_confirm(trp_durable_topic_t *topic, const topic_mark_t
     troupe_err_t err = trp_durable_answer_begin(topic, mark->last);
     while (err == TROUPE_OK && trp_durable_take_entry(&items, &entry)) {
         const uint64_t found = trp_durable_ids_find(topic, topic_id_of(entry));
-        const trp_durable_entry_t receipt = {.seq = found != 0 ? found
-                                                               : trp_min(last + 1, mark->last)};
+        trp_durable_entry_t receipt = {.seq = found != 0 ? found : trp_min(last + 1, mark->last)};
+        receipt.failures = receipt.seq != last + 1; /* Marks a duplicate. */
         last += receipt.seq == last + 1;
         err = trp_durable_put_entry(&topic->out, &receipt);
     }
@@ -598,6 +599,10 @@ static troupe_err_t topic_handle(trp_durable_topic_t *topic, const trp_durable_f
     case TRP_DURABLE_FETCH:
     case TRP_DURABLE_PROGRESS:
     case TRP_DURABLE_SETTLE:
+    case TRP_DURABLE_PULL:
+    case TRP_DURABLE_SETTLE_MANY:
+    case TRP_DURABLE_DESCRIBE:
+    case TRP_DURABLE_CONFIGURE:
     case TRP_DURABLE_SEEK:
     case TRP_DURABLE_DELETE:
         return trp_durable_cursor_receive(topic, frame);

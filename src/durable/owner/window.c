@@ -7,15 +7,15 @@
 #include "base/memory.h"
 #include "entity/state/journal.h"
 
-#define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* Of the first cell. */
-#define WINDOW_DONE 255u                       /* There, in place of a count of failures. */
+#define WINDOW_SPAN TROUPE_CONSUMER_WINDOW_MAX /* The numbers that the first cell covers. */
+#define WINDOW_DONE 255u                       /* Marks a finished entry in the first cell. */
 #define WINDOW_SLOTS_SIZE_MAX (sizeof(trp_window_slot_t) * 4 * WINDOW_SPAN)
 
 void trp_window_init(trp_window_t *window, uint64_t finished)
 {
     *window = (trp_window_t){.high = finished,
                              .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS,
-                                         TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS}};
+                                         TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS, 0}};
     trp_buf_init(&window->slots, WINDOW_SLOTS_SIZE_MAX);
 }
 
@@ -24,6 +24,7 @@ void trp_window_fini(trp_window_t *window)
     TRP_WINDOW_FOREACH (slot, window) {
         trp_window_unload(window, slot);
     }
+    TRP_ASSERT(window->loaded_size == 0);
     trp_buf_fini(&window->slots);
 }
 
@@ -96,6 +97,7 @@ troupe_err_t trp_window_reach(trp_window_t *window, uint64_t seq)
 troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
                              const trp_durable_entry_t *entry)
 {
+    TRP_ASSERT(slot->entry == NULL && !slot->is_done && slot->seq == entry->seq);
     trp_durable_entry_t *copy = trp_alloc(sizeof(*copy) + entry->type.size + entry->body.size);
     if (copy == NULL) {
         return TROUPE_ENOMEM;
@@ -114,6 +116,7 @@ troupe_err_t trp_window_load(trp_window_t *window, trp_window_slot_t *slot,
 void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot)
 {
     if (slot->entry != NULL) {
+        TRP_ASSERT(window->loaded_size >= slot->entry->body.size);
         window->loaded_size -= slot->entry->body.size;
         trp_free(slot->entry);
         slot->entry = NULL;
@@ -130,7 +133,11 @@ void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot)
 void trp_window_compact(trp_window_t *window)
 {
     size_t len = 0;
+    uint64_t before = 0;
     TRP_WINDOW_FOREACH (slot, window) {
+        TRP_ASSERT(slot->seq > before && slot->seq <= window->high);
+        TRP_ASSERT(!slot->is_done || slot->entry == NULL);
+        before = slot->seq;
         if (!slot->is_done) {
             trp_window_slots(window)[len++] = *slot;
         } else if (slot->seq == window->missed_at) {
@@ -150,7 +157,8 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
     TRP_WINDOW_FOREACH (slot, window) {
         if (slot->seq > expired) {
             next = trp_min(next, slot->seq);
-        } else if (slot->entry == NULL || (slot->worker == 0 && !slot->is_doomed)) {
+        } else if (slot->worker != 0 ? slot->entry == NULL && !slot->is_kept
+                                     : slot->entry == NULL || !slot->is_doomed) {
             trp_window_finish(window, slot);
             missed++;
         }
@@ -173,7 +181,7 @@ static uint64_t window_stored_failures(const trp_window_slot_t *slot, uint64_t n
     return (uint64_t)slot->failures + (slot->worker != 0 && slot->node == node);
 }
 
-/* Gives whether the cell has all that the slots say. */
+/* `ret_is_whole` is false if some slots or counts do not fit, and need the second cell. */
 static troupe_err_t window_encode_first(const trp_window_t *window, uint64_t node, trp_buf_t *out,
                                         bool *ret_is_whole)
 {
@@ -221,6 +229,8 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     const uint64_t node = troupe_self(topic->self).node;
     uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX];
     const trp_view_t cell_name = trp_view_make(bytes, 1 + name.size);
+    uint8_t room[TRP_VARINT_SIZE_MAX];
+    trp_buf_t start = trp_buf_fixed(room, sizeof(room));
     bool is_whole = false;
     if (window != NULL && !window->is_changed) {
         return TROUPE_OK;
@@ -230,7 +240,7 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     trp_buf_clear(&topic->cell);
     troupe_err_t err =
         window != NULL ? window_encode_first(window, node, &topic->cell, &is_whole) : TROUPE_OK;
-    err = err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name) : err;
+    err = err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, topic->leases) : err;
     bytes[0] = TRP_DURABLE_CELL_CONSUMER;
     trp_buf_clear(&topic->cell);
     if (window != NULL) {
@@ -240,9 +250,13 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
         if (err != TROUPE_OK || is_needless) {
             return err;
         }
+        if (window->options.start_seq != 0) {
+            (void)!trp_buf_append_varint(&start, window->options.start_seq);
+        }
         err = window_encode_second(window, node, !is_whole, &topic->cell);
     }
-    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name) : err;
+    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, trp_buf_view(&start))
+                            : err;
 }
 
 troupe_err_t trp_window_restore(trp_window_t *window, trp_view_t body)
@@ -357,7 +371,7 @@ troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_win
            held.seq <= topic->entries.last) {
         err = trp_window_reach(window, held.seq);
         trp_window_slot_t *slot = trp_window_find(window, held.seq);
-        if (slot != NULL && trp_journal_is_alive(topic->self, held.node)) {
+        if (slot != NULL && (held.node == 0 || trp_journal_is_alive(topic->self, held.node))) {
             held.failures = slot->failures;
             held.is_alone = is_alone != 0;
             held.due_ns = troupe_now(topic->self) + trp_clock_from_ms(trp_min(left_ms, UINT32_MAX));

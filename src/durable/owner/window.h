@@ -10,7 +10,7 @@
  * and all slots if the first cannot. Each says only what is true, so they can be merged whichever release wrote last.
  *
  * A topic that stops in order adds who holds which entry, as the `type` of the first cell. Older releases ignore that
- * column, and the next write of any release clears it.
+ * column, and the next write of any release clears it. The `type` of the second cell is `start_seq`, unless that is 0.
  *
  * Thread rule: as log.h. */
 
@@ -21,15 +21,17 @@
 
 typedef struct trp_window_slot {
     uint64_t seq;
-    uint64_t due_ns; /* When the worker's time is up, or else the back-off. */
-    uint64_t worker; /* That holds the entry; 0: none. */
-    uint64_t node;   /* The worker's. */
-    uint64_t serial; /* Of the FETCH that took the entry. */
+    uint64_t due_ns; /* The timeout of a held entry, or else the end of its back-off. */
+    uint64_t worker; /* The worker or lease that holds the entry; 0: none. */
+    uint64_t
+        node; /* The worker's node; 0: the worker is outside the cluster, and has pulled the entry. */
+    uint64_t serial; /* The serial of the FETCH that took the entry. */
     uint32_t failures;
-    bool is_alone;              /* In its batch. */
-    bool is_doomed;             /* It is to become a dead letter. */
-    bool is_done;               /* Until trp_window_compact. */
-    trp_durable_entry_t *entry; /* With its bytes behind it; NULL: it must be read. */
+    bool is_alone;  /* It was the only entry of its batch. */
+    bool is_kept;   /* The worker has a lease, so the copy of the entry may have been dropped. */
+    bool is_doomed; /* It is to become a dead letter. */
+    bool is_done;   /* The next trp_window_compact removes the slot. */
+    trp_durable_entry_t *entry; /* A copy, in one allocation; NULL: it is only in the store. */
 } trp_window_slot_t;
 
 typedef struct trp_window_options {
@@ -37,6 +39,8 @@ typedef struct trp_window_options {
     uint64_t ack_timeout_ms;
     uint64_t tries_max;
     uint64_t backoff_ms;
+    uint64_t
+        start_seq; /* From the CONFIGURE that created the consumer. NATS clients compare it with their own. */
 } trp_window_options_t;
 
 typedef struct trp_window {
@@ -45,10 +49,10 @@ typedef struct trp_window {
     uint64_t missed_at;  /* before this one. */
     uint64_t generation; /* Each seek raises it, which voids the verdicts on earlier deliveries. */
     trp_window_options_t options;
-    trp_buf_t slots; /* By their numbers. */
+    trp_buf_t slots; /* Sorted by `seq`. */
     size_t loaded_size;
     bool is_changed;      /* Since the cells were written. */
-    bool has_second_cell; /* That must be written again with the next change. */
+    bool has_second_cell; /* The next save must write the second cell too. */
 } trp_window_t;
 
 #define TRP_WINDOW_FOREACH(slot, window)                                                           \
@@ -92,7 +96,7 @@ void trp_window_unload(trp_window_t *window, trp_window_slot_t *slot);
 /* Follow it with trp_window_compact. */
 void trp_window_finish(trp_window_t *window, trp_window_slot_t *slot);
 void trp_window_compact(trp_window_t *window);
-/* Counts the entries up to `expired` as missed, but for loaded ones that a worker holds or has given up. */
+/* Counts the entries up to `expired` as missed, except kept ones, and loaded ones that are held or given up. */
 void trp_window_skip(trp_window_t *window, uint64_t expired);
 
 /* Writes the cells if the window has changed, or removes them if it is NULL. `name` is the consumer's. */

@@ -1,0 +1,330 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Handles the requests that name a consumer: fetches, verdicts, seeks and descriptions. */
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "durable/owner/cursor.h"
+#include "durable/owner/cursor_state.h"
+#include "entity/state/journal.h"
+
+#define CONSUMERS_MAX 256u
+#define CONSUMER_WAITERS_MAX 1024u
+
+/* ---- describing ------------------------------------------------------------------------------ */
+
+bool trp_durable_cursors_lag(const trp_durable_topic_t *topic)
+{
+    bool has_lag = false;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        has_lag |= trp_cursor_lag(topic, TRP_CURSOR_OF(link)) > 0;
+    }
+    return has_lag;
+}
+
+/* Adds the consumer's item to the answer. */
+static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    const trp_window_t *window = &cursor->window;
+    uint64_t held = 0;
+    uint64_t failed = 0;
+    uint64_t begun = 0;
+    trp_window_skip(&cursor->window, topic->entries.expired);
+    TRP_WINDOW_FOREACH (slot, window) {
+        held += slot->worker != 0;
+        failed += slot->failures > 0;
+        begun += slot->worker != 0 || slot->failures > 0;
+    }
+    const uint64_t numbers[TRP_DURABLE_CONSUMER_NUMBERS] = {trp_window_finished(window) + 1,
+                                                            trp_cursor_lag(topic, cursor),
+                                                            held,
+                                                            failed,
+                                                            cursor->waiters_len,
+                                                            window->options.len,
+                                                            window->options.ack_timeout_ms,
+                                                            window->options.tries_max,
+                                                            window->options.backoff_ms};
+    trp_buf_clear(&topic->cell);
+    const troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
+    const trp_durable_entry_t item = {.seq = begun,
+                                      .origin_seq = window->options.start_seq,
+                                      .consumer = cursor->gauge.consumer,
+                                      .body = trp_buf_view(&topic->cell)};
+    return err == TROUPE_OK ? trp_durable_put_entry(&topic->out, &item) : err;
+}
+
+troupe_err_t trp_durable_cursors_describe(trp_durable_topic_t *topic)
+{
+    troupe_err_t err = TROUPE_OK;
+    TRP_LIST_FOREACH (link, &topic->cursors) {
+        err = err == TROUPE_OK ? consumer_describe(topic, TRP_CURSOR_OF(link)) : err;
+    }
+    return err;
+}
+
+static troupe_err_t consumer_answer_described(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+{
+    troupe_err_t err = trp_durable_answer_begin(topic, topic->entries.last);
+    err = err == TROUPE_OK ? consumer_describe(topic, cursor) : err;
+    if (err == TROUPE_OK) {
+        trp_durable_answer_send(topic, troupe_sender(topic->self));
+    }
+    return err;
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+/* A restored or copied database gives the same numbers to other entries. So an answer's generation names its owner, and
+ * a verdict counts only if that is this owner, or the last one that served the consumer from this database. */
+static uint64_t consumer_last_known(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                                    uint64_t generation)
+{
+    const uint64_t least = cursor->window.generation;
+    if (generation == trp_max(least, troupe_entity_epoch(topic->self))) {
+        return topic->entries.last;
+    }
+    return generation == trp_max(least, trp_max(cursor->loaded_epoch, topic->loaded_epoch))
+               ? topic->loaded_last
+               : 0;
+}
+
+static troupe_err_t consumer_acknowledge(trp_window_t *window, uint64_t seq)
+{
+    const troupe_err_t err = trp_window_reach(window, seq);
+    trp_window_slot_t *slot = trp_window_find(window, seq);
+    if (slot != NULL) {
+        trp_window_finish(window, slot);
+    }
+    return err;
+}
+
+/* Applies the verdicts, and takes back the worker's other entries, which it has not received or not begun. A kept entry
+ * passes to its lease. A repeated FETCH has old verdicts, which must not fail the entries that its first copy took. */
+static troupe_err_t consumer_take_verdicts(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                           const trp_durable_frame_t *frame)
+{
+    trp_window_t *window = &cursor->window;
+    trp_view_t verdicts =
+        frame->generation >= window->generation ? frame->items : trp_view_make(NULL, 0);
+    const uint64_t last = consumer_last_known(topic, cursor, frame->generation);
+    uint64_t seq = 0;
+    bool is_done = false;
+    troupe_err_t err = TROUPE_OK;
+    for (int prefix = -1; err == TROUPE_OK && trp_durable_take_verdict(&verdicts, &seq, &is_done);
+         prefix = seq == 0 ? is_done : -1) {
+        if (is_done && seq <= last) {
+            err = consumer_acknowledge(window, seq);
+            continue;
+        }
+        trp_window_slot_t *slot = trp_window_find(window, seq);
+        if (slot == NULL || slot->worker != frame->id || slot->serial >= frame->serial) {
+            continue;
+        }
+        if (is_done) { /* The lease has come through several owners. */
+            trp_window_finish(window, slot);
+        } else if (prefix == TRP_DURABLE_KEEPS) {
+            slot->worker = trp_durable_lease_id(slot->worker, slot->serial);
+            trp_cursor_keep(cursor, slot);
+        } else {
+            slot->is_doomed = prefix == TRP_DURABLE_GIVES_UP;
+            trp_cursor_fail(topic, cursor, slot, (frame->flags & TRP_DURABLE_BLAMES_ALL) == 0);
+        }
+    }
+    trp_window_compact(window);
+    TRP_WINDOW_FOREACH (slot, window) {
+        if (slot->worker == frame->id) {
+            trp_cursor_give_back(topic, cursor, slot);
+        }
+    }
+    return err;
+}
+
+static troupe_err_t consumer_fetch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                   const trp_durable_frame_t *frame)
+{
+    const troupe_ref_t asker = troupe_sender(topic->self);
+    const bool is_pull = frame->op == TRP_DURABLE_PULL;
+    /* The next owner must find this one's epoch. */
+    cursor->window.is_changed |= !cursor->has_worker;
+    cursor->has_worker = true;
+    if (!is_pull) {
+        trp_window_take_options(&cursor->window, frame);
+    }
+    trp_multimap_link_t *earlier = trp_multimap_find(&cursor->by_worker, frame->id).first;
+    if (earlier != NULL) {
+        trp_cursor_waiter_t *waiter = TRP_CONTAINER_OF(earlier, trp_cursor_waiter_t, by_worker);
+        if (is_pull && frame->len == 0) {
+            (void)!trp_durable_answer(topic, waiter->asker, 0);
+        }
+        trp_cursor_remove_waiter(cursor, waiter);
+    }
+    troupe_err_t err = consumer_take_verdicts(topic, cursor, frame);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (frame->len == 0) {
+        err = is_pull ? TROUPE_OK : trp_durable_answer(topic, asker, 0);
+    } else if (cursor->waiters_len == CONSUMER_WAITERS_MAX) {
+        (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
+    } else {
+        trp_cursor_waiter_t *waiter =
+            trp_multimap_reserve(&cursor->by_worker, 1) ? trp_alloc(sizeof(*waiter)) : NULL;
+        if (waiter == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        *waiter = (trp_cursor_waiter_t){.asker = asker,
+                                        .worker = frame->id,
+                                        .serial = frame->serial,
+                                        .len = frame->len,
+                                        .flags = frame->flags,
+                                        .is_pull = is_pull,
+                                        .until_ns = troupe_now(topic->self) +
+                                                    trp_clock_from_ms(frame->wait_ms)};
+        trp_list_push_back(&cursor->waiters, &waiter->link);
+        trp_multimap_add(&cursor->by_worker, &waiter->by_worker, waiter->worker);
+        cursor->waits_until_ns = trp_min(cursor->waits_until_ns, waiter->until_ns);
+        cursor->waiters_len++;
+    }
+    return err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+}
+
+static void consumer_note_progress(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                   uint64_t worker)
+{
+    TRP_WINDOW_FOREACH (slot, &cursor->window) {
+        if (slot->worker == worker && worker != 0) {
+            slot->due_ns = trp_cursor_deadline(topic, cursor, false);
+        }
+    }
+}
+
+/* The verdict can overtake the FETCH which says that the entry is kept. */
+static troupe_err_t consumer_settle_one(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                        const trp_durable_settlement_t *settlement)
+{
+    const troupe_lease_t lease = settlement->lease;
+    trp_window_slot_t *slot = trp_window_find(&cursor->window, lease.seq);
+    const bool is_held =
+        slot != NULL && slot->worker != 0 && lease.generation >= cursor->window.generation &&
+        (slot->worker == lease.id || trp_durable_lease_id(slot->worker, slot->serial) == lease.id);
+    if (settlement->verdict == TROUPE_LEASE_DONE &&
+        (is_held || lease.seq <= consumer_last_known(topic, cursor, lease.generation))) {
+        return consumer_acknowledge(&cursor->window, lease.seq);
+    }
+    if (is_held && settlement->verdict == TROUPE_LEASE_WORKING) {
+        slot->due_ns = trp_cursor_deadline(topic, cursor, slot->node == 0);
+    } else if (is_held && settlement->verdict == TRP_DURABLE_GIVE_BACK) {
+        trp_cursor_give_back(topic, cursor, slot);
+    } else if (is_held) {
+        slot->is_doomed = settlement->verdict == TROUPE_LEASE_GIVE_UP;
+        trp_cursor_fail(topic, cursor, slot, true);
+        if (!slot->is_doomed && settlement->delay_ms > 0) {
+            slot->due_ns = troupe_now(topic->self) + trp_clock_from_ms(settlement->delay_ms);
+        }
+        cursor->has_worker = true; /* After a move, the dead letter must not wait for a FETCH. */
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                                    const trp_durable_frame_t *frame)
+{
+    trp_durable_settlement_t settlement = {
+        {frame->seq, frame->id, frame->generation}, frame->len, 0};
+    trp_view_t items = frame->items;
+    troupe_err_t err = frame->op == TRP_DURABLE_SETTLE
+                           ? consumer_settle_one(topic, cursor, &settlement)
+                           : TROUPE_OK;
+    while (err == TROUPE_OK && trp_durable_take_settlement(&items, &settlement)) {
+        err = consumer_settle_one(topic, cursor, &settlement);
+    }
+    trp_window_compact(&cursor->window);
+    return err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+}
+
+/* Keeps the options. The generation is above that of all answers so far, also those of a deleted consumer. */
+static void consumer_seek(trp_durable_topic_t *topic, trp_cursor_t *cursor, uint64_t seq)
+{
+    trp_window_t *window = &cursor->window;
+    const trp_window_options_t options = window->options;
+    const uint64_t generation = trp_max(window->generation, troupe_entity_epoch(topic->self)) + 1;
+    trp_cursor_dismiss_waiters(topic, cursor);
+    cursor->id = ++topic->cursors_made;
+    cursor->reading = 0;
+    trp_window_fini(window);
+    trp_window_init(window,
+                    seq == 0 ? topic->entries.expired : trp_min(seq - 1, topic->entries.last));
+    window->options = options;
+    window->generation = trp_max(generation, trp_clock_wall_ms());
+    window->is_changed = true;
+    window->has_second_cell = true;
+}
+
+/* A zero keeps the stored option. As in JetStream, a new consumer has unlimited tries by default. */
+static void consumer_configure(trp_window_t *window, const trp_durable_frame_t *frame, bool is_new)
+{
+    trp_window_options_t options = window->options;
+    if (is_new) {
+        options.start_seq = frame->seq;
+        options.tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
+    }
+    options.len = frame->window != 0 ? frame->window : options.len;
+    options.ack_timeout_ms =
+        frame->ack_timeout_ms != 0 ? frame->ack_timeout_ms : options.ack_timeout_ms;
+    options.tries_max = frame->tries_max != 0 ? frame->tries_max : options.tries_max;
+    if (memcmp(&options, &window->options, sizeof(options)) != 0) {
+        window->options = options;
+        window->is_changed = true;
+        window->has_second_cell = true;
+    }
+}
+
+troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
+                                        const trp_durable_frame_t *frame)
+{
+    trp_cursor_t *cursor = trp_cursor_find(topic, frame->name);
+    const bool is_new = cursor == NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (frame->op == TRP_DURABLE_PROGRESS) {
+        if (!is_new) {
+            consumer_note_progress(topic, cursor, frame->id);
+        }
+        return TROUPE_OK;
+    }
+    if (frame->op == TRP_DURABLE_SETTLE || frame->op == TRP_DURABLE_SETTLE_MANY) {
+        const troupe_ref_t asker = troupe_sender(topic->self);
+        err = is_new ? TROUPE_OK : consumer_settle(topic, cursor, frame);
+        return err == TROUPE_OK && trp_id_is_ask(asker.id) ? trp_durable_answer(topic, asker, 0)
+                                                           : err;
+    }
+    if (frame->op == TRP_DURABLE_DELETE) {
+        err = is_new ? TROUPE_OK : trp_cursor_delete(topic, cursor);
+        return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+    }
+    if (is_new && (frame->op == TRP_DURABLE_PULL || frame->op == TRP_DURABLE_DESCRIBE)) {
+        (void)!troupe_reply_error(topic->self, TROUPE_ENOENT);
+        return TROUPE_OK;
+    }
+    if (is_new && topic->cursors_len >= CONSUMERS_MAX) {
+        (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
+        return TROUPE_OK;
+    }
+    if (is_new && (cursor = trp_cursor_create(topic, frame->name)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (is_new || frame->op == TRP_DURABLE_SEEK) {
+        consumer_seek(topic, cursor, frame->seq);
+    }
+    if (frame->op == TRP_DURABLE_FETCH || frame->op == TRP_DURABLE_PULL) {
+        return consumer_fetch(topic, cursor, frame);
+    }
+    if (frame->op == TRP_DURABLE_CONFIGURE) {
+        consumer_configure(&cursor->window, frame, is_new);
+    }
+    err = trp_cursor_serve(topic, cursor);
+    if (err == TROUPE_OK && frame->op != TRP_DURABLE_SEEK) {
+        return consumer_answer_described(topic, cursor);
+    }
+    return err == TROUPE_OK ? trp_durable_answer(topic, troupe_sender(topic->self), 0) : err;
+}

@@ -1,0 +1,74 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A cursor's state, and the functions of cursor.c that the requests in consumer.c use.
+ *
+ * Thread rule: as log.h. */
+
+#ifndef TROUPE_DURABLE_OWNER_CURSOR_STATE_H
+#define TROUPE_DURABLE_OWNER_CURSOR_STATE_H
+
+#include "base/multimap.h"
+#include "durable/owner/window.h"
+
+typedef struct trp_cursor_waiter {
+    trp_node_link_t link;
+    trp_multimap_link_t by_worker;
+    troupe_ref_t asker;
+    uint64_t worker;
+    uint64_t serial;
+    uint64_t len;
+    uint64_t flags;
+    uint64_t until_ns;
+    bool is_pull;
+} trp_cursor_waiter_t;
+
+typedef struct trp_cursor {
+    trp_node_link_t link;
+    uintptr_t id; /* Lets a page find its cursor, unless that was removed or moved. */
+    trp_window_t window;
+    trp_buf_t leases;      /* As they were stored, until the topic starts. */
+    uint64_t loaded_epoch; /* The epoch of the owner that last stored the window. */
+    bool has_worker;     /* A worker has come since the load. Until then, no entries are loaded. */
+    uint64_t reading;    /* The first entry of the page that is being read; 0: none. */
+    uint64_t unreadable; /* An entry that the store did not return; 0: none. */
+    uint64_t reread_ns;  /* When that entry may be read again. */
+    trp_list_t waiters;
+    uint32_t waiters_len;
+    trp_multimap_t by_worker;
+    uint64_t waits_until_ns; /* No waiter times out before this. */
+    trp_table_entry_t by_name;
+    trp_durable_gauge_t gauge; /* Has the name. */
+    uint8_t name[];
+} trp_cursor_t;
+
+#define TRP_CURSOR_OF(at) TRP_CONTAINER_OF(at, trp_cursor_t, link)
+#define TRP_WAITER_OF(at) TRP_CONTAINER_OF(at, trp_cursor_waiter_t, link)
+
+/* NULL: the topic has no such consumer. */
+trp_cursor_t *trp_cursor_find(const trp_durable_topic_t *topic, trp_view_t name);
+/* NULL: no memory. */
+trp_cursor_t *trp_cursor_create(trp_durable_topic_t *topic, trp_view_t name);
+void trp_cursor_remove_waiter(trp_cursor_t *cursor, trp_cursor_waiter_t *waiter);
+/* Gives each waiting worker an empty answer. */
+void trp_cursor_dismiss_waiters(trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Removes the stored cells too. */
+troupe_err_t trp_cursor_delete(trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* Counts a failure of a held entry. If `is_blamed` is false, another entry of its batch may be the cause, so the
+ * entry gets at least one more try, alone. A pulled entry has no back-off. */
+void trp_cursor_fail(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                     trp_window_slot_t *slot, bool is_blamed);
+/* The time at which an entry that is delivered now times out. */
+uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_t *cursor,
+                             bool is_pulled);
+/* Handles timeouts and dead letters, delivers to the waiting workers, and saves the window. */
+troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor);
+/* The number of unfinished entries. */
+uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor);
+/* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
+void trp_cursor_keep(trp_cursor_t *cursor, trp_window_slot_t *slot);
+/* Takes the entry from its worker without a failure. It is due at once. */
+void trp_cursor_give_back(const trp_durable_topic_t *topic, trp_cursor_t *cursor,
+                          trp_window_slot_t *slot);
+
+#endif
