@@ -75,7 +75,7 @@ set(slow_tests "simulator.(budget|regressions|replay|seeds|stop)" "sim.(cluster_
                "unit[.].*[.].*[.]direct")
 set(compiling_tests "(cpp|examples|install)[.].*" "compat.(abi|binaries|examples)" "contracts.random")
 # They need programs that `scripts/bootstrap --test` does not install.
-set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations)"
+set(demanding_tests "hub.(browser|exchanges|js|nats|proxies|strangers)" "nats.(clients|conversations|jetstream)"
                     "monitor.(dashboard|trouble)" "interop.tls" "cluster.netns")
 
 function(troupe_describe_test name label)

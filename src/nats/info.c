@@ -14,7 +14,7 @@
 
 #define INFO_SIZE_MAX 16384u
 #define INFO_ADDRESSES_END 3500u  /* Some clients read no longer line than 4 KiB. */
-#define INFO_NATS_VERSION "2.9.0" /* Clients choose their features by it. */
+#define INFO_NATS_VERSION "2.9.4" /* Clients choose their features by it. */
 
 /* ---- peers ----------------------------------------------------------------------------------- */
 
@@ -212,6 +212,7 @@ troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *clie
     trp_json_text(&json, "troupe", troupe_version_text());
     trp_json_u64(&json, "proto", 1);
     trp_json_bool(&json, "headers", true);
+    trp_json_bool(&json, "jetstream", true);
     trp_json_u64(&json, "max_payload", TRP_NATS_PAYLOAD_SIZE_MAX);
     trp_json_bool(&json, "auth_required", settings->nats_users_file != NULL);
     trp_json_bool(&json, "tls_required",

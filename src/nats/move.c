@@ -4,6 +4,7 @@
 /* Moves the clients away from a node that stops, one after another. */
 
 #include "base/number.h"
+#include "nats/jetstream.h"
 #include "nats/listener.h"
 #include "nats/state.h"
 #include "net/gateway/output/writer.h"
@@ -11,11 +12,11 @@
 /* How long a node that stops waits for a client's replies, and for replies to the client. */
 #define MOVE_ANSWER_NS (1500 * TRP_NS_PER_MS)
 #define MOVE_AWAIT_NS (500 * TRP_NS_PER_MS)
-/* It takes an older request for abandoned. */
+/* A request that is older than this counts as abandoned. */
 #define MOVE_REQUEST_NS (3 * TRP_NS_PER_S)
 /* In this time, most clients have reconnected, and most actors have replied. */
 #define MOVE_RECONNECT_MS 200u
-/* The most time between two clients, and until the last one begins to move. */
+/* The longest gap between two clients' turns, and the longest wait for a turn. */
 #define MOVE_GAP_NS (100 * TRP_NS_PER_MS)
 #define MOVE_SLACK_NS (8 * TRP_NS_PER_S)
 #define MOVE_WAVE_SHARE 4u /* The turns of one wave take this part of that time. */
@@ -37,7 +38,7 @@ static trp_nats_wave_t move_balance(trp_nats_client_t *client, int64_t step)
     TRP_MAP_FOREACH(entry, &client->subscriptions)
     {
         const trp_nats_subscription_t *member = move_member(entry->key, entry->value);
-        if (member != NULL) { /* The group lies behind the subject. */
+        if (member != NULL) { /* One hash covers the subject and the group, which are adjacent. */
             const uint64_t key =
                 trp_hash_bytes(member->subject.data, member->subject.size + member->group.size,
                                client->nats->seed) |
@@ -113,7 +114,7 @@ static bool move_phase_is_over(trp_nats_client_t *client, uint64_t now)
     const bool is_asking = trp_nats_requests_has_open(&client->asked, now, MOVE_REQUEST_NS) ||
                            trp_nats_targets_are_busy(client);
     const bool is_owing = trp_nats_requests_has_open(&client->given, now, MOVE_REQUEST_NS) ||
-                          client->self->head != NULL;
+                          client->self->head != NULL || trp_nats_jetstream_awaits_acks(client);
     const bool only_answers =
         client->wave != TRP_NATS_WAVE_NONE && !client->has_requested && spent_ns >= MOVE_GAP_NS;
     switch (client->phase) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the node gives the module, and the counters that it reads.
+/* The options that the node gives the module, and the module's counters.
  *
  * Thread rule: plain data. */
 
@@ -23,7 +23,7 @@ typedef struct trp_nats_options {
     uint64_t uid;
 } trp_nats_options_t;
 
-/* The entries below these count errors, by trp_nats_error_t. */
+/* Indexes of the counters. Those below TRP_NATS_ERROR_LEN count errors, by trp_nats_error_t. */
 enum {
     TRP_NATS_CLIENTS = TRP_NATS_ERROR_LEN,
     TRP_NATS_SUBSCRIPTIONS,

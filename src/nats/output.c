@@ -15,7 +15,7 @@
 #define OUTPUT_CONNECT_NS (10 * TRP_NS_PER_S)
 #define OUTPUT_OPERATION_NS (30 * TRP_NS_PER_S)
 #define OUTPUT_WATCH_NS (100 * TRP_NS_PER_MS)
-#define OUTPUT_LINE_EXTRA 32u /* Of a MSG line: its name, blanks, two numbers and its end. */
+#define OUTPUT_LINE_EXTRA 32u /* A MSG line's name, blanks, two numbers and line end. */
 
 void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                    trp_nats_note_t note)
@@ -106,7 +106,7 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_nats_client_t *client = TRP_CONTAINER_OF(alarm, trp_nats_client_t, alarm);
     trp_gateway_session_t *session = client->session;
-    /* Its note may wait behind mail, or have been dropped. */
+    /* The note that resumes the input may wait behind mail, or may have been dropped. */
     if (client->is_waiting && session->is_duplex) {
         trp_reader_overtake(session, TRP_NATS_TEXT(""));
     }
@@ -158,16 +158,22 @@ void trp_nats_send(trp_nats_client_t *client, trp_view_t text)
 
 void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject)
 {
+    trp_nats_refuse_with(client, error, subject, trp_nats_error_remark(error));
+}
+
+void trp_nats_refuse_with(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject,
+                          const char *remark)
+{
     char line[TRP_NATS_LINE_SIZE_MAX];
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     char name[TROUPE_NAME_SIZE_MAX];
     const char *text = trp_nats_error_text(error);
     const int shown = (int)trp_min(subject.size, TROUPE_TOPIC_SIZE_MAX);
     if (text != NULL) {
-        const size_t size =
-            shown > 0 ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"%s'\r\n", text, shown,
-                                        (const char *)subject.data, trp_nats_error_remark(error))
-                      : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
+        const size_t size = shown > 0
+                                ? trp_text_format(line, sizeof(line), "-ERR '%s \"%.*s\"%s'\r\n",
+                                                  text, shown, (const char *)subject.data, remark)
+                                : trp_text_format(line, sizeof(line), "-ERR '%s'\r\n", text);
         trp_nats_send(client, trp_view_make(line, size));
     }
     trp_nats_count(client, error, 1);

@@ -15,8 +15,8 @@
 
 #define TRP_NATS_LINE_SIZE_MAX 4096u
 #define TRP_NATS_PAYLOAD_SIZE_MAX TROUPE_BLOB_SIZE_MAX
-#define TRP_NATS_CREDENTIAL_SIZE 512u /* Of a name, a password or a token, with its zero. */
-/* Headers as text. A header has one byte more than in a message, where it has at least four. */
+#define TRP_NATS_CREDENTIAL_SIZE 512u /* Fits a name, password or token, and a zero byte. */
+/* The bound for headers as text. An encoded header has at least four bytes, and its text is one byte longer. */
 #define TRP_NATS_HEADERS_SIZE_MAX (TROUPE_PUBLISH_HEADERS_SIZE_MAX / 4 * 5 + 16)
 #define TRP_NATS_REPLY_HEADER ":reply"
 #define TRP_NATS_RAW_HEADER ":raw" /* All headers as text, if a line is not `Name: value`. */
@@ -104,13 +104,13 @@ typedef struct trp_nats_modes {
     bool takes_info;
 } trp_nats_modes_t;
 
-/* Of a client whose CONNECT says nothing. */
+/* The modes of a client whose CONNECT has no options. */
 #define TRP_NATS_MODES_INIT                                                                        \
     ((trp_nats_modes_t){.is_verbose = true, .is_pedantic = true, .has_echo = true})
 
 typedef struct trp_nats_connect {
     trp_nats_modes_t modes;
-    char user[TRP_NATS_CREDENTIAL_SIZE]; /* Empty if absent or too long, as are the next. */
+    char user[TRP_NATS_CREDENTIAL_SIZE]; /* Each of these four is empty if absent or too long. */
     char password[TRP_NATS_CREDENTIAL_SIZE];
     char token[TRP_NATS_CREDENTIAL_SIZE];
     char name[TRP_NATS_CREDENTIAL_SIZE];
@@ -121,13 +121,16 @@ bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect);
 
 /* ---- headers --------------------------------------------------------------------------------- */
 
+/* Whether the protocol can carry the header as a line `Name: value`. */
+bool trp_nats_header_is_valid(trp_view_t name, trp_view_t value);
+
 /* These append in the form of pubsub/publish/headers.h. False: malformed, or `out` is full. */
 bool trp_nats_headers_add(trp_buf_t *out, trp_view_t name, trp_view_t value);
 bool trp_nats_headers_read(trp_buf_t *out, trp_view_t text);
 /* Replaces the content of `out` by TRP_NATS_RAW_HEADER. False: the text lacks its first or last line, or is too long. */
 bool trp_nats_headers_keep(trp_buf_t *out, trp_view_t text);
 
-/* The way back: sets the message's `reply`, and its `headers`, which lie in `room` unless they are raw. False: a header
+/* Decodes headers. Sets the message's `reply`, and its `headers`, which lie in `room` unless they are raw. False: a header
  * would break the protocol. */
 bool trp_nats_headers_write(trp_view_t headers, uint8_t room[TRP_NATS_HEADERS_SIZE_MAX],
                             trp_nats_message_t *message);
@@ -153,9 +156,15 @@ static inline bool trp_nats_has_prefix(trp_view_t text, trp_view_t prefix)
     return text.size >= prefix.size && memcmp(text.data, prefix.data, prefix.size) == 0;
 }
 
+static inline bool trp_nats_subject_is_jetstream(trp_view_t subject)
+{
+    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("$JS."));
+}
+
 static inline bool trp_nats_subject_is_reserved(trp_view_t subject)
 {
-    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("troupe."));
+    return trp_nats_has_prefix(subject, TRP_NATS_TEXT("troupe.")) ||
+           trp_nats_subject_is_jetstream(subject);
 }
 
 /* Returns the end of the copy. */

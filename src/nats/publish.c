@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a client publishes: plain messages, requests and replies. */
+/* Publishes a client's plain messages, requests and replies. */
 
 #include "base/array.h"
 #include "base/text.h"
@@ -22,9 +22,9 @@ typedef struct publish {
     trp_view_t headers; /* In the form of pubsub/publish/headers.h. */
     trp_view_t body;
     uint64_t sender;
-    /* Its node gets a reply even if no subscriber is known there yet. 0: none. */
+    /* The requester's node, which gets the reply even if no subscriber is known there yet. 0: none. */
     uint64_t requester;
-    /* To a requester on this node. Its subject is probably never used again. */
+    /* The first reply to a requester on this node. Its subject is probably never used again. */
     bool is_first_reply;
     bool is_private; /* A request whose ask takes all answers. */
 } publish_t;
@@ -145,7 +145,7 @@ static void publish_answer(trp_nats_client_t *client, const publish_t *publish)
     }
 }
 
-static const char *publish_status(troupe_err_t error)
+const char *trp_nats_status_of(troupe_err_t error)
 {
     switch (error) {
     case TROUPE_EINVAL:
@@ -178,7 +178,7 @@ void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t e
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error"),
                                    trp_view_from_string(shown));
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Nats-Service-Error-Code"),
-                                   trp_view_from_string(publish_status(error)));
+                                   trp_view_from_string(trp_nats_status_of(error)));
         (void)trp_nats_headers_add(&headers, TRP_NATS_TEXT("Troupe-Error"),
                                    trp_view_from_string(troupe_err_name(error)));
     }
@@ -292,7 +292,7 @@ bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply)
            troupe_hold(client->self, TRP_NATS_RETRY_MS) != TROUPE_OK;
 }
 
-/* `answered` may be NULL, and so may `asker`, whom an invented subject names. */
+/* `answered` is the request that the message replies to, and `asker` the ask that its subject names. Both may be NULL. */
 static TRP_NOINLINE void publish_convert(trp_nats_client_t *client,
                                          const trp_nats_message_t *message,
                                          trp_nats_request_t *answered, const troupe_ref_t *asker)

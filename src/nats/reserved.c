@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The two reserved subjects: troupe.call.SERVICE.METHOD and troupe.append.TOPIC. */
+/* The reserved subjects troupe.call.SERVICE.METHOD and troupe.append.TOPIC. Those under `$JS.` go to jetstream.c. */
 
 #include <strings.h>
 
@@ -11,13 +11,16 @@
 #include "base/multimap.h"
 #include "base/text.h"
 #include "contract/value.h"
+#include "durable/producer.h"
+#include "nats/jetstream.h"
+#include "nats/js_reply.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
 #include "rpc/client/actor_call.h"
 #include "rpc/dynamic.h"
 
 #define RESERVED_CALL TRP_NATS_TEXT("troupe.call.")
-#define RESERVED_APPEND TRP_NATS_TEXT("troupe.append.")
+#define RESERVED_APPEND TRP_NATS_TEXT(TRP_JS_APPEND)
 #define RESERVED_TARGETS_MAX 32u
 #define RESERVED_STREAMS_MAX 4096u
 #define RESERVED_PENDING_MAX 1024u
@@ -26,7 +29,7 @@
 #define RESERVED_SERVICES_MAX 4096u
 #define RESERVED_DESCRIBE_NS (2 * TRP_NS_PER_S)
 #define RESERVED_APPEND_MS 10000u
-#define RESERVED_MEMORY_MAX (16u << 20) /* Of a request that was read from JSON. */
+#define RESERVED_MEMORY_MAX (16u << 20) /* For decoding one request from JSON. */
 
 /* A proxy or a producer. A zeroed target is free. */
 typedef struct reserved_target {
@@ -39,7 +42,7 @@ typedef struct reserved_target {
 
 typedef struct trp_nats_targets {
     reserved_target_t items[RESERVED_TARGETS_MAX];
-    uint32_t next; /* The one to be replaced. */
+    uint32_t next; /* The search for a target to replace begins here. */
     trp_list_t pending;
     trp_multimap_t by_reply; /* The same, by the hash of the reply subject. */
     uint64_t seed;
@@ -70,7 +73,7 @@ typedef struct reserved_request {
     uint8_t room[TROUPE_PUBLISH_HEADERS_SIZE_MAX];
     troupe_header_t headers[RESERVED_HEADERS_MAX];
     size_t headers_len;
-    troupe_text_t key;     /* Of a call, or the id of an entry. */
+    troupe_text_t key;     /* The call's key, or the entry's id. */
     trp_dynamic_end_t end; /* Its text explains an error. */
 } reserved_request_t;
 
@@ -83,7 +86,7 @@ static void reserved_clear(reserved_target_t *target)
     *target = (reserved_target_t){0};
 }
 
-/* The target of the service, or else of the topic; or a free one. NULL: all are in use. */
+/* Finds the target of `service`, or of `topic` if that is NULL. If there is none, frees an idle one. NULL: all are busy. */
 static reserved_target_t *reserved_target(trp_nats_client_t *client,
                                           const trp_dynamic_service_t *service, const char *topic)
 {
@@ -113,7 +116,7 @@ static reserved_target_t *reserved_target(trp_nats_client_t *client,
     return NULL;
 }
 
-/* A request waits for room, but not for streams, which may end only by the input behind it. */
+/* A request waits for calls to end, but never for streams: the UNSUB that ends a stream may be behind the request. */
 static troupe_err_t reserved_no_room(const reserved_targets_t *targets)
 {
     return targets->pending_len > targets->stream_len ? TROUPE_EAGAIN : TROUPE_EFULL;
@@ -142,6 +145,8 @@ static reserved_pending_t *reserved_begin(reserved_targets_t *targets, reserved_
 
 static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
 {
+    TRP_ASSERT(pending->target->pending_len > 0 &&
+               client->targets->pending_size >= pending->body_size);
     client->targets->pending_len--;
     client->targets->stream_len -= pending->is_stream;
     client->targets->pending_size -= pending->body_size;
@@ -156,7 +161,8 @@ static void reserved_end(trp_nats_client_t *client, reserved_pending_t *pending)
 
 bool trp_nats_targets_are_busy(const trp_nats_client_t *client)
 {
-    return client->targets != NULL && client->targets->pending_len > 0;
+    return (client->targets != NULL && client->targets->pending_len > 0) ||
+           trp_nats_jetstream_is_busy(client);
 }
 
 static void reserved_cancel_unheard(trp_nats_client_t *client, reserved_pending_t *pending,
@@ -234,7 +240,7 @@ typedef struct reserved_search {
     trp_nats_t *nats;
     char name[TRP_DYNAMIC_NAME_SIZE];
     troupe_ref_t servant;
-    uint64_t key; /* Of its contract; 0: there is no servant. */
+    uint64_t key; /* The hash of the servant's contract; 0: there is no servant. */
 } reserved_search_t;
 
 static void reserved_visit(void *user, const troupe_service_info_t *info)
@@ -440,25 +446,48 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
                                        const troupe_reply_t *reply, void *context)
 {
     reserved_pending_t *pending = context;
-    char json[32];
-    const size_t size = trp_text_format(json, sizeof(json), "{\"seq\":%llu}",
-                                        (unsigned long long)troupe_producer_seq(reply));
     (void)self;
     /* The producer has given up. The next entry gets a new one. */
     if (reply->error == TROUPE_ENOACTOR) {
         pending->target->producer = troupe_ref_none();
     }
-    trp_nats_answer(state, pending->reply, reply->error,
-                    reply->error == TROUPE_ETIMEOUT
-                        ? "no store has confirmed the entry, which may still be stored"
-                        : NULL,
-                    trp_view_make(json, reply->error == TROUPE_OK ? size : 0));
+    if (reply->error == TROUPE_OK) {
+        trp_js_reply_stored(state, pending->reply, pending->target->topic,
+                            troupe_producer_seq(reply), trp_producer_is_duplicate(reply));
+    } else {
+        trp_js_reply_error(state, pending->reply, reply->error,
+                           reply->error == TROUPE_ETIMEOUT
+                               ? "no store has confirmed the entry, which may still be stored"
+                               : NULL);
+    }
     reserved_end(state, pending);
     return TROUPE_OK;
 }
 
-static troupe_err_t reserved_append(trp_nats_client_t *client, const reserved_request_t *request)
+/* These headers ask JetStream for a condition or an effect, which a stored header would only pretend. */
+static bool reserved_check_headers(reserved_request_t *request)
 {
+    static const char prefixes[][16] = {"Nats-Expected-", "Nats-Rollup",   "Nats-TTL",
+                                        "Nats-Batch-",    "Nats-Schedule", "Nats-Incr"};
+    for (size_t i = 0; i < request->headers_len; i++) {
+        const troupe_text_t name = request->headers[i].name;
+        for (size_t k = 0; k < TRP_ARRAY_LEN(prefixes); k++) {
+            if (trp_nats_has_prefix(trp_durable_view(name), trp_view_from_string(prefixes[k]))) {
+                trp_text_format(request->end.text, sizeof(request->end.text),
+                                "Troupe does not support the header %.*s", (int)name.size,
+                                name.data);
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static troupe_err_t reserved_append(trp_nats_client_t *client, reserved_request_t *request)
+{
+    if (!reserved_check_headers(request)) {
+        return TROUPE_EINVAL;
+    }
     const troupe_entry_options_t options = {sizeof(options), request->key, request->headers,
                                             request->headers_len};
     const trp_view_t body = request->message->body;
@@ -545,6 +574,9 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
 bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message_t *message)
 {
     const trp_view_t subject = message->subject;
+    if (trp_nats_subject_is_jetstream(subject)) {
+        return trp_nats_publish_jetstream(client, message);
+    }
     const bool is_call = trp_nats_has_prefix(subject, RESERVED_CALL);
     if (!(is_call || trp_nats_has_prefix(subject, RESERVED_APPEND)) || message->reply.size == 0 ||
         trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL ||
@@ -561,6 +593,8 @@ bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message
     err = err == TROUPE_EAGAIN && client->is_stopping ? TROUPE_ESTOPPED : err;
     if (err == TROUPE_ENOSUBSCRIBER) {
         trp_nats_deliver_no_responders(client, message->reply);
+    } else if (err != TROUPE_OK && err != TROUPE_EAGAIN && !is_call) {
+        trp_js_reply_error(client, message->reply, err, request.end.text);
     } else if (err != TROUPE_OK && err != TROUPE_EAGAIN) {
         trp_nats_answer(client, message->reply, err, request.end.text, TRP_NATS_TEXT(""));
     }

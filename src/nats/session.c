@@ -4,13 +4,14 @@
 /* A client's actor. It runs the client's operations in order. */
 
 #include "base/memory.h"
+#include "nats/jetstream.h"
 #include "nats/state.h"
 #include "net/gateway/session_origin.h"
 
 /* Input that one callback handles, and that may wait before reading pauses. */
 #define SESSION_TURN_SIZE (32u << 10)
 #define SESSION_ACKS_MAX 256u
-/* From this part of a full mailbox on, input waits behind the mail. */
+/* Once the mailbox is half full, input no longer overtakes the mail. */
 #define SESSION_MAIL_SHARE 2u
 /* A client that has ended its input has probably gone, but may wait for its answers. */
 #define SESSION_ENDED_NS TRP_NS_PER_S
@@ -86,7 +87,7 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
         !trp_nats_connect(client, TRP_NATS_TEXT("{}"))) {
         return false;
     }
-    /* The PONG of a client that is behind waits for its reading, which may wait for these publishes. */
+    /* A client that is behind may read only after its publishes are taken, so these do not wait for its PONG. */
     if (client->markers_due > 0 &&
         (kind != TRP_NATS_OP_PUB || client->session->output_hooks == NULL)) {
         return false;
@@ -162,7 +163,7 @@ static size_t session_parse(trp_nats_client_t *client, const uint8_t *data, size
     return at;
 }
 
-/* Handles what is kept and then `frame`, which may be empty, and keeps the rest. */
+/* Parses the buffered input and then `frame`, which may be empty. Buffers the bytes that cannot be handled yet. */
 static void session_take(trp_nats_client_t *client, trp_view_t frame)
 {
     trp_dispatcher_t *d = client->self->dispatcher;
@@ -211,6 +212,7 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
 {
     trp_gateway_session_t *session = client->session;
     session_take(client, frame);
+    TRP_ASSERT(client->parsed_size <= client->input.size);
     const size_t left = client->input.size - client->parsed_size;
     if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
         /* A stranger gets no room for a payload. */
@@ -249,6 +251,7 @@ static void session_control(troupe_actor_t *self, void *context)
     if (atomic_load(&client->nats->is_stopping)) {
         trp_nats_move(client);
     }
+    trp_nats_jetstream_review(client);
     session_run(client, TRP_NATS_TEXT(""));
 }
 
@@ -282,6 +285,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
         trp_nats_subscription_t *ended = trp_nats_subscriptions_acked(client, message->body);
         if (ended != NULL) {
             trp_nats_targets_cancel(client, ended);
+            trp_nats_jetstream_review(client);
             trp_free(ended);
         }
     } else { /* Such as a reply to a publish that was no request. */
@@ -344,6 +348,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     trp_alarm_cancel(self->dispatcher, &client->control);
     trp_input_clear(&client->input, &self->dispatcher->pool);
     trp_nats_targets_fini(client);
+    trp_nats_jetstream_fini(client);
     trp_nats_subscriptions_fini(client);
     trp_nats_requests_fini(&client->asked);
     trp_nats_requests_fini(&client->given);

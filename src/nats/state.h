@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the module keeps, and what its files call of each other.
+/* The module's state, and the functions that its files share.
  *
- *     nats -> a shard for each dispatcher -> clients -> subscriptions, requests, proxies and producers
+ *     nats -> a shard for each dispatcher -> clients -> subscriptions, requests, proxies, producers and consumers
  *
  * Thread rule: a shard and its clients belong to their dispatcher. A function that takes a client runs in a callback
  * of the client's actor, unless it says otherwise. */
@@ -26,7 +26,7 @@
 #define TRP_NATS_PEERS_MAX 128u
 #define TRP_NATS_GREETING_SIZE 1024u
 #define TRP_NATS_RETRY_MS 10u
-/* For a client to subscribe on its next node. Libraries may pause for 2 s before they connect. */
+/* A client has this long to subscribe on its next node. Libraries may pause for 2 s before they connect. */
 #define TRP_NATS_MOVE_NS (3 * TRP_NS_PER_S)
 #define TRP_NATS_BEHIND_SIZE (1u << 20) /* Output beyond which a client slows its publishers. */
 
@@ -48,7 +48,7 @@ typedef struct trp_nats_peer {
 typedef struct trp_nats_shard {
     TRP_ALIGNED(TRP_CACHE_LINE) trp_list_t clients;
     trp_log_limit_t log_limit;
-    uint32_t asked_len; /* The sum over its clients. */
+    uint32_t asked_len; /* The open requests of all its clients. */
     uint64_t
         local_acks_until_ns; /* A member is late, so subscriptions do not wait for the cluster. */
     _Atomic uint64_t counters[TRP_NATS_COUNTER_LEN];
@@ -101,10 +101,11 @@ typedef enum trp_nats_wave {
     TRP_NATS_WAVE_LATE,
 } trp_nats_wave_t;
 
-/* It stays until its end is acknowledged, since mail for it may wait until then. */
+/* A subscription lives until its end is acknowledged, because the mailbox may still have messages for it. */
 typedef struct trp_nats_subscription {
     trp_subscription_sink_t sink;
-    struct trp_nats_subscription *older; /* With the same key in `by_prefix`, as is the next. */
+    struct trp_nats_subscription
+        *older; /* These two link the subscriptions with one key in `by_prefix`. */
     struct trp_nats_subscription *newer;
     trp_view_t sid;
     trp_view_t subject;
@@ -129,8 +130,8 @@ typedef struct trp_nats_client {
     trp_nats_transport_t transport;
     trp_nats_modes_t modes;
     trp_nats_users_t *users;     /* A reference; NULL without a users file. */
-    const trp_nats_user_t *user; /* One of them, once it has logged in. */
-    uint32_t info_version;       /* Of the last INFO with addresses. */
+    const trp_nats_user_t *user; /* Points into `users`; NULL before the login. */
+    uint32_t info_version;       /* The version whose addresses the client has got. */
     trp_nats_phase_t phase;
     uint64_t phase_since_ns;
     uint64_t turn_ns; /* How long it waits for its turn to move. */
@@ -158,7 +159,7 @@ typedef struct trp_nats_client {
     bool has_lingered;
 
     trp_alarm_t control;   /* Applies new users, peers and `is_stopping`, whatever mail waits. */
-    trp_alarm_t alarm;     /* Looks after the deadlines, while there is one. */
+    trp_alarm_t alarm;     /* Checks the deadlines. Set only while one is running. */
     trp_parking_t parking; /* The actor waits here while its client is behind. */
     uint64_t taken_size;   /* Bytes that the client had taken at `taken_ns`. */
     uint64_t taken_ns;
@@ -167,14 +168,15 @@ typedef struct trp_nats_client {
     trp_map_t by_prefix; /* Hash of the tokens before any wildcard -> the newest subscription. */
     uint32_t subscription_len;
     uint32_t last_id;
-    uint32_t topic_id; /* Of the last publish, as is the next. */
+    uint32_t topic_id; /* These two cache the topic of the last publish. */
     uint32_t topic_generation;
     trp_nats_requests_t asked; /* The client's requests whose asks are open. */
     trp_nats_requests_t given; /* Requests that the client has got. */
     struct trp_nats_targets *targets;
+    struct trp_nats_jetstream *jetstream; /* NULL until the client names a consumer. */
 } trp_nats_client_t;
 
-/* Also outside callbacks. */
+/* May be called outside the actor's callbacks. */
 static inline void trp_nats_count(trp_nats_client_t *client, size_t counter, int amount)
 {
     trp_counter_add(&client->shard->counters[counter], (uint64_t)amount);
@@ -206,12 +208,15 @@ static inline troupe_type_t trp_nats_type_of(trp_view_t body)
 
 void trp_nats_note(const trp_nats_t *nats, trp_dispatcher_t *d, uint64_t actor,
                    trp_nats_note_t note);
-/* The input is tried again behind the mail. */
+/* Parses the waiting input again, after the mail that is queued now. */
 void trp_nats_resume(trp_nats_client_t *client);
 void trp_nats_send(trp_nats_client_t *client, trp_view_t text);
 /* Sends -ERR if the error has a text, and counts and logs it. `subject` may be empty. */
 void trp_nats_refuse(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject);
-/* The same, and ends the connection. */
+/* The same, with `remark` behind the subject. */
+void trp_nats_refuse_with(trp_nats_client_t *client, trp_nats_error_t error, trp_view_t subject,
+                          const char *remark);
+/* Refuses, and ends the connection. */
 void trp_nats_fail(trp_nats_client_t *client, trp_nats_error_t error);
 /* Call it when a deadline may have begun: for CONNECT, or for input that does not advance. */
 void trp_nats_watch(trp_nats_client_t *client);
@@ -223,11 +228,11 @@ bool trp_nats_send_message(trp_nats_client_t *client, trp_view_t sid,
 
 /* Before the link starts. */
 troupe_err_t trp_nats_info_register(trp_nats_t *nats);
-/* Writes the line for a client, or with NULL the greeting. Any thread, as is the next. */
+/* Writes the INFO line for a client, or the greeting if `client` is NULL. Any thread may call these two. */
 troupe_err_t trp_nats_info_write(trp_nats_t *nats, const trp_nats_client_t *client, trp_buf_t *out);
 void trp_nats_tell_changed(trp_nats_t *nats);
 void trp_nats_info_send(trp_nats_client_t *client);
-/* Whether a member has invented the reply subject. Any thread, as is the next. */
+/* Whether a member has invented and signed the reply subject. Any thread may call these two. */
 bool trp_nats_find_asker(trp_nats_t *nats, trp_view_t subject, troupe_ref_t *ret_asker);
 bool trp_nats_has_peers(trp_nats_t *nats);
 
@@ -253,17 +258,20 @@ trp_nats_subscription_t *trp_nats_subscriptions_acked(trp_nats_client_t *client,
                                                       const troupe_pubsub_ack_t *ack);
 /* This node will answer on `reply`. If the newest subscription is for that, nothing waits for the cluster to know it. */
 void trp_nats_subscriptions_skip_wait(trp_nats_client_t *client, trp_view_t reply);
-/* Ends those that the user may not have, and from TRP_NATS_ANSWERING on those in queue groups. */
+/* Ends the subscriptions that are now forbidden. From TRP_NATS_ANSWERING on, also leaves all queue groups. */
 void trp_nats_subscriptions_review(trp_nats_client_t *client);
 void trp_nats_subscriptions_fini(trp_nats_client_t *client);
-/* For the message being handled, which a subscription has brought. */
+/* Sends the client the published message that the actor is handling. */
 void trp_nats_deliver(trp_nats_client_t *client, const troupe_message_t *message);
 void trp_nats_deliver_no_responders(trp_nats_client_t *client, trp_view_t reply);
 /* Sends the message to this client alone. False: it has no subscription for it, or may not get it. */
 bool trp_nats_deliver_reply(trp_nats_client_t *client, const trp_nats_message_t *message);
-/* One that takes messages on the subject, or NULL. */
+/* Sends the message under that subscription, whatever its subject. False: the output has refused it. */
+bool trp_nats_deliver_to(trp_nats_client_t *client, trp_nats_subscription_t *subscription,
+                         const trp_nats_message_t *message);
+/* A subscription that takes messages on the subject, or NULL. */
 trp_nats_subscription_t *trp_nats_subscription_for(trp_nats_client_t *client, trp_view_t subject);
-/* A body as clients get it, which may lie in `json`. The caller frees that. False: it has no such form. */
+/* Gives the body as bytes or JSON. It may point into `json`, which the caller frees. False: the type has neither form. */
 bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *message,
                       trp_buf_t *json, trp_view_t *ret_body);
 
@@ -275,6 +283,8 @@ const trp_snapshot_t *trp_nats_subscribers(trp_nats_client_t *client, trp_view_t
 bool trp_nats_check_reply(trp_nats_client_t *client, trp_view_t reply);
 /* Whether a request may be sent now, although the client is being moved. */
 bool trp_nats_may_request(trp_nats_client_t *client, trp_view_t reply);
+/* The code of an error as in HTTP, such as "404". */
+const char *trp_nats_status_of(troupe_err_t error);
 /* Publishes the answer to a request of the client. An error and its text, which may be NULL, go into headers. */
 void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
                      const char *text, trp_view_t body);

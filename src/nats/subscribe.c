@@ -183,6 +183,7 @@ static void subscribe_remove(trp_nats_client_t *client, subscription_t *subscrip
     (void)trp_map_remove(&client->subscriptions, subscription->id, NULL);
     subscribe_unindex(client, subscription);
     subscribe_end_wait(client, subscription);
+    TRP_ASSERT(client->subscription_len > 0);
     client->subscription_len--;
     trp_nats_count(client, TRP_NATS_SUBSCRIPTIONS, -1);
 }
@@ -400,6 +401,12 @@ static troupe_drop_t subscribe_send(trp_nats_client_t *client, subscription_t *s
     return TROUPE_DROP_LEN;
 }
 
+bool trp_nats_deliver_to(trp_nats_client_t *client, trp_nats_subscription_t *subscription,
+                         const trp_nats_message_t *message)
+{
+    return subscribe_send(client, subscription, message) == TROUPE_DROP_LEN;
+}
+
 static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, troupe_ref_t asker)
 {
     trp_nats_requests_t *given = &client->given;
@@ -503,7 +510,7 @@ static TRP_ALWAYS_INLINE troupe_drop_t subscribe_pass(trp_nats_client_t *client,
     return subscribe_send(client, subscription, &plain);
 }
 
-/* Outside the actor's callbacks, so it leaves to the actor whatever would end a subscription, park, or drop. */
+/* Runs outside the actor's callbacks. Declines a message that would end the subscription, park the actor or be dropped. */
 static bool subscribe_take(trp_subscription_sink_t *sink, troupe_actor_t *cell, trp_view_t subject,
                            const trp_publication_t *what)
 {

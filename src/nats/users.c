@@ -312,8 +312,9 @@ static const char *users_set_credential(trp_nats_users_t *users, trp_nats_creden
 static bool users_is_separator(const char *word)
 {
     static const char *const words[] = {
-        "publish", "subscribe", "allow-queue", "deny", "denypublish", "denysubscribe",
-        "except",  "not",       "!",           "-",    "--",          "/*"};
+        "publish", "subscribe",   "allow-queue", "deny", "denypublish", "denysubscribe",
+        "consume", "denyconsume", "except",      "not",  "!",           "-",
+        "--",      "/*"};
     const size_t size = strcspn(word, ":=");
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
         if (size == strlen(words[i]) && strlen(word) <= size + 1 &&
@@ -327,8 +328,8 @@ static bool users_is_separator(const char *word)
 /* `word` lies in its line, behind a keyword or a quote. */
 static bool users_is_slip(const char *word, bool is_last)
 {
-    static const char *const denials[] = {"deny-pub", "deny-sub", "deny-queue",
-                                          "deny_pub", "deny_sub", "deny_queue"};
+    static const char *const denials[] = {"deny-pub", "deny-sub",   "deny-queue",   "deny_pub",
+                                          "deny_sub", "deny_queue", "deny-consume", "deny_consume"};
     bool is_slip = !is_last && (users_is_separator(word) || word[strlen(word) - 1] == '#');
     for (size_t i = 0; i < TRP_ARRAY_LEN(denials); i++) {
         is_slip = is_slip || strncasecmp(word, denials[i], strlen(denials[i])) == 0;
@@ -346,6 +347,12 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
             trp_pattern_check(trp_view_from_string(word)) != TROUPE_OK) {
             return "expected subjects or patterns such as orders.* or orders.>, with blanks "
                    "between them";
+        }
+        if (action == TRP_NATS_CONSUME &&
+            (strchr(word, '~') != NULL ||
+             trp_nats_subject_is_reserved(trp_view_from_string(word)) ||
+             (!is_denial && strpbrk(word, ".>") == NULL))) {
+            return "expected TOPIC.CONSUMER, such as orders.billing or shop.orders.*";
         }
         const char *next = users_next_word(&rest);
         if (users_is_slip(word, next == NULL)) {
@@ -367,8 +374,9 @@ static const char *users_add_rules(trp_nats_users_t *users, trp_nats_action_t ac
 static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t line)
 {
     static const char *const credentials[] = {"password", "token", "certificate"};
-    static const char *const rules[] = {"publish",      "subscribe",      "allow-queue",
-                                        "deny-publish", "deny-subscribe", "deny-queue"};
+    static const char *const rules[] = {"publish",    "subscribe",    "allow-queue",
+                                        "consume",    "deny-publish", "deny-subscribe",
+                                        "deny-queue", "deny-consume"};
     const char *key = strsep(&rest, USERS_BLANKS);
     if (key[0] == '#') {
         return NULL;
@@ -391,7 +399,7 @@ static const char *users_take_line(trp_nats_users_t *users, char *rest, uint32_t
         }
     }
     return "expected user, password, token, certificate, publish, subscribe, allow-queue, "
-           "deny-publish, deny-subscribe or deny-queue";
+           "consume, deny-publish, deny-subscribe, deny-queue or deny-consume";
 }
 
 static const char *users_take_file(trp_nats_users_t *users, trp_text_file_t *file,

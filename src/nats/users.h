@@ -20,7 +20,8 @@ typedef enum trp_nats_credential {
 typedef enum trp_nats_action {
     TRP_NATS_PUBLISH,
     TRP_NATS_SUBSCRIBE,
-    TRP_NATS_JOIN, /* The patterns match names of queue groups. */
+    TRP_NATS_JOIN,    /* The patterns match names of queue groups. */
+    TRP_NATS_CONSUME, /* The patterns match TOPIC.CONSUMER. */
     TRP_NATS_ACTION_LEN,
 } trp_nats_action_t;
 

@@ -4,7 +4,7 @@
 /* What NATS clients send: an operation is whole only with its last byte, and headers survive the way out and in. */
 
 #include "base/assert.h"
-#include "nats/protocol.h"
+#include "nats/js_request.h"
 #include "pubsub/subscribe/pattern.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -27,6 +27,29 @@ static bool check_headers(trp_view_t headers)
         trp_view_equal(first.headers, second.headers);
     TRP_ASSERT(is_same && second.reply.size == 0);
     return true;
+}
+
+/* A refusal fits a status line, settings are in range, and a lease survives its reply subject. */
+static void check_jetstream(const trp_nats_message_t *message)
+{
+    char room[TRP_JS_SUBJECT_SIZE];
+    trp_js_request_t request;
+    trp_js_request_t again;
+    const bool is_good = trp_js_request_parse(message->subject, message->body, &request);
+    TRP_ASSERT(is_good == (request.problem[0] == '\0') && strpbrk(request.problem, "\r\n") == NULL);
+    if (!is_good || request.call < TRP_JS_CONSUMER_INFO) {
+        return;
+    }
+    TRP_ASSERT(request.window <= TROUPE_CONSUMER_WINDOW_MAX &&
+               (request.ack_timeout_ms | request.settlement.delay_ms) <= UINT32_MAX);
+    const troupe_lease_t lease = request.settlement.lease;
+    const trp_durable_frame_t answer = {.id = lease.id, .seq = lease.generation, .len = UINT64_MAX};
+    const trp_durable_entry_t entry = {
+        .seq = lease.seq, .time_ms = UINT64_MAX, .failures = UINT32_MAX};
+    const bool is_read = trp_js_request_parse(
+        trp_js_ack_subject(&request.names, &answer, &entry, room), TRP_NATS_TEXT(""), &again);
+    TRP_ASSERT(is_read && memcmp(&again.names, &request.names, sizeof(again.names)) == 0 &&
+               memcmp(&again.settlement.lease, &lease, sizeof(lease)) == 0);
 }
 
 static void check_message(const trp_nats_message_t *message)
@@ -61,6 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         TRP_ASSERT(trp_nats_parse(trp_view_make(data, op.size), &part) == kind);
         if (kind == TRP_NATS_OP_PUB) {
             check_message(&op.message);
+            check_jetstream(&op.message);
         } else if (kind == TRP_NATS_OP_CONNECT &&
                    trp_nats_parse_connect(op.message.body, &connect)) {
             TRP_ASSERT(strlen(connect.password) < sizeof(connect.password));

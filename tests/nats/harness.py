@@ -89,11 +89,16 @@ class NatsServer(Server):
         self.port = int(self.find(r"client connections on \S+:(\d+)"))
 
 
+def jetstream_server():
+    return NatsServer(f'jetstream {{ store_dir: "{scratch_file()}.d" }}')
+
+
 class Node(Server):
     """`seed` is another node, or True for the first of a cluster. `nats` holds options of that section."""
 
     def __init__(self, *flags, program=(TOOL, "node"), seed=None, listens=True, **nats):
         self.socket = scratch_file() + ".socket"
+        self.exit_code = 0
         nats = {"address": ANY, "websocket_address": ANY, "lame_duck_ms": 50, **nats} if listens else {}
         if seed:
             flags += (f"--node.bind={ANY}", *([] if seed is True else [f"--cluster.seeds={seed.address()}"]))
@@ -106,9 +111,14 @@ class Node(Server):
             self.port = int(self.find(r"url=(?:nats|tls)://\S+:(\d+)"))
             self.websocket_port = int(self.find(r"url=wss?://\S+:(\d+)"))
 
+    def crash(self):
+        self.exit_code = -9
+        self.process.kill()
+        self.process.wait()
+
     def stop(self):
         self.process.terminate()
-        assert self.process.wait(WAIT_S) == 0, self.log()[-5000:]
+        assert self.process.wait(WAIT_S) == self.exit_code, self.log()[-5000:]
 
     def command(self, name, *arguments):
         return [TOOL, name, "--socket", self.socket, *arguments]
@@ -201,6 +211,17 @@ class Client:
             self.send(f"SUB {self.inbox}.* inbox\r\n")
         self.send(pub(subject, body, f"{self.inbox}.{os.urandom(4).hex()}", headers))
         return self.read()
+
+    def api(self, call, **body):
+        """A call of JetStream."""
+        reply = self.request("$JS.API." + call, json.dumps(body) if body else "")
+        while isinstance(reply, str) and reply.startswith("INFO "):
+            reply = self.read()
+        return json.loads(reply.body)
+
+    def add_consumer(self, stream, name, **config):
+        return self.api(f"CONSUMER.DURABLE.CREATE.{stream}.{name}", stream_name=stream,
+                        config={"durable_name": name, "ack_policy": "explicit", **config})
 
 
 NO_RESPONDERS = block(status=" 503")

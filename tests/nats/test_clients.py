@@ -13,8 +13,8 @@ import socket
 import subprocess
 import threading
 
-from harness import (ACTORS, HERE, PROGRAMS, WAIT_S, Client, NatsServer, Node, block, certificate, connect, equal, pub,
-                     run, skips, start, until)
+from harness import (ACTORS, HERE, IS_FULL, PROGRAMS, WAIT_S, Client, NatsServer, Node, block, certificate, connect,
+                     equal, jetstream_server, pub, run, scratch_file, skips, start, until)
 
 CERTIFICATE, KEY = certificate()
 TLS = {"certificate_file": CERTIFICATE, "key_file": KEY}
@@ -99,6 +99,98 @@ def test_a_rolling_restart_moves_clients_and_loses_no_request(actors):
     for client in clients:
         client.stdin.close()
         equal(client.wait(2 * WAIT_S), 0)
+
+
+def libraries(server):
+    address = f"127.0.0.1:{server.port}"
+    return {"c": (c_client(), address), "go": (go_client(), address), "npm": (*npm_script(), address, "{}")}
+
+
+def test_pull_consumers_work_as_with_jetstream(_):
+    node = Node(f"--store.url={scratch_file()}.db")
+    for server in jetstream_server(), node:
+        for name, command in libraries(server).items():
+            lines = "1 false", "1 true", "2 false", "billing a 1 1", "billing a 1 2", "billing b 2 1"
+            equal(subprocess.check_output([*command, "pull"], text=True, timeout=3 * WAIT_S).splitlines(),
+                  [f"{name} {line}" for line in lines])
+    equal(subprocess.check_output([*npm_script("work.js"), f"127.0.0.1:{node.port}"], text=True), "1: two coffees\n")
+
+
+class Workers:
+    """One worker for each library, and the jobs that they have done."""
+
+    def __init__(self, server, ack_wait_s):
+        client = Client(server)
+        client.api("STREAM.CREATE.jobs", name="jobs", subjects=["troupe.append.jobs"])
+        client.add_consumer("jobs", "workers", ack_wait=ack_wait_s * 10**9)
+        client.close()
+        self.sent, self.done, self.processes = 0, [], {}
+        self.start(server, *libraries(server))
+
+    def start(self, server, *names):
+        for name in names:
+            self.processes[name] = process = start([*libraries(server)[name], "work"], stdout=subprocess.PIPE)
+            equal(process.stdout.readline(), "ready\n")
+            threading.Thread(target=self.listen, args=(name, os.dup(process.stdout.fileno())), daemon=True).start()
+
+    def listen(self, name, descriptor):
+        with open(descriptor) as lines:
+            for line in lines:
+                self.done.append((name, int(line)))
+
+    def feed(self, server):
+        """Appends jobs until each worker has done one more."""
+        before = len(self.done)
+
+        def are_busy():
+            with contextlib.closing(Client(server)) as client:
+                jobs = range(self.sent, self.sent + 30)
+                client.send("SUB _INBOX.feed 1\r\n" + "".join(pub("troupe.append.jobs", str(job), "_INBOX.feed")
+                                                              for job in jobs))
+                assert all("seq" in json.loads(client.read().body) for _ in jobs)
+            self.sent = jobs.stop
+            return {name for name, _ in self.done[before:]} == set(self.processes)
+        until(are_busy)
+
+    def finish(self, server):
+        with contextlib.closing(Client(server)) as client:
+            until(lambda: {client.api("CONSUMER.INFO.jobs.workers").get(key)
+                           for key in ("num_pending", "num_ack_pending")} == {0})
+        until(lambda: {job for _, job in self.done} == set(range(self.sent)))
+
+
+def test_no_entry_is_lost_when_workers_and_nodes_crash(_):
+    store = f"--store.url={scratch_file()}.db"
+    owner = Node(store, seed=True, listens=False)
+    first, second = Node(seed=owner), Node(seed=owner)
+    for server in [jetstream_server(), first] if IS_FULL else [first]:
+        workers = Workers(server, ack_wait_s=1)
+        for name in ["c", "go", "npm"] * 3 if IS_FULL else ["go"]:
+            workers.feed(server)
+            workers.processes.pop(name).kill()
+            workers.finish(server)
+            workers.start(server, name)
+    workers.feed(first)
+    owner.crash()
+    Node(store, seed=second, listens=False)
+    until(lambda: "config" in Client(second).api("CONSUMER.INFO.jobs.workers"))
+    workers.feed(second)
+    first.crash()
+    workers.feed(second)
+    workers.finish(second)
+
+
+def test_a_restart_of_the_workers_node_repeats_no_entry(_):
+    owner = Node(f"--store.url={scratch_file()}.db", seed=True)
+    edge = Node(seed=owner)
+    workers = Workers(edge, ack_wait_s=600)
+    workers.feed(owner)
+    edge.process.terminate()
+    workers.feed(owner)
+    edge.process.wait(WAIT_S)
+    workers.feed(owner)
+    workers.finish(owner)
+    equal(len(workers.done), workers.sent)
 
 
 # By the reason of each error: what a client sends to get it.

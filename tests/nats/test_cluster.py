@@ -302,17 +302,18 @@ def test_an_answered_append_survives_a_crash(*_):
     store = f"--store.url={scratch_file()}.db"
     node = Node(store)
     client = Client(node)
-    for _ in range(2):
-        equal(client.request("troupe.append.shop.orders", "first", block("Nats-Msg-Id: a")).body, '{"seq":1}')
+    for is_duplicate in False, True:
+        equal(json.loads(client.request("troupe.append.shop.orders", "first", block("Nats-Msg-Id: a")).body),
+              {"seq": 1, "stream": "shop~orders", "duplicate": is_duplicate})
     client.send("".join(pub(f"troupe.append.other.{i}", "", client.inbox + ".r") for i in range(40)))
-    equal({client.read().body for _ in range(40)}, {'{"seq":1}'})
+    equal({json.loads(client.read().body)["seq"] for _ in range(40)}, {1})
     assert "Code: 400" in client.request("troupe.append." + "x" * 300).headers
     client.send(pub("troupe.append.shop.orders", "more", client.inbox + ".r") * 1500)
     equal([json.loads(client.read().body)["seq"] for _ in range(1500)], list(range(2, 1502)))
     node.process.kill()
     node.process.wait()
     node.process.returncode = 0
-    equal(Client(Node(store)).request("troupe.append.shop.orders").body, '{"seq":1502}')
+    equal(json.loads(Client(Node(store)).request("troupe.append.shop.orders").body)["seq"], 1502)
 
 
 def test_a_stopping_node_passes_on_a_request_that_crosses_its_close(a, b):

@@ -12,6 +12,7 @@ import shutil
 import statistics
 import subprocess
 import sys
+import tempfile
 
 CASES = {
     "one": ("fan 1 2000000", "ns of processor time for a message to 1 subscriber"),
@@ -20,6 +21,7 @@ CASES = {
     "trip": ("trip 1 5000", "ns for the round trip of a request, p50"),
     "connect": ("connect 11 4000", "ns of processor time to connect and subscribe 11 times"),
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
+    "pull": ("100 200000", "entries a second for a pull consumer, 100 at a time"),
 }
 
 
@@ -36,6 +38,16 @@ def run_once(command: list[str], load: str, case: str) -> float:
             return float(subprocess.check_output([load, str(server.pid), port, *CASES[case][0].split()]))
         finally:
             server.kill()
+
+
+def run_case(commands: list[list[str]], programs: str, case: str) -> list[float]:
+    """Returns a figure for each server. Their stores lie in the build folder, because /tmp may be in memory."""
+    if case != "pull":
+        return [run_once(command, os.path.join(programs, "troupe-bench-nats"), case) for command in commands]
+    with tempfile.TemporaryDirectory(dir=programs) as folder:
+        stores = [[f"--store.url={folder}/troupe.db"], ["-js", "-sd", folder]]
+        return [run_once(command + store, os.path.join(programs, "troupe-bench-pull"), case)
+                for command, store in zip(commands, stores)]
 
 
 def main() -> None:
@@ -58,10 +70,9 @@ def main() -> None:
     troupe = os.path.join(arguments.programs, "troupe")
     commands = [[troupe, "node", "--nats.address=127.0.0.1:0", "--admin.socket=none"],
                 [reference, "-a", "127.0.0.1", "-p", "-1"]]
-    load = os.path.join(arguments.programs, "troupe-bench-nats")
     rows = []
     for case in cases:
-        own, other = zip(*([run_once(command, load, case) for command in commands] for _ in range(arguments.runs)))
+        own, other = zip(*(run_case(commands, arguments.programs, case) for _ in range(arguments.runs)))
         median, baseline = statistics.median(own), statistics.median(other)
         rows.append({"bench": "nats", "case": case, "params": {}, "runs": len(own), "median": median, "min": min(own),
                      "max": max(own), "ratio": median / baseline})

@@ -23,12 +23,12 @@ typedef struct actor {
     troupe_ref_t asker;
 } actor_t;
 
-enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, TOPICS };
+enum { ECHO, FAIL, TYPED, OPAQUE, ASK, PUBLISH, STORE, TOPICS };
 
 static troupe_err_t actor_init(troupe_actor_t *self, void *state, const void *args)
 {
-    static const char *const topics[TOPICS] = {"c.echo",   "c.fail", "c.typed",
-                                               "c.opaque", "c.ask",  "c.publish"};
+    static const char *const topics[TOPICS] = {"c.echo", "c.fail",    "c.typed", "c.opaque",
+                                               "c.ask",  "c.publish", "c.store"};
     const troupe_type_options_t opaque = {.size = sizeof(opaque), .name = "opaque"};
     troupe_subscribe_options_t options = {.size = sizeof(options), .no_ack = true};
     actor_t *actor = state;
@@ -51,6 +51,32 @@ static troupe_err_t actor_on_reply(troupe_actor_t *self, void *state, const trou
     return reply->error != TROUPE_OK ? troupe_ask_fail(self, actor->asker, reply->error)
                                      : troupe_tell(self, actor->asker, reply->message.type,
                                                    reply->message.body, reply->message.size);
+}
+
+static troupe_err_t actor_on_stored(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                    void *context)
+{
+    (void)self;
+    (void)state;
+    (void)context;
+    return reply->error;
+}
+
+/* Appends a contract's message, and an entry whose type and header a client cannot take. */
+static troupe_err_t actor_store(troupe_actor_t *self, const actor_t *actor, const char *topic)
+{
+    const troupe_header_t header = {TROUPE_TEXT("two"), TROUPE_TEXT("a\r\nb")};
+    const troupe_entry_options_t options = {
+        .size = sizeof(options), .headers = &header, .headers_len = 1};
+    const desk_note_t note = {TROUPE_TEXT("tea")};
+    troupe_ref_t producer;
+    troupe_err_t err = troupe_producer_spawn(self, topic, &producer);
+    err = err == TROUPE_OK ? troupe_producer_ask(self, producer, actor->note, &note, 0, 20000,
+                                                 actor_on_stored, NULL)
+                           : err;
+    return err == TROUPE_OK ? troupe_producer_ask_with(self, producer, &options, actor->opaque, "x",
+                                                       1, 20000, actor_on_stored, NULL)
+                            : err;
 }
 
 static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
@@ -77,6 +103,8 @@ static troupe_err_t actor_receive(troupe_actor_t *self, void *state,
         actor->asker = message->sender;
         return troupe_request(self, topic, NULL, TROUPE_TYPE_TEXT, "from C", 6, 10000,
                               actor_on_reply, NULL);
+    case STORE:
+        return actor_store(self, actor, topic);
     case PUBLISH:
         return troupe_publish_name(self, message->body, message->size, TROUPE_TYPE_TEXT, "from C",
                                    6);

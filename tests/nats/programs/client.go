@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The Go client's part in test_clients.py:  client URL [roll | watch]
+// The Go client's part in test_clients.py:  client URL [roll | watch | pull | work]
 package main
 
 import (
@@ -54,6 +54,46 @@ func watch() {
 	}
 }
 
+// Makes each JetStream call that Troupe offers.
+func pull(connection *nats.Conn) {
+	const subject = "troupe.append.go"
+	js := must(connection.JetStream(nats.MaxWait(wait)))
+	must(js.AccountInfo())
+	must(js.AddStream(&nats.StreamConfig{Name: "go", Subjects: []string{subject}}))
+	must(js.PullSubscribe(subject, "defaults"))
+	must(js.PullSubscribe(subject, "billing", nats.MaxAckPending(1), nats.DeliverNew()))
+	for _, body := range []string{"a", "a", "b"} {
+		receipt := must(js.Publish(subject, []byte(body), nats.MsgId(body)))
+		fmt.Println(receipt.Stream, receipt.Sequence, receipt.Duplicate)
+	}
+	// The second time, the library compares the settings.
+	consumer := must(js.PullSubscribe(subject, "billing", nats.MaxAckPending(1), nats.DeliverNew()))
+	next := func() *nats.Msg {
+		entry := must(consumer.Fetch(1))[0]
+		about := must(entry.Metadata())
+		fmt.Println(about.Stream, about.Consumer, string(entry.Data), about.Sequence.Stream, about.NumDelivered)
+		return entry
+	}
+	must(0, next().NakWithDelay(time.Millisecond))
+	must(0, next().Term())
+	last := next()
+	must(0, last.InProgress())
+	must(0, last.AckSync())
+}
+
+// Prints and acknowledges entries until it is killed.
+func work(connection *nats.Conn) {
+	consumer := must(must(connection.JetStream(nats.MaxWait(wait))).PullSubscribe("troupe.append.jobs", "workers"))
+	for fmt.Println("ready"); ; {
+		entries, _ := consumer.Fetch(5, nats.MaxWait(500*time.Millisecond))
+		for _, entry := range entries {
+			time.Sleep(2 * time.Millisecond)
+			fmt.Println(string(entry.Data))
+			_ = entry.Ack()
+		}
+	}
+}
+
 func main() {
 	if os.Args[len(os.Args)-1] == "watch" {
 		watch()
@@ -61,7 +101,7 @@ func main() {
 	}
 	connection := must(nats.Connect(os.Args[1], nats.Timeout(wait)))
 	if len(os.Args) > 2 {
-		roll(connection)
+		map[string]func(*nats.Conn){"roll": roll, "pull": pull, "work": work}[os.Args[2]](connection)
 		return
 	}
 	jobs := must(connection.QueueSubscribeSync("jobs", "workers"))

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll | watch]
+// The part of npm's client in test_clients.py:  node client.js URL OPTIONS [roll | watch | pull | work]
 
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
@@ -35,6 +35,36 @@ if (mode === "roll") {
         if (connection.getServer() !== server) {
             console.log(server = connection.getServer());
         }
+    }
+} else if (mode === "pull") { // Makes each JetStream call that Troupe offers.
+    const manager = await (await import("@nats-io/jetstream")).jetstreamManager(connection, { timeout });
+    const subject = "troupe.append.npm";
+    await manager.streams.add({ name: "npm", subjects: [subject] });
+    for (const body of "aab") {
+        const receipt = await manager.jetstream().publish(subject, body, { msgID: body });
+        console.log(`${receipt.stream} ${receipt.seq} ${receipt.duplicate}`);
+    }
+    await manager.consumers.add(await manager.streams.find(subject), { durable_name: "billing", ack_policy: "explicit" });
+    await manager.consumers.update("npm", "billing", { max_ack_pending: 1 });
+    const consumer = await manager.jetstream().consumers.get("npm", "billing");
+    const next = async () => {
+        const entry = await consumer.next();
+        console.log([entry.info.stream, entry.info.consumer, entry.string(), entry.seq, entry.info.deliveryCount].join(" "));
+        return entry;
+    };
+    (await next()).nak();
+    (await next()).term();
+    const last = await next();
+    last.working();
+    await last.ackAck();
+} else if (mode === "work") { // Prints and acknowledges entries until it is killed.
+    const js = (await import("@nats-io/jetstream")).jetstream(connection, { timeout });
+    const consumer = await js.consumers.get("jobs", "workers");
+    console.log("ready");
+    for await (const entry of await consumer.consume({ max_messages: 5, expires: 1000 })) {
+        await sleep(2);
+        console.log(entry.string());
+        entry.ack();
     }
 } else {
     const jobs = connection.subscribe("jobs", { queue: "workers", max: 1 });

@@ -1,0 +1,772 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* JetStream's pull consumers. The session works for its client as a worker of the durable topic's consumer.
+ *
+ *     client -> consumers -> pulls:    the client's open requests for entries    one PULL in flight for all of them
+ *                         -> commands: its acknowledgements and calls, in order   only the first is in flight
+ *
+ * The topic holds the leases, and each delivery's reply subject names its lease. So the session remembers no entry, and
+ * a client can acknowledge through any connection. */
+
+#include "nats/jetstream.h"
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "durable/client.h"
+#include "nats/js_reply.h"
+
+/* The bounds of one connection. Not all consumers can have pulls, so a request that waits for room always gets it. */
+#define JETSTREAM_CONSUMERS_MAX 128u
+#define JETSTREAM_PULLED_MAX 64u
+#define JETSTREAM_PULLS_MAX 512u
+#define JETSTREAM_QUEUED_MAX 4096u /* Acknowledgements and calls. */
+
+#define JETSTREAM_WAIT_MS                                                                          \
+    2000u /* A PULL waits this long at the topic, so a crash there is noticed. */
+#define JETSTREAM_HEARTBEAT_MIN_MS 100u
+#define JETSTREAM_CALL_NS (10 * TRP_NS_PER_S)
+#define JETSTREAM_SETTLE_NS (60 * TRP_NS_PER_S)
+/* Plain acknowledgements share a commit. They wait for this time, or until they fill this part of the window. */
+#define JETSTREAM_GATHER_NS (5 * TRP_NS_PER_MS)
+#define JETSTREAM_GATHER_PART 2u
+
+#define JETSTREAM_TIMEOUT "408 Request Timeout"
+#define JETSTREAM_CROWDED "409 Exceeded MaxWaiting"
+#define JETSTREAM_FORBIDDEN "409 Permissions Violation"
+
+typedef struct jetstream_pull {
+    trp_node_link_t link;
+    uint64_t wanted; /* Entries that it still takes. */
+    uint64_t until_ns;
+    uint64_t heartbeat_ns; /* The interval; 0: none. */
+    uint64_t sent_ns;      /* When it last got an entry or a heartbeat. */
+    bool is_no_wait;
+    bool ends_if_empty; /* It ends as soon as the topic has nothing to deliver. */
+    bool has_entries;
+    trp_view_t reply;
+    uint8_t bytes[];
+} jetstream_pull_t;
+
+/* A call, or a batch of acknowledgements. */
+typedef struct jetstream_command {
+    trp_node_link_t link;
+    trp_durable_frame_t frame; /* Without its views. */
+    trp_buf_t settlements;
+    trp_buf_t replies; /* Subjects, each a block. */
+    uint32_t len;
+    uint64_t due_ns;
+    uint64_t until_ns;
+    bool was_sent;
+} jetstream_command_t;
+
+typedef struct jetstream_consumer {
+    trp_node_link_t link;
+    trp_nats_client_t *client;
+    trp_js_names_t names;
+    trp_durable_client_t topic; /* Its id is that of the PULL, and changes after each answer. */
+    trp_list_t pulls;
+    trp_list_t commands;
+    trp_alarm_t alarm;
+    uint64_t alarm_ns;
+    uint64_t retry_ns;  /* No PULL is sent before this time. */
+    uint64_t window;    /* From the last answer; 0: unknown. */
+    bool is_commanding; /* The first command is in flight. */
+    bool is_pulling;    /* A PULL is in flight. */
+    bool is_long_poll;  /* That PULL waits for new entries. */
+    bool
+        may_hold; /* The topic may hold a waiting PULL or entries under the id. False after a cancellation. */
+} jetstream_consumer_t;
+
+typedef struct trp_nats_jetstream {
+    trp_list_t consumers;
+    uint32_t consumers_len;
+    uint32_t pulled_len; /* Consumers that have pulls. */
+    uint32_t pulls_len;
+    uint32_t queued_len;
+    uint64_t unsettled_len; /* Deliveries less acknowledgements. */
+} jetstream_t;
+
+#define CONSUMER_OF(at) TRP_CONTAINER_OF(at, jetstream_consumer_t, link)
+#define PULL_OF(at) TRP_CONTAINER_OF(at, jetstream_pull_t, link)
+#define COMMAND_OF(at) TRP_CONTAINER_OF(at, jetstream_command_t, link)
+
+static uint64_t jetstream_now(const jetstream_consumer_t *consumer)
+{
+    return consumer->client->self->dispatcher->now;
+}
+
+static void jetstream_wake_at(jetstream_consumer_t *consumer, uint64_t at_ns)
+{
+    if (at_ns < consumer->alarm_ns) {
+        consumer->alarm_ns = at_ns;
+        trp_alarm_set(consumer->client->self->dispatcher, &consumer->alarm, at_ns);
+    }
+}
+
+/* Counts a miss, and returns the time of the next try. */
+static uint64_t jetstream_plan_retry(jetstream_consumer_t *consumer)
+{
+    const uint64_t at_ns =
+        jetstream_now(consumer) + trp_clock_from_ms(trp_durable_client_miss(&consumer->topic));
+    jetstream_wake_at(consumer, at_ns);
+    return at_ns;
+}
+
+/* Asks the topic, or tells it if `on_reply` is NULL. */
+static bool jetstream_send(jetstream_consumer_t *consumer, trp_durable_frame_t frame,
+                           troupe_reply_fn on_reply)
+{
+    frame.name = trp_view_from_string(consumer->names.consumer);
+    return trp_durable_client_ask(consumer->client->self, &consumer->topic, &frame, on_reply,
+                                  consumer) == TROUPE_OK;
+}
+
+/* The end of an ask can make room for input that waits, or let the session end. */
+static troupe_err_t jetstream_take_answer(jetstream_consumer_t *consumer,
+                                          const troupe_reply_t *reply,
+                                          trp_durable_frame_t *ret_answer)
+{
+    if (consumer->client->is_waiting || consumer->client->is_ended) {
+        trp_nats_resume(consumer->client);
+    }
+    if (reply->error != TROUPE_OK) {
+        return reply->error;
+    }
+    consumer->topic.misses = 0;
+    return trp_durable_client_read(&consumer->topic, &reply->message, TRP_DURABLE_ANSWER,
+                                   ret_answer);
+}
+
+/* ---- permissions ----------------------------------------------------------------------------- */
+
+static bool jetstream_may_consume(const trp_nats_user_t *user, const trp_js_names_t *names)
+{
+    char both[TRP_JS_SUBJECT_SIZE];
+    if (user == NULL) {
+        return true;
+    }
+    trp_text_format(both, sizeof(both), "%s.%s", names->topic, names->consumer);
+    return trp_nats_user_may(user, TRP_NATS_CONSUME, trp_view_from_string(both)) &&
+           !trp_nats_user_is_denied(user, TRP_NATS_CONSUME, trp_view_from_string(names->topic));
+}
+
+/* A denial of the pull's subject, or of the entries' subject, wins over `consume`. */
+static bool jetstream_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
+{
+    char pull[TRP_JS_SUBJECT_SIZE];
+    char entries[TRP_JS_SUBJECT_SIZE];
+    if (user == NULL) {
+        return true;
+    }
+    trp_text_format(pull, sizeof(pull), "$JS.API.CONSUMER.MSG.NEXT.%s.%s", names->stream,
+                    names->consumer);
+    trp_text_format(entries, sizeof(entries), TRP_JS_APPEND "%s", names->topic);
+    return jetstream_may_consume(user, names) &&
+           !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(pull)) &&
+           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE, trp_view_from_string(entries));
+}
+
+/* ---- commands -------------------------------------------------------------------------------- */
+
+static void jetstream_free_command(jetstream_consumer_t *consumer, jetstream_command_t *command)
+{
+    TRP_ASSERT(consumer->client->jetstream->queued_len >= command->len);
+    consumer->client->jetstream->queued_len -= command->len;
+    trp_list_remove(&command->link);
+    trp_buf_fini(&command->settlements);
+    trp_buf_fini(&command->replies);
+    trp_free(command);
+}
+
+static const char *jetstream_explain(troupe_err_t error)
+{
+    switch (error) {
+    case TROUPE_ENOENT:
+        return "consumer not found"; /* Libraries compare this text. */
+    case TROUPE_EFULL:
+        return "the topic has 256 consumers, or the store is full";
+    case TROUPE_EPROTOCOL:
+        return "the topic runs on a node of a release before 0.4";
+    case TROUPE_EBODY:
+        return "the stored topic is corrupt";
+    case TROUPE_EPERM:
+        return "the user may not use this consumer";
+    default:
+        return "no node with a store has answered";
+    }
+}
+
+/* Libraries take any reply to an acknowledgement for success, so one that has failed gets none. */
+static void jetstream_end_command(jetstream_consumer_t *consumer, jetstream_command_t *command,
+                                  troupe_err_t error, const trp_durable_frame_t *answer)
+{
+    trp_nats_client_t *client = consumer->client;
+    const bool is_call = command->frame.op != TRP_DURABLE_SETTLE_MANY;
+    for (trp_view_t in = trp_buf_view(&command->replies), reply;
+         trp_view_take_block(&in, in.size, &reply) == TROUPE_OK;) {
+        if (is_call && error != TROUPE_OK) {
+            trp_js_reply_error(client, reply, error, jetstream_explain(error));
+        } else if (is_call) {
+            trp_js_reply_consumer(client, reply, &consumer->names, answer);
+        } else if (error == TROUPE_OK) {
+            trp_nats_answer(client, reply, TROUPE_OK, NULL, TRP_NATS_TEXT(""));
+        }
+    }
+    jetstream_free_command(consumer, command);
+}
+
+static void jetstream_run_commands(jetstream_consumer_t *consumer);
+
+static troupe_err_t jetstream_on_commanded(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                           const troupe_reply_t *reply, void *context)
+{
+    jetstream_consumer_t *consumer = context;
+    TRP_ASSERT(consumer->is_commanding && !trp_list_is_empty(&consumer->commands));
+    jetstream_command_t *command = COMMAND_OF(trp_list_first(&consumer->commands));
+    trp_durable_frame_t answer;
+    const troupe_err_t err = jetstream_take_answer(consumer, reply, &answer);
+    consumer->is_commanding = false;
+    if (err == TROUPE_OK || err == TROUPE_ENOENT || err == TROUPE_EFULL || err == TROUPE_EBODY ||
+        err == TROUPE_EPROTOCOL) {
+        jetstream_end_command(consumer, command, err, &answer);
+    } else {
+        command->due_ns = jetstream_plan_retry(consumer);
+    }
+    jetstream_run_commands(consumer);
+    return TROUPE_OK;
+}
+
+static bool jetstream_send_command(jetstream_consumer_t *consumer, jetstream_command_t *command,
+                                   troupe_reply_fn on_reply)
+{
+    trp_durable_frame_t frame = command->frame;
+    frame.items = trp_buf_view(&command->settlements);
+    command->was_sent = true;
+    return jetstream_send(consumer, frame, on_reply);
+}
+
+static void jetstream_run_commands(jetstream_consumer_t *consumer)
+{
+    const uint64_t now = jetstream_now(consumer);
+    if (consumer->is_commanding || consumer->client->is_stopping) {
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &consumer->commands) {
+        jetstream_command_t *command = COMMAND_OF(link);
+        const bool is_revoked = command->frame.op != TRP_DURABLE_SETTLE_MANY &&
+                                !jetstream_may_consume(consumer->client->user, &consumer->names);
+        if (is_revoked || now >= command->until_ns) {
+            jetstream_end_command(consumer, command, is_revoked ? TROUPE_EPERM : TROUPE_ETIMEOUT,
+                                  NULL);
+            trp_nats_resume(consumer->client);
+            continue;
+        }
+        if (now < command->due_ns) {
+            jetstream_wake_at(consumer, command->due_ns);
+        } else if (jetstream_send_command(consumer, command, jetstream_on_commanded)) {
+            consumer->is_commanding = true;
+        } else {
+            command->due_ns = jetstream_plan_retry(consumer);
+        }
+        return;
+    }
+}
+
+/* Returns the command that takes one more request, whose `reply` may be empty. NULL: no memory. */
+static jetstream_command_t *jetstream_queue(jetstream_consumer_t *consumer,
+                                            const trp_durable_frame_t *frame, trp_view_t reply)
+{
+    const bool is_call = frame->op != TRP_DURABLE_SETTLE_MANY;
+    const uint64_t now = jetstream_now(consumer);
+    jetstream_command_t *command = trp_list_is_empty(&consumer->commands)
+                                       ? NULL
+                                       : COMMAND_OF(trp_list_last(&consumer->commands));
+    if (is_call || command == NULL || command->frame.op != frame->op || command->was_sent ||
+        command->len == TRP_DURABLE_BATCH_LEN) {
+        command = trp_alloc(sizeof(*command));
+        if (command == NULL) {
+            return NULL;
+        }
+        *command = (jetstream_command_t){
+            .frame = *frame,
+            .due_ns = is_call ? 0 : now + JETSTREAM_GATHER_NS,
+            .until_ns = now + (is_call ? JETSTREAM_CALL_NS : JETSTREAM_SETTLE_NS)};
+        trp_buf_init(&command->settlements, TRP_DURABLE_FRAME_SIZE_MAX);
+        trp_buf_init(&command->replies,
+                     TRP_DURABLE_BATCH_LEN * (TROUPE_TOPIC_SIZE_MAX + TRP_VARINT_SIZE_MAX));
+        trp_list_push_back(&consumer->commands, &command->link);
+    }
+    command->len++;
+    consumer->client->jetstream->queued_len++;
+    return reply.size == 0 ||
+                   trp_buf_append_block(&command->replies, reply.data, reply.size) == TROUPE_OK
+               ? command
+               : NULL;
+}
+
+/* False: no memory. */
+static bool jetstream_settle(jetstream_consumer_t *consumer,
+                             const trp_durable_settlement_t *settlement, trp_view_t reply)
+{
+    static const trp_durable_frame_t frame = {.op = TRP_DURABLE_SETTLE_MANY};
+    jetstream_command_t *command = jetstream_queue(consumer, &frame, reply);
+    if (command == NULL) {
+        return false;
+    }
+    if (trp_durable_put_settlement(&command->settlements, settlement) != TROUPE_OK) {
+        trp_buf_clear(&command->replies); /* The lost acknowledgement must not be confirmed. */
+        return false;
+    }
+    if (reply.size > 0 || settlement->verdict != TROUPE_LEASE_DONE ||
+        command->len >= consumer->window / JETSTREAM_GATHER_PART) {
+        command->due_ns = 0;
+    }
+    return true;
+}
+
+/* ---- pulls ----------------------------------------------------------------------------------- */
+
+/* `status` may be NULL. */
+static void jetstream_end_pull(jetstream_consumer_t *consumer, jetstream_pull_t *pull,
+                               const char *status)
+{
+    jetstream_t *jetstream = consumer->client->jetstream;
+    TRP_ASSERT(jetstream->pulls_len > 0 && jetstream->pulled_len > 0);
+    if (status != NULL) {
+        trp_js_reply_status(consumer->client, pull->reply, status,
+                            strcmp(status, JETSTREAM_TIMEOUT) == 0 ? pull->wanted : 0);
+    }
+    trp_list_remove(&pull->link);
+    trp_free(pull);
+    jetstream->pulls_len--;
+    jetstream->pulled_len -= trp_list_is_empty(&consumer->pulls);
+}
+
+static void jetstream_end_pulls(jetstream_consumer_t *consumer, const char *status)
+{
+    TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
+        jetstream_end_pull(consumer, PULL_OF(link), status);
+    }
+}
+
+static void jetstream_renew_id(jetstream_consumer_t *consumer)
+{
+    consumer->may_hold = false;
+    consumer->topic.id += consumer->topic.id != UINT64_MAX ? 1 : 2;
+}
+
+/* The topic ends the PULL, and takes back the entries of an answer that is on its way. */
+static void jetstream_cancel(jetstream_consumer_t *consumer)
+{
+    if (consumer->may_hold) {
+        (void)jetstream_send(
+            consumer, (trp_durable_frame_t){.op = TRP_DURABLE_PULL, .id = consumer->topic.id},
+            NULL);
+        jetstream_renew_id(consumer);
+    }
+}
+
+/* NULL: the client no longer listens for the pull's entries, or may not. */
+static trp_nats_subscription_t *jetstream_receiver(trp_nats_client_t *client,
+                                                   const jetstream_pull_t *pull)
+{
+    trp_nats_subscription_t *found = trp_nats_subscription_for(client, pull->reply);
+    return found != NULL && !found->is_ending && !client->is_closed && !client->session->is_ended &&
+                   !client->session->is_send_closed &&
+                   trp_nats_may(client, TRP_NATS_SUBSCRIBE, pull->reply)
+               ? found
+               : NULL;
+}
+
+/* Sends the entry for the oldest pull that has a receiver. False: the entry was not sent. */
+static bool jetstream_deliver(jetstream_consumer_t *consumer, const trp_durable_frame_t *answer,
+                              const trp_durable_entry_t *entry)
+{
+    trp_nats_client_t *client = consumer->client;
+    TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
+        jetstream_pull_t *pull = PULL_OF(link);
+        trp_nats_subscription_t *receiver = jetstream_receiver(client, pull);
+        if (receiver == NULL) {
+            jetstream_end_pull(consumer, pull, NULL);
+            continue;
+        }
+        if (!trp_js_reply_entry(client, receiver, &consumer->names, answer, entry)) {
+            trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+            return false;
+        }
+        client->jetstream->unsettled_len++;
+        pull->sent_ns = jetstream_now(consumer);
+        pull->has_entries = true;
+        pull->ends_if_empty = pull->is_no_wait;
+        if (--pull->wanted == 0) {
+            jetstream_end_pull(consumer, pull, NULL);
+        }
+        return true;
+    }
+    return false;
+}
+
+static void jetstream_take_entries(jetstream_consumer_t *consumer,
+                                   const trp_durable_frame_t *answer)
+{
+    trp_view_t items = answer->items;
+    consumer->window = answer->window;
+    for (trp_durable_entry_t entry; trp_durable_take_entry(&items, &entry);) {
+        if (!jetstream_deliver(consumer, answer,
+                               &entry)) { /* Without memory, its lease times out. */
+            const trp_durable_settlement_t back = {
+                {entry.seq, answer->id, answer->seq}, TRP_DURABLE_GIVE_BACK, 0};
+            (void)jetstream_settle(consumer, &back, TRP_NATS_TEXT(""));
+        }
+    }
+    /* An answer without a lease only says that the topic moves, or that the consumer has changed. */
+    if (answer->items.size > 0 || answer->id == 0) {
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
+        jetstream_pull_t *pull = PULL_OF(link);
+        if (pull->ends_if_empty) {
+            jetstream_end_pull(consumer, pull,
+                               pull->has_entries ? JETSTREAM_TIMEOUT : "404 No Messages");
+        }
+    }
+}
+
+static void jetstream_run_pulls(jetstream_consumer_t *consumer);
+
+/* After an error, the next PULL has the same id. The topic then takes back the entries of a lost answer. */
+static troupe_err_t jetstream_on_pulled(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                        const troupe_reply_t *reply, void *context)
+{
+    jetstream_consumer_t *consumer = context;
+    trp_durable_frame_t answer;
+    const troupe_err_t err = jetstream_take_answer(consumer, reply, &answer);
+    TRP_ASSERT(consumer->is_pulling);
+    consumer->is_pulling = false;
+    if (!jetstream_may_pull(consumer->client->user, &consumer->names)) {
+        jetstream_end_pulls(consumer, JETSTREAM_FORBIDDEN);
+    } else if (err == TROUPE_ENOENT || err == TROUPE_EFULL) {
+        jetstream_end_pulls(consumer,
+                            err == TROUPE_ENOENT ? "409 Consumer Deleted" : JETSTREAM_CROWDED);
+    } else if (err != TROUPE_OK) {
+        consumer->retry_ns = jetstream_plan_retry(consumer);
+    } else if (consumer->may_hold) {
+        jetstream_renew_id(consumer);
+        jetstream_take_entries(consumer, &answer);
+    }
+    jetstream_run_commands(consumer);
+    jetstream_run_pulls(consumer);
+    return TROUPE_OK;
+}
+
+/* Sends or cancels the PULL. A client that is behind, or is being moved, leaves the entries to other workers. */
+static void jetstream_run_pulls(jetstream_consumer_t *consumer)
+{
+    trp_nats_client_t *client = consumer->client;
+    const uint64_t now = jetstream_now(consumer);
+    trp_durable_frame_t frame = {.op = TRP_DURABLE_PULL,
+                                 .id = consumer->topic.id,
+                                 .wait_ms = JETSTREAM_WAIT_MS,
+                                 .flags = TRP_DURABLE_UNWRAPS};
+    TRP_LIST_FOREACH (link, &consumer->pulls) {
+        const jetstream_pull_t *pull = PULL_OF(link);
+        frame.len = trp_min(frame.len + pull->wanted, TRP_DURABLE_BATCH_LEN);
+        frame.wait_ms = pull->ends_if_empty ? 0 : frame.wait_ms;
+        jetstream_wake_at(consumer, trp_min(pull->until_ns, pull->heartbeat_ns != 0
+                                                                ? pull->sent_ns + pull->heartbeat_ns
+                                                                : UINT64_MAX));
+    }
+    if (frame.len == 0 || client->phase >= TRP_NATS_ANSWERING ||
+        (consumer->is_pulling && consumer->is_long_poll && frame.wait_ms == 0)) {
+        jetstream_cancel(consumer);
+    } else if (client->session->output_hooks != NULL) {
+        jetstream_cancel(consumer);
+        jetstream_wake_at(consumer, now + trp_clock_from_ms(TRP_NATS_RETRY_MS));
+    } else if (now < consumer->retry_ns) {
+        jetstream_wake_at(consumer, consumer->retry_ns);
+    } else if (!consumer->is_pulling && jetstream_send(consumer, frame, jetstream_on_pulled)) {
+        trp_ask_set_poll(client->self);
+        consumer->is_pulling = true;
+        consumer->may_hold = true;
+        consumer->is_long_poll = frame.wait_ms > 0;
+    } else if (!consumer->is_pulling) {
+        consumer->retry_ns = jetstream_plan_retry(consumer);
+    }
+}
+
+/* False: no memory. */
+static bool jetstream_add_pull(jetstream_consumer_t *consumer, const trp_js_request_t *request,
+                               trp_view_t reply)
+{
+    jetstream_t *jetstream = consumer->client->jetstream;
+    const uint64_t now = jetstream_now(consumer);
+    const bool is_first = trp_list_is_empty(&consumer->pulls);
+    if (jetstream->pulls_len == JETSTREAM_PULLS_MAX ||
+        (is_first && jetstream->pulled_len == JETSTREAM_PULLED_MAX)) {
+        trp_js_reply_status(consumer->client, reply, JETSTREAM_CROWDED, 0);
+        return true;
+    }
+    jetstream_pull_t *pull = trp_alloc(sizeof(*pull) + reply.size);
+    if (pull == NULL) {
+        return false;
+    }
+    *pull =
+        (jetstream_pull_t){.wanted = trp_max(request->batch, 1),
+                           .until_ns = request->is_no_wait ? now + JETSTREAM_CALL_NS : UINT64_MAX,
+                           .sent_ns = now,
+                           .is_no_wait = request->is_no_wait,
+                           .ends_if_empty = request->is_no_wait && request->expires_ms == 0,
+                           .reply = {pull->bytes, reply.size}};
+    if (request->expires_ms != 0) {
+        pull->until_ns = now + trp_clock_from_ms(request->expires_ms);
+    }
+    if (request->heartbeat_ms != 0) {
+        pull->heartbeat_ns =
+            trp_clock_from_ms(trp_max(request->heartbeat_ms, JETSTREAM_HEARTBEAT_MIN_MS));
+    }
+    (void)trp_nats_put(pull->bytes, reply);
+    trp_list_push_back(&consumer->pulls, &pull->link);
+    jetstream->pulls_len++;
+    jetstream->pulled_len += is_first;
+    jetstream_run_pulls(consumer);
+    return true;
+}
+
+/* ---- consumers ------------------------------------------------------------------------------- */
+
+/* Before a move, a pull that has some entries ends, because a library may hold them until then. */
+static void jetstream_review(troupe_actor_t *self TRP_UNUSED, void *context)
+{
+    jetstream_consumer_t *consumer = context;
+    trp_nats_client_t *client = consumer->client;
+    const uint64_t now = jetstream_now(consumer);
+    if (!jetstream_may_pull(client->user, &consumer->names)) {
+        jetstream_end_pulls(consumer, JETSTREAM_FORBIDDEN);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
+        jetstream_pull_t *pull = PULL_OF(link);
+        if (jetstream_receiver(client, pull) == NULL) {
+            jetstream_end_pull(consumer, pull, NULL);
+        } else if (now >= pull->until_ns ||
+                   (client->phase >= TRP_NATS_ANSWERING && pull->has_entries)) {
+            jetstream_end_pull(consumer, pull, JETSTREAM_TIMEOUT);
+        } else if (pull->heartbeat_ns != 0 && now >= pull->sent_ns + pull->heartbeat_ns) {
+            pull->sent_ns = now;
+            if (client->session->output_hooks == NULL) {
+                trp_js_reply_status(client, pull->reply, "100 Idle Heartbeat", 0);
+            }
+        }
+    }
+    jetstream_run_commands(consumer);
+    jetstream_run_pulls(consumer);
+}
+
+static void jetstream_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    jetstream_consumer_t *consumer = TRP_CONTAINER_OF(alarm, jetstream_consumer_t, alarm);
+    consumer->alarm_ns = UINT64_MAX;
+    if ((consumer->client->self->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, consumer->client->self, true, jetstream_review, consumer);
+    }
+}
+
+/* Sends the remaining acknowledgements once, since a client may acknowledge and close at once. */
+static void jetstream_close(jetstream_consumer_t *consumer)
+{
+    jetstream_end_pulls(consumer, NULL);
+    jetstream_cancel(consumer);
+    TRP_LIST_FOREACH_SAFE (link, &consumer->commands) {
+        if (COMMAND_OF(link)->frame.op == TRP_DURABLE_SETTLE_MANY) {
+            (void)jetstream_send_command(consumer, COMMAND_OF(link), NULL);
+        }
+        jetstream_free_command(consumer, COMMAND_OF(link));
+    }
+    trp_alarm_cancel(consumer->client->self->dispatcher, &consumer->alarm);
+    trp_list_remove(&consumer->link);
+    consumer->client->jetstream->consumers_len--;
+    trp_free(consumer);
+}
+
+/* Finds the consumer, or adds it. EAGAIN: the request must wait for room. */
+static troupe_err_t jetstream_open(trp_nats_client_t *client, const trp_js_names_t *names,
+                                   jetstream_consumer_t **ret_consumer)
+{
+    if (client->jetstream == NULL) {
+        client->jetstream = trp_calloc(1, sizeof(*client->jetstream));
+        if (client->jetstream == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        trp_list_init(&client->jetstream->consumers);
+    }
+    jetstream_t *jetstream = client->jetstream;
+    jetstream_consumer_t *idle = NULL;
+    if (jetstream->queued_len >= JETSTREAM_QUEUED_MAX && !client->is_stopping) {
+        return TROUPE_EAGAIN;
+    }
+    TRP_LIST_FOREACH (link, &jetstream->consumers) {
+        jetstream_consumer_t *known = CONSUMER_OF(link);
+        if (strcmp(known->names.consumer, names->consumer) == 0 &&
+            strcmp(known->names.topic, names->topic) == 0) {
+            *ret_consumer = known;
+            return TROUPE_OK;
+        }
+        if (client->is_stopping || (!known->is_pulling && trp_list_is_empty(&known->pulls) &&
+                                    trp_list_is_empty(&known->commands))) {
+            idle = known;
+        }
+    }
+    if (jetstream->consumers_len == JETSTREAM_CONSUMERS_MAX) {
+        if (idle == NULL) {
+            return TROUPE_EAGAIN;
+        }
+        jetstream_close(idle);
+    }
+    jetstream_consumer_t *consumer = trp_calloc(1, sizeof(*consumer));
+    const troupe_err_t err =
+        consumer != NULL
+            ? trp_durable_client_init(&consumer->topic, client->nats->options.node, names->topic)
+            : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(consumer);
+        return err;
+    }
+    consumer->client = client;
+    consumer->names = *names;
+    consumer->alarm.fn = jetstream_on_alarm;
+    consumer->alarm_ns = UINT64_MAX;
+    trp_list_init(&consumer->pulls);
+    trp_list_init(&consumer->commands);
+    trp_list_push_back(&jetstream->consumers, &consumer->link);
+    jetstream->consumers_len++;
+    *ret_consumer = consumer;
+    return TROUPE_OK;
+}
+
+void trp_nats_jetstream_review(trp_nats_client_t *client)
+{
+    if (client->jetstream != NULL) {
+        TRP_LIST_FOREACH (link, &client->jetstream->consumers) {
+            jetstream_wake_at(CONSUMER_OF(link), client->self->dispatcher->now);
+        }
+    }
+}
+
+bool trp_nats_jetstream_is_busy(const trp_nats_client_t *client)
+{
+    return client->jetstream != NULL && client->jetstream->queued_len > 0;
+}
+
+bool trp_nats_jetstream_awaits_acks(const trp_nats_client_t *client)
+{
+    return client->jetstream != NULL && client->jetstream->unsettled_len > 0;
+}
+
+void trp_nats_jetstream_fini(trp_nats_client_t *client)
+{
+    jetstream_t *jetstream = client->jetstream;
+    if (jetstream != NULL) {
+        TRP_LIST_FOREACH_SAFE (link, &jetstream->consumers) {
+            jetstream_close(CONSUMER_OF(link));
+        }
+        TRP_ASSERT(jetstream->pulls_len == 0 && jetstream->pulled_len == 0 &&
+                   jetstream->queued_len == 0);
+        trp_free(jetstream);
+        client->jetstream = NULL;
+    }
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+/* Runs a request that names a consumer. EAGAIN: it has to wait. */
+static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_request_t *request,
+                                  trp_view_t reply)
+{
+    jetstream_consumer_t *consumer = NULL;
+    const troupe_err_t err = jetstream_open(client, &request->names, &consumer);
+    bool is_taken = false;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (request->call == TRP_JS_NEXT) {
+        is_taken = jetstream_add_pull(consumer, request, reply);
+    } else if (request->call == TRP_JS_ACK) {
+        client->jetstream->unsettled_len -= client->jetstream->unsettled_len > 0 &&
+                                            request->settlement.verdict != TROUPE_LEASE_WORKING;
+        is_taken = jetstream_settle(consumer, &request->settlement, reply);
+    } else {
+        const trp_durable_frame_t frame = {.op = request->call == TRP_JS_CONSUMER_CREATE
+                                                     ? TRP_DURABLE_CONFIGURE
+                                                     : TRP_DURABLE_DESCRIBE,
+                                           .seq = request->start_seq,
+                                           .window = request->window,
+                                           .ack_timeout_ms = request->ack_timeout_ms,
+                                           .tries_max = request->tries_max};
+        is_taken = jetstream_queue(consumer, &frame, reply) != NULL;
+    }
+    jetstream_run_commands(consumer);
+    return is_taken ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+static bool jetstream_is_allowed(const trp_nats_user_t *user, const trp_js_request_t *request,
+                                 trp_view_t subject)
+{
+    if (request->call == TRP_JS_NEXT) {
+        return jetstream_may_pull(user, &request->names);
+    }
+    return (user == NULL || !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject)) &&
+           (request->call < TRP_JS_CONSUMER_INFO || jetstream_may_consume(user, &request->names));
+}
+
+/* Refuses a request that is not supported, or else not allowed. A reply to an acknowledgement would confirm it. */
+static void jetstream_refuse(trp_nats_client_t *client, const trp_nats_message_t *message,
+                             const trp_js_request_t *request)
+{
+    char text[TRP_JS_PROBLEM_SIZE + sizeof("400 ")];
+    const bool is_bad = request->problem[0] != '\0';
+    if (message->reply.size == 0 || request->call == TRP_JS_ACK) {
+        trp_text_format(text, sizeof(text), "%s%s", is_bad ? ": " : "", request->problem);
+        trp_nats_refuse_with(client, TRP_NATS_ERROR_PUBLISH, message->subject, text);
+        return;
+    }
+    if (!is_bad) {
+        trp_nats_refuse(client, TRP_NATS_ERROR_PUBLISH, message->subject);
+    }
+    if (request->call == TRP_JS_NEXT) {
+        trp_text_format(text, sizeof(text), "400 %s", request->problem);
+        trp_js_reply_status(client, message->reply, is_bad ? text : JETSTREAM_FORBIDDEN, 0);
+    } else {
+        trp_js_reply_error(client, message->reply, is_bad ? TROUPE_EINVAL : TROUPE_EPERM,
+                           request->problem);
+    }
+}
+
+bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_message_t *message)
+{
+    const trp_view_t reply = message->reply;
+    trp_js_request_t request;
+    if (reply.size > 0 && !trp_nats_check_reply(client, reply)) {
+        return true;
+    }
+    if (!trp_js_request_parse(message->subject, message->body, &request) ||
+        (reply.size == 0 && request.call != TRP_JS_ACK) ||
+        !jetstream_is_allowed(client->user, &request, message->subject)) {
+        jetstream_refuse(client, message, &request);
+        return true;
+    }
+    if (client->is_stopping && request.call != TRP_JS_ACK) {
+        return true;
+    }
+    if (reply.size > 0 && request.call != TRP_JS_NEXT && !trp_nats_may_request(client, reply)) {
+        return false;
+    }
+    if (request.call < TRP_JS_CONSUMER_INFO) {
+        trp_js_reply_at_once(client, reply, &request);
+        return true;
+    }
+    const troupe_err_t err = jetstream_run(client, &request, reply);
+    if (err != TROUPE_OK && err != TROUPE_EAGAIN) {
+        trp_nats_fail(client, TRP_NATS_ERROR_OVERLOAD);
+    }
+    return err != TROUPE_EAGAIN;
+}

@@ -1,0 +1,23 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* JetStream's pull consumers, as the session uses them.
+ *
+ * Thread rule: in a callback of the client's actor. */
+
+#ifndef TROUPE_NATS_JETSTREAM_H
+#define TROUPE_NATS_JETSTREAM_H
+
+#include "nats/state.h"
+
+/* Runs a publish to a subject under `$JS.`. False: it has done nothing, and must be tried again. */
+bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_message_t *message);
+/* Has the pulls checked soon. Call it after a change of the user, the subscriptions or the phase. */
+void trp_nats_jetstream_review(trp_nats_client_t *client);
+/* Whether acknowledgements or calls are on their way to a topic. */
+bool trp_nats_jetstream_is_busy(const trp_nats_client_t *client);
+/* Whether the client has got more entries than it has acknowledged. */
+bool trp_nats_jetstream_awaits_acks(const trp_nats_client_t *client);
+void trp_nats_jetstream_fini(trp_nats_client_t *client);
+
+#endif

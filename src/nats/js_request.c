@@ -1,0 +1,443 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads JetStream's requests. A setting that Troupe cannot honor is refused, and never ignored. */
+
+#include "nats/js_request.h"
+
+#include <inttypes.h>
+
+#include "base/clock.h"
+#include "base/json.h"
+#include "base/text.h"
+
+#define REQUEST_BODY_SIZE_MAX 4096u
+#define REQUEST_DEPTH_MAX 8u
+#define REQUEST_SHOWN_SIZE 64u /* A problem quotes this much of the client's text. */
+#define REQUEST_NS_MAX (UINT32_MAX * TRP_NS_PER_MS)
+
+typedef struct request_parser {
+    trp_js_request_t *request;
+    bool has_name; /* The body has `durable_name`, or `subject` for STREAM_NAMES. */
+    bool starts_at_end;
+    bool starts_at_seq;
+} request_parser_t;
+
+/* Takes one member of an object, whose value is JSON text. False: the member is refused. */
+typedef bool (*request_setting_fn)(request_parser_t *parser, trp_view_t name, trp_view_t value);
+
+/* Keeps the first problem, and returns false. */
+static bool request_refuse(trp_js_request_t *request, const char *before, trp_view_t name,
+                           const char *after)
+{
+    if (request->problem[0] == '\0') {
+        trp_text_format(request->problem, sizeof(request->problem), "%s%.*s%s", before,
+                        (int)trp_min(name.size, REQUEST_SHOWN_SIZE), (const char *)name.data,
+                        after);
+    }
+    for (char *at = request->problem; *at != '\0'; at++) {
+        if (*at < ' ' || *at > '~') {
+            *at = '?';
+        }
+    }
+    return false;
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+static bool request_is(trp_view_t text, const char *word)
+{
+    return trp_view_equal_string(text, word);
+}
+
+static bool request_skip(trp_view_t *text, const char *prefix)
+{
+    const size_t size = strlen(prefix);
+    if (!trp_nats_has_prefix(*text, trp_view_make(prefix, size))) {
+        return false;
+    }
+    *text = trp_view_make(text->data + size, text->size - size);
+    return true;
+}
+
+/* Takes the text up to the next dot, and that dot. */
+static trp_view_t request_token(trp_view_t *rest)
+{
+    const uint8_t *dot = memchr(rest->data, '.', rest->size);
+    const trp_view_t token = {rest->data, dot != NULL ? (size_t)(dot - rest->data) : rest->size};
+    const size_t size = token.size + (dot != NULL);
+    *rest = trp_view_make(rest->data + size, rest->size - size);
+    return token;
+}
+
+static void request_replace(const char *name, char from, char to, char out[TRP_JS_NAME_SIZE])
+{
+    (void)trp_text_copy(out, TRP_JS_NAME_SIZE, name);
+    for (char *at = out; (at = strchr(at, from)) != NULL;) {
+        *at = to;
+    }
+}
+
+void trp_js_stream_of(const char *topic, char ret_stream[TRP_JS_NAME_SIZE])
+{
+    request_replace(topic, '.', '~', ret_stream);
+}
+
+/* `out` is zeroed. */
+static bool request_copy_name(trp_view_t name, char out[TRP_JS_NAME_SIZE])
+{
+    if (name.size == 0 || name.size >= TRP_JS_NAME_SIZE ||
+        !trp_text_is_utf8(name.data, name.size)) {
+        return false;
+    }
+    memcpy(out, name.data, name.size);
+    return true;
+}
+
+static bool request_take_names(trp_js_request_t *request, trp_view_t *rest)
+{
+    trp_js_names_t *names = &request->names;
+    const trp_view_t stream = request_token(rest);
+    (void)request_copy_name(stream, names->stream);
+    request_replace(names->stream, '~', '.', names->topic);
+    if (trp_nats_subject_kind(trp_view_from_string(names->topic)) != TRP_NATS_SUBJECT_LITERAL) {
+        return request_refuse(request, "the stream name '", stream, "' is invalid");
+    }
+    return request->call == TRP_JS_STREAM_CREATE ||
+           request_copy_name(request_token(rest), names->consumer) ||
+           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"),
+                          " of at most 255 bytes");
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+static trp_json_reader_t request_reader(trp_view_t text)
+{
+    return (trp_json_reader_t){(const char *)text.data, (const char *)text.data + text.size};
+}
+
+/* Libraries send such values for the settings that a program has left out. */
+static bool request_is_empty(trp_view_t value)
+{
+    return request_is(value, "0") || request_is(value, "false") || request_is(value, "null") ||
+           request_is(value, "\"\"") || request_is(value, "[]") || request_is(value, "{}");
+}
+
+/* Empty if no string comes next. */
+static trp_view_t request_string(trp_json_reader_t *json, char room[REQUEST_BODY_SIZE_MAX])
+{
+    trp_json_string_t string;
+    return trp_view_make(
+        room, trp_json_take_string(json, &string) ? trp_json_unescape(&string, room) : 0);
+}
+
+/* Whether the value is the string of these two parts, or a list of only that string. */
+static bool request_says(trp_view_t value, const char *prefix, const char *rest)
+{
+    char room[REQUEST_BODY_SIZE_MAX];
+    trp_json_reader_t json = request_reader(value);
+    const bool is_list = trp_json_take(&json, '[');
+    trp_view_t text = request_string(&json, room);
+    return request_skip(&text, prefix) && request_is(text, rest) &&
+           (!is_list || trp_json_take(&json, ']'));
+}
+
+static bool request_number(trp_view_t text, uint64_t max, uint64_t *ret_number)
+{
+    char digits[sizeof("18446744073709551615")] = "";
+    trp_copy(digits, text.data, text.size < sizeof(digits) ? text.size : 0);
+    return trp_text_parse_u64(digits, max, ret_number) == TROUPE_OK;
+}
+
+/* Reads nanoseconds, which JavaScript may write with a fraction, and rounds them up. */
+static bool request_duration(trp_view_t value, uint64_t *ret_ms)
+{
+    uint64_t ns = 0;
+    uint64_t fraction = 0;
+    if (!request_number(request_token(&value), REQUEST_NS_MAX, &ns) ||
+        (value.size > 0 && !request_number(value, UINT64_MAX, &fraction))) {
+        return false;
+    }
+    *ret_ms = (ns + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    return true;
+}
+
+static bool request_object(request_parser_t *parser, trp_view_t text, request_setting_fn take)
+{
+    if (text.size == 0) {
+        return true;
+    }
+    trp_json_reader_t json = request_reader(text);
+    trp_json_reader_t whole = json;
+    if (text.size > REQUEST_BODY_SIZE_MAX || !trp_text_is_utf8(text.data, text.size) ||
+        !trp_json_skip(&whole, REQUEST_DEPTH_MAX) || trp_json_peek(&whole) != 0 ||
+        whole.at != whole.end || !trp_json_take(&json, '{')) {
+        return request_refuse(parser->request, "expected a JSON object of at most 4 KiB",
+                              TRP_NATS_TEXT(""), "");
+    }
+    for (trp_json_string_t key; trp_json_take_string(&json, &key) && trp_json_take(&json, ':');
+         (void)trp_json_take(&json, ',')) {
+        (void)trp_json_peek(&json);
+        const char *start = json.at;
+        (void)trp_json_skip(&json, REQUEST_DEPTH_MAX);
+        const trp_view_t value = trp_view_make(start, (size_t)(json.at - start));
+        if (!request_is_empty(value) && !take(parser, trp_durable_view(key.raw), value)) {
+            return request_refuse(
+                parser->request, "Troupe does not support the setting ",
+                trp_view_make(key.raw.data - 1, (size_t)(json.at - key.raw.data) + 1), "");
+        }
+    }
+    return true;
+}
+
+/* ---- settings -------------------------------------------------------------------------------- */
+
+/* Takes the settings that describe what Troupe does anyway. */
+static bool request_fixed_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    static const struct {
+        trp_js_call_t call;
+        char name[24];
+        char value[12];
+    } settings[] = {
+        {TRP_JS_STREAM_CREATE, "retention", "\"limits\""},
+        {TRP_JS_STREAM_CREATE, "storage", "\"file\""},
+        {TRP_JS_STREAM_CREATE, "discard", "\"old\""},
+        {TRP_JS_STREAM_CREATE, "compression", "\"none\""},
+        {TRP_JS_STREAM_CREATE, "num_replicas", "1"},
+        {TRP_JS_STREAM_CREATE, "max_consumers", "-1"},
+        {TRP_JS_STREAM_CREATE, "max_msgs", "-1"},
+        {TRP_JS_STREAM_CREATE, "max_bytes", "-1"},
+        {TRP_JS_STREAM_CREATE, "max_msg_size", "-1"},
+        {TRP_JS_STREAM_CREATE, "max_msgs_per_subject", "-1"},
+        {TRP_JS_CONSUMER_CREATE, "action", "\"create\""},
+        {TRP_JS_CONSUMER_CREATE, "action", "\"update\""},
+        {TRP_JS_CONSUMER_CREATE, "ack_policy", "\"explicit\""},
+        {TRP_JS_CONSUMER_CREATE, "replay_policy", "\"instant\""},
+        {TRP_JS_CONSUMER_CREATE, "num_replicas", "1"},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(settings); i++) {
+        if (settings[i].call == parser->request->call && request_is(name, settings[i].name) &&
+            request_is(value, settings[i].value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool request_names_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    char room[REQUEST_BODY_SIZE_MAX];
+    trp_js_names_t *names = &parser->request->names;
+    trp_json_reader_t json = request_reader(value);
+    trp_view_t subject = request_string(&json, room);
+    if (parser->has_name || !request_is(name, "subject") ||
+        trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
+        return false;
+    }
+    parser->has_name = true;
+    if (request_skip(&subject, TRP_JS_APPEND) && memchr(subject.data, '~', subject.size) == NULL &&
+        request_copy_name(subject, names->topic)) {
+        trp_js_stream_of(names->topic, names->stream);
+    }
+    return true;
+}
+
+static bool request_stream_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    const trp_js_names_t *names = &parser->request->names;
+    if (request_is(name, "subjects")) {
+        return request_says(value, TRP_JS_APPEND, names->topic) ||
+               request_refuse(parser->request, "the setting \"subjects\" must be [\"" TRP_JS_APPEND,
+                              trp_view_from_string(names->topic), "\"]");
+    }
+    return request_is(name, "name") ? request_says(value, "", names->stream)
+                                    : request_fixed_setting(parser, name, value);
+}
+
+static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    trp_js_request_t *request = parser->request;
+    if (request_is(name, "durable_name") || request_is(name, "name")) {
+        parser->has_name |= request_is(name, "durable_name");
+        return request_says(value, "", request->names.consumer);
+    }
+    if (request_is(name, "filter_subject")) {
+        return request_says(value, TRP_JS_APPEND, request->names.topic);
+    }
+    if (request_is(name, "deliver_policy")) {
+        parser->starts_at_end = request_is(value, "\"new\"");
+        parser->starts_at_seq = request_is(value, "\"by_start_sequence\"");
+        return parser->starts_at_end || parser->starts_at_seq || request_is(value, "\"all\"");
+    }
+    if (request_is(name, "opt_start_seq")) {
+        return request_number(value, INT64_MAX, &request->start_seq);
+    }
+    if (request_is(name, "max_ack_pending")) { /* Go's library asks for 65,536 by itself. */
+        uint64_t len = UINT64_MAX;
+        const bool is_good = request_is(value, "-1") || request_number(value, INT64_MAX, &len);
+        request->window = trp_min(len, TROUPE_CONSUMER_WINDOW_MAX);
+        return is_good;
+    }
+    if (request_is(name, "max_deliver")) {
+        request->tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
+        return request_is(value, "-1") ||
+               request_number(value, TRP_DURABLE_TRIES_MAX, &request->tries_max) ||
+               request_refuse(request, "the setting \"", name, "\" must be -1, or from 1 to 254");
+    }
+    return request_is(name, "ack_wait") ? request_duration(value, &request->ack_timeout_ms)
+                                        : request_fixed_setting(parser, name, value);
+}
+
+static bool request_create_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    if (request_is(name, "stream_name")) {
+        return request_says(value, "", parser->request->names.stream);
+    }
+    return request_is(name, "config") ? request_object(parser, value, request_consumer_setting)
+                                      : request_fixed_setting(parser, name, value);
+}
+
+static bool request_pull_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    trp_js_request_t *request = parser->request;
+    if (request_is(name, "no_wait")) {
+        request->is_no_wait = true;
+        return request_is(value, "true");
+    }
+    return (request_is(name, "batch") && request_number(value, INT64_MAX, &request->batch)) ||
+           (request_is(name, "expires") && request_duration(value, &request->expires_ms)) ||
+           (request_is(name, "idle_heartbeat") && request_duration(value, &request->heartbeat_ms));
+}
+
+static bool request_nak_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
+{
+    return request_is(name, "delay") &&
+           request_duration(value, &parser->request->settlement.delay_ms);
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+/* `filter` is the rest of the subject, and may be empty. */
+static bool request_create(request_parser_t *parser, trp_view_t filter, trp_view_t body)
+{
+    trp_js_request_t *request = parser->request;
+    if (!request_object(parser, body, request_create_setting)) {
+        return false;
+    }
+    if (filter.size > 0 &&
+        !(request_skip(&filter, TRP_JS_APPEND) && request_is(filter, request->names.topic))) {
+        return request_refuse(request, "Troupe does not support the filter_subject ", filter, "");
+    }
+    if (parser->starts_at_seq != (request->start_seq != 0)) {
+        return request_refuse(request, "", TRP_NATS_TEXT("opt_start_seq"),
+                              " and the deliver_policy by_start_sequence need each other");
+    }
+    request->start_seq = parser->starts_at_end ? TROUPE_DURABLE_END : request->start_seq;
+    return parser->has_name ||
+           request_refuse(request, "a consumer needs a ", TRP_NATS_TEXT("durable_name"), "");
+}
+
+/* This is JetStream's form of 12 tokens. The lease takes the places of the account's hash and of the random token. */
+trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,
+                              const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE])
+{
+    const size_t size = trp_text_format(room, TRP_JS_SUBJECT_SIZE,
+                                        "$JS.ACK._.%" PRIu64 ".%s.%s.%" PRIu64 ".%" PRIu64
+                                        ".%" PRIu64 ".%" PRIu64 "000000.%" PRIu64 ".%" PRIu64,
+                                        answer->seq, names->stream, names->consumer,
+                                        entry->failures + 1, entry->seq, entry->seq, entry->time_ms,
+                                        answer->len - trp_min(answer->len, entry->seq), answer->id);
+    return trp_view_make(room, size);
+}
+
+static bool request_ack(request_parser_t *parser, trp_view_t rest, trp_view_t body)
+{
+    enum { DELIVERIES, SEQ, CONSUMER_SEQ, TIME, PENDING, TOKENS_LEN };
+    trp_js_request_t *request = parser->request;
+    trp_durable_settlement_t *settlement = &request->settlement;
+    trp_view_t tokens[TOKENS_LEN];
+    const bool has_names =
+        request_skip(&rest, "_.") &&
+        request_number(request_token(&rest), UINT64_MAX, &settlement->lease.generation) &&
+        request_take_names(request, &rest);
+    for (size_t i = 0; i < TOKENS_LEN; i++) {
+        tokens[i] = request_token(&rest);
+    }
+    if (!has_names || !request_number(tokens[SEQ], INT64_MAX, &settlement->lease.seq) ||
+        !request_number(rest, UINT64_MAX, &settlement->lease.id)) {
+        return request_refuse(request, "the subject belongs to no delivery", TRP_NATS_TEXT(""), "");
+    }
+    if (body.size == 0 || request_is(body, "+ACK") || request_is(body, "+OK")) {
+        settlement->verdict = TROUPE_LEASE_DONE;
+    } else if (request_is(body, "+WPI")) {
+        settlement->verdict = TROUPE_LEASE_WORKING;
+    } else if (request_is(body, "+TERM") || request_skip(&body, "+TERM ")) {
+        settlement->verdict = TROUPE_LEASE_GIVE_UP;
+    } else if (request_skip(&body, "-NAK")) {
+        settlement->verdict = TROUPE_LEASE_RETRY;
+        return request_object(parser, body, request_nak_setting);
+    }
+    return settlement->verdict != 0 ||
+           request_refuse(request, "Troupe does not support the acknowledgement ", body, "");
+}
+
+static trp_js_call_t request_take_call(trp_view_t *subject)
+{
+    static const struct {
+        char prefix[36];
+        trp_js_call_t call;
+    } calls[] = {
+        {"$JS.ACK.", TRP_JS_ACK},
+        {"$JS.API.CONSUMER.MSG.NEXT.", TRP_JS_NEXT},
+        {"$JS.API.CONSUMER.INFO.", TRP_JS_CONSUMER_INFO},
+        {"$JS.API.CONSUMER.CREATE.", TRP_JS_CONSUMER_CREATE},
+        {"$JS.API.CONSUMER.DURABLE.CREATE.", TRP_JS_CONSUMER_CREATE},
+        {"$JS.API.STREAM.CREATE.", TRP_JS_STREAM_CREATE},
+        {"$JS.API.STREAM.NAMES", TRP_JS_STREAM_NAMES},
+        {"$JS.API.INFO", TRP_JS_INFO},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(calls); i++) {
+        if (request_skip(subject, calls[i].prefix)) {
+            return calls[i].call;
+        }
+    }
+    return TRP_JS_UNKNOWN;
+}
+
+bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t *request)
+{
+    request_parser_t parser = {.request = request};
+    trp_view_t rest = subject;
+    *request = (trp_js_request_t){.call = request_take_call(&rest)};
+    const trp_js_call_t call = request->call;
+    if (trp_nats_subject_kind(subject) != TRP_NATS_SUBJECT_LITERAL) {
+        return request_refuse(
+            request,
+            "Troupe supports no wildcard or empty token in a name or a filter_subject: ", rest, "");
+    }
+    if (call == TRP_JS_ACK) {
+        return request_ack(&parser, rest, body);
+    }
+    if (call >= TRP_JS_STREAM_CREATE && !request_take_names(request, &rest)) {
+        return false;
+    }
+    if (call == TRP_JS_CONSUMER_CREATE) {
+        return request_create(&parser, rest, body);
+    }
+    if (call == TRP_JS_UNKNOWN || rest.size > 0) {
+        return request_refuse(request, "Troupe does not support the call ", subject, "");
+    }
+    if (call == TRP_JS_NEXT) {
+        return request_number(body, INT64_MAX, &request->batch) ||
+               request_object(&parser, body, request_pull_setting);
+    }
+    if (call == TRP_JS_STREAM_NAMES) {
+        return request_object(&parser, body, request_names_setting) &&
+               (parser.has_name ||
+                request_refuse(request, "Troupe does not support ", subject, " without a subject"));
+    }
+    return request_object(&parser, body,
+                          call == TRP_JS_STREAM_CREATE ? request_stream_setting
+                                                       : request_fixed_setting);
+}

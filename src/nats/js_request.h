@@ -1,0 +1,65 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* JetStream's requests as text: the subjects under `$JS.`, and the settings in their bodies.
+ * docs/reference/wire/jetstream.md specifies them.
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_NATS_JS_REQUEST_H
+#define TROUPE_NATS_JS_REQUEST_H
+
+#include "durable/wire.h"
+#include "nats/protocol.h"
+
+#define TRP_JS_APPEND "troupe.append."
+#define TRP_JS_NAME_SIZE (TROUPE_DURABLE_NAME_SIZE_MAX + 1)
+#define TRP_JS_SUBJECT_SIZE                                                                        \
+    (2 * TRP_JS_NAME_SIZE + 192) /* Enough for any subject that a node writes. */
+#define TRP_JS_PROBLEM_SIZE 384u
+
+typedef enum trp_js_call {
+    TRP_JS_UNKNOWN,
+    TRP_JS_INFO,
+    TRP_JS_STREAM_NAMES,
+    TRP_JS_STREAM_CREATE,
+    /* The rest name a consumer. */
+    TRP_JS_CONSUMER_INFO,
+    TRP_JS_CONSUMER_CREATE,
+    TRP_JS_NEXT,
+    TRP_JS_ACK,
+} trp_js_call_t;
+
+typedef struct trp_js_names {
+    char topic[TRP_JS_NAME_SIZE];
+    char stream[TRP_JS_NAME_SIZE]; /* The topic, with `~` for each dot. */
+    char consumer[TRP_JS_NAME_SIZE];
+} trp_js_names_t;
+
+/* A setting that was not given is zero. */
+typedef struct trp_js_request {
+    trp_js_call_t call;
+    trp_js_names_t
+        names;          /* For STREAM_NAMES, they are empty if the subject belongs to no stream. */
+    uint64_t start_seq; /* CONSUMER_CREATE: these four are as in troupe_consumer_options_t. */
+    uint64_t window;
+    uint64_t ack_timeout_ms;
+    uint64_t tries_max;
+    uint64_t batch; /* NEXT: these four. */
+    uint64_t expires_ms;
+    uint64_t heartbeat_ms;
+    bool is_no_wait;
+    trp_durable_settlement_t settlement; /* ACK */
+    char problem[TRP_JS_PROBLEM_SIZE];   /* Printable ASCII. */
+} trp_js_request_t;
+
+/* False: the request is refused. Then only `call` and `problem`, which names the call or the setting, are valid. */
+bool trp_js_request_parse(trp_view_t subject, trp_view_t body, trp_js_request_t *request);
+
+void trp_js_stream_of(const char *topic, char ret_stream[TRP_JS_NAME_SIZE]);
+
+/* Writes the reply subject for an entry of the answer to a PULL. */
+trp_view_t trp_js_ack_subject(const trp_js_names_t *names, const trp_durable_frame_t *answer,
+                              const trp_durable_entry_t *entry, char room[TRP_JS_SUBJECT_SIZE]);
+
+#endif

@@ -1,0 +1,232 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""JetStream's pull consumers on a bare socket. test_clients.py has the real libraries."""
+
+import json
+import os
+import signal
+import time
+
+from harness import ACTORS, Client, Node, block, equal, jetstream_server, pub, run, scratch_file, until
+
+MS = 10**6
+EMPTY = block(status=" 404 No Messages")
+FORBIDDEN = block(status=" 409 Permissions Violation")
+
+
+def timeout(unsent):
+    return block(f"Nats-Pending-Messages: {unsent}", "Nats-Pending-Bytes: 0", status=" 408 Request Timeout")
+
+
+class Worker(Client):
+    def __init__(self, server, stream, name="c", **options):
+        super().__init__(server, **options)
+        self.stream, self.name, self.box = stream, name, "_INBOX." + os.urandom(6).hex()
+        self.send(f"SUB {self.box} box\r\n")
+
+    def create(self, *bodies, **config):
+        self.api(f"STREAM.CREATE.{self.stream}", name=self.stream, subjects=[self.subject()])
+        self.append(*bodies)
+        assert "config" in self.add_consumer(self.stream, self.name, **config)
+        return self
+
+    def subject(self):
+        return "troupe.append." + self.stream.replace("~", ".")
+
+    def append(self, *bodies):
+        self.send("".join(pub(self.subject(), body, self.box) for body in bodies))
+        assert all("seq" in json.loads(self.read().body) for _ in bodies)
+
+    def pull(self, **request):
+        self.send(pub(f"$JS.API.CONSUMER.MSG.NEXT.{self.stream}.{self.name}", json.dumps(request), self.box))
+
+    def next(self, **request):
+        self.pull(**{"batch": 1, **request})
+        return self.read()
+
+    def settle(self, entry, verdict="+ACK"):
+        equal(self.request(entry.reply, verdict).body, "")
+
+    def state(self):
+        return self.api(f"CONSUMER.INFO.{self.stream}.{self.name}")
+
+
+def tries(entry):
+    tokens = entry.reply.split(".")
+    return entry.body, int(tokens[4 if len(tokens) == 9 else 6])
+
+
+def test_a_conversation_is_as_with_jetstream(_, edge):
+    for server in jetstream_server(), edge:
+        worker = Worker(server, "same").create("a", "b", "c", deliver_policy="by_start_sequence", opt_start_seq=2)
+        equal(worker.api("CONSUMER.INFO.same.other")["error"],
+              {"code": 404, "err_code": 10014, "description": "consumer not found"})
+        assert not worker.api("STREAM.NAMES", subject="plain")["streams"]
+        first = worker.next()
+        equal((first.subject, first.sid, first.headers, tries(first)), ("troupe.append.same", "box", "", ("b", 1)))
+        state = worker.state()
+        equal((state["num_pending"], state["num_ack_pending"], state["delivered"]["stream_seq"]), (1, 1, 2))
+        second = worker.next(batch=3, no_wait=True, expires=60000 * MS)
+        equal(worker.read().headers, timeout(2))
+        worker.settle(second)
+        equal(worker.next(no_wait=True).headers, EMPTY)
+        equal(worker.next(batch=4, expires=20 * MS).headers, timeout(4))
+        begin = time.monotonic()
+        worker.settle(first, '-NAK {"delay": 200000000}')
+        equal(tries(again := worker.next()), ("b", 2))
+        assert time.monotonic() - begin > 0.19
+        worker.settle(again, "+TERM")
+        assert "100 Idle Heartbeat" in worker.next(expires=60000 * MS, idle_heartbeat=100 * MS).headers
+        Client(server).request("troupe.append.same", "d", headers := block("Nats-Msg-Id: 7", "Trace: x"))
+        equal(until(lambda: (entry := worker.read()).body and entry).headers, headers)
+
+
+def test_everything_else_is_refused_by_name(_, edge):
+    worker = Worker(edge, "refused").create("a")
+    for call in "STREAM.INFO.refused", "STREAM.DELETE.refused", "CONSUMER.DELETE.refused.c", "STREAM.NAMES", "INFO.x":
+        assert call in worker.api(call)["error"]["description"]
+    for name, value in {"deliver_subject": "a", "ack_policy": "none", "deliver_policy": "last", "backoff": [1],
+                        "filter_subject": "a", "max_deliver": 255, "max_ack_pending": -2, "ack_wait": -1,
+                        "durable_name": "other", "opt_start_seq": 3, "novel": True}.items():
+        assert name in worker.add_consumer("refused", "d", **{name: value})["error"]["description"]
+    for name, value in {"subjects": ["a.>"], "max_age": 5, "storage": "memory", "retention": "workqueue"}.items():
+        assert name in worker.api("STREAM.CREATE.refused", **{name: value})["error"]["description"]
+    assert "durable_name" in worker.api("CONSUMER.CREATE.refused", config={})["error"]["description"]
+    for body in "{", "[]", "{} x", "\xff", "[" * 4000, "{" + " " * 5000 + "}":
+        assert "JSON object" in worker.request("$JS.API.CONSUMER.CREATE.refused.d", body).body
+    assert '400 Troupe does not support the setting "max_bytes"' in worker.next(max_bytes=9).headers
+    assert "acknowledgement +NXT" in worker.request(worker.next().reply, "+NXT")
+    assert "Nats-Rollup" in worker.request(worker.subject(), "", block("Nats-Rollup: all")).body
+    for line in pub("$JS.ACK.a.b"), pub("$JS.API.INFO"), "SUB $JS.> 9\r\n":
+        assert "Permissions Violation" in worker.flush(line)[0]
+    equal(worker.api("CONSUMER.INFO.refused.d")["error"]["code"], 404)
+
+
+def test_a_message_of_a_contract_arrives_as_json(owner, edge):
+    worker = Worker(owner, "typed").create()
+    until(lambda: worker.request("c.echo", "x").body)
+    worker.send(pub("c.store", "typed"))
+    equal(worker.next()[3:], ("", '{"words":"tea"}'))
+    equal(worker.next()[3:], (block("Troupe-Type: opaque"), "x"))
+    equal(Worker(edge, "typed", "d").create().next().headers, block("Troupe-Type: desk.note"))
+
+
+def test_timeouts_end_in_a_dead_letter(owner, edge):
+    worker = Worker(edge, "late").create("slow", "next", ack_wait=50 * MS, max_deliver=2, max_ack_pending=1)
+    equal([tries(worker.next()) for _ in range(3)], [("slow", 1), ("slow", 2), ("next", 1)])
+    assert "slow" in owner.tool("durable", "late", "dead")
+
+
+def test_a_lease_outlives_its_connection(owner, edge):
+    worker, other = Worker(edge, "lease").create("a", "b"), Worker(owner, "lease")
+    first, second = worker.next(), worker.next()
+    worker.send(pub(second.reply))
+    worker.close()
+    until(lambda: other.state()["num_ack_pending"] == 1)
+    other.settle(first, "-NAK")
+    again = other.next()
+    other.settle(first, "+TERM")  # That lease has ended.
+    equal(other.state()["num_ack_pending"], 1)
+    other.send(pub(again.reply))
+    equal(other.state()["ack_floor"]["stream_seq"], 2)
+
+
+def test_leases_and_settings_outlive_a_restart(*_):
+    node = Node(store := f"--store.url={scratch_file()}.db")
+    worker = Worker(node, "kept").create("old", deliver_policy="new", max_ack_pending=1, ack_wait=600000 * MS)
+    worker.append("a", "b")
+    entry, config = worker.next(), worker.state()["config"]
+    worker.close()
+    node.stop()
+    worker = Worker(Node(store), "kept")
+    equal((worker.state()["config"], worker.next(no_wait=True).headers), (config, EMPTY))
+    worker.settle(entry, "+TERM")
+    equal(tries(worker.next()), ("b", 1))
+
+
+def test_an_abandoned_pull_takes_no_entry(owner, edge):
+    other = Worker(owner, "gone").create()
+    for leave in lambda worker: worker.flush("UNSUB box\r\n"), Worker.close:
+        (worker := Worker(edge, "gone")).pull(batch=5)
+        until(lambda: other.state()["num_waiting"] == 1)
+        leave(worker)
+        until(lambda: other.state()["num_waiting"] == 0)
+        other.append("a")
+        equal(tries(other.next()), ("a", 1))
+    other.append("b", "c")
+    (worker := Worker(edge, "gone")).send("UNSUB box 1\r\n")
+    equal((worker.next(batch=2).body, tries(other.next())), ("b", ("c", 1)))
+    other.pull(batch=1)
+    equal(other.next(no_wait=True).headers, EMPTY)
+    owner.tool("durable", "gone", "delete", "--consumer", "c", "--yes")
+    equal(other.read().headers, block(status=" 409 Consumer Deleted"))
+
+
+def test_a_client_harms_only_itself(owner, edge):
+    other = Worker(owner, "big").create(*["x" * 500000] * 40)
+    Worker(edge, "big").pull(batch=10**9)  # It never reads.
+    until(lambda: other.state()["num_ack_pending"] > 2)
+    time.sleep(0.3)
+    equal(tries(entry := other.next())[1], 1)
+    greedy = Worker(edge, "none").create()
+    for _ in range(512):
+        greedy.pull(batch=1)
+    equal(greedy.next().headers, block(status=" 409 Exceeded MaxWaiting"))
+    greedy.send(pub(entry.reply) * 6000 + "".join(pub(f"$JS.API.CONSUMER.INFO.none.{i}", "", greedy.box)
+                                                  for i in range(300)))
+    assert all("not found" in greedy.read().body for _ in range(300))
+
+
+USERS = {"old": "publish >", "ann": "consume shop.orders.ann", "bob": "consume shop.orders.bob\npublish >",
+         "topic": "consume >\ndeny-consume shop.orders", "one": "consume shop.>\ndeny-consume shop.*.ann",
+         "mute": "consume >\ndeny-publish $JS.>", "deaf": "consume >\ndeny-subscribe troupe.append.shop.>"}
+
+
+def test_permissions_are_per_topic_and_consumer(owner, _):
+    text = "".join(f"user {name}\ntoken {name}\nsubscribe >\n{rules}\n" for name, rules in USERS.items())
+    node = Node(seed=owner, users_file=(path := scratch_file(text)))
+    admin = Worker(owner, "shop~orders", "ann").create("a")
+    ann = Worker(node, "shop~orders", "ann", auth_token="ann").create()
+    entry = ann.next()
+    for name in USERS.keys() - {"ann"}:
+        other = Worker(node, "shop~orders", "ann", auth_token=name)
+        assert "Permissions Violation" in other.next()
+        equal(other.read().headers, FORBIDDEN)
+        assert "Permissions Violation" in other.flush(pub("c.echo", "", entry.reply))[0]
+        if name != "deaf":
+            assert "Permissions Violation" in other.request(entry.reply)
+            for call, body in ("INFO", ""), ("CREATE", '{"config":{"durable_name":"ann"}}'):
+                assert "Permissions Violation" in other.request(f"$JS.API.CONSUMER.{call}.shop~orders.ann", body)
+                equal(json.loads(other.read().body)["error"]["code"], 403)
+    equal(admin.state()["num_ack_pending"], 1)
+    (spy := Client(node, auth_token="old")).flush("SUB > 1\r\n")
+    admin.append("secret")
+    equal(ann.next().body, "secret")
+    assert "secret" not in str(spy.flush())
+    ann.pull(batch=1)
+    until(lambda: admin.state()["num_waiting"] == 1)
+
+    def reload(rule):
+        with open(path, "w") as file:
+            file.write(text.replace(USERS["ann"], rule))
+        node.process.send_signal(signal.SIGHUP)
+    for count, slip in enumerate(["consume orders", "deny-consume shop~orders.*", "consume > deny-consume a.b",
+                                  "deny-consume troupe.append.orders", "publish a consume b.c"], 1):
+        reload(slip)
+        until(lambda: node.log().count("nats.users_not_loaded") == count)
+    reload("")
+    equal(ann.read().headers, FORBIDDEN)
+    assert "Permissions Violation" in ann.request(entry.reply)
+
+
+def test_the_counts_balance(*nodes):
+    until(lambda: all(node.is_balanced() for node in nodes))
+
+
+def cluster():
+    owner = Node(f"--store.url={scratch_file()}.db", program=ACTORS, seed=True)
+    return owner, Node(seed=owner)
+
+
+run(globals(), cluster)
