@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a program or an operator does to stored entities from outside: list, show and delete them. A node that stops
+/* Listing, showing and deleting stored entities, for a program or an operator. A node that stops
  * reads the outbox in the same way. */
 
 #include "actor/api/threads.h"

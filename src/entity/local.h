@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the entity module keeps for each dispatcher.
+/* The entity module's state on each dispatcher.
  *
  *     local --+-- routes of a kind: by shard, a ticket, or mail that waits for one
  *             `-- lane of a kind: its shards on this dispatcher --> entities, also found by key
@@ -57,14 +57,14 @@ typedef enum trp_shard_state {
 
 typedef struct trp_shard {
     trp_kind_lane_t *lane;
-    uint32_t tenure; /* Of valid tickets; 0: there are none. */
+    uint32_t tenure; /* Valid tickets have this number; 0: none is valid. */
     uint16_t number;
     uint8_t state;
     bool is_rescanning; /* The scan reads all timers, and not only the due ones. */
     bool is_scanning;   /* The store is being asked for its timers. */
     uint8_t senders;    /* RESTORING: nodes whose last saved state is still to come. */
     uint64_t epoch;
-    uint64_t generation; /* Of the writer that has claimed it. */
+    uint64_t generation; /* The writer's generation at the claim. */
     uint64_t until_ns;   /* RESTORING, CLOSING: the deadline. OPEN: when a singleton may start. */
     uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
     uint64_t rescan_at_ns;
@@ -82,7 +82,7 @@ struct trp_kind_lane {
     troupe_actor_t *host; /* The entities' parent; NULL: it has ended. */
     uint64_t front;
     uint64_t seed;
-    trp_hash_table_t table; /* Of trp_entity_slot_t. */
+    trp_hash_table_t table; /* Holds trp_entity_slot_t. */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
     uint16_t places
@@ -101,7 +101,7 @@ static inline trp_shard_t *trp_lane_shard(trp_kind_lane_t *lane, uint32_t number
     return lane->places[number] != 0 ? &lane->shards[lane->places[number] - 1] : NULL;
 }
 
-/* What only some entities need. */
+/* State that only some entities need. It is allocated on first use. */
 typedef struct trp_entity_extra {
     struct trp_entity *entity;
     trp_buf_t saved;              /* Without a store: its state, as a row. */
@@ -110,7 +110,7 @@ typedef struct trp_entity_extra {
     uint32_t timers_capacity;
     uint32_t timers_len;
     uint8_t guard; /* trp_guard_state_t */
-    /* What a newer program has stored, and this one cannot read (stored.h). */
+    /* Parts that a newer program has stored, and this one cannot read (stored.h). */
     bool would_erase;
     uint16_t unknown_type;
     trp_buf_t unknown;        /* The last state, if it has such parts. */
@@ -128,7 +128,7 @@ typedef struct trp_entity {
     bool has_failed;
     bool is_deleted; /* Or, while it is loading, about to be (state/erase.h). */
     trp_shard_t *shard;
-    uint64_t position; /* The writer's, that its messages must wait for. */
+    uint64_t position; /* Its messages wait until the writer confirms this position. */
     uint64_t seq;
     trp_entity_extra_t *extra;
     trp_node_link_t link; /* In its shard. */
@@ -187,18 +187,18 @@ typedef struct trp_local {
     /* router.c */
     size_t waiting_len;
     size_t waiting_size;
-    size_t states_size; /* Of saved states that are sent, and that no marker has confirmed. */
+    size_t states_size; /* Bytes of sent states that no marker has confirmed yet. */
     uint64_t serial;
 
     /* transaction.c */
     trp_buf_t rows;            /* Written by the callback that runs, */
     trp_mail_queue_t sent;     /* and sent by it. */
-    trp_list_t reads;          /* That it has asked for. They follow its rows. */
+    trp_list_t reads;          /* The callback's reads, which follow its rows. */
     trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
     size_t deferred_size;
     troupe_err_t aborted; /* The running entity fails with this when its callback returns. */
-    uint64_t position;    /* Of this dispatcher's last append. */
-    uint64_t confirmed;   /* The writer's, as far as its rejections were handled here. */
+    uint64_t position;    /* The position of this dispatcher's last append. */
+    uint64_t confirmed;   /* The confirmed position whose rejections were handled here. */
 
     /* timers.c */
     trp_map_t timer_failures;
@@ -219,9 +219,9 @@ typedef struct trp_local {
     trp_list_t loaded;  /* Read, and waiting for the lease. */
     uint32_t loads_len; /* Asked for. */
     trp_alarm_t load_alarm;
-    trp_list_t retries; /* Of entities whose predecessors have failed. */
+    trp_list_t retries; /* Loads of entities whose predecessors have failed. */
     trp_alarm_t retry_alarm;
-    uint64_t loads_begun; /* Of durable entities, since the start. */
+    uint64_t loads_begun; /* Loads of durable entities, since the start. */
     uint64_t loads_done;
 
     /* wake.c */

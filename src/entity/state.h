@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What all threads of the entity module share: the kinds, who offers them, and which shards this node holds.
+/* The state that all threads of the entity module share: the kinds, who offers them, and which shards this node holds.
  *
- * Placement and lanes do not order each other about. Each changes the sets of a kind, and pokes the other:
+ * Placement and lanes communicate through a kind's sets of shards. Each changes a set, and wakes the other:
  *
  *     placement: held ------------------> closing ----------------------> (removed from all three)
  *     lanes:          opens the shard              stops entities: closed
@@ -27,7 +27,7 @@ typedef struct trp_durable trp_durable_t;
 
 #define TRP_ENTITIES_GONE_LEN 64u
 
-/* What other modules add to the kinds that they offer. */
+/* Hooks and settings of other modules, for the kinds that they offer. */
 typedef struct trp_kind_extension {
     /* Whether the entity has work that its mailbox does not show. */
     bool (*is_busy)(troupe_actor_t *self);
@@ -70,14 +70,14 @@ typedef struct trp_claim {
     uint64_t since_ns; /* When the offers last changed. */
     /* With a store. */
     bool is_looking;
-    trp_shard_set_t asked; /* A CLAIM of them was appended. */
+    trp_shard_set_t asked; /* The shards whose CLAIM was appended. */
     uint64_t foreign_since_ns;
     trp_log_limit_t log_limit;
-    /* Without one. */
+    /* Without a store. */
     uint64_t epoch; /* 0: no claim is open. */
     trp_buf_t grants;
     uint64_t epoch_seen;  /* The highest of all claims, */
-    uint64_t epoch_floor; /* and of those that were made for other offers than today's. */
+    uint64_t epoch_floor; /* and of those that were made under earlier offers. */
 } trp_claim_t;
 
 struct troupe_kind {
@@ -87,7 +87,7 @@ struct troupe_kind {
     char name[TROUPE_KIND_NAME_SIZE_MAX + 1];
 
     /* Under the mutex. */
-    trp_buf_t offers;                /* Of trp_offer_t. Only the system dispatcher writes it. */
+    trp_buf_t offers;                /* Holds trp_offer_t. Only the system dispatcher writes it. */
     const trp_kind_config_t *config; /* NULL: the program does not offer the kind here. */
     _Atomic uint8_t
         mode;       /* TRP_OFFER_MODE of every config that it has had. Any thread may read it. */
@@ -99,11 +99,10 @@ struct troupe_kind {
     trp_shard_set_t held;
     trp_shard_set_t closing;
     trp_shard_set_t closed;
-    uint8_t senders
-        [TROUPE_KIND_SHARDS];   /* Of a held shard: nodes from which saved states are coming. */
+    uint8_t senders[TROUPE_KIND_SHARDS]; /* By shard: how many nodes still send saved states. */
     trp_shard_set_t has_states; /* A router of this node has saved states for the next owner. */
     uint64_t *epochs;           /* By shard. */
-    uint64_t generation;        /* Of the writer that holds the shards. */
+    uint64_t generation;        /* The writer's generation that holds the shards. */
     uint64_t moved;
 
     /* Any thread. */
@@ -114,7 +113,7 @@ struct troupe_kind {
     _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
 
     /* The system dispatcher. */
-    uint64_t digest; /* Of the offers that count. */
+    uint64_t digest; /* A hash of the members' offers. */
     bool is_conflicting;
     bool must_poke_lanes;
     trp_claim_t claim;
@@ -133,12 +132,12 @@ typedef struct trp_entity_peer {
     bool has_entities;   /* It has greeted with the capability, */
     bool is_old;         /* or without it. */
     bool is_heard;       /* It has sent its status. */
-    bool needs_status;   /* It lacks this node's. */
+    bool needs_status;   /* It lacks this node's status. */
     bool is_challenging; /* The store is being asked for its writer. */
-    uint8_t flags;       /* Of its status, as is the next. */
+    uint8_t flags;       /* This and the next field come from its status. */
     uint64_t store_id;
     uint64_t
-        counts_at; /* Of release 0.2: its offer of topics counts from then on. 0: it is not known to be. */
+        counts_at; /* For a node of release 0.2: when its offer of topics begins to count. Else 0. */
     uint64_t
         unlinked_at; /* When it will count as unlinked; 0: it has a session, or is unreachable. */
     uint64_t status_at;      /* When to send this node's status to it again. */
@@ -183,9 +182,9 @@ struct trp_entities {
     trp_link_t *link; /* NULL: there are no other nodes. */
     trp_log_t *log;
     trp_quorum_strategy_t strategy;
-    troupe_type_t local_type; /* Of envelopes. */
+    troupe_type_t local_type; /* The type of envelopes within this node. */
     troupe_type_t wire_type;
-    troupe_type_t delete_type; /* Of the mail that state/erase.h takes. */
+    troupe_type_t delete_type; /* The type of a request to delete (state/erase.h). */
     trp_task_fn step_fn;       /* Placement's. */
     trp_task_fn lanes_fn;      /* Takes a kind's index: its sets have changed. */
     trp_task_fn routes_fn;     /* Takes a trp_routes_change_t. */
@@ -203,12 +202,12 @@ struct trp_entities {
         handlers_until_ns;       /* The node leaves, and waits for handlers until then; or 0. */
     _Atomic bool has_old_topics; /* A member runs topics that do not read the outbox. */
     _Atomic bool is_poked;
-    _Atomic bool has_suspect;       /* One is starting (state/guard.h). */
-    _Atomic bool is_store_refused;  /* An older member has another one. */
+    _Atomic bool has_suspect;       /* A suspect is starting (state/guard.h). */
+    _Atomic bool is_store_refused;  /* An older member has another store. */
     _Atomic bool is_store_verified; /* A copy of `proof.is_admitted`. */
     _Atomic bool has_writing_peer;
     _Atomic uint64_t resumed_ms;                  /* Quarantines that began before are lifted. */
-    _Atomic uint32_t routes_waiting;              /* Of all dispatchers. */
+    _Atomic uint32_t routes_waiting;              /* Open searches, on all dispatchers. */
     _Atomic uint32_t kinds_len;                   /* Raised under the mutex. */
     _Atomic uint64_t gone[TRP_ENTITIES_GONE_LEN]; /* The last members that went down; a ring. */
     _Atomic uint64_t

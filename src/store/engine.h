@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the engines share. Each engine's library has its own copy, and libtroupe has none.
+/* Helpers for the engines. Each engine's library has its own copy, and libtroupe has none.
  *
  * Thread rule: the engine's thread. */
 

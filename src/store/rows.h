@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the writer, the engines and the tools agree on about rows.
+/* Conventions for rows, shared by the writer, the engines and the tools.
  *
  * Thread rule: pure functions. */
 

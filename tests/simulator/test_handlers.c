@@ -344,7 +344,7 @@ static const troupe_service_t *next_version(void)
     static troupe_service_t service;
     static uint8_t description[1024];
     const troupe_service_t *const services[] = {&service};
-    const troupe_contract_t contract = {.services = services, .service_len = 1};
+    const troupe_contract_t contract = {.name = "load", .services = services, .service_len = 1};
     service = load_mirror_service;
     service.revision++;
     service.description = description;

@@ -15,7 +15,7 @@
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
 #define COMMIT_KEEP_MAX (4 * COMMIT_SIZE_MAX) /* A larger queue is freed after a burst. */
-#define COMMIT_FAILURES_MAX 3u                /* Of a batch that is in doubt. */
+#define COMMIT_FAILURES_MAX 3u                /* Then a batch in doubt is given up. */
 
 bool trp_commit_has_work(trp_writer_t *writer)
 {
@@ -57,6 +57,7 @@ static troupe_err_t commit_add_rows(trp_commit_batch_t *batch, trp_view_t rows, 
 static troupe_err_t commit_form(trp_writer_t *writer)
 {
     trp_commit_batch_t *batch = &writer->batch;
+    TRP_ASSERT(!batch->is_open && writer->backlog_at <= writer->backlog.size);
     if (writer->backlog_at == writer->backlog.size) {
         commit_take_queue(writer);
     }
@@ -74,6 +75,7 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         trp_append_head_t head;
         memcpy(&head, append, sizeof(head));
         batch->size += sizeof(head) + head.size;
+        TRP_ASSERT(writer->backlog_at + batch->size <= writer->backlog.size);
         batch->position++;
         err = commit_add_rows(batch, trp_view_make(append + sizeof(head), head.size), &counted);
         err = err == TROUPE_OK ? trp_rejects_judge(writer, &head, len) : err;
@@ -115,6 +117,7 @@ static void commit_tell_dispatchers(trp_writer_t *writer)
 static void commit_landed(trp_writer_t *writer)
 {
     trp_commit_batch_t *batch = &writer->batch;
+    TRP_ASSERT(batch->is_open && batch->position >= writer->landed);
     batch->is_open = false;
     writer->turn++;
     writer->landed = batch->position;
@@ -125,6 +128,7 @@ static void commit_landed(trp_writer_t *writer)
     trp_trims_landed(writer);
     trp_rejects_landed(writer);
     pthread_mutex_lock(&writer->mutex);
+    TRP_ASSERT(writer->landed <= writer->position && batch->size <= writer->info.queued_bytes);
     writer->shown_id = writer->id;
     writer->shown_turn = writer->turn;
     writer->info.commits++;
@@ -147,6 +151,7 @@ static void commit_confirm(trp_writer_t *writer)
         atomic_store(&status->resumed_ns, trp_clock_now());
     }
     bool is_new = atomic_exchange(&status->lease_until, lease_until) <= now;
+    TRP_ASSERT(writer->landed >> TRP_GENERATION_SHIFT == trp_writer_generation(status));
     /* Release: pairs with trp_writer_confirmed. */
     atomic_store_explicit(&status->confirmed, writer->landed, memory_order_release);
     uint64_t renew_at = writer->batch.first_sent_ns + TRP_LEASE_RENEW_NS;
@@ -279,6 +284,7 @@ static troupe_err_t commit_try(trp_writer_t *writer)
     if (err != TROUPE_OK) {
         return err;
     }
+    TRP_ASSERT(writer->id != 0 && writer->turn > 0);
     if (batch->first_sent_ns == 0) {
         batch->first_sent_ns = trp_clock_boot();
     }

@@ -20,7 +20,7 @@ typedef struct reads_group {
     trp_read_t *reads[READS_MAX];
     uint32_t len;
     uint32_t pages[TROUPE_STORE_LOG + 1]; /* With bodies, by range. */
-    trp_map_t nodes;                      /* Of a look: by writer. */
+    trp_map_t nodes;                      /* For a look: each writer's node. */
 } reads_group_t;
 
 /* Locked. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the writer records in the database about the database itself.
+/* The writer's records about the database itself.
  *
  * The *cluster's name* goes with the first data. A node of another cluster is refused.
  *

@@ -49,6 +49,7 @@ static troupe_err_t rejects_add(trp_writer_t *writer, const trp_append_head_t *h
     const uint64_t rejection = trp_rejection_make(writer->batch.position, reason);
     trp_map_t *rejections = &writer->rejections[head->dispatcher];
     char key[TRP_LOG_TEXT_SIZE_MAX / 4];
+    TRP_ASSERT(head->owner != 0);
     troupe_err_t err = trp_map_reserve(&writer->rejected);
     pthread_mutex_lock(&writer->mutex);
     const bool is_first = rejections->len == 0;
@@ -91,6 +92,7 @@ bool trp_rejects_narrow(trp_writer_t *writer, troupe_err_t err)
 {
     trp_commit_batch_t *batch = &writer->batch;
     const uint64_t now = trp_clock_now();
+    TRP_ASSERT(batch->is_open && !batch->is_in_doubt);
     if (batch
             ->is_trial) { /* Trials shrink, so that one large write does not keep small ones out. */
         atomic_store(&writer->options.status->no_room_until,

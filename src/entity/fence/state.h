@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the files of the writer share.
+/* The writer's state, which the files of this folder share.
  *
  * Thread rule: the writer's thread, except where a field says otherwise. */
 
@@ -25,7 +25,7 @@ typedef struct trp_append_head {
     uint64_t owner; /* The entity's actor; 0: the append is placement's, and is never rejected. */
 } trp_append_head_t;
 
-/* A writer's proof in the database that it has come so far (records.h). */
+/* A record of a writer's progress, by which it detects a restore (records.h). */
 typedef struct trp_writer_mark {
     uint64_t writer; /* 0: there is none. */
     uint64_t turn;
@@ -40,14 +40,14 @@ typedef struct trp_commit_batch {
     bool has_cluster;  /* It records the cluster's name. */
     bool is_trial;     /* It only finds out whether a full store has room again. */
     uint32_t failures; /* Attempts that have failed since it is in doubt. */
-    uint32_t appends;  /* That it has the rows of, */
-    uint64_t last_at;  /* and the position of the last of these, or 0 if it is placement's. */
-    size_t len;        /* Of the rows that are sent. The rest are postponed trims. */
+    uint32_t appends;  /* The number of appends in the batch. */
+    uint64_t last_at;  /* The last append's position; 0 if placement made it. */
+    size_t len;        /* The number of rows to send. The rest are postponed trims. */
     trp_writer_mark_t mark;
-    uint64_t first_sent_ns; /* Of trp_clock_boot; 0: not yet. */
-    uint64_t position;      /* Of its last append, which may be a rejected one. */
-    size_t size;            /* Of its appends in `backlog`. */
-    trp_buf_t rows;         /* Of troupe_store_row_t, which point into `backlog`. */
+    uint64_t first_sent_ns; /* By trp_clock_boot; 0: not yet. */
+    uint64_t position;      /* The last append's position, even if it was rejected. */
+    size_t size;            /* The bytes of `backlog` that the batch covers. */
+    trp_buf_t rows;         /* Holds troupe_store_row_t, which point into `backlog`. */
     trp_buf_t slots;
 } trp_commit_batch_t;
 
@@ -59,7 +59,7 @@ typedef struct trp_writer_outbox {
     uint64_t claims;
     bool has_claimed; /* Since the highest ceiling was read. */
     uint8_t ceiling_name[2];
-    trp_buf_t entries; /* Of troupe_store_row_t. */
+    trp_buf_t entries; /* Holds troupe_store_row_t. */
     trp_buf_t bytes;   /* The names and bodies of the open batch's cells. */
     uint64_t sweep_at;
     size_t swept_size;
@@ -71,13 +71,13 @@ struct trp_writer {
     troupe_store_t *store;
     pthread_t thread;
     bool has_thread;
-    bool has_backups; /* Of the engine; never changes. */
+    bool has_backups; /* The engine can make backups. Never changes. */
     trp_latch_t wake; /* Any thread, as is the next. */
     trp_latch_t ended;
 
     pthread_mutex_t mutex;                  /* Guards the fields of this group. */
     trp_buf_t queue;                        /* Appends, each behind its head. */
-    uint64_t position;                      /* Of the last append. */
+    uint64_t position;                      /* The last append's position. */
     uint64_t appended[TRP_DISPATCHERS_MAX]; /* The same for each dispatcher, until it is told. */
     trp_list_t reads;
     trp_buf_t spared; /* Uids. */
@@ -97,27 +97,27 @@ struct trp_writer {
     uint64_t store_id;
     uint64_t
         data_turn; /* The turn after the last batch with appends. Later batches are heartbeats. */
-    uint64_t url_hash; /* Of the URL that the engine was last given. */
-    trp_buf_t backlog; /* A queue that was taken over, */
-    size_t backlog_at; /* of which so much is stored. */
+    uint64_t url_hash; /* Identifies the engine's current URL. */
+    trp_buf_t backlog; /* Appends that the thread has taken from `queue`. */
+    size_t backlog_at; /* The bytes of `backlog` that are stored. */
     uint64_t
         landed; /* The position up to which the store has the appends, but may still lose them. */
     trp_commit_batch_t batch;
     uint64_t commit_at;    /* When to commit although nothing waits. */
-    uint32_t single_reads; /* So many reads go alone, to find the one that fails. */
+    uint32_t single_reads; /* This many reads run one by one, to find the one that fails. */
     uint32_t pages_max[TROUPE_STORE_LOG + 1]; /* In one call, by range; 0: none was read yet. */
     trp_log_limit_t log_limit;
 
     /* rejects.c */
     trp_map_t rejected;     /* By owner: its rejection. */
-    uint32_t suspects;      /* One of the next so many appends fails. */
+    uint32_t suspects;      /* The failing append is among this many next ones. */
     bool is_probing;        /* An empty batch must show that the store takes any at all. */
     uint64_t suspect_at;    /* The position of the last suspect, */
     uint64_t blamed;        /* and of the append that was found to fail. */
     troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */
     char suspicion_text[TROUPE_STORE_PROBLEM_SIZE];
     uint64_t extras_at; /* Until then, batches have no records and no steps of trims. */
-    size_t trial_size;  /* Of the next trial's body. */
+    size_t trial_size;  /* The bytes that the next trial writes. */
     trp_buf_t trial;
     trp_log_limit_t reject_limit;
 
@@ -131,12 +131,12 @@ struct trp_writer {
     uint8_t mark_bytes[10]; /* The name and the body of the open batch's mark. */
 
     /* trims.c */
-    trp_buf_t trims;      /* Rows that were postponed, */
-    size_t trims_at;      /* of which so much is done. */
-    uint64_t trim_from;   /* The first of the rest has no rows below this number. */
-    bool are_trims_slow;  /* One has had no answer since the queue was last empty. */
+    trp_buf_t trims;      /* Postponed trims, as rows. */
+    size_t trims_at;      /* The bytes of `trims` that are done. */
+    uint64_t trim_from;   /* The current trim has removed all rows below this number. */
+    bool are_trims_slow;  /* A trim has had no answer since the queue was last empty. */
     uint64_t adopt_at;    /* When to look for stored trims that no writer works on. */
-    trp_buf_t trim_names; /* Of the open batch's stored trims. */
+    trp_buf_t trim_names; /* The names of the open batch's stored trims. */
     uint8_t step_name[2 * sizeof(uint64_t)];
 
     trp_writer_outbox_t outbox;

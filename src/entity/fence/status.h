@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a node gives its writer, and what it can see of it without a lock.
+/* The writer's options, and the status that other threads read without a lock.
  *
  * Thread rule: any thread. */
 
@@ -37,16 +37,16 @@ static inline bool trp_rejection_covers(uint64_t rejection, uint64_t position)
     return rejection <= trp_rejection_make(position, trp_rejection_error(rejection));
 }
 
-/* What dispatchers read without a lock. */
+/* Dispatchers read this without a lock. */
 typedef struct trp_writer_status {
     _Atomic uint64_t confirmed;   /* The last position that is stored. */
-    _Atomic uint64_t lease_until; /* Of trp_clock_boot. */
+    _Atomic uint64_t lease_until; /* By trp_clock_boot. */
     _Atomic uint64_t resumed_ns;  /* When the lease last came back; of trp_clock_now. */
     _Atomic uint64_t store_id;    /* 0: the store has not been open yet. */
     _Atomic uint64_t
-        no_room_until; /* The database is full: appends that add data are rejected. Of trp_clock_now. */
+        no_room_until; /* The database is full: appends that add data are rejected. By trp_clock_now. */
     _Atomic uint64_t denied_id; /* Set by the node: a member's database lacks this writer. */
-    _Atomic bool has_diverged;  /* This node's database still had it afterwards. */
+    _Atomic bool has_diverged;  /* This node's database still had that writer. */
     _Atomic uint32_t rejecting; /* Dispatchers that have rejections to take. */
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
     _Atomic bool

@@ -270,6 +270,7 @@ troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64
     troupe_err_t err = TROUPE_OK;
     uint64_t position = (generation << TRP_GENERATION_SHIFT) + 1;
     pthread_mutex_lock(&writer->mutex);
+    TRP_ASSERT(generation <= writer->position >> TRP_GENERATION_SHIFT);
     bool is_first = writer->queue.size == 0;
     if (generation == writer->position >> TRP_GENERATION_SHIFT) {
         err = writer_enqueue(writer, (trp_append_head_t){(uint32_t)rows.size, dispatcher, owner},
@@ -309,6 +310,7 @@ uint64_t trp_writer_turn(trp_writer_t *writer, uint64_t *ret_id)
 
 void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read)
 {
+    TRP_ASSERT(dispatcher < writer->options.runtime->len);
     read->dispatcher = dispatcher;
     pthread_mutex_lock(&writer->mutex);
     read->after = writer->position;

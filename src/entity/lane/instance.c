@@ -81,6 +81,7 @@ static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troup
     if (!trp_lane_is_running(lane)) {
         return TROUPE_ESTOPPED;
     }
+    TRP_ASSERT(shard->state != TRP_SHARD_ABSENT && trp_instance_find(lane, key) == NULL);
     trp_read_t *read = trp_loader_prepare(shard, key);
     troupe_actor_t *cell = NULL;
     troupe_err_t err = read != NULL ? trp_hash_table_reserve(&lane->table, &trp_entity_slot_kind,

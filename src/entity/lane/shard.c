@@ -88,6 +88,7 @@ void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number)
 static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind_t *kind)
 {
     bool awaits_states = kind->senders[shard->number] > 0;
+    TRP_ASSERT(trp_list_is_empty(&shard->entities) && shard->reopened_ns == 0);
     shard->senders = kind->senders[shard->number];
     trp_shard_begin_tenure(local, shard);
     shard->state = awaits_states ? TRP_SHARD_RESTORING : TRP_SHARD_OPEN;

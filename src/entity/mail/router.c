@@ -29,7 +29,7 @@ typedef struct router_search {
     uint64_t probe_serial; /* The same for probes. */
     uint64_t delay_ns;
     uint64_t until_ns;
-    bool has_states;    /* It has had some, so it owes their end. */
+    bool has_states;    /* The owner must still be told that no more states follow. */
     size_t states_size; /* Sent before the marker that is in flight. */
     trp_mail_queue_t states;
     trp_mail_queue_t returned;
@@ -43,7 +43,7 @@ struct trp_routes {
     const void *forward_context;
     troupe_ref_t tickets[TROUPE_KIND_SHARDS];
     router_search_t *searches[TROUPE_KIND_SHARDS];
-    uint32_t tenures[TROUPE_KIND_SHARDS]; /* Of the last ticket, even if it has ended. */
+    uint32_t tenures[TROUPE_KIND_SHARDS]; /* From the last ticket, even if it has ended. */
     trp_shard_set_t reopened;             /* Their last ticket came from a probe. */
 };
 
@@ -128,6 +128,7 @@ static trp_envelope_view_t router_unkeep(trp_local_t *local, trp_mail_queue_t *q
     trp_envelope_view_t envelope = trp_envelope_view(trp_mail_queue_pop(queue));
     trp_balance_keep(local->d, -1);
     if (router_counts(&envelope)) {
+        TRP_ASSERT(local->waiting_len > 0);
         local->waiting_len--;
         local->waiting_size -= envelope.message->size;
     }
@@ -190,6 +191,8 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
                               uint64_t front)
 {
     trp_routes_t *routes = search->routes;
+    TRP_ASSERT(routes->searches[search->shard] == search &&
+               local->states_size >= search->states_size);
     routes->searches[search->shard] = NULL;
     routes->tickets[search->shard] = ticket;
     if (!troupe_ref_is_none(ticket)) {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What placement knows of other nodes: their membership, and their offers.
+/* Placement's view of other nodes: their membership, and their offers.
  *
  * Thread rule: the system dispatcher. */
 
@@ -46,7 +46,7 @@ uint64_t trp_peers_check_links(trp_entities_t *entities, uint64_t now);
 /* Tells all routers that a kind's offers have changed. */
 void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone);
 
-/* What is lost is sent again by the next step, or when the next session begins. */
+/* A lost message is sent again by the next step, or when the next session begins. */
 void trp_peers_send(trp_entities_t *entities, uint64_t uid, const trp_control_t *control);
 
 #endif

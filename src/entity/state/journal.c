@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What an entity can ask about itself, and its writes. */
+/* The functions by which an entity inspects itself, writes and reads. */
 
 #include "entity/state/journal.h"
 

@@ -13,7 +13,7 @@ bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard)
            local->deferred_size < TRP_DEFERRED_SIZE_FULL;
 }
 
-/* Those that still cannot run are parked again. */
+/* Entities that still cannot run are parked again. */
 static void lease_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)alarm;

@@ -20,7 +20,7 @@ typedef struct loader_page {
     trp_read_t *next; /* NULL: the entity has started, or failed. */
     const char *what; /* These two say what was being loaded. */
     uint64_t seq;
-    troupe_err_t error; /* That fails the entity before any row. */
+    troupe_err_t error; /* If set, the entity fails before it gets a row. */
 } loader_page_t;
 
 static trp_read_t *loader_read(troupe_store_range_t range, const troupe_store_row_t *from)
@@ -141,6 +141,7 @@ static void loader_start(troupe_actor_t *self)
 {
     trp_entity_t *entity = trp_entity_of(self);
     const trp_kind_config_t *config = trp_entity_config(entity);
+    TRP_ASSERT((self->flags & TRP_CELL_LOADING) != 0 && !entity->has_started);
     trp_cell_set_loading(self, false);
     atomic_fetch_sub(&config->kind->loading, 1);
     troupe_err_t err =
@@ -217,6 +218,7 @@ static bool loader_try_page(trp_local_t *local, trp_read_t *read)
     if (page.next != NULL) {
         loader_ask(local, page.next, read->owner);
     } else if (read->done != NULL) {
+        TRP_ASSERT(local->loads_len > 0);
         local->loads_len--;
         if (++local->loads_done == local->due_after && !trp_list_is_empty(&local->due_pages)) {
             trp_alarm_set(local->d, &local->due_alarm, 0);

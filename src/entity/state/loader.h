@@ -11,7 +11,7 @@
 
 #include "entity/local.h"
 
-/* What a new entity's start needs. Made before the entity, so that nothing can fail afterwards. NULL: no memory. */
+/* A new entity's first read. It is made before the entity, so that nothing can fail afterwards. NULL: no memory. */
 trp_read_t *trp_loader_prepare(const trp_shard_t *shard, troupe_text_t key);
 
 /* Takes the read over. The entity starts later, outside all callbacks. */

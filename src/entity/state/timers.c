@@ -18,7 +18,7 @@
 #define TIMERS_RETRY_MS 1000u /* After the first failure. */
 #define TIMERS_DOUBLINGS_MAX 6u
 #define TIMERS_STEP_MS 120000u     /* More than the longest delay of a retry. */
-#define TIMERS_FAILURES_MAX 65536u /* That a dispatcher remembers. */
+#define TIMERS_FAILURES_MAX 65536u /* A dispatcher remembers this many failed timers. */
 
 typedef struct entity_timer {
     trp_multimap_link_t link;
@@ -62,7 +62,7 @@ static void timers_note_result(const trp_entity_t *entity, const troupe_store_ro
     if (failures->len > 0) {
         (void)trp_map_remove(failures, timers_failure_key(entity, row), &failure);
     }
-    if (failures->len >= TIMERS_FAILURES_MAX) { /* Those of cancelled and moved timers pile up. */
+    if (failures->len >= TIMERS_FAILURES_MAX) { /* Cancelled and moved timers leave entries. */
         trp_map_fini(failures);
     }
     if (has_failed) {
@@ -180,6 +180,7 @@ static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
 
 static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
 {
+    TRP_ASSERT(timer->at < entity->extra->timers_len && entity->extra->timers[timer->at] == timer);
     trp_multimap_remove(timers_index(entity), &timer->link);
     timers_settle(entity->extra, entity->extra->timers[--entity->extra->timers_len], timer->at);
     timers_arm(entity);

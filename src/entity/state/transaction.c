@@ -155,6 +155,7 @@ static void transaction_flush(trp_local_t *local,
             return;
         }
         trp_message_t *message = trp_mail_queue_pop(&local->deferred);
+        TRP_ASSERT(local->deferred_size >= message->size);
         local->deferred_size -= message->size;
         if (outcome == TRANSACTION_CONFIRMED) {
             release(local->d, message);
@@ -207,8 +208,7 @@ static void transaction_reject(trp_local_t *local)
             continue;
         }
         trp_entity_t *entity = trp_entity_of(cell);
-        entity->position =
-            UINT64_MAX; /* Of no generation, so whatever it still sends is dropped. */
+        entity->position = UINT64_MAX; /* No generation has this, so later messages are dropped. */
         entity->has_failed = true;
         trp_stored_report(entity, "commit", entity->seq, trp_rejection_error(entry->value));
         if ((cell->flags & TRP_CELL_STOPPING) == 0) {
@@ -410,6 +410,7 @@ static troupe_err_t transaction_keep(trp_entity_t *entity, trp_view_t rows)
 
 static troupe_err_t transaction_commit(trp_local_t *local, trp_entity_t *entity)
 {
+    TRP_ASSERT(!entity->has_failed && local->aborted == TROUPE_OK);
     if (!trp_entity_config(entity)->options.is_durable) {
         return transaction_keep(entity, trp_buf_view(&local->rows));
     }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What one callback of a stateful entity writes and sends. Both are collected until the callback has returned:
+/* The writes and messages of a stateful entity's callback. Both are collected until the callback returns:
  *
  *     rows --callback succeeded--> the writer --confirmed--.
  *     sent --------------------------> deferred -----------+--> receivers
@@ -13,7 +13,7 @@
 
 #include "entity/mail/envelope.h"
 
-/* Of a deferred message's extension: the receiver's node, a position, and the entity's actor. */
+/* A deferred message's extension holds the receiver's node, a position, and the entity's actor. */
 #define TRP_DEFERRED_WORDS 3u
 
 /* Gives the entity that may write now. ETHREAD, EINVAL; EPERM: `self` is not stateful, or is not durable although it

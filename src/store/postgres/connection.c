@@ -428,7 +428,7 @@ troupe_err_t trp_pg_connect(trp_pg_t *pg)
             pg->host = next;
             trp_pg_disconnect(pg);
         }
-        /* That a standby is read-only must not hide why the primary has failed. */
+        /* A standby's "read-only" error must not hide why the primary has failed. */
         if (err == TROUPE_EUNREACHABLE && i > 0 && strstr(problem, "read-only") != NULL) {
             trp_text_copy(problem, sizeof(earlier), earlier);
         }
@@ -450,6 +450,7 @@ void trp_pg_disconnect(trp_pg_t *pg)
 void trp_pg_add_bytes(trp_pg_params_t *params, troupe_text_t bytes)
 {
     TRP_ASSERT(params->len < TRP_PG_PARAMS_LEN_MAX);
+    TRP_ASSERT(bytes.data != NULL || bytes.size == 0);
     params->values[params->len] = bytes.size > 0 ? bytes.data : "";
     params->sizes[params->len] = (int)bytes.size;
     params->len += 1;

@@ -25,7 +25,7 @@ typedef struct trp_pg {
     troupe_store_t *store; /* Gets the problems. */
     PQconninfoOption *options;
     PGconn *conn; /* NULL: not connected. */
-    size_t host;  /* Of the URL's hosts: the current one, or the next to try. */
+    size_t host;  /* The index of the URL's current host, or of the next to try. */
     size_t hosts_len;
     trp_pg_start_t **starts; /* By host: one that has outlasted its call, or NULL. */
     int stop_fd;             /* Readable after an interrupt. */

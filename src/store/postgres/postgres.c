@@ -151,8 +151,8 @@ static const postgres_statement_t postgres_others[] = {
 
 /* How far a log is trimmed. */
 typedef struct postgres_floor {
-    uint64_t hash; /* Of its shard and key. */
-    uint64_t seq;  /* It has no row below this one. */
+    uint64_t hash; /* Identifies the log's shard and key. */
+    uint64_t seq;  /* The log has no row below this one. */
 } postgres_floor_t;
 
 /* While another session holds a snapshot, the server keeps every old version of a row, and an index leads through all
@@ -160,7 +160,7 @@ typedef struct postgres_floor {
 typedef struct postgres_store {
     troupe_store_t base;
     trp_pg_t pg;
-    uint64_t id;           /* Of the database; 0 before the first connection. */
+    uint64_t id;           /* The database's id; 0 before the first connection. */
     uint64_t tried;        /* The writer of an `open` that had no answer, or 0. */
     uint64_t writer_place; /* A ctid as a number, or 0. A wrong one only costs time. */
     uint64_t cell_places[POSTGRES_PLACES_LEN]; /* The same, by hash. */
@@ -169,7 +169,7 @@ typedef struct postgres_store {
 
 typedef struct postgres_reader {
     const troupe_store_query_t *queries;
-    size_t index; /* Of the query that the next result answers. */
+    size_t index; /* The query that the next result answers. */
     size_t len;   /* So many queries have all their bodies. */
     troupe_store_row_fn fn;
     void *context;

@@ -16,7 +16,7 @@ struct trp_pg_start {
     _Atomic uint32_t refs; /* The engine's and the thread's. */
     PGconn *_Atomic conn;
     int fd;
-    size_t len;          /* Of each list, with its NULL. */
+    size_t len;          /* The length of each list, with its NULL. */
     const char *lists[]; /* The keywords, the values, and then their bytes. */
 };
 

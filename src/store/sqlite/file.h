@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the engine does to the database's files beside SQLite: locks that last, and space.
+/* The engine's own work on the database's files: it locks them, and reserves space.
  *
  * SQLite's POSIX locks end when the process closes any descriptor of the file. Another program would then take itself
  * for the last user, and delete the WAL. So the engine repeats those locks on open file descriptions of its own.

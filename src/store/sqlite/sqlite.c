@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "store/engine.h"
@@ -33,15 +34,15 @@ typedef struct sqlite_store {
     trp_sqlite_file_t file;
     uint64_t id;
     uint64_t page_size;
-    uint64_t pages;     /* Of the database, at the last commit. */
-    uint64_t wal_pages; /* Of the WAL, unless it is checkpointed. */
+    uint64_t pages;     /* The database's size at the last commit. */
+    uint64_t wal_pages; /* The WAL's size, unless it is checkpointed. */
     uint64_t wal_limit;
-    uint64_t writer; /* Of the last `open`, with its turn, */
+    uint64_t writer; /* The last `open`'s writer, with its turn, */
     uint64_t turn;
     uint64_t file_turn; /* and the turn that the file has without its WAL, or 0. */
     bool has_news;      /* Rows were committed since the last checkpoint. */
     bool is_overwritten;
-    bool is_read_only; /* Of the connection. */
+    bool is_read_only; /* The connection cannot write. */
     sqlite3_stmt *statements[SQLITE_SQL_LEN];
     char path[];
 } sqlite_store_t;
@@ -146,6 +147,7 @@ static troupe_err_t sqlite_finish(sqlite_store_t *self, troupe_err_t err)
     if (err != TROUPE_OK && self->db != NULL && !sqlite3_get_autocommit(self->db)) {
         (void)sqlite3_exec(self->db, "ROLLBACK", NULL, NULL, NULL);
     }
+    TRP_ASSERT(err != TROUPE_OK || sqlite3_get_autocommit(self->db));
     return err;
 }
 
