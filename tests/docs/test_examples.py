@@ -23,6 +23,7 @@ from fleet import run  # noqa: E402
 DEFINITION = re.compile(r"(/\*.*?\*/\s*)*(#|static |typedef |enum |\w+ \w+\(.*?\)\n\{)", re.S)
 CONTRACTS = {
     "contracts.md": ["tests/contracts/bank.troupe", "tests/contracts/market.troupe"],
+    "hub.md": ["examples/bank/bank.troupe"],
     "hub-clients.md": ["examples/hubclient/talk.troupe"],
     "services.md": ["examples/bank/bank.troupe", "examples/quotes/market.troupe"],
 }

@@ -1,0 +1,151 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An exposed topic. On each node, a relay actor subscribes to it, and passes its messages to that node's shard actors.
+ * So a message crosses each link once, and no node's clients depend on another node's hub. */
+
+#include <troupe/hub_expose.h>
+
+#include <troupe/object.h>
+#include <troupe/publish.h>
+
+#include "base/cancel.h"
+#include "base/memory.h"
+#include "base/sized.h"
+#include "base/text.h"
+#include "hub/broadcast/send.h"
+#include "hub/codec/json.h"
+
+#define TOPIC_READY_MS 30000u /* Much longer than the subscription's own timeout. */
+
+/* Immutable except for the latch. The node owns it. */
+typedef struct exposed_topic {
+    trp_node_cleanup_t cleanup;
+    troupe_hub_t *hub;
+    trp_latch_t subscribed;
+    bool is_public;
+    char action[TROUPE_HUB_NAME_SIZE_MAX + 1];
+    char pattern[];
+} exposed_topic_t;
+
+static troupe_err_t topic_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const troupe_subscribe_options_t options = {.size = sizeof(options), .cluster = true};
+    const exposed_topic_t *exposed =
+        *(exposed_topic_t **)memcpy(state, args, sizeof(exposed_topic_t *));
+    return troupe_subscribe_pattern(self, exposed->pattern, strlen(exposed->pattern), &options);
+}
+
+static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub,
+                                  const troupe_hub_broadcast_t *broadcast)
+{
+    trp_hub_shard_t *shard = trp_hub_shard_of(hub, self);
+    trp_buf_t *packed = trp_hub_buffer(shard, TRP_HUB_BUFFER_CAST);
+    trp_hub_cast_t cast;
+    troupe_err_t err =
+        trp_hub_cast_of(hub, broadcast, trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA), &cast);
+    err = err == TROUPE_OK ? trp_hub_cast_pack(&cast, packed) : err;
+    for (uint32_t i = 0; err == TROUPE_OK && i < hub->shards_len; i++) {
+        if (!troupe_ref_is_none(hub->shards[i].shard_actor)) {
+            err = troupe_tell(self, hub->shards[i].shard_actor, hub->types[TRP_HUB_MAIL_CAST],
+                              packed->data, packed->size);
+        }
+    }
+    return err;
+}
+
+static troupe_err_t topic_relay(troupe_actor_t *self, const exposed_topic_t *exposed,
+                                const char *topic, const troupe_message_t *message)
+{
+    const troupe_layout_t *layout = troupe_type_layout(exposed->hub->runtime->node, message->type);
+    troupe_hub_broadcast_t broadcast = {
+        .action = exposed->action[0] != '\0' ? exposed->action : topic,
+        .data = layout != NULL && message->size == 0
+                    ? troupe_hub_message(layout, message->body)
+                    : troupe_hub_json((troupe_text_t){message->body, message->size}),
+    };
+    if (!exposed->is_public) {
+        broadcast.to =
+            (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
+    }
+    const bool has_json = layout != NULL ? message->size == 0
+                                         : message->type.id == TROUPE_TYPE_TEXT.id ||
+                                               message->type.id == TROUPE_TYPE_BYTES.id ||
+                                               message->type.id == TROUPE_TYPE_BLOB.id;
+    return has_json ? topic_deliver(self, exposed->hub, &broadcast) : TROUPE_ETYPE;
+}
+
+static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    exposed_topic_t *exposed = *(exposed_topic_t **)state;
+    trp_hub_shard_t *shard = trp_hub_shard_of(exposed->hub, self);
+    char name[TROUPE_HUB_NAME_SIZE_MAX + 1] = "";
+    troupe_text_t topic;
+    if (!troupe_message_subscription(self, NULL, &topic)) {
+        if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id && trp_latch_set(&exposed->subscribed)) {
+            trp_latch_wake(&exposed->subscribed);
+        }
+        return TROUPE_OK;
+    }
+    const troupe_err_t err =
+        trp_hub_is_name(topic)
+            ? topic_relay(self, exposed, memcpy(name, topic.data, topic.size), message)
+            : TROUPE_EINVAL;
+    trp_hub_count(shard, err == TROUPE_OK ? TRP_HUB_BROADCASTS : TRP_HUB_DROPPED, 1);
+    if (err != TROUPE_OK) {
+        TRP_HUB_LOG(shard, TROUPE_LOG_WARN, "broadcast.dropped", "topic=%s type=%s error=%s",
+                    trp_text_escape(name, sizeof(name), topic.data, topic.size),
+                    troupe_type_name(exposed->hub->runtime->node, message->type),
+                    troupe_err_name(err));
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t topic_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "hub relay",
+    .state_size = sizeof(exposed_topic_t *),
+    .init = topic_init,
+    .receive = topic_receive,
+};
+
+static void topic_destroy(trp_node_cleanup_t *cleanup)
+{
+    trp_free(TRP_CONTAINER_OF(cleanup, exposed_topic_t, cleanup));
+}
+
+troupe_err_t troupe_hub_expose_topic(troupe_hub_t *hub, const char *pattern,
+                                     const troupe_hub_topic_options_t *options)
+{
+    TRP_DEFER_CANCEL();
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (!trp_hub_is_usable(hub) || pattern == NULL || options == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const char *action = options->action != NULL ? options->action : pattern;
+    if (!trp_hub_is_name(troupe_text_from(action)) || action[0] == '@') {
+        TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=%s",
+                "a topic's action must be 1 to 255 bytes of UTF-8, and must not begin with @");
+        return TROUPE_EINVAL;
+    }
+    exposed_topic_t *exposed = trp_calloc(1, sizeof(*exposed) + strlen(pattern) + 1);
+    if (exposed == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    exposed->cleanup.destroy = topic_destroy;
+    exposed->hub = hub;
+    exposed->is_public = options->is_public;
+    trp_latch_init(&exposed->subscribed);
+    (void)trp_text_copy(exposed->action, sizeof(exposed->action),
+                        options->action != NULL ? action : "");
+    memcpy(exposed->pattern, pattern, strlen(pattern) + 1);
+    trp_runtime_add_cleanup(hub->runtime, &exposed->cleanup);
+    const troupe_spawn_options_t spawn = TRP_SPAWN_WITH(exposed);
+    const troupe_err_t err = troupe_node_spawn(hub->runtime->node, &topic_behavior, &spawn, NULL);
+    if (err == TROUPE_OK) {
+        (void)trp_latch_wait(&exposed->subscribed,
+                             trp_clock_now() + trp_clock_from_ms(TOPIC_READY_MS));
+    }
+    return err;
+}
