@@ -117,9 +117,18 @@ static char *print_list(const cJSON *list)
     return out;
 }
 
+/* The member, or its more readable form if the node has sent one. */
+static const cJSON *print_member(const cJSON *row, const char *key)
+{
+    const char *other = strcmp(key, "body") == 0      ? "json"
+                        : strcmp(key, "version") == 0 ? "version_hash"
+                                                      : key;
+    return cJSON_GetObjectItemCaseSensitive(row, cJSON_HasObjectItem(row, other) ? other : key);
+}
+
 char *print_cell(const cJSON *row, const char *key)
 {
-    const cJSON *item = cJSON_GetObjectItemCaseSensitive(row, key);
+    const cJSON *item = print_member(row, key);
     if (item == NULL) {
         const char *hex = print_hex_of(row, key);
         return hex != NULL ? print_from_hex(hex) : strdup("");
@@ -217,7 +226,7 @@ static void print_padded(FILE *out, const char *text, size_t width, bool to_righ
 static char *print_table_cell(const cJSON *row, const print_column_t *column)
 {
     char *cell = print_cell(row, column->key);
-    if (cell != NULL && strlen(cell) > PRINT_CELL_MAX) {
+    if (cell != NULL && strlen(cell) > PRINT_CELL_MAX && !cJSON_HasObjectItem(row, "json")) {
         size_t end = PRINT_CELL_MAX - 3;
         /* It is longer than that. NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
         while (end > 0 && ((unsigned char)cell[end] & 0xc0) == 0x80) {

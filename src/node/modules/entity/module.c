@@ -10,6 +10,7 @@
 #include "entity/entities.h"
 #include "entity/kind.h"
 #include "entity/state/timers.h"
+#include "node/admin/admin_json.h"
 #include "node/admin/admin_session.h"
 #include "node/module.h"
 #include "node/modules/entity/lease_thread.h"
@@ -228,9 +229,14 @@ static troupe_err_t entities_on_row(void *user, const troupe_store_row_t *row)
         trp_json_u64(json, "time_ms", row->time_ms);
         trp_json_bytes(json, "type", row->type.data, row->type.size);
         trp_json_u64(json, "version", row->version);
+        if (row->version > UINT32_MAX) {
+            trp_json_uid(json, "version_hash",
+                         row->version); /* Readers of JSON round the number. */
+        }
         trp_json_u64(json, "size", row->body.size);
         trp_json_bytes(json, "body", row->body.data,
                        trp_min(row->body.size, TROUPE_ENTITY_BODY_SIZE_MAX));
+        trp_admin_write_json(walk->session, row->type, row->body);
     }
     trp_json_object_end(json);
     walk->error = trp_admin_rows_next(walk->session, "rows");
