@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "booth.h"
 
 #define PATIENCE_MS 20000
@@ -222,7 +223,44 @@ static void a_long_message_is_shown_whole(void)
     booth_close(&booth);
 }
 
+static void slow_and_failed_calls_are_logged_at_a_bounded_rate(void)
+{
+    troupe_node_options_t options = {
+        .size = sizeof(options), .log = log_keep, .service_slow_ms = 1};
+    const troupe_proxy_options_t ann = {
+        .size = sizeof(ann), .service = &calc_desk_service, .principal = "ann"};
+    const troupe_call_options_t keyed = {.size = sizeof(keyed), .key = TROUPE_TEXT("k7")};
+    booth_t booth;
+    troupe_slot_t *slot = NULL;
+    troupe_request_t request = {NULL, &calc_desk_service.methods[CALC_LATER], &(calc_pair_t){1, 2},
+                                &keyed};
+    log_size = 0;
+    log_lines[0] = '\0';
+    booth_open_node(&booth, &options);
+    REQUIRE_OK(troupe_proxy_open(booth.node, &ann, &request.proxy));
+    CHECK_OK(troupe_proxy_begin(&request, &slot));
+    CHECK_EVENTUALLY(booth_counts.later == 1, PATIENCE_MS);
+    check_pause(50);
+    booth_answer_later(&booth, 3);
+    CHECK_OK(troupe_slot_take(&slot, NULL));
+    CHECK_LOGGED("call.slow ", "method=later key=k7 principal=ann duration_ms=", "error=TROUPE_OK");
+    request = calc_request(request.proxy, CALC_SECRET, NULL);
+    const uint64_t start_ns = trp_clock_now();
+    for (int i = 0; i < 100; i++) {
+        CHECK_ERR(troupe_proxy_call(&request, NULL), TROUPE_EPERM);
+    }
+    CHECK_LOGGED("call.failed ", "method=secret", "error=TROUPE_EPERM");
+    troupe_proxy_close(&request.proxy);
+    booth_close(&booth);
+    uint64_t records = 0;
+    for (const char *at = log_lines; (at = strstr(at, "call.failed")) != NULL; at++) {
+        records++;
+    }
+    CHECK_LE_U64(records, 1 + (trp_clock_now() - start_ns) / TRP_NS_PER_S);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(slow_and_failed_calls_are_logged_at_a_bounded_rate),
     CHECK_CASE(both_sides_show_what_passes),
     CHECK_CASE(each_reply_of_a_stream_is_shown),
     CHECK_CASE(what_is_refused_is_shown_with_its_reason),
