@@ -35,6 +35,8 @@
 #include <troupe/cpp/node.hpp>
 #include <troupe/cpp/run.hpp>
 #include <troupe/cpp/metrics.hpp>
+#include <troupe/cpp/program.hpp>
+#include <troupe/cpp/hub.hpp>
 /* clang-format on */
 #endif
 

@@ -625,6 +625,34 @@ void run(const char *name, void (*body)(Stage &))
 
 } // namespace
 
+static void settings_reach_their_variables()
+{
+    std::vector<std::string> banks{"a"};
+    std::string name = "kept";
+    troupe::duration wait{1};
+    bool is_open = false;
+    double tax = 0;
+    int8_t floor = 0;
+    troupe::program program;
+    program.setting("my.banks", banks, "");
+    program.setting("my.name", name, "");
+    program.setting("my.wait_ms", wait, "");
+    program.setting("my.is_open", is_open, "");
+    program.setting("my.tax", tax, "");
+    program.setting("my.floor", floor, "", {.is_required = true});
+    EXPECT_ERROR(TROUPE_EINVAL, program.setting("my.wait", wait, ""));
+    const auto check = [&](std::vector<const char *> words) {
+        words.insert(words.begin(), {"cases", "--check"});
+        return program.run(int(words.size()), const_cast<char **>(words.data()),
+                           [](troupe::node &) {});
+    };
+    EXPECT(check({"--my.banks=b,c", "--my.wait_ms=2s", "--my.is_open=yes", "--my.tax=0.5",
+                  "--my.floor=-3"}) == 0);
+    EXPECT(banks == std::vector<std::string>{"b", "c"} && name == "kept" && wait.count() == 2000);
+    EXPECT(is_open && tax == 0.5 && floor == -3);
+    EXPECT(check({"--my.floor=128"}) == 2 && check({}) == 2);
+}
+
 #define RUN(name) run(#name, name)
 
 int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an exception fails the test.
@@ -637,6 +665,7 @@ int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an excepti
     if (argc > 2) {
         return troupe::run(argc, argv, [](troupe::node &node) { return Program(node); });
     }
+    settings_reach_their_variables();
     RUN(a_shared_object_shares_messages_and_no_state);
     RUN(any_struct_is_a_message_within_its_node);
     RUN(an_expected_error_fails_only_its_request);

@@ -1,0 +1,126 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A hub that exposes services and topics to browsers. Any thread but a dispatcher. Since 0.4. */
+
+#ifndef TROUPE_CPP_HUB_HPP
+#define TROUPE_CPP_HUB_HPP
+
+#include <span>
+
+#include <troupe/cpp/node.hpp>
+
+namespace troupe
+{
+
+/* The user's name is also the id of the session, for troupe_hub_disconnect. */
+struct user {
+    std::string name;
+    std::vector<std::string> groups{};
+};
+
+/* These two are described in <troupe/hub_expose.h>. */
+struct service_access {
+    const char *name = nullptr;
+    const char *methods = nullptr;
+    const char *key_member = nullptr;
+    bool user_is_key = false;
+    bool is_anonymous = false;
+};
+struct topic_access {
+    const char *action = nullptr;
+    bool is_public = false;
+};
+
+/* A handle. The hub itself lives as long as its node. */
+class hub
+{
+public:
+    /* Returns the token's user, or nothing to refuse it. It runs on any dispatcher, and must not block. */
+    using authenticator = std::optional<user> (*)(std::string_view token);
+
+    /* For hooks, handlers, or an authenticator that waits or reads cookies. */
+    explicit hub(node &host, const troupe_hub_options_t &options = TROUPE_HUB_OPTIONS_INIT)
+        : node_(host.raw())
+    {
+        check(troupe_hub_open(node_, &options, &raw_));
+    }
+    /* A client without a token is anonymous. */
+    hub(node &host, authenticator authenticate) : hub(host, with(authenticate)) {}
+
+    troupe_hub_t *raw() const { return raw_; }
+
+    template <class Service> void expose(service_access access = {})
+    {
+        const troupe_hub_service_options_t options = {
+            sizeof(options),     access.name, access.methods, access.key_member, access.user_is_key,
+            access.is_anonymous, {}};
+        check(troupe_hub_expose_service(raw_, detail::service_of<Service>::table, &options));
+    }
+
+    /* `Messages` are the contract's messages that the topic carries. JSON text needs no entry. */
+    template <class... Messages>
+    void expose_topic(const std::string &pattern, topic_access access = {})
+    {
+        static_assert((requires { detail::message_of<Messages>::layout; } && ...),
+                      "troupe: only a contract's message has a form in JSON");
+        const troupe_hub_topic_options_t options = {
+            sizeof(options), access.action, access.is_public, {}};
+        ((void)type_of<Messages>(node_), ...);
+        check(troupe_hub_expose_topic(raw_, pattern.c_str(), &options));
+    }
+
+    /* Serves the hub, and files such as those of CMake's troupe_page, which must outlive the node. */
+    ref<> listen(const std::string &address, std::span<const troupe_http_file_t> files = {})
+    {
+        troupe_websocket_options_t websocket = TROUPE_WEBSOCKET_OPTIONS_INIT;
+        troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
+        websocket.files = files.data();
+        websocket.file_len = files.size();
+        options.address = address.c_str();
+        options.session.websocket = &websocket;
+        return listen_with(options);
+    }
+    ref<> listen_with(const troupe_listener_options_t &options)
+    {
+        troupe_ref_t listener{};
+        check(troupe_hub_listen(raw_, &options, &listener));
+        return ref<>(listener);
+    }
+
+private:
+    static troupe_hub_options_t with(authenticator authenticate)
+    {
+        troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
+        options.context = reinterpret_cast<void *>(authenticate);
+        options.authenticate = [](troupe_hub_request_t *request) noexcept {
+            return request->data.size == 0 ? TROUPE_OK
+                                           : detail::guard(troupe_actor_node(request->self),
+                                                           [&] { check(admit(request)); });
+        };
+        return options;
+    }
+
+    static troupe_err_t admit(troupe_hub_request_t *request)
+    {
+        const std::optional<user> found = reinterpret_cast<authenticator>(request->context)(
+            {request->data.data, request->data.size});
+        if (!found) {
+            return troupe_hub_reject(request, "refused", troupe_hub_no_data());
+        }
+        std::vector<troupe_text_t> groups;
+        for (const std::string &group : found->groups) {
+            groups.push_back({group.data(), group.size()});
+        }
+        const troupe_text_t name = {found->name.data(), found->name.size()};
+        const troupe_hub_session_t session = {name, name, groups.data(), groups.size()};
+        return troupe_hub_admit(request, &session);
+    }
+
+    troupe_node_t *node_;
+    troupe_hub_t *raw_ = nullptr;
+};
+
+} // namespace troupe
+
+#endif

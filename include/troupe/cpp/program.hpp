@@ -1,0 +1,140 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A program's version and its own settings, for troupe::run. The main thread. Since 0.4. */
+
+#ifndef TROUPE_CPP_PROGRAM_HPP
+#define TROUPE_CPP_PROGRAM_HPP
+
+#include <charconv>
+#include <deque>
+
+#include <troupe/cpp/run.hpp>
+
+namespace troupe
+{
+
+struct setting_options {
+    bool is_required = false;
+    bool is_secret = false;  /* For a string. */
+    bool is_address = false; /* For a string: it must be host:port. */
+};
+
+class program : detail::pinned
+{
+public:
+    explicit program(std::string version = "") : version_(std::move(version)) {}
+
+    /* The variable holds the default, and is set before `setup` runs. It is a string, a vector of strings, a bool, a
+     * number or a troupe::duration. The key of a duration ends in _ms. <troupe/settings.h> has the other rules. */
+    template <class T>
+    void setting(std::string key, T &variable, std::string help, setting_options options = {})
+    {
+        binding bound{{}, &variable};
+        troupe_setting_t made{keep(std::move(key)),
+                              TROUPE_SETTING_TEXT,
+                              options.is_required,
+                              nullptr,
+                              keep(std::move(help)),
+                              0,
+                              0,
+                              take<T>};
+        if constexpr (std::is_same_v<T, std::string>) {
+            made.kind = options.is_secret    ? TROUPE_SETTING_SECRET
+                        : options.is_address ? TROUPE_SETTING_ADDRESS
+                                             : TROUPE_SETTING_TEXT;
+            bound.value.text = keep(variable);
+        } else if constexpr (std::is_same_v<T, std::vector<std::string>>) {
+            auto &items = lists_.emplace_back();
+            for (const std::string &item : variable) {
+                items.push_back(keep(item));
+            }
+            made.kind = TROUPE_SETTING_LIST;
+            bound.value.list = {items.data(), items.size()};
+        } else if constexpr (std::is_same_v<T, bool>) {
+            made.kind = TROUPE_SETTING_BOOL;
+            bound.value.flag = variable;
+        } else if constexpr (std::is_same_v<T, duration>) {
+            if (!std::string_view(made.key).ends_with("_ms") ||
+                duration(detail::ms(variable)) != variable) {
+                detail::fail(TROUPE_EINVAL,
+                             "a duration's key ends in _ms, and its value is 0 to 49 days");
+            }
+            made.kind = TROUPE_SETTING_NUMBER;
+            bound.value.number = detail::ms(variable);
+        } else {
+            static_assert(std::is_arithmetic_v<T>,
+                          "troupe: a setting is a string, a vector of strings, a bool, a number or "
+                          "a troupe::duration");
+            char text[64];
+            bound.value.text = keep({text, std::to_chars(text, text + sizeof(text), variable).ptr});
+        }
+        settings_.push_back(made);
+        bindings_.push_back(bound);
+    }
+
+    /* As troupe::run. */
+    template <class F> int run(int argc, char **argv, F setup)
+    {
+        troupe_main_options_t options = TROUPE_MAIN_OPTIONS_INIT;
+        /* Copies, because the library leaves pointers into its configuration in them. */
+        std::vector<binding> bindings = bindings_;
+        for (size_t i = 0; i < bindings.size(); i++) {
+            settings_[i].value = &bindings[i];
+        }
+        options.settings = settings_.data();
+        options.setting_len = settings_.size();
+        options.version = version_.empty() ? nullptr : version_.c_str();
+        return troupe::run(argc, argv, options, std::move(setup));
+    }
+
+private:
+    /* The library writes the first member, and then `take` converts it. */
+    struct binding {
+        union {
+            troupe_string_list_t list;
+            const char *text;
+            uint32_t number;
+            bool flag;
+        } value;
+        void *variable;
+    };
+
+    const char *keep(std::string text) { return texts_.emplace_back(std::move(text)).c_str(); }
+
+    template <class T> static const char *take(void *bound) noexcept
+    try {
+        const auto &value = static_cast<binding *>(bound)->value;
+        T &variable = *static_cast<T *>(static_cast<binding *>(bound)->variable);
+        if constexpr (std::is_same_v<T, std::string>) {
+            variable = value.text != nullptr ? value.text : "";
+        } else if constexpr (std::is_same_v<T, std::vector<std::string>>) {
+            variable.assign(value.list.items, value.list.items + value.list.len);
+        } else if constexpr (std::is_same_v<T, bool>) {
+            variable = value.flag;
+        } else if constexpr (std::is_same_v<T, duration>) {
+            variable = duration(value.number);
+        } else {
+            const std::string_view text = value.text != nullptr ? value.text : "";
+            const auto [end, problem] =
+                std::from_chars(text.data(), text.data() + text.size(), variable);
+            if (problem != std::errc() || end != text.data() + text.size()) {
+                return std::is_integral_v<T> ? "is no whole number, or is out of range"
+                                             : "is no number";
+            }
+        }
+        return nullptr;
+    } catch (const std::bad_alloc &) {
+        return "does not fit into memory";
+    }
+
+    std::string version_;
+    std::vector<troupe_setting_t> settings_;
+    std::vector<binding> bindings_;
+    std::deque<std::string> texts_;
+    std::deque<std::vector<const char *>> lists_;
+};
+
+} // namespace troupe
+
+#endif
