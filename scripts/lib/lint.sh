@@ -56,7 +56,7 @@ lint_python() {
 
 lint_javascript() {
     local status=0 tools=scripts/lint/node_modules files errors folder
-    for folder in scripts/lint examples/nats; do
+    for folder in scripts/lint examples/nats examples/shop; do
         npm_install $folder || return
     done
     linted_files '\.[cm]?js$' |
