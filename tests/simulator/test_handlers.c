@@ -366,12 +366,13 @@ static troupe_err_t start_service(uint32_t index, troupe_node_t *node, void *use
     return index > 0 ? troupe_serve(node, &servant, &options, &(troupe_ref_t){0}) : TROUPE_OK;
 }
 
-/* Callers come in pairs with keys of one shard. In every other pair, one makes slow calls. */
+/* Callers come in pairs with keys of one shard. */
 static void keep_calling(troupe_node_t *node, void *user TRP_UNUSED)
 {
     const uint32_t number = seen.callers++;
     const troupe_proxy_options_t to = {.size = sizeof(to), .service = &load_mirror_service};
-    const load_number_t time_ms = {.value = number % 4 == 0 ? 2500 : 40};
+    static const int64_t times_ms[CALLERS] = {2500, 40, 40, 40, 2500, 2300, 700, 150};
+    const load_number_t time_ms = {.value = times_ms[number]};
     char keys[2][KEY_SIZE];
     troupe_proxy_t *proxy = NULL;
     (void)snprintf(keys[0], KEY_SIZE, "key%u", number / 2);

@@ -32,11 +32,7 @@ static void move_close(trp_local_t *local, trp_shard_t *shard)
 
 void trp_move_begin(trp_local_t *local, trp_shard_t *shard)
 {
-    const bool is_leaving = atomic_load(&local->entities->handlers_until_ns) != 0;
-    shard->reopenings_left = is_leaving ? 1 : MOVE_REOPENINGS_MAX;
-    if (shard->state != TRP_SHARD_OPEN) {
-        shard->reopenings_left = 0;
-    }
+    shard->reopenings_left = shard->state == TRP_SHARD_OPEN ? MOVE_REOPENINGS_MAX : 0;
     move_close(local, shard);
 }
 
@@ -63,6 +59,11 @@ static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard
         }
     }
     return oldest;
+}
+
+bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard)
+{
+    return shard->closes_ns == 0 && move_oldest_handler(local, shard) <= shard->reopened_ns;
 }
 
 /* The other keys of the shard have no owner meanwhile. */
@@ -109,6 +110,9 @@ static void move_step_reopened(trp_local_t *local, trp_shard_t *shard, uint64_t 
         shard->closes_ns = now + shard->lane->config->extension.linger_ns;
     }
     if (shard->closes_ns != 0 && now >= shard->closes_ns) {
+        if (atomic_load(&local->entities->handlers_until_ns) != 0) {
+            shard->reopenings_left = 0; /* A node that leaves has no time for further handlers. */
+        }
         move_close(local, shard);
     } else {
         trp_shard_wake(local->d, shard, now + MOVE_REOPENED_POLL_NS);

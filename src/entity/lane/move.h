@@ -22,4 +22,8 @@ void trp_move_begin(trp_local_t *local, trp_shard_t *shard);
 /* Takes the next step for a shard that is closing or reopened, and sets its alarm. */
 void trp_move_step(trp_local_t *local, trp_shard_t *shard);
 
+/* Whether a reopened shard still waits for its slow handler. If not, that handler's caller may already be sending its
+ * next request, which belongs to the next owner. May run inside any callback. */
+bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard);
+
 #endif

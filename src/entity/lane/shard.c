@@ -154,7 +154,8 @@ static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
         shard->until_ns = local->d->now + SHARD_RESTORE_NS;
     }
     if (shard != NULL && envelope->key.size > 0 && shard->reopened_ns != 0 &&
-        (shard->closes_ns == 0 || envelope->message->type == local->entities->local_type.id)) {
+        (envelope->message->type == local->entities->local_type.id ||
+         trp_move_is_waiting(local, shard))) {
         trp_store_le64(body, trp_load_le64(body) | TRP_MARKER_REOPENED);
     }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
