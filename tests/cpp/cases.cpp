@@ -183,7 +183,11 @@ struct Teller {
         call.request.last.amount = sum;
         co_return std::move(call.request);
     }
-    void on(context &self, service::ping1) { self.tell(peer, "ping"); }
+    task<> on(context &self, service::ping1)
+    {
+        co_await self.sleep(0ms);
+        self.tell(peer, "ping");
+    }
     task<> on(context &, service::ping2) { co_return; }
     void on(context &, const service::note &call)
     {
@@ -433,6 +437,17 @@ void a_servant_replies_raises_and_restarts(Stage &s)
     EXPECT(s.teller.call(teller::open{}).last.amount == 0);
 }
 
+void the_instance_of_a_one_way_call_lives_while_it_awaits(Stage &s)
+{
+    troupe_serve_options_t serve = TROUPE_SERVE_OPTIONS_INIT;
+    troupe_proxy_options_t proxy = TROUPE_PROXY_OPTIONS_INIT;
+    serve.name = "parallel";
+    serve.instances = TROUPE_INSTANCE_CALL;
+    proxy.servant = s.node.serve_with<Teller>(serve, s.peer).raw();
+    s.node.connect<bank::teller>(proxy).send(bank::teller::ping1{});
+    EXPECT(s.next() == "ping");
+}
+
 void a_thread_reads_the_stream_of_a_c_servant(Stage &s)
 {
     static bank_teller_methods_t methods{};
@@ -678,6 +693,7 @@ int main(int argc, char **argv) // NOLINT(bugprone-exception-escape): an excepti
     RUN(a_poison_comes_after_the_tells_of_its_port);
     RUN(a_foreign_message_is_refused_or_counted);
     RUN(a_servant_replies_raises_and_restarts);
+    RUN(the_instance_of_a_one_way_call_lives_while_it_awaits);
     RUN(a_thread_reads_the_stream_of_a_c_servant);
     RUN(messages_cross_to_a_c_actor_and_back);
 }

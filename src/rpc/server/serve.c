@@ -117,7 +117,11 @@ static troupe_err_t servant_receive(troupe_actor_t *self, void *state,
     }
     troupe_err_t err = trp_servant_take(self, state, message);
     if (TRP_UNLIKELY(served->is_once) && instance->due_len == 0) {
-        troupe_stop(self);
+        if ((self->flags & TRP_CELL_HELD) != 0) { /* The poison waits for the handler's end. */
+            troupe_poison(self, troupe_self(self));
+        } else {
+            troupe_stop(self);
+        }
     }
     return err;
 }
