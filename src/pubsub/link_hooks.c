@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "base/bytes.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"

@@ -9,6 +9,7 @@
 #define TROUPE_ACTOR_API_SEND_H
 
 #include <troupe/ask.h>
+#include <troupe/object.h>
 
 #include "actor/api/mailbox.h"
 #include "actor/api/runtime.h"
@@ -59,6 +60,21 @@ static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *mess
         trp_route_far(d, trp_id_dispatcher(message->target), message);
     }
 }
+
+/* ---- objects that are sent with TROUPE_SIZE_OBJECT: any thread ------------------------------- */
+
+/* A body with a copy of the object, and with the encoded headers. ETYPE, EINVAL, ETOOBIG, EOVERLOAD, and the errors of
+ * the type's codec. */
+troupe_err_t trp_object_copy(trp_runtime_t *runtime, troupe_type_t type, const void *object,
+                             trp_view_t headers, trp_body_t **ret_body);
+
+/* The same on the sender's dispatcher. After an error, the message counts as made and dropped. */
+troupe_err_t trp_send_copy_object(trp_dispatcher_t *d, const trp_letter_spec_t *spec,
+                                  trp_view_t headers, trp_body_t **ret_body);
+
+/* Decodes the bytes of an object type, and keeps their headers. Replaces `*body` by the result, or by NULL after an
+ * error. */
+troupe_err_t trp_object_from_bytes(trp_runtime_t *runtime, trp_body_t **body);
 
 /* ---- flow control ---------------------------------------------------------------------------- */
 

@@ -7,7 +7,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"

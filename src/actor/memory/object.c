@@ -3,7 +3,7 @@
 
 /* Copies of objects, and objects without an encoding. */
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 
 #include "actor/runtime.h"
 #include "base/copy.h"

@@ -5,7 +5,7 @@
 
 #include <troupe/events.h>
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/api/types.h"
 #include "base/assert.h"
 #include "base/memory.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/flow/notice.h"
 #include "actor/threads/post.h"
 #include "base/assert.h"

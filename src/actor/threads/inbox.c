@@ -13,7 +13,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
@@ -745,10 +745,8 @@ static troupe_err_t inbox_wait_for_space(void *context, uint64_t deadline_ns)
 
 static troupe_err_t inbox_send_question(troupe_actor_t *self, uint64_t ask_id, void *context)
 {
-    trp_letter_spec_t *question = context;
-    question->sender = ask_id;
-    return trp_send_question(self->dispatcher, question,
-                             trp_ask_deadline(self->dispatcher, ask_id));
+    ((trp_letter_spec_t *)context)->sender = ask_id;
+    return trp_send_question(self->dispatcher, context, trp_ask_deadline(self->dispatcher, ask_id));
 }
 
 troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/threads/external_send.h"
 #include "base/memory.h"
 

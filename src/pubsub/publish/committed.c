@@ -3,7 +3,7 @@
 
 /* Publishes that wait for the commit of their entity. */
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/request.h"

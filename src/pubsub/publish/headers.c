@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/api/object.h"
 #include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "base/bytes.h"

@@ -5,7 +5,7 @@
 
 #include "pubsub/publish/publish.h"
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/memory.h"

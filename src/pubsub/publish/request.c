@@ -3,7 +3,7 @@
 
 #include "pubsub/publish/request.h"
 
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "actor/api/stats.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"

@@ -8,7 +8,7 @@
 #include <troupe/publish.h>
 
 #include "actor/api/mailbox.h"
-#include "actor/api/object.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
 #include "net/link/wire/trailer.h"
