@@ -52,7 +52,8 @@ class Stage(contextlib.ExitStack):
 
     def start(self, name, *command, **environment):
         with open(self.folder / f"{name}.log", "a") as log:
-            process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log, env=ENVIRONMENT | environment)
+            process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log,
+                                       env=ENVIRONMENT | environment)
         self.enter_context(process)
         self.callback(process.terminate)
         return process
@@ -112,8 +113,8 @@ def one_command_runs_a_shop_that_a_browser_buys_from():
         folder = write_version_2()  # So the next case need not compile it.
         for path in folder.glob("build/shop.db*"):
             path.unlink()
-        shop = stage.start("shop", folder / "run.sh", f"--shop.web=127.0.0.1:{web}", f"--admin.socket={stage.folder}/0.sock",
-                           TROUPE_NATS_ADDRESS=f"127.0.0.1:{nats}")
+        shop = stage.start("shop", folder / "run.sh", f"--shop.web=127.0.0.1:{web}",
+                           f"--admin.socket={stage.folder}/0.sock", TROUPE_NATS_ADDRESS=f"127.0.0.1:{nats}")
         wait(240, "the shop opens", lambda: "shop.open" in stage.log("shop") or shop.poll() is not None)
         with chromium() as browser:
             browser.resize(1200, 600)
@@ -121,7 +122,8 @@ def one_command_runs_a_shop_that_a_browser_buys_from():
             buy_in(browser)
             browser.screenshot(BUILD / "shop.png")
             assert browser.errors() == []
-        assert re.search(r"call.slow service=shop.carts method=checkout key=ann principal=ann duration_ms=\d{4}", stage.log("shop"))
+        assert re.search(r"call.slow service=shop.carts method=checkout key=ann principal=ann duration_ms=\d{4}",
+                         stage.log("shop"))
         assert '{"customer":"ann","number":1,' in stage.tool(0, "durable", "orders", "read")
         assert '"sku":"oolong"' in stage.tool(0, "entities", "shop.carts", "ann", "--show")
 
@@ -189,7 +191,8 @@ def a_deploy_and_its_roll_back_fail_no_request():
         charges = re.findall(r"(user\S+) pays (\d+)", stage.log("node?"))
         assert sorted(orders.items()) == sorted((bill, int(cents)) for bill, cents in charges)
         wait(90, "the books have each order once", lambda: cluster.books() == (len(orders), sum(orders.values())))
-        wait(90, "all orders are shipped", lambda: set(re.findall(r"shipped (\S+)", stage.log("warehouse"))) == set(orders))
+        wait(90, "all orders are shipped",
+             lambda: set(re.findall(r"shipped (\S+)", stage.log("warehouse"))) == set(orders))
         print(f"        {len(orders)} orders")
 
 
