@@ -523,7 +523,7 @@ struct Courier {
             },
             std::move(parcel));
     }
-    void on(context &self, Memo memo) const
+    void on(context &self, const Memo &memo) const
     {
         if (memo.name == "plugin") {
             spawn_in_plugin(self, self.ref_of(this));
