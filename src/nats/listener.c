@@ -11,6 +11,7 @@
 #include "base/address.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "nats/reserved.h"
 #include "nats/state.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener/peek_placement.h"

@@ -4,6 +4,7 @@
 /* CONNECT: who a client is. The actor is held while it waits, so that a client that closes at once loses nothing. */
 
 #include "base/memory.h"
+#include "nats/reserved.h"
 #include "nats/state.h"
 
 #define LOGIN_HASHES_MAX 2u /* At a time, so that strangers cannot fill the offload pool. */

@@ -4,8 +4,9 @@
 /* Moves the clients away from a node that stops, one after another. */
 
 #include "base/number.h"
-#include "nats/jetstream.h"
+#include "nats/jetstream/jetstream.h"
 #include "nats/listener.h"
+#include "nats/reserved.h"
 #include "nats/state.h"
 #include "net/gateway/output/writer.h"
 

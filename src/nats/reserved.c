@@ -3,6 +3,8 @@
 
 /* The reserved subjects troupe.call.SERVICE.METHOD and troupe.append.TOPIC. Those under `$JS.` go to jetstream.c. */
 
+#include "nats/reserved.h"
+
 #include <strings.h>
 
 #include <troupe/durable.h>
@@ -12,8 +14,8 @@
 #include "base/text.h"
 #include "contract/value.h"
 #include "durable/producer.h"
-#include "nats/jetstream.h"
-#include "nats/js_reply.h"
+#include "nats/jetstream/jetstream.h"
+#include "nats/jetstream/js_reply.h"
 #include "nats/state.h"
 #include "pubsub/publish/headers.h"
 #include "rpc/client/actor_call.h"

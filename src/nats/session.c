@@ -4,7 +4,8 @@
 /* A client's actor. It runs the client's operations in order. */
 
 #include "base/memory.h"
-#include "nats/jetstream.h"
+#include "nats/jetstream/jetstream.h"
+#include "nats/reserved.h"
 #include "nats/state.h"
 #include "net/gateway/session_origin.h"
 

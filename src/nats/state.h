@@ -289,16 +289,6 @@ const char *trp_nats_status_of(troupe_err_t error);
 void trp_nats_answer(trp_nats_client_t *client, trp_view_t reply, troupe_err_t error,
                      const char *text, trp_view_t body);
 
-/* reserved.c */
-bool trp_nats_publish_reserved(trp_nats_client_t *client, const trp_nats_message_t *message);
-bool trp_nats_targets_are_busy(const trp_nats_client_t *client);
-/* Fails the calls and streams that the user may no longer make. Some may not have been sent yet. */
-void trp_nats_targets_review(trp_nats_client_t *client);
-/* Cancels the calls that only the ended subscription would have heard. With NULL, cancels all calls. */
-void trp_nats_targets_cancel(trp_nats_client_t *client, const trp_nats_subscription_t *ended);
-void trp_nats_targets_fini(trp_nats_client_t *client);
-void trp_nats_services_fini(trp_nats_t *nats);
-
 /* session.c. The args are a pointer to the trp_nats_t. */
 extern const troupe_behavior_t trp_nats_session_behavior;
 

@@ -4,7 +4,7 @@
 /* What NATS clients send: an operation is whole only with its last byte, and headers survive the way out and in. */
 
 #include "base/assert.h"
-#include "nats/js_request.h"
+#include "nats/jetstream/js_request.h"
 #include "pubsub/subscribe/pattern.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

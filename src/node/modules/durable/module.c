@@ -24,7 +24,7 @@ typedef struct durable_sub {
     trp_admin_session_t *session;
     const trp_admin_request_t *request;
     uint32_t taken;
-    troupe_err_t error; /* Of the connection. */
+    troupe_err_t error; /* The connection's error. */
 } durable_sub_t;
 
 /* Names the problem of this node's store, if it has one. */

@@ -3,7 +3,7 @@
 
 /* Reads JetStream's requests. A setting that Troupe cannot honor is refused, and never ignored. */
 
-#include "nats/js_request.h"
+#include "nats/jetstream/js_request.h"
 
 #include <inttypes.h>
 

@@ -5,8 +5,8 @@
  *
  * Thread rule: in a callback of the client's actor. */
 
-#ifndef TROUPE_NATS_JETSTREAM_H
-#define TROUPE_NATS_JETSTREAM_H
+#ifndef TROUPE_NATS_JETSTREAM_JETSTREAM_H
+#define TROUPE_NATS_JETSTREAM_JETSTREAM_H
 
 #include "nats/state.h"
 

@@ -9,12 +9,12 @@
  * The topic holds the leases, and each delivery's reply subject names its lease. So the session remembers no entry, and
  * a client can acknowledge through any connection. */
 
-#include "nats/jetstream.h"
+#include "nats/jetstream/jetstream.h"
 
 #include "base/memory.h"
 #include "base/text.h"
 #include "durable/client.h"
-#include "nats/js_reply.h"
+#include "nats/jetstream/js_reply.h"
 
 /* The bounds of one connection. Not all consumers can have pulls, so a request that waits for room always gets it. */
 #define JETSTREAM_CONSUMERS_MAX 128u

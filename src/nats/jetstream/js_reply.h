@@ -5,10 +5,10 @@
  *
  * Thread rule: in a callback of the client's actor. */
 
-#ifndef TROUPE_NATS_JS_REPLY_H
-#define TROUPE_NATS_JS_REPLY_H
+#ifndef TROUPE_NATS_JETSTREAM_JS_REPLY_H
+#define TROUPE_NATS_JETSTREAM_JS_REPLY_H
 
-#include "nats/js_request.h"
+#include "nats/jetstream/js_request.h"
 #include "nats/state.h"
 
 /* Replies with JetStream's error object, and with the headers of trp_nats_answer. `text` may be NULL or empty. */

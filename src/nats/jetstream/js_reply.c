@@ -3,7 +3,7 @@
 
 /* JetStream's replies, statuses and deliveries. */
 
-#include "nats/js_reply.h"
+#include "nats/jetstream/js_reply.h"
 
 #include <inttypes.h>
 

@@ -6,8 +6,8 @@
  *
  * Thread rule: pure functions. */
 
-#ifndef TROUPE_NATS_JS_REQUEST_H
-#define TROUPE_NATS_JS_REQUEST_H
+#ifndef TROUPE_NATS_JETSTREAM_JS_REQUEST_H
+#define TROUPE_NATS_JETSTREAM_JS_REQUEST_H
 
 #include "durable/wire.h"
 #include "nats/protocol.h"
