@@ -21,7 +21,8 @@ CASES = {
     "trip": ("trip 1 5000", "ns for the round trip of a request, p50"),
     "connect": ("connect 11 4000", "ns of processor time to connect and subscribe 11 times"),
     "idle": ("idle 1 10000", "bytes for each of 10,000 idle clients"),
-    "pull": ("100 200000", "entries a second for a pull consumer, 100 at a time"),
+    # With smaller batches, libnats itself limits the rate for both servers.
+    "pull": ("500 200000", "entries a second for a pull consumer, 500 at a time"),
 }
 
 

@@ -240,7 +240,10 @@ static troupe_err_t consumer_settle(trp_durable_topic_t *topic, trp_cursor_t *cu
         err = consumer_settle_one(topic, cursor, &settlement);
     }
     trp_window_compact(&cursor->window);
-    return err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    err = err == TROUPE_OK ? trp_cursor_serve(topic, cursor) : err;
+    /* A PULL will follow, and need not wait for the store a second time. */
+    return err == TROUPE_OK && frame->op == TRP_DURABLE_SETTLE_MANY ? trp_cursor_fill(topic, cursor)
+                                                                    : err;
 }
 
 /* Keeps the options. The generation is above that of all answers so far, also those of a deleted consumer. */

@@ -277,7 +277,7 @@ static troupe_err_t cursor_read(trp_durable_topic_t *topic, trp_cursor_t *cursor
     return trp_journal_read_partly(topic->self, &query, cursor_take_page, (void *)cursor->id);
 }
 
-static troupe_err_t cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
+troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor)
 {
     uint64_t len = 0;
     const uint64_t first = cursor->reading == 0 ? cursor_plan_read(topic, cursor, &len) : 0;
@@ -433,6 +433,16 @@ uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_
            (is_pulled ? 0 : timeout_ns / TRP_DURABLE_BATCH_PART);
 }
 
+/* How many more entries the window lets workers take. */
+static uint64_t cursor_free_len(const trp_window_t *window, uint64_t now)
+{
+    uint64_t len = window->options.len;
+    TRP_WINDOW_FOREACH (slot, window) {
+        len -= len > 0 && !cursor_is_due(slot, now);
+    }
+    return len;
+}
+
 /* Writes the answer with the entries that are due, up to one that is not loaded. An entry that has failed goes alone, so
  * that it cannot take others with it if it crashes its worker. Pulls are exempt, since their batches are merged. */
 static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t *cursor,
@@ -446,7 +456,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, trp_cursor_t 
         .id = trp_durable_lease_id(waiter->worker, waiter->serial),
         .seq = trp_max(window->generation, troupe_entity_epoch(topic->self)),
         .len = topic->entries.last,
-        .window = window->options.len,
+        .window = waiter->is_pull ? cursor_free_len(window, now) : 0,
         .ack_timeout_ms = window->options.ack_timeout_ms};
     trp_window_slot_t *last = NULL;
     uint64_t len = 0;
@@ -505,7 +515,7 @@ static troupe_err_t cursor_serve_waiters(trp_durable_topic_t *topic, trp_cursor_
     const uint64_t now = troupe_now(topic->self);
     uint64_t len = 1; /* Once one worker gets nothing, so do the rest. */
     uint64_t until_ns = UINT64_MAX;
-    troupe_err_t err = cursor_fill(topic, cursor);
+    troupe_err_t err = trp_cursor_fill(topic, cursor);
     TRP_LIST_FOREACH_SAFE (link, &cursor->waiters) {
         trp_cursor_waiter_t *waiter = TRP_WAITER_OF(link);
         if (len == 0 && now < cursor->waits_until_ns) {

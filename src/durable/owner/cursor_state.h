@@ -65,6 +65,8 @@ uint64_t trp_cursor_deadline(const trp_durable_topic_t *topic, const trp_cursor_
 troupe_err_t trp_cursor_serve(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* The number of unfinished entries. */
 uint64_t trp_cursor_lag(const trp_durable_topic_t *topic, const trp_cursor_t *cursor);
+/* Starts to read the entries that are delivered next, unless they are in memory. */
+troupe_err_t trp_cursor_fill(trp_durable_topic_t *topic, trp_cursor_t *cursor);
 /* Marks a held entry as kept. If memory is short, drops the copy, so that kept entries can fill the whole window. */
 void trp_cursor_keep(trp_cursor_t *cursor, trp_window_slot_t *slot);
 /* Takes the entry from its worker without a failure. It is due at once. */

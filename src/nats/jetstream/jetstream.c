@@ -27,9 +27,8 @@
 #define JETSTREAM_HEARTBEAT_MIN_MS 100u
 #define JETSTREAM_CALL_NS (10 * TRP_NS_PER_S)
 #define JETSTREAM_SETTLE_NS (60 * TRP_NS_PER_S)
-/* Plain acknowledgements share a commit. They wait for this time, or until they fill this part of the window. */
-#define JETSTREAM_GATHER_NS (5 * TRP_NS_PER_MS)
-#define JETSTREAM_GATHER_PART 2u
+/* Plain acknowledgements share a commit. They wait this long, or until they outnumber the window's free places. */
+#define JETSTREAM_GATHER_NS (20 * TRP_NS_PER_MS)
 
 #define JETSTREAM_TIMEOUT "408 Request Timeout"
 #define JETSTREAM_CROWDED "409 Exceeded MaxWaiting"
@@ -70,7 +69,7 @@ typedef struct jetstream_consumer {
     trp_alarm_t alarm;
     uint64_t alarm_ns;
     uint64_t retry_ns;  /* No PULL is sent before this time. */
-    uint64_t window;    /* From the last answer; 0: unknown. */
+    uint64_t free_len;  /* An estimate of the window's free places. Each answer renews it. */
     bool is_commanding; /* The first command is in flight. */
     bool is_pulling;    /* A PULL is in flight. */
     bool is_long_poll;  /* That PULL waits for new entries. */
@@ -262,10 +261,11 @@ static void jetstream_run_commands(jetstream_consumer_t *consumer)
             trp_nats_resume(consumer->client);
             continue;
         }
-        if (now < command->due_ns) {
+        if (now < command->due_ns && (command->was_sent || command->len <= consumer->free_len)) {
             jetstream_wake_at(consumer, command->due_ns);
         } else if (jetstream_send_command(consumer, command, jetstream_on_commanded)) {
             consumer->is_commanding = true;
+            consumer->free_len += command->settlements.size > 0 ? command->len : 0;
         } else {
             command->due_ns = jetstream_plan_retry(consumer);
         }
@@ -284,6 +284,9 @@ static jetstream_command_t *jetstream_queue(jetstream_consumer_t *consumer,
                                        : COMMAND_OF(trp_list_last(&consumer->commands));
     if (is_call || command == NULL || command->frame.op != frame->op || command->was_sent ||
         command->len == TRP_DURABLE_BATCH_LEN) {
+        if (command != NULL && !command->was_sent) {
+            command->due_ns = 0; /* It can gather no more. */
+        }
         command = trp_alloc(sizeof(*command));
         if (command == NULL) {
             return NULL;
@@ -318,8 +321,7 @@ static bool jetstream_settle(jetstream_consumer_t *consumer,
         trp_buf_clear(&command->replies); /* The lost acknowledgement must not be confirmed. */
         return false;
     }
-    if (reply.size > 0 || settlement->verdict != TROUPE_LEASE_DONE ||
-        command->len >= consumer->window / JETSTREAM_GATHER_PART) {
+    if (reply.size > 0 || settlement->verdict != TROUPE_LEASE_DONE) {
         command->due_ns = 0;
     }
     return true;
@@ -411,8 +413,9 @@ static void jetstream_take_entries(jetstream_consumer_t *consumer,
                                    const trp_durable_frame_t *answer)
 {
     trp_view_t items = answer->items;
-    consumer->window = answer->window;
+    consumer->free_len = answer->window;
     for (trp_durable_entry_t entry; trp_durable_take_entry(&items, &entry);) {
+        consumer->free_len -= consumer->free_len > 0;
         if (!jetstream_deliver(consumer, answer,
                                &entry)) { /* Without memory, its lease times out. */
             const trp_durable_settlement_t back = {
