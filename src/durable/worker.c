@@ -11,7 +11,6 @@
 
 #include <troupe/timer.h>
 
-#include "actor/api/handler.h"
 #include "actor/api/send.h"
 #include "base/cancel.h"
 #include "base/clock.h"

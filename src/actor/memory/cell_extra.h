@@ -13,7 +13,7 @@
 
 #include <troupe/actor.h>
 
-#include "actor/api/handler.h"
+#include "actor/api/actor.h"
 #include "actor/behavior/shedding.h"
 #include "actor/lifecycle/names.h"
 #include "actor/scheduler/dispatcher.h"

@@ -3,7 +3,6 @@
 
 #include "entity/lane/instance.h"
 
-#include "actor/api/handler.h"
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "entity/mail/router.h"

@@ -3,7 +3,6 @@
 
 #include "entity/lane/move.h"
 
-#include "actor/api/handler.h"
 #include "base/number.h"
 #include "entity/kind.h"
 #include "entity/lane/instance.h"

@@ -3,7 +3,6 @@
 
 #include "entity/state/timers.h"
 
-#include "actor/api/handler.h"
 #include "base/array.h"
 #include "base/memory.h"
 #include "base/number.h"
