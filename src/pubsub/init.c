@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The node's pub/sub: its making, its shards, its members. */
+/* Creates and destroys a node's pub/sub, and passes membership changes to it. */
 
 #include "pubsub/pubsub.h"
 

@@ -63,8 +63,8 @@ static void pubsub_hooks_keep(void *context, uint32_t topic)
     trp_directory_keep(&pubsub->directory, topic);
 }
 
-/* The dispatcher that sees to a topic's groups: always the same, so that what comes through it keeps its
- * order, and nobody else's, since all that get a frame look at all of it. Not the system's. */
+/* The dispatcher that routes a topic's remote jobs. Several dispatchers read each frame, so exactly one must do it.
+ * It is always the same user dispatcher, which keeps the jobs in order. */
 static uint32_t pubsub_hooks_group_index(const trp_pubsub_t *pubsub, uint32_t topic)
 {
     uint32_t len = trp_runtime_system_index(pubsub->runtime);
@@ -98,7 +98,7 @@ static void pubsub_hooks_mask(void *context, uint32_t topic, uint32_t group, uin
 
 /* ---- in, on each dispatcher that must see it -------------------------------------------------- */
 
-/* Whether this node has nobody at all for a plain publish: only then is it dropped, once. */
+/* Whether a plain publish has no subscriber on this node. Only then does it count as dropped, once. */
 static bool pubsub_hooks_is_unwanted(trp_pubsub_t *pubsub, uint32_t topic)
 {
     trp_mask_t *mask = trp_dispatcher_masks_at(&pubsub->directory.masks, topic);
@@ -109,7 +109,7 @@ static bool pubsub_hooks_is_unwanted(trp_pubsub_t *pubsub, uint32_t topic)
     return any == 0;
 }
 
-/* Counts it as made here for nobody. */
+/* Counts the publish as made here, and as dropped. */
 static void pubsub_hooks_drop(trp_dispatcher_t *d, const trp_link_topic_in_t *in,
                               troupe_drop_t reason)
 {
@@ -125,7 +125,7 @@ static void pubsub_hooks_drop(trp_dispatcher_t *d, const trp_link_topic_in_t *in
     }
 }
 
-/* Whether this dispatcher has somebody for it, or chooses who gets it. */
+/* Whether this dispatcher has a subscriber for the publish, or routes it to a group. */
 static bool pubsub_hooks_is_for(const trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in)
 {
     uint32_t index = shard->d->index;
@@ -138,8 +138,8 @@ static bool pubsub_hooks_is_for(const trp_pubsub_shard_t *shard, const trp_link_
             1) != 0;
 }
 
-/* What is wrong with the publish all dispatchers find, and the first counts it. Memory may be short on one alone. True: it is
- * accounted for. */
+/* All dispatchers find the same fault in a publish, so only the first counts it. A lack of memory is counted where
+ * it occurs. True: the publish is accounted for. */
 static bool pubsub_hooks_refuse(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
                                 troupe_drop_t reason)
 {
@@ -191,7 +191,7 @@ static bool pubsub_hooks_expand_plain(trp_pubsub_shard_t *shard, const trp_link_
     return false;
 }
 
-/* The words of a publish that is more than plain. */
+/* Builds the routing words of a publish that is confirmed, or goes to a group. */
 static void pubsub_hooks_words(const trp_link_topic_in_t *in, trp_routing_words_t *ret_words)
 {
     uint64_t token = in->has_token ? in->token : 0;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The room's hooks in the link.
+/* The hooks that pub/sub registers with the link.
  *
  * Thread rule: before the link's start. */
 

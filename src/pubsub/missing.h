@@ -42,7 +42,7 @@ trp_missing_kind_t trp_missing_kind(trp_missing_t *missing, uint64_t uid);
 
 /* Adds a member to the report, once. */
 void trp_missing_name(troupe_publish_report_t *report, uint64_t uid);
-/* Adds all that are missing, the unlinked ones first. Returns whether there is such a one. */
+/* Adds all missing members to the report, the unlinked ones first. Returns whether any is unlinked. */
 bool trp_missing_name_all(trp_missing_t *missing, troupe_publish_report_t *report);
 
 #endif

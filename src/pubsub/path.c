@@ -11,7 +11,7 @@
 #include "pubsub/publish/group.h"
 #include "pubsub/publish/publish.h"
 
-/* A call, whatever it is. */
+/* The arguments of troupe_send or troupe_send_all. */
 typedef struct path_send {
     trp_view_t body;
     troupe_type_t type;
@@ -21,7 +21,7 @@ typedef struct path_send {
     bool exclude_self; /* With is_all. */
 } path_send_t;
 
-/* By a key: the one of `len` other nodes, or this one (0) if it may be. */
+/* Chooses by key among `len` other nodes and, if it is a candidate, this node (0). */
 static uint64_t path_choose_hash(const trp_pubsub_shard_t *shard, const path_send_t *send,
                                  const uint64_t *nodes, uint32_t len, bool is_here)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The room's face to the composition root: one per node.
+/* The interface between the node and its pub/sub.
  *
  *     dispatchers: shard = route cache + subscriptions      (publish: straight to the subscribers' shards)
  *     system dispatcher: mediator = directory + registry + acknowledgements
@@ -46,15 +46,14 @@ void trp_pubsub_destroy(trp_pubsub_t **pubsub_p);
 
 /* ---- members: any thread, after the runtime's start ------------------------------------------- */
 
-/* A member that keeps a mediator. Telling twice is telling once. */
+/* A member with pub/sub is up. Idempotent. */
 void trp_pubsub_node_up(trp_pubsub_t *pubsub, uint64_t uid);
-/* It is gone for good, and what it had registered with it. */
+/* A member was removed. Its subscriptions go with it. */
 void trp_pubsub_node_gone(trp_pubsub_t *pubsub, uint64_t uid);
 void trp_pubsub_node_reachable(trp_pubsub_t *pubsub, uint64_t uid, bool is_reachable);
 /* This node has long had no link to the member, or has one again. */
 void trp_pubsub_node_link(trp_pubsub_t *pubsub, uint64_t uid, trp_missing_kind_t kind);
-/* Whether the registries of all reachable members were taken in once: what a node that joins waits
- * for. */
+/* Whether the subscriptions of all reachable members have arrived once. A joining node waits for that. */
 bool trp_pubsub_is_synced(trp_pubsub_t *pubsub);
 
 /* Tells the other members that this node subscribes to nothing any more. Returns whether all that can be reached have

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A shard: what pub/sub keeps on one dispatcher; and what it keeps once a node.
+/* The state of pub/sub: a *shard* for each dispatcher, and one part for the whole node.
  *
  * Thread rule: a shard belongs to its dispatcher; trp_pubsub_t's own fields are immutable after the
  * start or say otherwise. */
@@ -31,7 +31,7 @@ struct trp_pubsub {
     trp_link_t *link;
     trp_intern_t names;
     trp_directory_t directory;
-    trp_mediator_t *mediator;           /* The system dispatcher's alone. */
+    trp_mediator_t *mediator;           /* Only for the system dispatcher. */
     trp_history_owner_t *history_owner; /* Borrowed; set before the start. */
     trp_missing_t missing;
     _Atomic bool is_synced;
@@ -40,8 +40,8 @@ struct trp_pubsub {
     troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */
 };
 
-/* The markers that a flush waits for (subscribe/flush.h). A count is negative while markers are ahead of the news
- * that they are due. */
+/* The markers that a flush waits for (subscribe/flush.h). A count is negative if markers arrive before their
+ * announcement. */
 typedef struct trp_flush {
     int64_t nodes;
     int64_t markers;
@@ -51,13 +51,13 @@ typedef struct trp_flush {
 /* An acknowledgement that is in flight to an actor of this shard. */
 typedef struct trp_op {
     trp_alarm_t alarm; /* A group's new member has been pending for long, or a drain ends. */
-    trp_flush_t flush; /* Of a drain. */
+    trp_flush_t flush; /* Used by a drain. */
     uint64_t token;
     uint64_t actor;
     uint64_t reply_to; /* The actor, or an ask of it. */
     uint64_t tag;
     troupe_topic_t topic;
-    trp_subscription_t *subscription; /* To turn active, or to drain; NULL: none, or it is gone. */
+    trp_subscription_t *subscription; /* The subscription to activate or drain, or NULL. */
     uint32_t answer;                  /* troupe_pubsub_answer_t */
     bool is_silent;                   /* The actor wants no message. */
 } trp_op_t;

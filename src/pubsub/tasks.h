@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the room's parts post to each other's dispatchers, and the tasks that take it.
+/* The tasks that the parts of pub/sub post to each other's dispatchers, and their payloads.
  *
  *     shard --place--> mediator --changed--> shards that use the topic --applied--> mediator
  *     shard <--acked-- mediator            shard --answered--> shard of the publisher
@@ -22,7 +22,7 @@ typedef struct trp_place_message {
     const trp_atom_t *group;
     uint64_t token; /* Not 0: to be acknowledged to the shard. */
     uint32_t weight;
-    uint32_t timeout_ms; /* Of a cluster-wide acknowledgement. */
+    uint32_t timeout_ms; /* For a cluster-wide acknowledgement. */
     uint32_t cache;
     bool is_cluster;
     bool is_busy;
@@ -75,10 +75,10 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* The answer to a part of a confirmed publish. */
 typedef struct trp_confirm_answer {
-    uint64_t node;     /* Who answers; 0: this node. */
+    uint64_t node;     /* The answering node; 0: this node. */
     uint64_t next;     /* Not 0: another node owes an answer now, for it was passed on there. */
     uint64_t declined; /* Not 0: the key of a group of which that node has no member left. */
-    uint32_t key;      /* Of the confirm: dispatcher << 24 | number. */
+    uint32_t key;      /* Names the publish: dispatcher << 24 | number. */
     uint32_t taken;    /* Subscribers that took it. */
     uint32_t missed;   /* Subscribers that did not, which is counted there. */
     uint32_t parts;    /* Answers that this node gives in all. */

@@ -30,7 +30,7 @@ void troupe_topic_close(troupe_node_t *node, troupe_topic_t *topic)
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (pubsub != NULL && topic != NULL && topic->generation != 0) {
         troupe_err_t err = trp_directory_close(&pubsub->directory, *topic);
-        (void)err; /* One that is closed already stays closed. */
+        (void)err; /* Closing twice is harmless. */
         memset(topic, 0, sizeof(*topic));
     }
 }

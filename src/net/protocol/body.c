@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Bodies of the three codecs, and messages of contracts. */
+/* Decodes the bodies of the three codecs, and the messages of contracts. */
 
 #include "net/protocol/body.h"
 
@@ -33,9 +33,8 @@ static bool body_make_room(trp_message_room_t **room)
     return true;
 }
 
-/* Reads the handler's message. The room is made if there is none; what is read lies in it and in the
- * body until body_forget_message, and so does the trouble's text. EPROTOCOL: the trouble says why;
- * ENOMEM. */
+/* Decodes the handler's message into the scratch arena, which is created on first use. The message and an error's
+ * text stay valid until body_forget_message. EPROTOCOL: `trouble` has the reason; ENOMEM. */
 static troupe_err_t body_read_message(const troupe_handler_t *handler, trp_view_t body,
                                       trp_message_room_t **room, trp_trouble_t *ret_trouble,
                                       const void **ret_message)
@@ -48,7 +47,8 @@ static troupe_err_t body_read_message(const troupe_handler_t *handler, trp_view_
     troupe_problem_t *problem = &(*room)->problem;
     troupe_err_t err = troupe_memory_take(memory, handler->layout->size, &message);
     if (err != TROUPE_OK) {
-        return TROUPE_ENOMEM; /* The struct itself is as large as the program has it. */
+        /* The program chooses the struct's size, so the client is not at fault. */
+        return TROUPE_ENOMEM;
     }
     if (handler->codec == TROUPE_CODEC_JSON) {
         err = troupe_layout_unpack_json(handler->layout, (const char *)body.data, body.size, memory,
@@ -65,7 +65,7 @@ static troupe_err_t body_read_message(const troupe_handler_t *handler, trp_view_
     return err;
 }
 
-/* Frees what was allocated beyond the room. NULL is allowed. */
+/* Frees the memory that did not fit into the arena's first block. NULL is allowed. */
 static void body_forget_message(trp_message_room_t *room)
 {
     if (room != NULL) {
@@ -75,7 +75,7 @@ static void body_forget_message(trp_message_room_t *room)
 
 /* ---- by codec -------------------------------------------------------------------------------- */
 
-/* If the key is a member the tree is there already. */
+/* If the key is a JSON member, finding the handler has parsed the body already. */
 static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
 {
     const troupe_protocol_t *protocol = run->in.protocol;

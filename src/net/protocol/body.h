@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Decodes and checks the body of a frame, by its handler's codec and shape. Thread rule: the
- * run's. */
+/* Decodes and checks a frame's body by its handler's codec and shape. Thread rule: the dispatching thread. */
 
 #ifndef TROUPE_PROTOCOL_BODY_H
 #define TROUPE_PROTOCOL_BODY_H

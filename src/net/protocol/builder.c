@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Making a protocol: what is added to it, one by one. */
+/* Creates a protocol, and adds handlers and middleware to it. */
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -27,7 +27,7 @@ static bool builder_options_check_key(const troupe_protocol_options_t *options)
            options->key_size == 4;
 }
 
-/* It is written into frames as it is. */
+/* The member's name is written into frames without escaping. */
 static bool builder_options_check_member(const char *member)
 {
     size_t size = strlen(member);
@@ -60,7 +60,7 @@ static bool builder_options_check(const troupe_protocol_options_t *options)
            builder_options_check_policy(options, options->on_failed);
 }
 
-/* Checks them, and fills the defaults in. EINVAL. */
+/* Validates the options, and fills in their defaults. EINVAL. */
 static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
                                          troupe_protocol_options_t *ret_options)
 {
@@ -82,7 +82,7 @@ static troupe_policy_t builder_options_policy(troupe_policy_t policy, troupe_pol
     return policy != TROUPE_POLICY_DEFAULT ? policy : fallback;
 }
 
-/* What is done about each outcome. */
+/* Sets the policy for each outcome. */
 static void builder_options_policies(const troupe_protocol_options_t *options,
                                      troupe_policy_t ret_policies[TROUPE_OUTCOME_LEN])
 {
@@ -163,7 +163,7 @@ const char *troupe_protocol_problem(const troupe_protocol_t *protocol)
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 
-/* Whether it is the same within a JSON string. */
+/* Whether the text needs no escaping in a JSON string. */
 static bool builder_is_plain(const char *name)
 {
     for (; *name != '\0'; name++) {
@@ -227,7 +227,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol,
     return NULL;
 }
 
-/* What is wrong with a handler by itself; NULL: nothing. */
+/* Validates one handler apart from the others. Returns the problem, or NULL. */
 static const char *builder_check_handler(const troupe_protocol_t *protocol,
                                          const troupe_handler_t *handler)
 {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Building a protocol: the flat tables. */
+/* Compiles a protocol's handlers and middleware into flat tables. */
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 #include "base/memory.h"
 #include "net/protocol/protocol.h"
 
-/* What stands in for the handler of frames that have none. */
+/* A placeholder for frames that match no handler. */
 static const troupe_handler_t nobody = {.size = sizeof(troupe_handler_t), .name = NULL};
 
 /* ---- keys ------------------------------------------------------------------------------------ */
@@ -34,7 +34,7 @@ static troupe_err_t compile_numbers(troupe_protocol_t *protocol)
     return err;
 }
 
-/* Names are unique also where they are for logs only. */
+/* Handlers need unique names, even if frames select them by number. */
 static troupe_err_t compile_names(troupe_protocol_t *protocol)
 {
     troupe_err_t err = trp_key_names_init(&protocol->names, protocol->len);

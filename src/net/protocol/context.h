@@ -9,7 +9,7 @@
 #include "base/attr.h"
 #include "net/protocol/protocol.h"
 
-/* Where and when: what a dispatch takes from the actor that it runs in. */
+/* The values that a dispatch takes from its actor. */
 typedef struct trp_run_site {
     troupe_actor_t *self; /* NULL in tests that neither answer nor close. */
     uint32_t dispatcher;
@@ -17,16 +17,16 @@ typedef struct trp_run_site {
 } trp_run_site_t;
 
 typedef struct trp_run {
-    troupe_incoming_t in; /* What the program sees. */
+    troupe_incoming_t in; /* The public part. */
     const trp_protocol_row_t *row;
     trp_run_site_t site;
-    uint32_t number;        /* Of MEMBER_NUMBER. */
-    trp_trouble_t trouble;  /* Of a malformed frame. */
+    uint32_t number;        /* The key, with MEMBER_NUMBER. */
+    trp_trouble_t trouble;  /* Why the frame is malformed. */
     struct cJSON *json;     /* Owned. */
-    trp_scratch_t *scratch; /* Taken; NULL: not needed so far. */
+    trp_scratch_t *scratch; /* From the pool; NULL until it is needed. */
 } trp_run_t;
 
-/* What the program was given is the run's first part. */
+/* The public struct is the run's first member. */
 static inline trp_run_t *trp_run_of(troupe_incoming_t *in)
 {
     return TRP_CONTAINER_OF(in, trp_run_t, in);

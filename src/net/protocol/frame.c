@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Frames with keys before their bodies, and with keys in them. */
+/* Writes frames. The key precedes the body, or is a member of it. */
 
 #include "net/protocol/frame.h"
 
@@ -30,7 +30,7 @@ static trp_view_t frame_trim(trp_view_t text)
 
 /* ---- keys that are members ------------------------------------------------------------------- */
 
-/* The opening bracket and the key's member; names need no escaping, they were looked at. */
+/* Writes the opening brace and the key's member. The builder has checked that names need no escaping. */
 static troupe_err_t frame_put_member(const troupe_protocol_t *protocol, troupe_key_t key,
                                      trp_buf_t *out)
 {
@@ -60,7 +60,7 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
     return err == TROUPE_OK ? trp_buf_append_u8(out, '}') : err;
 }
 
-/* A member with a text, behind others. */
+/* Appends a comma and a string member. */
 static troupe_err_t frame_put_text(trp_buf_t *out, const char *name, trp_view_t text)
 {
     troupe_err_t err = trp_buf_append_format(out, ",\"%s\":", name);

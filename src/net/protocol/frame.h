@@ -9,12 +9,12 @@
 #include "base/buf.h"
 #include "net/protocol/protocol.h"
 
-/* Both append to `out`, for a key that the protocol can say. ETOOBIG, ENOMEM; EINVAL: keys are
- * members, and the body is no object. */
+/* Both append to `out`. The key must fit the protocol's key format. ETOOBIG, ENOMEM; EINVAL: keys are members, and
+ * the body is not an object. */
 troupe_err_t trp_frame_put(const troupe_protocol_t *protocol, troupe_key_t key, trp_view_t body,
                            trp_buf_t *out);
 
-/* An error about a frame with that key, as it came; of MEMBER_NUMBER a uint32_t in memory. */
+/* Writes an error that quotes the offending frame's key. With MEMBER_NUMBER, the key is a native uint32_t. */
 troupe_err_t trp_frame_put_error(const troupe_protocol_t *protocol, uint32_t code, trp_view_t about,
                                  trp_view_t text, trp_buf_t *out);
 

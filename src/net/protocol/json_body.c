@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Decoding and looking at JSON. */
+/* Decodes and validates JSON. */
 
 #include "net/protocol/json_body.h"
 
@@ -16,14 +16,14 @@
 #include "base/memory.h"
 #include "base/utf8.h"
 
-/* From here on a double does not know its neighbours. */
+/* From 2^53 on, a double cannot represent every integer. */
 #define JSON_INTEGER_MAX 9007199254740992.0
 
 /* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
 
 typedef struct json_scan {
     trp_json_reader_t json;
-    uint32_t values; /* Values that may still come. */
+    uint32_t values; /* How many more values are allowed. */
     trp_trouble_t *trouble;
 } json_scan_t;
 
@@ -80,7 +80,7 @@ static bool json_scan_name(json_scan_t *scan)
            (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
 }
 
-/* Behind the opening bracket. */
+/* The opening bracket has been read. */
 static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
 {
     if (trp_json_take(&scan->json, close)) {

@@ -13,10 +13,9 @@
 
 struct cJSON;
 
-/* Whether a text is one JSON value as RFC 8259 has it, within limits; if not, the trouble says why.
- * cJSON alone would take memory for as many values as the text has (64 bytes for two bytes of it),
- * recurse a thousand levels deep, let numbers such as 01 and anything behind the value pass, cut
- * strings at a \u0000, and answer a lack of memory as it does bad text. */
+/* Whether the text is one JSON value (RFC 8259) within the limits. If not, `trouble` has the reason. cJSON alone is
+ * not safe for a client's input. It allocates 64 bytes for each value, recurses a thousand levels deep, accepts 01
+ * and trailing text, and cuts strings at \u0000. It also reports a failed allocation as a syntax error. */
 bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble);
 
 /* EPROTOCOL: the trouble says why; ENOMEM. The caller frees the value with trp_json_free. */
@@ -30,7 +29,7 @@ bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *j
 
 /* ---- keys that are members ------------------------------------------------------------------- */
 
-/* The text of that member; false: it has none, or another kind. */
+/* Finds a string member. False: the member is missing, or is not a string. */
 bool trp_json_member_text(const struct cJSON *json, const char *member, trp_view_t *ret_text);
 bool trp_json_member_number(const struct cJSON *json, const char *member, uint32_t *ret_number);
 

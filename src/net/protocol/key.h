@@ -10,11 +10,11 @@
 
 #define TRP_KEY_SIZE_MAX (1u + TROUPE_KEY_NAME_SIZE_MAX)
 
-/* Finds the row that a frame is for: writes the run's row (nobody's, if it is for none), key and
- * body. HANDLED: there is one; else UNKNOWN or MALFORMED, or FAILED with the run's error. */
+/* Finds the frame's handler, and sets the run's row, key and body. A frame without a handler gets the placeholder's
+ * row. Returns HANDLED, UNKNOWN, MALFORMED, or FAILED with the run's error set. */
 troupe_outcome_t trp_key_find(trp_run_t *run);
 
-/* Writes a key that is no member, and that the protocol can say; returns its size. */
+/* Writes a key that precedes the body, and returns its size. The key must fit the protocol's key format. */
 size_t trp_key_put(const troupe_protocol_t *protocol, troupe_key_t key,
                    uint8_t ret_data[TRP_KEY_SIZE_MAX]);
 

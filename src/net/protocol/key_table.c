@@ -8,7 +8,7 @@
 #include "base/memory.h"
 #include "net/protocol/limits.h"
 
-/* Any number does: what is in the table is no peer's choice. */
+/* The seed need not be secret, because no peer chooses the table's keys. */
 #define KEY_TABLE_SEED 0x9e3779b97f4a7c15u
 
 /* ---- numbers --------------------------------------------------------------------------------- */
@@ -46,7 +46,7 @@ void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t r
 
 /* ---- names ----------------------------------------------------------------------------------- */
 
-/* With the hash at hand, most names that are not there are told without comparing them. */
+/* The stored hash rejects most unknown names without a comparison. */
 typedef struct key_table_name {
     uint32_t place; /* Row + 1; 0: free. */
     uint32_t hash;

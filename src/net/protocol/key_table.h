@@ -31,7 +31,7 @@ static inline bool trp_key_slot_matches(const void *slot, const void *number)
     return ((const trp_key_slot_t *)slot)->number == *(const uint32_t *)number;
 }
 
-/* Of both tables, zeroed memory is an empty one. */
+/* For both tables, zeroed memory is an empty table. */
 typedef struct trp_key_numbers {
     uint32_t *places; /* NULL: not dense. */
     size_t place_len;
@@ -43,7 +43,7 @@ typedef trp_hash_table_t trp_key_names_t;
 /* Makes room for `len` numbers up to `number_max`. ENOMEM. */
 troupe_err_t trp_key_numbers_init(trp_key_numbers_t *numbers, size_t len, uint32_t number_max);
 void trp_key_numbers_fini(trp_key_numbers_t *numbers);
-/* Enters a number that is not there; no more than there is room for. */
+/* Adds a new number. The table must have space for it. */
 void trp_key_numbers_add(trp_key_numbers_t *numbers, uint32_t number, uint32_t row);
 
 /* TRP_ROW_NONE when there is none. */

@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The middleware of the house: states, rate, log, metrics. All are early. */
+/* The built-in middleware: states, rate limit, log and metrics. All run before the body is decoded. */
 
 #include "base/clock.h"
 #include "base/text.h"
 #include "net/protocol/context.h"
 
-/* Names in records, with escapes. */
+/* An escaped name in a log record. */
 #define MIDDLEWARE_NAME_SIZE 80u
 
 static bool middleware_may_add(const troupe_protocol_t *protocol)
@@ -17,7 +17,7 @@ static bool middleware_may_add(const troupe_protocol_t *protocol)
 
 /* ---- states ---------------------------------------------------------------------------------- */
 
-/* A handler with states of its own was or will be looked at by these. */
+/* If the handler lists its own states, the pipeline checks those instead. */
 static troupe_verdict_t states_begin(troupe_incoming_t *in, void *context, uint64_t *memo)
 {
     uint32_t states = (uint32_t)(uintptr_t)context;

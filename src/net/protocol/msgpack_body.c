@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Decoding and looking at MessagePack. */
+/* Decodes and validates MessagePack. */
 
 #include "net/protocol/msgpack_body.h"
 
@@ -56,7 +56,7 @@ static trp_shaped_t msgpack_shaped(const msgpack_object *object)
     return (trp_shaped_t){TROUPE_KIND_NIL, 0};
 }
 
-/* The value of that name in a map; NULL. */
+/* Finds a map's value by name. NULL: the name is missing. */
 static const msgpack_object *msgpack_find(const msgpack_object *map, const char *name)
 {
     size_t size = strlen(name);

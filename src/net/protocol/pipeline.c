@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Early middleware, state, body, middleware, handler, and the ends of the middleware. */
+/* Runs a frame through early middleware, the state check, decoding, later middleware and its handler. */
 
 #include "net/protocol/pipeline.h"
 
@@ -22,7 +22,7 @@
  *
  *     key of errors | code, 2 bytes | size of the key, 1 byte | the key as it came | text */
 
-/* What an error frame says; `text` is where it may be put together. */
+/* Returns the message of an error frame, which may be built in `text`. */
 static const char *pipeline_refuse_text(const trp_run_t *run, troupe_outcome_t outcome,
                                         char text[TROUPE_ERROR_TEXT_SIZE_MAX + 1])
 {
@@ -46,7 +46,7 @@ static const char *pipeline_refuse_text(const trp_run_t *run, troupe_outcome_t o
     return text;
 }
 
-/* A client that does not read its errors gets no further ones: that is counted, and no failure. */
+/* If the client does not read, the error frame is dropped and counted. The dispatch does not fail. */
 static void pipeline_refuse_error(trp_run_t *run, troupe_outcome_t outcome)
 {
     char text[TROUPE_ERROR_TEXT_SIZE_MAX + 1];
@@ -81,7 +81,7 @@ static troupe_err_t pipeline_refuse_fail(const trp_run_t *run, troupe_outcome_t 
     }
 }
 
-/* Does what the policy says; returns what the dispatch is to return. */
+/* Applies the outcome's policy, and returns the result of the dispatch. */
 static troupe_err_t pipeline_refuse(trp_run_t *run, troupe_outcome_t outcome)
 {
     const troupe_protocol_t *protocol = run->in.protocol;
@@ -124,10 +124,10 @@ static troupe_outcome_t pipeline_outcome(troupe_verdict_t verdict)
     case TROUPE_VERDICT_STOP:
         break;
     }
-    return TROUPE_OUTCOME_STOPPED; /* So is what is no verdict at all. */
+    return TROUPE_OUTCOME_STOPPED; /* An invalid verdict also stops the frame. */
 }
 
-/* Calls begins until the step with that number, or one does not let the frame pass. */
+/* Calls each `begin` up to the given step, until one of them stops the frame. */
 static troupe_outcome_t pipeline_begin(trp_run_t *run, pipeline_steps_t *steps, uint32_t end)
 {
     troupe_outcome_t outcome = TROUPE_OUTCOME_HANDLED;
@@ -177,8 +177,7 @@ static troupe_outcome_t pipeline_handle(trp_run_t *run)
     return run->in.error == TROUPE_OK ? TROUPE_OUTCOME_HANDLED : TROUPE_OUTCOME_FAILED;
 }
 
-/* `found` is what looking for the handler gave: early middleware sees the frame whatever that
- * is. */
+/* `found` is the result of the search for a handler. Early middleware sees the frame even if the search has failed. */
 static troupe_outcome_t pipeline_walk(trp_run_t *run, troupe_outcome_t found)
 {
     pipeline_steps_t steps;
@@ -240,7 +239,7 @@ const char *troupe_outcome_name(troupe_outcome_t outcome)
                                                                    : "?";
 }
 
-/* What an actor has told a session is no reason to end its client's connection. */
+/* A message from another actor must not close the client's connection. */
 static TRP_NOINLINE troupe_err_t pipeline_not_frame(const troupe_protocol_t *protocol,
                                                     uint32_t dispatcher)
 {

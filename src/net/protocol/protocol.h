@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A protocol: what was added to it, and the flat tables that were made of that.
+/* A protocol: its handlers and middleware, and the flat tables that are compiled from them.
  *
  *     numbers, names --> rows[0 .. len)   a handler each, and where its middleware stands
  *                        rows[len]        nobody's: for frames that have no handler
  *     steps: [ early | others ] [ early | others ] ... [ early ]   each row's chain, with its own
  *
- * Thread rule: its maker's until it is built; then immutable, but for counters and scratches, which
- * have their own rules. */
+ * Thread rule: the creating thread, until the protocol is built. It is then immutable, except for its counters and
+ * scratch memory. */
 
 #ifndef TROUPE_PROTOCOL_PROTOCOL_H
 #define TROUPE_PROTOCOL_PROTOCOL_H
@@ -30,11 +30,11 @@ typedef struct trp_step {
 } trp_step_t;
 
 typedef struct trp_protocol_row {
-    troupe_handler_t handler; /* Its size is of no use here. */
-    trp_view_t name;          /* "" without one. */
+    troupe_handler_t handler; /* The `size` field is unused. */
+    trp_view_t name;          /* Empty if the handler has no name. */
     const trp_step_t *steps;
     uint32_t step_len;
-    uint32_t early_len; /* Of these. */
+    uint32_t early_len; /* How many of the steps are early. */
 } trp_protocol_row_t;
 
 struct troupe_protocol {
@@ -51,12 +51,12 @@ struct troupe_protocol {
     uint32_t use_len;
     bool is_built;
     bool has_metrics;
-    trp_token_bucket_t rate; /* 0 a second: there is none. */
+    trp_token_bucket_t rate; /* A rate of 0 means no limit. */
     trp_log_t log;           /* Sink NULL: none. */
     trp_log_limit_t log_limit;
     trp_protocol_stats_t counts;
     trp_scratch_pool_t scratches;
-    troupe_err_t error; /* The first. */
+    troupe_err_t error; /* The first error while building. */
     char problem[TRP_PROTOCOL_PROBLEM_SIZE];
 };
 
@@ -64,7 +64,7 @@ struct troupe_protocol {
 troupe_err_t trp_protocol_fail(troupe_protocol_t *protocol, troupe_err_t err, const char *format,
                                ...) TRP_PRINTF(3, 4);
 
-/* One more step around all handlers: EFULL, EBUSY, the first error. */
+/* Adds middleware around all handlers. EFULL, EBUSY, or the protocol's first error. */
 troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t *step);
 
 static inline bool trp_protocol_is_member(const troupe_protocol_t *protocol)
@@ -79,7 +79,7 @@ static inline bool trp_protocol_is_numbered(const troupe_protocol_t *protocol)
            protocol->options.key_kind == TROUPE_KEY_MEMBER_NUMBER;
 }
 
-/* The largest number that a key can say. */
+/* The largest number that the key format can encode. */
 static inline uint32_t trp_protocol_number_max(const troupe_protocol_t *protocol)
 {
     uint32_t size = protocol->options.key_size;
@@ -88,7 +88,7 @@ static inline uint32_t trp_protocol_number_max(const troupe_protocol_t *protocol
                : (1u << (8 * size)) - 1;
 }
 
-/* Whether such a key can be said; `ret_text` says why not. */
+/* Whether the key format can encode the key. If not, `ret_text` has the reason. */
 bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key,
                           const char **ret_text);
 

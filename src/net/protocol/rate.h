@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How many messages a session may still send: the bucket is the protocol's, what is in it the session's.
- * Pure. Thread rule: the session's. */
+/* A session's rate limit. The protocol has the bucket's size and rate, and the session has its tokens. Thread rule:
+ * the session's dispatcher. */
 
 #ifndef TROUPE_PROTOCOL_RATE_H
 #define TROUPE_PROTOCOL_RATE_H
@@ -11,7 +11,7 @@
 
 #include "base/token_bucket.h"
 
-/* Takes tokens for `cost` messages; false: there are not so many, and none was taken. */
+/* Takes tokens for `cost` messages. False: too few are left, and none was taken. */
 static inline bool trp_rate_take(const trp_token_bucket_t *rate, troupe_protocol_session_t *session,
                                  uint32_t cost, uint64_t now_ns)
 {

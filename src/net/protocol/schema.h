@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What is asked of bodies, whatever their codec: bounds before they are decoded, kinds and sizes
- * after. Pure. Thread rule: any. */
+/* Checks of bodies for all codecs: bounds before decoding, and kinds and sizes after it. Thread rule: pure. */
 
 #ifndef TROUPE_PROTOCOL_SCHEMA_H
 #define TROUPE_PROTOCOL_SCHEMA_H
@@ -13,10 +12,10 @@
 
 #include <troupe/handler.h>
 
-/* Why a frame is malformed; both are static or the program's. */
+/* Why a frame is malformed. Both strings are static, or belong to the program. */
 typedef struct trp_trouble {
     const char *text;
-    const char *field; /* NULL: it is about no field. */
+    const char *field; /* NULL: the problem concerns no single field. */
 } trp_trouble_t;
 
 typedef struct trp_scan_limits {
@@ -24,9 +23,9 @@ typedef struct trp_scan_limits {
     uint32_t values_max;
 } trp_scan_limits_t;
 
-/* A decoded value as shapes see it. */
+/* The kind and size of a decoded value. */
 typedef struct trp_shaped {
-    uint32_t kind; /* One of TROUPE_KIND_*; 0: one that fits nowhere. */
+    uint32_t kind; /* One of TROUPE_KIND_*, or 0 for any other kind. */
     size_t size;   /* Bytes, elements or members. */
 } trp_shaped_t;
 
@@ -42,7 +41,7 @@ static inline bool trp_schema_is_kind(uint32_t kinds, trp_shaped_t value)
     return kinds == 0 || (kinds & value.kind) != 0;
 }
 
-/* A body itself: its kind. */
+/* Checks the kind of the whole body. */
 static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_shaped_t body,
                                          trp_trouble_t *trouble)
 {
@@ -53,7 +52,7 @@ static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_sh
     return true;
 }
 
-/* A member; `value` is NULL when it is missing. */
+/* Checks one member. `value` is NULL if the member is missing. */
 static inline bool trp_schema_check_field(const troupe_field_t *field, const trp_shaped_t *value,
                                           trp_trouble_t *trouble)
 {

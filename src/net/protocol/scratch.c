@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The pool of scratches. */
+/* The pool of scratch memory. */
 
 #include "net/protocol/scratch.h"
 
@@ -32,7 +32,7 @@ troupe_err_t trp_scratch_pool_init(trp_scratch_pool_t *pool)
 void trp_scratch_pool_fini(trp_scratch_pool_t *pool)
 {
     for (size_t i = 0; pool->places != NULL && i < TRP_PROTOCOL_SCRATCHES; i++) {
-        /* Nobody uses the protocol any more, and whoever did is known to the caller. */
+        /* The caller has synchronized with all earlier users of the protocol. */
         scratch_destroy(atomic_load_explicit(&pool->places[i].scratch, memory_order_relaxed));
     }
     trp_free(pool->places);

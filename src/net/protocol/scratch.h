@@ -1,14 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Memory that is kept between messages, so that the next one allocates nothing: where msgpack-c
- * builds bodies, where messages of contracts lie, and where frames are put together.
+/* Scratch memory that is reused between messages, so that decoding and encoding need no allocation.
  *
- * Each dispatcher has a place for one, by its index. It takes what is there, or makes a new one,
- * and puts it back; so it does no harm that dispatchers of two nodes have the same index, or that a
- * handler uses another one within the first: whoever finds the place taken frees his.
+ * Each dispatcher index has one slot. A user takes the slot's scratch, or creates one if the slot is empty, and puts
+ * it back afterwards. If the slot is occupied by then, one of the two is freed. So two nodes can share a slot, and
+ * uses can nest.
  *
- * Thread rule: a pool by any, a scratch by who has taken it. */
+ * Thread rule: any thread may use a pool. A scratch belongs to the thread that has taken it. */
 
 #ifndef TROUPE_PROTOCOL_SCRATCH_H
 #define TROUPE_PROTOCOL_SCRATCH_H
@@ -30,7 +29,7 @@ typedef struct trp_scratch {
     trp_message_room_t *room; /* The same. */
 } trp_scratch_t;
 
-/* What is written by different dispatchers lies on different lines. */
+/* Each slot has its own cache line. */
 typedef struct trp_scratch_place {
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic(trp_scratch_t *) scratch;
 } trp_scratch_place_t;
@@ -43,7 +42,7 @@ typedef struct trp_scratch_pool {
 troupe_err_t trp_scratch_pool_init(trp_scratch_pool_t *pool);
 void trp_scratch_pool_fini(trp_scratch_pool_t *pool);
 
-/* NULL: no memory. What it holds is empty. */
+/* Returns an empty scratch, or NULL without memory. */
 trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatcher);
 /* Gives it back and nulls the pointer; NULL is allowed. */
 void trp_scratch_give(const trp_scratch_pool_t *pool, uint32_t dispatcher, trp_scratch_t **scratch);

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Sending. A small frame is put together on the stack, a larger one in a scratch; printed JSON
- * always. */
+/* Sends frames. A small frame is built on the stack. A larger frame, and any printed JSON, is built in a scratch. */
 
 #include "net/protocol/send.h"
 
@@ -36,7 +35,7 @@ static void sending_give(sending_t *sending)
                      &sending->scratch);
 }
 
-/* Sends what was put into the scratch, if that went well. */
+/* Sends the scratch's frame, unless building it has failed. */
 static troupe_err_t sending_end(sending_t *sending, troupe_err_t err)
 {
     if (err == TROUPE_OK) {
@@ -121,7 +120,7 @@ troupe_err_t trp_send_error(troupe_actor_t *self, const troupe_protocol_t *proto
         return TROUPE_ENOMEM;
     }
     if (about.size > TROUPE_KEY_NAME_SIZE_MAX) {
-        about.size = 0; /* A member may hold more than any key; that is not repeated. */
+        about.size = 0; /* A member may be longer than any key. Such a value is not quoted. */
     }
     return sending_end(&sending,
                        trp_frame_put_error(protocol, code, about, text, &sending.scratch->frame));
@@ -129,7 +128,7 @@ troupe_err_t trp_send_error(troupe_actor_t *self, const troupe_protocol_t *proto
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
-/* Printed behind the key. */
+/* Prints the JSON after the key. */
 static troupe_err_t send_json_behind(troupe_actor_t *self, const troupe_protocol_t *protocol,
                                      troupe_key_t key, const cJSON *json)
 {
@@ -142,7 +141,7 @@ static troupe_err_t send_json_behind(troupe_actor_t *self, const troupe_protocol
     return sending_end(&sending, err == TROUPE_OK ? trp_json_print(json, out) : err);
 }
 
-/* Printed into a scratch of its own, and put together with the key's member in another one. */
+/* Prints the JSON into one scratch, and merges it with the key's member in another. */
 static troupe_err_t send_json_around(troupe_actor_t *self, const troupe_protocol_t *protocol,
                                      troupe_key_t key, const cJSON *json)
 {

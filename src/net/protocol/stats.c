@@ -49,7 +49,7 @@ void trp_protocol_stats_time(trp_protocol_stats_row_t *row, uint64_t ns)
     atomic_fetch_add_explicit(&row->ns_total, ns, memory_order_relaxed);
     while (ns > max && !atomic_compare_exchange_weak_explicit(
                            &row->ns_max, &max, ns, memory_order_relaxed, memory_order_relaxed)) {
-        /* `max` is what another has written meanwhile. */
+        /* A failed exchange has reloaded `max`. */
     }
 }
 

@@ -1,9 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What became of the frames of each handler, in sets of counters: each dispatcher has its own as
- * long as there are enough, so that no two write to one cache line. The sums are made when somebody
- * looks.
+/* Counts the outcomes of each handler's frames. Each dispatcher has its own set of counters, while enough sets
+ * exist, so that no two write to one cache line. A reader adds the sets up.
  *
  *     shard 0: row 0 | row 1 | ... | nobody's      shard 1: ...
  *
@@ -24,7 +23,7 @@ typedef struct trp_protocol_stats_row {
     _Atomic uint64_t ns_total;
     _Atomic uint64_t ns_max;
     _Atomic uint64_t answers_lost;
-    _Atomic uint64_t not_frames; /* Nobody's row only. */
+    _Atomic uint64_t not_frames; /* Only in the row for frames without a handler. */
 } trp_protocol_stats_row_t;
 
 /* Zeroed memory is none. */
@@ -54,7 +53,7 @@ void trp_protocol_stats_time(trp_protocol_stats_row_t *row, uint64_t ns);
 /* Adds up one row of all shards; the lost answers go to ret_lost. */
 void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row,
                             troupe_handler_info_t *ret_info, uint64_t *ret_lost);
-/* The messages that were no frames. */
+/* Counts the messages that were not frames. */
 uint64_t trp_protocol_stats_not_frames(const trp_protocol_stats_t *counts);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Confirmed publishes: the same route as any other, with a token; who expanded it answers how many
- * took it, and the publisher's dispatcher adds up.
+/* Confirmed publishes. They take the same route as other publishes, and carry a token. Each dispatcher that fans one
+ * out reports how many subscribers took it, and the publisher's dispatcher adds the reports up.
  *
  *     publisher's shard: confirm {what each node owes, taken, missed}
  *        |  cell with token                                   ^
@@ -10,9 +10,9 @@
  *     each dispatcher with subscribers, here and on other nodes (there: every dispatcher answers,
  *     `parts` is how many they are)
  *
- * With wait_ms one that finds nobody is kept at its topic until the topic has targets, or others than
- * those that had left when it came, and tries the same ones again now and then; one that finds only pending
- * subscriptions is *held* where they are, until they turn active. */
+ * With wait_ms, a publish that finds no subscriber waits at its topic. It is sent again when the topic's targets
+ * change, and also after growing pauses. A publish that finds only pending subscriptions is *held* on their
+ * dispatcher until they become active. */
 
 #include "pubsub/confirm/confirm.h"
 
@@ -28,7 +28,7 @@
 #include "pubsub/tasks.h"
 
 #define CONFIRM_TIMEOUT_MS 5000u
-#define CONFIRMS_MAX 65536u /* Open on one dispatcher. */
+#define CONFIRMS_MAX 65536u /* Open confirmed publishes on one dispatcher. */
 
 static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
 static void confirm_leave(trp_confirm_t *confirm);
@@ -114,9 +114,8 @@ static void confirm_dropped(trp_confirm_t *confirm)
 
 /* ---- going on --------------------------------------------------------------------------------- */
 
-/* For one that nobody took, as whoever it went to had left by then: targets that became known since are
- * tried at once, the same ones after a pause, others waited for. One that is not to wait itself does so as long
- * as an earlier one may. False: it is to end. */
+/* Retries a publish whose subscribers had all left. New targets are tried at once, and the same targets after a
+ * pause. A publish without wait_ms waits only while an earlier publish does. False: the publish must end. */
 static bool confirm_try_again(trp_confirm_t *confirm)
 {
     trp_pubsub_shard_t *shard = confirm->shard;
@@ -138,7 +137,7 @@ static bool confirm_try_again(trp_confirm_t *confirm)
     return !confirm_is_complete(confirm);
 }
 
-/* Everybody has answered. */
+/* Called when all answers have arrived. */
 static void confirm_complete(trp_confirm_t *confirm)
 {
     if (trp_confirm_found_nobody(confirm) && confirm_try_again(confirm)) {
@@ -157,7 +156,7 @@ static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *a
     const uint64_t *value = trp_map_find(&shard->confirms, answer->key);
     trp_confirm_t *confirm = value != NULL ? (trp_confirm_t *)(uintptr_t)*value : NULL;
     if (confirm == NULL || confirm->is_waiting) {
-        return; /* Late. */
+        return; /* The publish has ended already. */
     }
     trp_pending_acks_add(&confirm->awaited, answer);
     if (answer->declined != 0 && (confirm->to_groups || confirm->awaited.has_jobs)) {
@@ -182,7 +181,7 @@ void trp_confirm_answered(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- waking ----------------------------------------------------------------------------------- */
 
-/* Sends those that may go now, in order: an actor's, or all (0). */
+/* Sends the waiting publishes that are ready, in order: those of one actor, or with 0 those of all. */
 static void confirm_go_on(trp_route_cache_topic_t *topic, uint64_t actor)
 {
     trp_waiting_t *waiting = topic->waiting;
@@ -221,7 +220,7 @@ void trp_confirm_wake(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic)
     confirm_go_on(topic, 0);
 }
 
-/* Its pause, its turn behind another one, or its time is over. */
+/* The alarm of a publish: its pause has ended, its turn has come, or its deadline has passed. */
 static void confirm_expired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_confirm_t *confirm = TRP_CONTAINER_OF(alarm, trp_confirm_t, alarm);
@@ -302,7 +301,7 @@ static troupe_err_t confirm_create(trp_pubsub_shard_t *shard, const troupe_actor
     return TROUPE_OK;
 }
 
-/* In order behind those that wait already. One that finds nobody and is not to wait ends at once. */
+/* Sends the publish, or queues it behind earlier ones. Without subscribers and without wait_ms, it ends at once. */
 static troupe_err_t confirm_begin(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     if (!confirm_may_go(confirm, topic)) {
@@ -352,15 +351,14 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
 
 /* ---- order ----------------------------------------------------------------------------------- */
 
-/* The turns of confirmed publishes at a topic: one that waits, or may yet have to, is not overtaken by the
- * next one of its publisher.
+/* The order of confirmed publishes at a topic. A publish must not overtake an earlier one of its publisher that
+ * waits, or may still have to wait.
  *
- * One that is in flight to the targets of now holds up nobody: the next one takes the same ways behind it. One
- * that went to others does, until somebody has taken it, for it is sent again if those had left; and so does
- * one that is sent again. */
+ * A publish in flight to the current targets blocks nothing, because the next one follows on the same paths. A
+ * publish that went to older targets, or is being resent, blocks the next one until a subscriber has taken it. */
 
-/* Between two tries at the same targets, whose subscribers may change without a new version: on another node one
- * leaves as another one comes; or too many were held for a pending one. Each pause is twice the last. */
+/* The pause between two tries at the same targets, which doubles each time. Such tries are needed because
+ * subscribers can change without a new snapshot, for example when one replaces another on a remote node. */
 #define RETRY_MIN_MS 2u
 #define RETRY_MAX_MS 256u
 
@@ -375,13 +373,13 @@ static bool order_is_before(const trp_confirm_t *confirm, const trp_confirm_t *o
            confirm->to_groups == other->to_groups;
 }
 
-/* Whether the next one can't just follow it. */
+/* Whether this publish blocks the next one. */
 static bool order_is_open(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     return confirm->retry_ns != 0 || confirm->version != topic->targets->version;
 }
 
-/* Whether an earlier one of its publisher, to the same kind of subscribers, has to go first. */
+/* Whether an earlier publish of the same publisher, to the same kind of subscribers, must go first. */
 static bool confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = topic->waiting;
@@ -390,7 +388,7 @@ static bool confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cach
     }
     TRP_LIST_FOREACH (link, &waiting->sent) {
         if (!order_is_open(order_of(link), topic)) {
-            break; /* Nor is any that follows. */
+            break; /* The rest of the list is later too. */
         }
         if (order_is_before(order_of(link), confirm)) {
             return true;
@@ -407,7 +405,7 @@ static bool confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cach
     return false;
 }
 
-/* Whether there is an earlier one at all that waits, or may yet come back to do so. */
+/* Whether any earlier publish waits, or may still return to wait. */
 static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = topic->waiting;
@@ -436,14 +434,14 @@ static bool order_is_pausing(const trp_confirm_t *confirm, const trp_route_cache
            confirm->shard->d->now < confirm->retry_at;
 }
 
-/* Whether one that waits can be sent now. */
+/* Whether a waiting publish can be sent now. */
 static bool confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     return (order_has_targets(confirm, topic) || !confirm->may_wait) &&
            !order_is_pausing(confirm, topic) && !confirm_is_behind(confirm, topic);
 }
 
-/* Sets its alarm for the next moment at which time alone changes something for it. */
+/* Sets the alarm for the publish's next retry or deadline. */
 static void confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     bool is_pausing = order_is_pausing(confirm, topic) && confirm->retry_at < confirm->wait_until;
@@ -451,7 +449,7 @@ static void confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *
                   is_pausing ? confirm->retry_at : confirm->wait_until);
 }
 
-/* Nobody took it: it pauses before it is sent to the same targets again. */
+/* No subscriber took the publish. Starts the pause before the next try at the same targets. */
 static void confirm_pause(trp_confirm_t *confirm)
 {
     uint64_t max_ns = trp_clock_from_ms(RETRY_MAX_MS);
@@ -461,7 +459,7 @@ static void confirm_pause(trp_confirm_t *confirm)
     confirm->retry_at = trp_clock_add(confirm->shard->d->now, confirm->retry_ns);
 }
 
-/* Puts it among those that wait. TROUPE_ENOMEM; TROUPE_EFULL. */
+/* Adds the publish to its topic's waiting list. ENOMEM, EFULL. */
 static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = trp_waiting_get(confirm->shard, topic);
@@ -483,7 +481,7 @@ static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t
     return TROUPE_OK;
 }
 
-/* Puts it among those that are in flight and may come back. TROUPE_ENOMEM. */
+/* Adds the publish to its topic's list of publishes in flight. ENOMEM. */
 static troupe_err_t confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = trp_waiting_get(confirm->shard, topic);
@@ -498,7 +496,7 @@ static troupe_err_t confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic
     return TROUPE_OK;
 }
 
-/* By an alarm, for whoever leaves may be in the middle of something. */
+/* Uses an alarm, because the caller may be walking the lists. */
 static void order_pass(const trp_confirm_t *confirm, trp_waiting_t *waiting)
 {
     TRP_LIST_FOREACH (link, &waiting->confirms) {
@@ -509,8 +507,8 @@ static void order_pass(const trp_confirm_t *confirm, trp_waiting_t *waiting)
     }
 }
 
-/* Takes it out of the topic's lists. Who was behind one that was in flight is woken; for one that waited the caller
- * looks after them. */
+/* Removes the publish from its topic's lists. If it was in flight, this wakes the publishes behind it. If it was
+ * waiting, the caller must do that. */
 static void confirm_leave(trp_confirm_t *confirm)
 {
     if (!trp_list_is_linked(&confirm->link)) {
@@ -546,7 +544,7 @@ static void confirm_words(const trp_confirm_t *confirm, trp_routing_words_t *ret
     ret_words->token |= (uint64_t)confirm->key << 32;
 }
 
-/* What is sent to a missing member waits in the link's queue, or is counted as dropped. */
+/* A publish to a missing member waits in the link's queue, or is counted as dropped. */
 static void confirm_await(trp_confirm_t *confirm, uint64_t node, uint32_t answers, bool is_sent)
 {
     if (node != 0 && trp_missing_kind(&confirm->shard->pubsub->missing, node) != TRP_MISSING_NONE) {
@@ -635,7 +633,7 @@ static troupe_err_t confirm_note_missing(trp_confirm_t *confirm)
     if (confirm->missed == NULL && !trp_missing_has_any(missing)) {
         return TROUPE_OK;
     }
-    trp_free(confirm->missed); /* Of an earlier try, which has found nobody. */
+    trp_free(confirm->missed); /* The report of an earlier try is outdated. */
     confirm->missed = trp_calloc(1, sizeof(*confirm->missed));
     if (confirm->missed == NULL) {
         return TROUPE_ENOMEM;
@@ -644,7 +642,7 @@ static troupe_err_t confirm_note_missing(trp_confirm_t *confirm)
     return TROUPE_OK;
 }
 
-/* Sends it; TROUPE_ENOMEM when what is awaited can't be kept. */
+/* Sends the publish. ENOMEM: the expected answers cannot be recorded. */
 static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_pubsub_shard_t *shard = confirm->shard;

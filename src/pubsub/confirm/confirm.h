@@ -10,9 +10,9 @@
 
 #include "pubsub/shard.h"
 
-/* The topic's targets or subscriptions have changed: what waits for that goes on. */
+/* Resumes the waiting publishes, after the topic's targets or subscriptions have changed. */
 void trp_confirm_wake(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
-/* Ends all without an answer, as the dispatcher ends. */
+/* Frees all open publishes without an answer, when the dispatcher ends. */
 void trp_confirm_fini(trp_pubsub_shard_t *shard);
 
 #endif

@@ -28,7 +28,7 @@ static void confirm_reply_remote(trp_pubsub_t *pubsub, uint64_t node,
     if (pubsub->link != NULL) {
         troupe_err_t err =
             trp_link_control_send(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, size);
-        (void)err; /* Unanswered, the publisher is told so at its deadline. */
+        (void)err; /* Without this answer, the publish times out. */
     }
 }
 
@@ -36,7 +36,7 @@ static void confirm_reply_here(trp_pubsub_shard_t *shard, const trp_confirm_answ
 {
     troupe_err_t err = trp_dispatcher_post(shard->d, answer->key >> 24, trp_confirm_answered,
                                            answer, sizeof(*answer));
-    (void)err; /* Without memory the publisher is told at its deadline. */
+    (void)err; /* Without memory, the publish times out. */
 }
 
 void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,

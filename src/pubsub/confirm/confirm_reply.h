@@ -20,17 +20,17 @@
 
 #define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
 
-/* Tells who published whom it has reached here. */
+/* Tells the publisher how many subscribers the publish has reached here. */
 void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
                        trp_publish_reach_t reach);
-/* Tells who published, on this node, that another node answers instead. */
+/* Tells a local publisher that another node will answer instead. */
 void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
                           uint64_t node);
 
-/* Tells who published that the group has no member here. A publisher on another node then tries elsewhere. */
+/* Tells the publisher that the group has no member here. A remote publisher then tries another node. */
 void trp_confirm_reply_decline(trp_pubsub_shard_t *shard, const trp_routing_words_t *words);
 
-/* What waits at a topic; made on first use, freed when nothing does. */
+/* The publishes that wait at a topic. Created on first use, and freed when it is empty. */
 typedef struct trp_waiting {
     trp_node_link_t link; /* In the route cache's `waiting`. */
     trp_route_cache_topic_t *topic;

@@ -57,7 +57,7 @@ static trp_pending_acks_node_t *pending_acks_new(trp_pending_acks_t *awaited, ui
     return node;
 }
 
-/* There is room for all that are asked: when it is full, somebody has answered who is not meant. */
+/* The array has space for all asked nodes. So if it is full, it holds an answer of a node that was not asked. */
 static trp_pending_acks_node_t *pending_acks_replace(trp_pending_acks_t *awaited, uint64_t uid)
 {
     for (uint32_t i = 0; i < awaited->len; i++) {

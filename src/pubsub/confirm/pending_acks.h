@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who owes answers to a confirmed publish, and what has been answered.
+/* Tracks which nodes owe answers to a confirmed publish.
  *
  *     nodes:  this one | another | another ...
  *             owed, given        complete when every node has given what it owes
  *
- * An answer may come before it is known that it is owed: where a publish was passed on to another node,
- * that node's answer and the news of it take different ways. Such an early answer is kept apart, and counts
- * once the news has come. So what nodes say that nobody asked never counts.
+ * If a publish is passed on to another node, that node's answer can overtake the notice of the hand-over. Such an
+ * early answer is stored, and counts once the notice arrives. So an answer of a node that was never asked never
+ * counts.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -17,7 +17,7 @@
 
 #include "pubsub/tasks.h"
 
-/* A node that says with its first answer how many it gives. */
+/* The node's first answer says how many answers follow. */
 #define TRP_PENDING_ACKS_PARTS UINT32_MAX
 
 typedef struct trp_pending_acks_node {
@@ -27,7 +27,7 @@ typedef struct trp_pending_acks_node {
     uint32_t given;
     uint64_t taken; /* Subscribers there. */
     uint64_t missed;
-    bool is_asked; /* Else it has answered early, or is not meant at all. */
+    bool is_asked; /* False: the answer is early, or unsolicited. */
 } trp_pending_acks_node_t;
 
 typedef struct trp_pending_acks {
@@ -35,12 +35,12 @@ typedef struct trp_pending_acks {
     uint32_t len;
     uint32_t capacity;
     uint64_t taken;  /* Subscribers that took it, on the nodes that were asked. */
-    uint64_t missed; /* Subscribers that did not: there it is counted as dropped. */
+    uint64_t missed; /* Subscribers that dropped it. Their nodes count the drops. */
     bool has_jobs; /* A plain publish goes to queue groups too. Only their answers have one part. */
 } trp_pending_acks_t;
 
-/* Starts over, for this node and up to `others`. TROUPE_ENOMEM. All zero is a valid one that awaits
- * nothing. */
+/* Resets the state, with space for this node and `others` more. A zeroed struct is valid, and awaits nothing.
+ * ENOMEM. */
 troupe_err_t trp_pending_acks_begin(trp_pending_acks_t *awaited, uint32_t others);
 void trp_pending_acks_fini(trp_pending_acks_t *awaited);
 

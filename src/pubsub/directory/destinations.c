@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the mediator writes into the directory: places of topics and patterns, and reachability. */
+/* The mediator's writes to the directory: the places of topics and patterns, and the reachability of nodes. */
 
 #include <string.h>
 
@@ -90,7 +90,7 @@ static void destinations_remove(trp_places_t *places, trp_intern_t *names, trp_p
     }
 }
 
-/* Sets a weight; 0 takes the place out. The place as it was goes to ret_old. */
+/* Sets a place's weight, or removes the place if that is 0. `ret_old` gets the previous state. */
 static troupe_err_t destinations_set(trp_places_t *places, trp_intern_t *names,
                                      const trp_placing_t *placing, trp_placing_t *ret_old)
 {
@@ -151,7 +151,7 @@ void trp_topic_mask(trp_directory_t *directory, const trp_topic_t *topic)
         destinations_mask(&topic->patterns[i]->places, words);
     }
     for (uint32_t i = 0; i < TRP_ROUTE_CACHE_WORDS; i++) {
-        /* Relaxed: what makes a publish come after this is a message that crosses threads itself. */
+        /* Relaxed: the subscription's acknowledgement orders later publishes after this store. */
         atomic_store_explicit(&mask->words[i], words[i], memory_order_relaxed);
     }
 }
@@ -200,7 +200,7 @@ troupe_err_t trp_topic_changed(trp_directory_t *directory, trp_topic_t *topic,
     return err;
 }
 
-/* Whether route caches see a difference: plain places count only by being there. */
+/* Whether the change is visible to route caches. For a plain place, only its existence matters. */
 static bool destinations_matters(const trp_placing_t *placing, const trp_placing_t *old)
 {
     if (placing->group != NULL) {
@@ -233,7 +233,7 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
         trp_topic_mask(directory, topic);
         return err;
     }
-    /* Less is never refused: a change that could not be built is retried by the sweep. */
+    /* A decrease must not fail. The sweep retries the snapshot's build. */
     return TROUPE_OK;
 }
 

@@ -162,7 +162,7 @@ void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 
 /* ---- handles --------------------------------------------------------------------------------- */
 
-/* In effect at once: the route caches share the snapshot, or will be sent it. */
+/* Takes effect at once, because the route caches share the snapshot. */
 static void directory_set_options(trp_topic_t *topic, const troupe_topic_options_t *options)
 {
     topic->slow_node = (uint8_t)options->slow_node;
@@ -335,7 +335,7 @@ static void directory_change(const trp_topic_t *topic, trp_snapshot_t *targets,
     memcpy(ret_change->interest, topic->interest, sizeof(ret_change->interest));
 }
 
-/* Looks at one record; returns whether route caches must hear of it. */
+/* Sweeps one record. Returns whether route caches must be told. */
 static bool directory_sweep_topic(trp_directory_t *directory, trp_topic_t *topic, uint64_t now,
                                   uint64_t idle_ns, trp_topic_change_t *ret_change)
 {

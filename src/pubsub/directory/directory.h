@@ -1,14 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The directory: a node's truth about its topics, from which each dispatcher's route cache is fed.
+/* The directory: a node's master copy of its topics. Each dispatcher's route cache is filled from it.
  *
  *     topics[id] -> {name, handles, places: who wants it, patterns that match, snapshot, interest}
  *
- * A place is a cause to send somewhere: a dispatcher of this node with subscribers, or another node.
- * The mediator writes places; dispatchers *resolve* a topic on its first use and are then told of every
- * change (their bit is set in `interest`). Whoever does not use a topic never hears of it, so churn of
- * other topics costs a publisher nothing. A snapshot is built when it is first asked for.
+ * A *place* is a destination of a topic: a local dispatcher with subscribers, or another node. The mediator writes
+ * places. A dispatcher *resolves* a topic on first use, which sets its bit in `interest`, and is then told of every
+ * change. So churn on other topics costs a publisher nothing. Snapshots are built on demand.
  *
  * Thread rule: any thread; a short lock inside, never held while calling out. The mediator alone
  * writes places and sweeps. */
@@ -38,7 +37,7 @@ troupe_err_t trp_directory_close(trp_directory_t *directory, troupe_topic_t topi
 
 /* ---- route caches: their own threads ------------------------------------------------------------- */
 
-/* What a route cache gets when it resolves: one reference of each. */
+/* The result of resolving a topic. The route cache gets one reference of each member. */
 typedef struct trp_resolved {
     const trp_atom_t *name;
     trp_snapshot_t *targets;
@@ -51,14 +50,14 @@ troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, tr
 troupe_err_t trp_directory_resolve_id(trp_directory_t *directory, uint8_t cache, uint32_t id,
                                       uint32_t generation, trp_resolved_t *ret_resolved);
 typedef struct trp_only_place {
-    uint32_t pattern; /* Of a place on this node. */
+    uint32_t pattern; /* The pattern's id, for a local place. */
     uint8_t cache;
-    bool has_other_nodes; /* With `is_here`: they want it too. */
+    bool has_other_nodes; /* With `is_here`: other nodes want the topic too. */
     uint64_t node;
 } trp_only_place_t;
 
-/* Routes a topic without interning it. True if it has no record, and only plain subscribers of patterns want it: those
- * of one other node, or with `is_here`, where other nodes do not count, those of one pattern on one dispatcher. */
+/* Routes a topic without interning it. True if the topic has no record, and its only subscribers are plain pattern
+ * subscribers in one place. That place is another node or, with `is_here`, one pattern on one local dispatcher. */
 bool trp_directory_only_place(trp_directory_t *directory, trp_view_t name, bool is_here,
                               trp_only_place_t *ret_place);
 /* The route cache has dropped the topic. */
@@ -89,8 +88,8 @@ static inline bool trp_directory_has_updates(const trp_directory_t *directory)
 
 /* Some route cache could not be told of a change: the sweep tells all of them again. */
 void trp_directory_retry(trp_directory_t *directory, uint32_t id, uint32_t generation);
-/* Looks at the next `budget` topics: retries what ran out of memory, and drops the records that nobody
- * has used for `idle_ns`, after their route caches have dropped them (targets NULL). */
+/* Sweeps the next `budget` topics. Retries builds that ran out of memory. If a record has been unused for `idle_ns`,
+ * first tells the route caches to forget it (targets NULL), and then drops it. */
 void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle_ns,
                          uint32_t budget, trp_change_fn on_change, void *context);
 

@@ -109,8 +109,8 @@ static intern_bucket_t *intern_bucket(const trp_intern_t *atoms, uint64_t hash, 
 
 /* ---- ids ------------------------------------------------------------------------------------- */
 
-/* The id that was freed longest ago, once enough of them wait or the table is at its end; a fresh one
- * before that. 0: no memory. */
+/* Returns the id that was freed first, if enough free ids are queued or no fresh id is left. Otherwise returns a
+ * fresh id. 0: no memory. */
 static uint32_t intern_take_id(trp_intern_t *atoms)
 {
     uint32_t id = atoms->free_first;

@@ -5,9 +5,8 @@
  *
  *     bytes --hash--> buckets [id, id, ...] --> entries[id] = {generation, name} --> bytes
  *
- * Names are reference-counted and freed with the last reference; the id then goes to the back of a
- * queue of free ids and comes back with another generation, so that a late message or a handle that
- * was closed never meets a stranger. Who wants to keep an unused name for a time holds a reference.
+ * Names are reference-counted. A freed id goes to the back of a queue, and is reused with a new generation. So a
+ * late message or a closed handle never refers to another name.
  *
  * Thread rule: any thread; a short lock inside. A name's fields but `refs` are immutable while the
  * caller holds a reference. */
@@ -25,7 +24,7 @@
 #include "base/view.h"
 
 #define TRP_ATOM_SIZE_MAX 2048u
-#define TRP_INTERN_LEN_DEFAULT (1u << 21) /* A million topics, and their churn. */
+#define TRP_INTERN_LEN_DEFAULT (1u << 21) /* Enough for a million topics with churn. */
 #define TRP_INTERN_LEN_MAX (1u << 23)
 
 #define TRP_INTERN_QUARANTINE 1024u /* Free ids that are kept waiting before one is used again. */
@@ -40,7 +39,7 @@ typedef enum trp_space {
 } trp_space_t;
 
 typedef struct trp_atom {
-    uint64_t hash;       /* Of space and bytes, keyed by the node's seed. */
+    uint64_t hash;       /* Covers the space and the bytes, with the node's seed. */
     uint32_t id;         /* Never 0. */
     uint32_t generation; /* Never 0. */
     uint32_t refs;       /* Guarded by the lock. */
@@ -51,7 +50,7 @@ typedef struct trp_atom {
 
 typedef struct trp_intern_entry {
     trp_atom_t *name;    /* NULL: the id is free. */
-    uint32_t generation; /* Of the name, or of the last one that had this id. */
+    uint32_t generation; /* Belongs to the current name, or else to the last one. */
     uint32_t next_free;
 } trp_intern_entry_t;
 
@@ -59,7 +58,7 @@ typedef struct trp_intern {
     pthread_mutex_t lock;
     uint64_t seed;
     uint32_t len_max;
-    uint32_t entry_len; /* Ids ever used, with id 0 that is none. */
+    uint32_t entry_len; /* Ids ever used, including the invalid id 0. */
     uint32_t entry_capacity;
     uint32_t free_first, free_last; /* Queue of free ids; 0: empty. */
     uint32_t free_len;
@@ -79,8 +78,7 @@ uint64_t trp_intern_hash(const trp_intern_t *names, trp_space_t space, trp_view_
 /* A hash that all nodes compute alike (docs/reference/wire/pubsub.md). */
 uint64_t trp_intern_wire_hash(trp_view_t bytes);
 
-/* The name of these bytes with one more reference, made when there is none.
- * TROUPE_EINVAL: 0 or more than TRP_ATOM_SIZE_MAX bytes; TROUPE_EFULL; TROUPE_ENOMEM. */
+/* Finds or creates the name, and adds a reference. EINVAL: 0 or more than TRP_ATOM_SIZE_MAX bytes; EFULL; ENOMEM. */
 troupe_err_t trp_intern_add(trp_intern_t *names, trp_space_t space, trp_view_t bytes,
                             const trp_atom_t **ret_name);
 

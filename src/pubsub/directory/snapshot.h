@@ -10,8 +10,8 @@
  * The directory builds a new one when the topic changes and sends it to the dispatchers that use the
  * topic; each holds a reference. Reference counts are touched at changes only, never by a publish.
  *
- * Thread rule: immutable after build, but for slow_node and is_priority, which whoever opens the topic may change on any
- * thread; references may be dropped on any thread. */
+ * Thread rule: immutable, except that any thread that opens the topic may set slow_node and is_priority. Any thread
+ * may drop a reference. */
 
 #ifndef TROUPE_PUBSUB_DIRECTORY_SNAPSHOT_H
 #define TROUPE_PUBSUB_DIRECTORY_SNAPSHOT_H
@@ -32,10 +32,10 @@
 #define TRP_ROUTE_CACHES_MAX 128u
 #define TRP_ROUTE_CACHE_WORDS (TRP_ROUTE_CACHES_MAX / 64)
 
-/* One choice of a group: a dispatcher of this node, or another node. */
+/* A candidate for a group's job: a local dispatcher, or another node. */
 typedef struct trp_target_member {
     uint64_t node;         /* 0: this node. */
-    uint32_t through;      /* Sum of the weights up to and with this one. */
+    uint32_t through;      /* The sum of the weights up to and including this member. */
     uint32_t free_through; /* The same sum without the busy ones. */
     uint8_t cache;         /* On this node. */
     bool is_busy;          /* None of its subscribers is free. */
@@ -43,12 +43,12 @@ typedef struct trp_target_member {
 
 typedef struct trp_target_group {
     uint64_t key;          /* trp_intern_wire_hash of its name. */
-    uint32_t id;           /* Of the group's name. */
-    uint32_t member_first; /* In members. */
+    uint32_t id;           /* The id of the group's name. */
+    uint32_t member_first; /* An index into `members`. */
     uint32_t member_len;
     uint32_t local_len;    /* Members on this node, which come first. */
     uint32_t local_weight; /* Their subscribers. */
-    uint32_t weight;       /* All. */
+    uint32_t weight;       /* The subscribers of all members. */
     bool is_queue;         /* See TROUPE_QUEUE_GROUP. */
     /* Hash chains by key, as indexes + 1. Element i has the head of the keys that are i modulo the length. */
     uint32_t chain_first, chain_next;
@@ -78,7 +78,7 @@ typedef struct trp_snapshot {
     _Atomic bool is_priority;
 } trp_snapshot_t;
 
-/* What a snapshot is built from; arrays are borrowed and copied. */
+/* The input of a snapshot. The arrays are copied. */
 typedef struct trp_snapshot_parts {
     uint64_t version;
     const uint64_t *nodes;
@@ -103,7 +103,7 @@ static inline trp_snapshot_t *trp_snapshot_ref(trp_snapshot_t *targets)
 
 static inline troupe_slow_node_t trp_snapshot_slow_node(const trp_snapshot_t *targets)
 {
-    /* Relaxed: nothing else goes with it. */
+    /* Relaxed: no other data depends on it. */
     return (troupe_slow_node_t)atomic_load_explicit(&targets->slow_node, memory_order_relaxed);
 }
 
@@ -116,16 +116,15 @@ const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint
 /* The id of the group with that key, or 0. */
 uint32_t trp_snapshot_group_id(const trp_snapshot_t *targets, uint64_t key);
 
-/* The member of the group that the number `at`, below the group's weight, falls on. With `is_free`, busy members
- * weigh nothing. */
+/* Maps `at`, a number below the group's weight, to a member. With `is_free`, busy members have no weight. */
 const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
                                                const trp_target_group_t *group, uint32_t at,
                                                bool is_free);
 
 /* ---- masks of dispatchers -------------------------------------------------------------------- */
 
-/* Which dispatchers of this node have subscribers of a topic, for the one thread that has no route cache:
- * the link's, which must know where a publish of another node goes before it can hand it over.
+/* For each topic, the local dispatchers that have subscribers. The link's thread has no route cache, and uses these
+ * masks to pass on the publishes of other nodes.
  *
  *     chunks[id / 4096][id % 4096] -> a bit for each dispatcher with plain or pattern subscribers
  *

@@ -186,7 +186,7 @@ static void snapshot_builder_add_members(trp_builder_t *builder, const trp_direc
     }
 }
 
-/* Local members first, then those that can be reached; the others only when there is nobody else. */
+/* Adds local members first, then reachable nodes. Unreachable nodes are added only if the group has no other member. */
 static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directory_t *directory,
                                        const trp_topic_t *topic, const trp_atom_t *name)
 {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The directory and its records: topics, patterns and their places. What functions of directory.h give
- * out is for all; the records are the directory's own files' alone.
+/* The directory and its records: topics, patterns and their places. Only the directory's own files may use the
+ * records.
  *
  * Thread rule: guarded by the directory's lock. */
 
@@ -36,9 +36,9 @@ typedef struct trp_topic_key {
 /* The topics that the running update has yet to visit. */
 typedef struct trp_topic_walk {
     trp_pattern_t *update;     /* NULL: none runs. */
-    uint32_t to_index;         /* So many steps come before the first visit. */
-    trp_multimap_link_t *next; /* It follows a key's ring backwards; */
-    uint32_t ids;              /* or it visits the ids below this. */
+    uint32_t to_index;         /* Topics to index before the first visit. */
+    trp_multimap_link_t *next; /* With a key, the walk follows that key's ring backwards. */
+    uint32_t ids;              /* Without a key, it visits the ids below this. */
 } trp_topic_walk_t;
 
 typedef struct trp_directory {
@@ -48,11 +48,11 @@ typedef struct trp_directory {
     uint32_t topic_capacity;
     uint32_t topic_len; /* Records. */
     uint32_t sweep_at;
-    uint64_t version;             /* Of the newest snapshot. */
+    uint64_t version;             /* The version of the newest snapshot. */
     trp_trie_t trie;              /* Its values are trp_pattern_t. */
     trp_map_t unreachable;        /* Uids of members that can't be reached now. */
     trp_builder_t *builder;       /* Scratch memory, reused. */
-    trp_dispatcher_masks_t masks; /* For the link thread; see there. */
+    trp_dispatcher_masks_t masks; /* For the link's thread. */
     /* updates.c */
     trp_multimap_t by_key;
     trp_list_t unindexed; /* Topics enter `by_key` only when a pattern changes. */
@@ -64,20 +64,20 @@ typedef struct trp_directory {
         unused; /* Oldest first. A record that is in use again is skipped when its turn comes. */
     uint32_t unused_len;
     uint32_t kept_len;
-    uint16_t *fingerprints; /* Of evicted names; NULL: none yet. */
+    uint16_t *fingerprints; /* Fingerprints of evicted names, or NULL. */
     /* Called without the lock when too many records are unused. May be NULL. */
     void (*on_crowded)(void *context);
     void *crowded_context;
 } trp_directory_t;
 
-/* Where somebody wants a topic: on a dispatcher of this node, or on another node. */
+/* A change of a place: the subscribers of a name on one local dispatcher, or on another node. */
 typedef struct trp_placing {
     const trp_atom_t *name;  /* A topic, a path or a pattern. */
     const trp_atom_t *group; /* NULL: plain. */
     uint64_t node;           /* 0: this node. */
     uint8_t cache;           /* On this node. */
     uint32_t weight;         /* Subscribers there from now on; 0: none. */
-    bool is_busy;            /* Of a group: no member there is free. */
+    bool is_busy;            /* For a group: no member there is free. */
 } trp_placing_t;
 
 /* News for the route caches in `interest`. The receiver owns one reference of `targets`. */
@@ -90,7 +90,7 @@ typedef struct trp_topic_change {
 
 typedef void (*trp_change_fn)(void *context, const trp_topic_change_t *change);
 
-#define TRP_PLACES_MAX (1u << 16) /* Of one topic: nodes times groups. */
+#define TRP_PLACES_MAX (1u << 16) /* For one topic: nodes times groups. */
 
 typedef struct trp_place {
     const trp_atom_t *group; /* Referenced; NULL: plain. */
@@ -120,7 +120,7 @@ struct trp_topic {
     const trp_atom_t *name;  /* Referenced. */
     trp_snapshot_t *targets; /* NULL: to be built when asked for. */
     trp_places_t places;
-    trp_pattern_t **patterns; /* That match, whoever asks. */
+    trp_pattern_t **patterns; /* The patterns that match the topic. */
     uint32_t pattern_len;
     uint32_t pattern_capacity;
     uint32_t handles;
@@ -137,7 +137,7 @@ struct trp_topic {
     };
     trp_node_link_t unused_link;
     uint64_t interest[TRP_ROUTE_CACHE_WORDS];
-    uint64_t unused_since; /* 0: in use when last looked at. */
+    uint64_t unused_since; /* 0: the last sweep found the record in use. */
 };
 
 /* The topic's own places at index 0, then those of each matching pattern, up to index `pattern_len`. */

@@ -11,7 +11,7 @@
 
 #define UNUSED_LEN_MAX 8192u
 #define UNUSED_SHARE                                                                               \
-    4u /* Of the node's names: the most that are queued, and the most that are kept. */
+    4u /* Divides the node's limit of names, to bound both the queued and the kept records. */
 #define UNUSED_FINGERPRINTS (1u << 18)
 
 static uint32_t unused_len_max(const trp_directory_t *directory)

@@ -10,7 +10,7 @@
 #include "pubsub/history/history.h"
 #include "pubsub/history/ownership.h"
 
-#define HANDOFF_ANSWER_NS (3 * TRP_NS_PER_S) /* For all PAUSED of a round. */
+#define HANDOFF_ANSWER_NS (3 * TRP_NS_PER_S) /* The time for all PAUSED answers of a round. */
 #define HANDOFF_PAUSE_NS (10 * TRP_NS_PER_S) /* Renewed while the transfers last. */
 
 /* A node of the map that is not among the first `len` history owners; 0: there is none. */
@@ -36,7 +36,7 @@ static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *owners, 
 
 /* ---- who leaves ------------------------------------------------------------------------------ */
 
-/* The phase is the tag, so that a late answer to the first round is none to the second. */
+/* The phase is the tag, so that a late answer to the first round does not count for the second. */
 static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *owners,
                                 trp_history_owner_phase_t phase)
 {
@@ -77,7 +77,7 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
     return err;
 }
 
-/* One history a receive, so that a link that is full can park the history owner in between. */
+/* Transfers one history in each receive, so that a full link can park the history owner in between. */
 static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
                                      const trp_snapshot_t *owners)
 {
@@ -157,8 +157,8 @@ static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_
 
 /* ---- who stays ------------------------------------------------------------------------------- */
 
-/* Who answers a PAUSE may inherit, and so can't just withdraw any more. If it is too late for that,
- * a RESUME tells the leaver not to choose this one, as its own PAUSE does during a hand-over. */
+/* A node that answers a PAUSE may inherit histories, and so must not withdraw without a hand-over. If it has
+ * withdrawn already, it sends RESUME, which tells the leaver to choose another heir. */
 static troupe_err_t handoff_stand_as_heir(trp_history_owner_t *history_owner, troupe_ref_t leaver)
 {
     const trp_history_note_t resume = {.kind = TRP_NOTE_RESUME};

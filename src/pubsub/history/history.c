@@ -150,7 +150,7 @@ troupe_err_t troupe_history_append(troupe_actor_t *self, troupe_text_t topic,
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-/* A body that doesn't fit its type is given none, so that who sees the type can trust the size. */
+/* If the body does not fit its type, it gets no type. So a reader that sees the type can trust the size. */
 static troupe_type_t history_find_type(trp_types_t *types, const trp_history_entry_t *entry)
 {
     troupe_text_t name = history_text(entry->type_name);

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notes as messages of actors: what readers and history owners are made of, and rooms that follow
- * histories for many readers at once.
+/* Sends and reads notes as actors' messages. Readers and history owners use this, and so does the hub.
  *
  * Thread rule: in a callback of `self`, on a node that runs pub/sub. */
 
@@ -12,7 +11,7 @@
 #include "pubsub/history/store.h"
 #include "pubsub/pubsub.h"
 
-/* What public functions begin with, on any thread. ETHREAD; ENOTREADY; EINVAL: it is no name. */
+/* The common checks of the public functions. ETHREAD; ENOTREADY; EINVAL: the topic's name is invalid. */
 troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic);
 
 /* The note as a body, with the excerpt's position and entries unless that is NULL. EOVERLOAD. */

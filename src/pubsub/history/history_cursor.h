@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A cursor: the position up to which a reader has seen a history. It judges what comes.
+/* A cursor: the position up to which a reader has seen a history. It classifies each new entry.
  *
  * Thread rule: pure functions. */
 

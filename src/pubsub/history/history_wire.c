@@ -14,7 +14,7 @@ static size_t wire_padded(size_t size)
     return (size + WIRE_ALIGN - 1) / WIRE_ALIGN * WIRE_ALIGN;
 }
 
-/* Writes the bytes at that offset, and pads them. Returns the offset behind. */
+/* Writes the bytes at that offset, and pads them. Returns the next offset. */
 static size_t wire_put(uint8_t *out, size_t at, trp_view_t bytes)
 {
     size_t end = at + bytes.size;
@@ -88,7 +88,7 @@ void trp_note_write(const trp_history_note_t *note, uint8_t *out)
     (void)wire_put(out, wire_put(out, WIRE_NOTE_HEAD_SIZE, note->topic), note->entries);
 }
 
-/* Whether it has what its kind must have, with `len` entries. */
+/* Whether a note with `len` entries has the fields that its kind requires. */
 static bool wire_fits_kind(const trp_history_note_t *note, size_t len)
 {
     bool is_named = note->topic.size > 0;

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Notes: all that is said about histories, within a node and between nodes. They have one layout,
- * which docs/reference/wire/pubsub.md specifies:
+/* A *note* is any message about histories, local or remote. All notes have one layout, which
+ * docs/reference/wire/pubsub.md specifies:
  *
  *     head | topic | entry | entry | ...        entry = head | name of its type | body
  *
@@ -42,7 +42,7 @@ typedef struct trp_history_note {
     troupe_history_position_t position; /* REPLAY, TRANSFER: before the first entry. */
     uint64_t tag;
     uint64_t count;      /* ASK: how many of the newest; GAP: how many are missed. */
-    troupe_ref_t origin; /* Who has made the request. */
+    troupe_ref_t origin; /* The actor that made the request. */
     trp_view_t topic;
     trp_view_t entries; /* Packed. */
 } trp_history_note_t;
@@ -55,9 +55,9 @@ typedef struct trp_history_entry {
 } trp_history_entry_t;
 
 size_t trp_note_size(const trp_history_note_t *note);
-/* Writes that many bytes. For entries that have a size and no data room is left, at the end. */
+/* Writes the note. If `entries` has a size but no data, that much space is left at the end. */
 void trp_note_write(const trp_history_note_t *note, uint8_t *out);
-/* Checks all of it, entries too; the note points into the bytes. EPROTOCOL. */
+/* Validates the note and its entries. The result points into the bytes. EPROTOCOL. */
 troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note);
 
 size_t trp_history_entry_size(const trp_history_entry_t *entry);

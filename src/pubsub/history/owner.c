@@ -15,7 +15,7 @@
 #include "pubsub/history/ownership.h"
 
 #define HISTORY_OWNER_TIMER_KEY 1u
-#define HISTORY_OWNER_LOOK_MS 100u /* Between two looks at what it waits for. */
+#define HISTORY_OWNER_LOOK_MS 100u /* The interval of polling while the history owner waits. */
 /* The stash counts as mail, and must leave room for the notes that end the wait. */
 #define HISTORY_OWNER_STASH_SIZE_MAX (TRP_MAILBOX_SIZE_MAX / 2)
 
@@ -71,7 +71,7 @@ static troupe_err_t history_owner_dispatch(trp_history_owner_t *history_owner, t
     return TROUPE_EPROTOCOL;
 }
 
-/* From now on the other nodes may choose it. */
+/* Announces the history owner, so that other nodes may choose it. */
 static troupe_err_t history_owner_enlist(trp_history_owner_t *history_owner)
 {
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
@@ -246,7 +246,7 @@ static void history_owner_wake_task(trp_dispatcher_t *d, void *payload, size_t s
     (void)!trp_send(d, &spec);
 }
 
-/* Should it not be woken, the next request sets its timer. */
+/* If the wake-up is lost, the next request sets the timer. */
 static void history_owner_wish(const trp_history_owner_t *history_owner, _Atomic bool *wish)
 {
     if (!atomic_exchange(wish, true)) {
@@ -278,11 +278,11 @@ bool trp_history_owner_may_go(trp_history_owner_t *history_owner)
 
 /* ---- requests -------------------------------------------------------------------------------- */
 
-/* Numbering, publishing and replaying. An epoch is drawn by one history owner and moves only with a
- * transfer, whose sender forgets it: so no two ever number in the same, whatever they believe. */
+/* Numbering, publishing and replaying. One history owner creates an epoch. The epoch moves only by a transfer, after
+ * which the sender forgets it. So two nodes never number entries in the same epoch. */
 
-/* While views of the registry differ a request could go in circles. It is then served where it is:
- * readers are told of a conflict, and would not be of a drop. */
+/* While views of the registry differ, a request could circle. After this many hops it is served where it is. Readers
+ * learn of the resulting conflict, but would not learn of a drop. */
 #define SERVE_HOPS_MAX 4u
 
 static troupe_err_t serve_begin(trp_history_owner_t *history_owner, trp_view_t topic,
@@ -332,7 +332,7 @@ static void serve_oust(trp_history_owner_t *history_owner, trp_history_t *histor
 
 /* ---- serving notes --------------------------------------------------------------------------- */
 
-/* An entry that nobody is subscribed to is no dead letter: it is kept. */
+/* An entry without subscribers is stored, so it is not a dead letter. */
 static troupe_err_t serve_publish(trp_history_owner_t *history_owner,
                                   const trp_history_note_t *entry)
 {

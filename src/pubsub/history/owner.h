@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The history owner: the actor /system/history, which numbers and keeps this node's share of the
- * histories, and sends requests for the others on. It runs among the program's actors: its load is
- * theirs, and must not delay the system's dispatcher. This is its face to the composition root.
+/* The history owner is the actor /system/history. It numbers and stores this node's share of the histories, and
+ * forwards requests for the rest. It runs on a user dispatcher, so that its load cannot delay membership. The node
+ * uses this interface.
  *
  * Thread rule: each function says. All but create take NULL, for a node without pub/sub. */
 
@@ -15,27 +15,23 @@
 
 typedef struct trp_history_owner trp_history_owner_t;
 
-/* With the bounds of its store; before the runtime starts. ENOMEM, ESYSTEM. */
+/* Call it before the runtime starts. ENOMEM, ESYSTEM. */
 troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
                                       uint32_t histories_max,
                                       trp_history_owner_t **ret_history_owner);
 /* After the dispatchers have ended. */
 void trp_history_owner_destroy(trp_history_owner_t **history_owner_p);
 
-/* Spawns the actor, before any of the program. Any thread but a dispatcher's. */
+/* Spawns the actor, before any actor of the program. Any thread but a dispatcher's. */
 troupe_err_t trp_history_owner_start(trp_history_owner_t *history_owner);
-/* A node with links has taken in the registry, and so knows what others keep. Any thread. */
+/* Tells the history owner that the registry is synced, so the other nodes' claims are known. Any thread. */
 void trp_history_owner_ready(trp_history_owner_t *history_owner);
 
-/* Begins to hand its histories over. Twice is once. Any thread. */
+/* Starts the hand-over. Idempotent. Any thread. */
 void trp_history_owner_leave(trp_history_owner_t *history_owner);
-/* Whether that is over, or there is nothing to hand over. Any thread. */
+/* Whether the hand-over has ended, or is not needed. Any thread. */
 bool trp_history_owner_may_go(trp_history_owner_t *history_owner);
 
 /* ---- requests -------------------------------------------------------------------------------- */
-
-/* What a history owner does with notes about a topic.
- *
- * Thread rule: the history owner's actor. */
 
 #endif

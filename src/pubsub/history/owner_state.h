@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a history owner consists of. For the files of histories; others use owner.h and history.h.
+/* The state of a history owner. Files outside this folder use owner.h and history.h.
  *
- * Thread rule: the history owner's actor, but for what says otherwise. */
+ * Thread rule: the history owner's actor, unless a field says otherwise. */
 
 #ifndef TROUPE_PUBSUB_HISTORY_OWNER_STATE_H
 #define TROUPE_PUBSUB_HISTORY_OWNER_STATE_H
@@ -17,7 +17,7 @@
 
 /* Only goes forward. See handoff.h for the last four. */
 typedef enum trp_history_owner_phase {
-    TRP_HISTORY_OWNER_JOINING, /* It doesn't know yet what others keep: requests wait. */
+    TRP_HISTORY_OWNER_JOINING, /* Requests wait until the other nodes' claims are known. */
     TRP_HISTORY_OWNER_SERVING,
     TRP_HISTORY_OWNER_PAUSING,
     TRP_HISTORY_OWNER_TRANSFERRING,
@@ -34,29 +34,30 @@ typedef struct trp_history_owner_counts {
 struct trp_history_owner {
     /* Any thread; immutable after the start. */
     trp_pubsub_t *pubsub;
-    troupe_type_t type; /* Of notes. */
+    troupe_type_t type; /* The type of notes. */
     troupe_ref_t ref;
-    /* Any thread. The node's wishes are flags, not messages, which a full mailbox would drop.
-     * Nothing comes with them; but the node sets must_leave and reads is_used, and a history owner that is
-     * paused does the reverse: those are sequentially consistent, so that one sees the other. */
+    /* Any thread. The node signals by flags, because a full mailbox would drop a message. The node sets must_leave
+     * and then reads is_used, and a paused history owner does the reverse. Both use sequential consistency, so at
+     * least one sees the other's write. */
     _Atomic bool may_serve;
     _Atomic bool must_leave;
-    _Atomic bool is_used; /* It has had to do with some history, or may inherit one. */
+    _Atomic bool is_used; /* It has handled a history, or may inherit one. */
     trp_latch_t retired;
     trp_history_owner_counts_t counts;
 
     troupe_actor_t *self;
     trp_pubsub_shard_t *shard;
     trp_history_owner_phase_t phase;
-    size_t stash_size; /* Of the requests that wait. */
+    size_t stash_size; /* The bytes of the waiting requests. */
     trp_history_store_t store;
-    trp_map_t leavers; /* Uid -> until when requests wait for it; 0: they don't any more. */
-    trp_map_t awaited; /* Uids of those who have not answered this one's PAUSE. */
+    /* Uid -> the time until which requests wait for that node; 0: they no longer wait. */
+    trp_map_t leavers;
+    trp_map_t awaited; /* The uids of the nodes that have not answered our PAUSE. */
     uint64_t awaited_until;
     trp_log_limit_t log_limit;
 };
 
-/* Where the history owner's errors end: it must not fail, as its histories would go with it. */
+/* Reports an error. The history owner must not fail, because its histories would be lost. */
 static inline void trp_history_owner_report(trp_history_owner_t *history_owner, const char *step,
                                             troupe_err_t err)
 {

@@ -37,7 +37,7 @@ static troupe_err_t ownership_resolve(trp_history_owner_t *history_owner, trp_vi
                                    ret_claim);
 }
 
-/* Not trp_hash_stable: other implementations must come to the same, from a line of the docs. */
+/* Simpler than trp_hash_stable, because other implementations must reproduce it from the wire format's page. */
 static uint32_t ownership_hash(trp_view_t topic)
 {
     return (uint32_t)trp_intern_wire_hash(topic);

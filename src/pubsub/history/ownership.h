@@ -6,8 +6,8 @@
  *     /system/history            the history owners
  *     /system/history/<topic>    a *claim*: this node keeps that history
  *
- * A history stays with who has claimed it, so a member that joins moves nothing. For one that
- * nobody has claimed, and among several claimants, all nodes choose alike by rendezvous hashing.
+ * A history stays with the node that has claimed it, so a join moves nothing. If a history has no claim, or several,
+ * all nodes choose the same owner by rendezvous hashing.
  *
  * Thread rule: the history owner's actor. Errors are those of a new name: EFULL, ENOMEM. */
 
@@ -31,7 +31,7 @@ typedef struct trp_candidate {
     bool is_reachable;
 } trp_candidate_t;
 
-/* This node as one. */
+/* This node as a candidate. */
 trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_view_t topic,
                                   bool has_claim);
 /* The best of the other nodes that are not leaving. */

@@ -6,8 +6,8 @@
  *     subscribe --ack--> ask --replay--> pass on each entry that is the next
  *                         ^--------------- one is not, or can't be passed on
  *
- * It holds no entries: the history owner has those that come while it asks. Its cursor moves only with
- * what the parent was sent, so asking again is the cure for every error. */
+ * The reader buffers no entries, because the history owner has them. Its cursor advances only when an entry was sent
+ * to the parent. So it recovers from every error by asking for a replay. */
 
 #include <troupe/pubsub.h>
 #include <troupe/timer.h>
@@ -34,7 +34,7 @@ typedef struct reader {
     size_t topic_size;
     troupe_history_position_t cursor;
     troupe_history_position_t skipped; /* The last entry that came while it asked, or none. */
-    uint64_t round;                    /* Tags what it asks; the first answer ends a round. */
+    uint64_t round;                    /* The tag of its requests. The first answer ends a round. */
     uint32_t retry_ms;                 /* Doubles: each question may cost a whole replay. */
     bool is_asking;
     bool is_caught_up;
@@ -95,7 +95,7 @@ static bool reader_tell_caught_up(reader_t *reader)
 
 /* ---- following ------------------------------------------------------------------------------- */
 
-/* Without memory for the timer the next entry that comes does its work. */
+/* If the timer cannot be set, the next entry triggers the retry. */
 static void reader_ask(reader_t *reader)
 {
     troupe_history_options_t wish = reader->options;
@@ -153,7 +153,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
     trp_history_note_t note;
     troupe_topic_t topic;
     if (trp_history_unpack(self, message, &note) != TROUPE_OK) {
-        /* What is no plain publish is the timer, or the subscription's acknowledgement. */
+        /* Any other message is the timer, or the subscription's acknowledgement. */
         if (troupe_message_topic(self, &topic) != TROUPE_OK) {
             reader_ask(reader);
         }

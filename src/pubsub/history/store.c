@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Keeping entries, and giving them up: always a history's oldest, so that the rest has no holes. */
+/* Stores and evicts entries. Only a history's oldest entry is evicted, so the rest has no holes. */
 
 #include "pubsub/history/store.h"
 
@@ -11,7 +11,8 @@ typedef struct kept {
     trp_node_link_t in_history;
     trp_node_link_t in_store;
     trp_history_t *history;
-    uint64_t born; /* Modulo 2^64: one that was handed over may be older than this node's clock. */
+    /* Modulo 2^64, because a transferred entry may be older than this node's clock. */
+    uint64_t born;
     size_t size;
     uint8_t packed[];
 } kept_t;
@@ -113,7 +114,7 @@ static void store_unshelve(trp_history_t *history)
     history->shelf->len--;
 }
 
-/* The history is being used: all bounds hold afterwards, and it is the last to be evicted. */
+/* Marks the history as most recently used, and enforces all bounds. */
 static void store_touch(trp_history_store_t *store, trp_history_t *history, uint64_t now)
 {
     store_unshelve(history);

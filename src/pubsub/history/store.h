@@ -21,7 +21,7 @@
 #include "base/table.h"
 #include "pubsub/history/history_wire.h"
 
-/* Histories, the one that was not used for longest first. */
+/* A list of histories, the least recently used first. */
 typedef struct trp_history_store_shelf {
     trp_list_t histories;
     uint32_t len;
@@ -34,7 +34,7 @@ typedef struct trp_history {
     trp_list_t entries;
     uint32_t len;
     size_t size;
-    troupe_history_position_t head; /* Of the newest entry that there ever was. */
+    troupe_history_position_t head; /* The position of the last entry, even if that was evicted. */
     troupe_history_retention_t retention;
     uint64_t rival;   /* For the history owner: the node that was last told to yield it. */
     trp_view_t topic; /* Lies behind the struct. */
@@ -42,8 +42,8 @@ typedef struct trp_history {
 
 typedef struct trp_history_store_options {
     uint64_t seed;
-    uint64_t size_max;      /* Of all entries. */
-    uint32_t histories_max; /* And as many blank ones; not 0. */
+    uint64_t size_max;      /* The bytes of all entries. */
+    uint32_t histories_max; /* Not 0. Blank histories have the same limit. */
     /* A history is removed, or evicted. */
     void (*removed)(void *context, trp_view_t topic);
     void *context;
@@ -69,7 +69,7 @@ typedef struct trp_excerpt {
 } trp_excerpt_t;
 
 void trp_history_store_init(trp_history_store_t *store, const trp_history_store_options_t *options);
-/* Tells of no removal. */
+/* Does not call `removed`. */
 void trp_history_store_fini(trp_history_store_t *store);
 
 /* NULL: there is none. */
@@ -83,12 +83,13 @@ void trp_history_store_remove(trp_history_store_t *store, trp_history_t *history
 /* Empties it, and begins a new epoch. */
 void trp_history_store_renew(trp_history_store_t *store, trp_history_t *history);
 
-/* Numbers the note's entries, and keeps them by its retention. One for which there is no memory
- * has its number all the same, and is evicted with all before it. */
+/* Numbers the note's entries, and stores them under its retention. Without memory, an entry still gets its number,
+ * and is evicted with all earlier ones. */
 void trp_history_store_append(trp_history_store_t *store, trp_history_t *history,
                               const trp_history_note_t *note, uint64_t now);
 
-/* What is kept behind that position, all if it is of another epoch; if it is none, the `last`. */
+/* Selects the entries after the position, or all if the position is of another epoch. Without a position, it selects
+ * the `last` newest. */
 trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_t *history,
                                         troupe_history_position_t after, uint64_t last,
                                         uint64_t now);

@@ -33,8 +33,8 @@ void trp_fanout_reset_samples(trp_pubsub_shard_t *shard)
 
 typedef enum fanout_outcome {
     FANOUT_TAKEN,
-    FANOUT_MISSED, /* It was there, and the message is counted as dropped. */
-    FANOUT_ABSENT, /* It is not there, or not yet, and nothing is counted. */
+    FANOUT_MISSED, /* The subscriber has dropped the message, which is counted. */
+    FANOUT_ABSENT, /* The subscriber is gone or pending. Nothing is counted. */
 } fanout_outcome_t;
 
 TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
@@ -86,8 +86,8 @@ static trp_arrival_t fanout_arrival(const trp_route_cache_topic_t *topic,
     return arrival;
 }
 
-/* Pending, with a policy, or wanting to know the topic; or the message is a job, or never waits.
- * `routing` may be NULL. */
+/* The slow path of delivery. It serves subscriptions that are pending, have a policy or want the topic, and messages
+ * that are jobs or never wait. `routing` may be NULL. */
 static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
                                                     const trp_route_cache_topic_t *topic,
                                                     const trp_subscriber_t *subscriber,
@@ -223,7 +223,7 @@ static inline trp_subscribers_t *fanout_list_of(trp_pubsub_shard_t *shard,
 #define FANOUT_WIDE_LEN 8u
 #define FANOUT_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
 #define FANOUT_COPIES_SHARE                                                                        \
-    1024u /* The part of the ceiling that the copies of one body may take. */
+    1024u /* The copies of one body may take the memory limit divided by this. */
 
 /* A publish that waits in the relay, for one list of subscribers. */
 typedef struct fanout_relayed {

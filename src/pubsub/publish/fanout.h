@@ -26,8 +26,8 @@ trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_
 trp_publish_reach_t trp_fanout_routed(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                       const trp_publication_t *what,
                                       const trp_routing_words_t *words);
-/* Into a mailbox that isn't plain; `arrival` is NULL for a plain subscription.
- * False: it was dropped, with a dead letter that names the topic. */
+/* Delivers to a mailbox that needs checks. `arrival` is NULL for a plain subscription. False: the message was
+ * dropped, with a dead letter that names the topic. */
 bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                       troupe_actor_t *cell, trp_message_t *message, const trp_arrival_t *arrival);
 
@@ -75,7 +75,8 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
 /* A job that may move to another member begins its extension, behind a foreign sender, with these words. */
 typedef struct trp_job_words {
     uint64_t
-        member; /* Its id, inverted. A job that was forwarded is thus not the receiver's to hand over. */
+        /* The member's id, inverted. An actor to which the job was forwarded therefore does not hand it over. */
+        member;
     uint32_t topic; /* As trp_name_word. */
     uint32_t group;
 } trp_job_words_t;

@@ -17,13 +17,13 @@
 
 #define GROUP_LOOKS_MAX 64u  /* Members of one list that a job looks at for a free one. */
 #define GROUP_DETOURS_MAX 2u /* Hops that a job makes to avoid a member that could take it. */
-/* What a busy member gives up at a time, and the messages that are searched for that. */
+/* The bytes that a busy member gives up at a time, and the number of messages that are searched for them. */
 #define GROUP_SHED_SIZE_MAX (1u << 20)
 #define GROUP_SHED_LOOKS_MAX 4096u
 
 /* ---- the dispatcher or node ------------------------------------------------------------------- */
 
-/* The one of the members from `first` to before `end` that the hash falls on; NULL when there are none. */
+/* Chooses by hash among the members from `first` up to, but excluding, `end`. NULL: the range is empty. */
 static const trp_target_member_t *group_best(const trp_target_member_t *members, uint32_t first,
                                              uint32_t end, uint32_t hash, uint64_t *ret_score)
 {
@@ -42,7 +42,7 @@ static const trp_target_member_t *group_best(const trp_target_member_t *members,
     return best;
 }
 
-/* First the node, since all nodes know the same of it; then, if it is this one, the dispatcher. */
+/* Chooses the node first, because all nodes have the same view of that. If this node wins, chooses its dispatcher. */
 static const trp_target_member_t *group_choose_hash(const trp_pubsub_shard_t *shard,
                                                     const trp_snapshot_t *targets,
                                                     const trp_target_group_t *group, uint32_t hash)
@@ -107,7 +107,7 @@ typedef enum group_rank {
     GROUP_BUSY,
     GROUP_FULL, /* One more job would slow its publisher, or be dropped. */
     GROUP_DRAINING,
-    GROUP_ECHO,   /* From here on, a member takes nothing. */
+    GROUP_ECHO,   /* A member with this rank or a higher one takes no job. */
     GROUP_ABSENT, /* It is pending or stopping. */
 } group_rank_t;
 
@@ -219,8 +219,8 @@ static group_pick_t group_pick_next(trp_pubsub_shard_t *shard, const trp_route_c
 
 /* ---- passing a job on ------------------------------------------------------------------------ */
 
-/* `node` is not to be tried; 0: this dispatcher is not. What another node asks to have confirmed stays on this one, for
- * only this one can answer it. */
+/* Whether a member may get the job. `node` is excluded; 0 excludes this dispatcher. A confirmed job of another node
+ * stays on this node, which alone can answer it. */
 static bool group_may_try(const trp_pubsub_shard_t *shard, const trp_target_member_t *member,
                           const trp_routing_words_t *words, uint64_t node)
 {
@@ -294,7 +294,7 @@ static bool group_pass_to_free(trp_pubsub_shard_t *shard, trp_route_cache_topic_
     return true;
 }
 
-/* This dispatcher as a member of the group, or NULL. */
+/* This dispatcher's entry among the group's members, or NULL. */
 static const trp_target_member_t *group_own(const trp_pubsub_shard_t *shard,
                                             const trp_snapshot_t *targets, uint32_t group_id)
 {
@@ -712,7 +712,7 @@ uint32_t trp_choose_next(trp_pubsub_shard_t *shard, uint64_t which, uint32_t len
     if (next == NULL) {
         uint64_t start = trp_random_below(&shard->d->random, len);
         if (trp_map_put(&shard->rotations, which, start) != TROUPE_OK) {
-            return (uint32_t)start; /* Without memory for a rotation it is random. */
+            return (uint32_t)start; /* Without memory for the counter, the choice is random. */
         }
         next = trp_map_find(&shard->rotations, which);
     }

@@ -15,9 +15,9 @@
 
 /* Choosing one of many: at random, in rotation, or by a key.
  *
- * By a key it is rendezvous hashing: each candidate has a score for the key, and the highest wins. The
- * score depends on nothing but the key's hash, who the candidate is and its weight, so that all nodes
- * choose alike, and only the keys of a candidate that goes move. docs/reference/wire/pubsub.md specifies it.
+ * A choice by key uses rendezvous hashing: the candidate with the highest score wins. The score depends only on the
+ * key's hash, and on the candidate's identity and weight. So all nodes choose alike, and a departure moves only that
+ * candidate's keys. docs/reference/wire/pubsub.md specifies the score.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -28,10 +28,10 @@ typedef struct trp_choice {
 } trp_choice_t;
 
 bool trp_choice_is_hashed(const trp_pubsub_shard_t *shard, const trp_choice_t *choice);
-/* The key as it is compared, and as it crosses links. */
+/* The key's hash, which is also its form on the wire. */
 uint32_t trp_choice_hash(const trp_choice_t *choice);
 
-/* A number below `len`, at random or in rotation; `which` tells apart what is rotated over. */
+/* Chooses a number below `len`, at random or in rotation. `which` names the rotation's counter. */
 uint32_t trp_choose(trp_pubsub_shard_t *shard, const trp_choice_t *choice, uint64_t which,
                     uint32_t len);
 /* The same in rotation, whatever the routing. */
@@ -52,10 +52,10 @@ void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
 /* A plain publish: to one member of each of the topic's queue groups. */
 void trp_group_publish_queues(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                               const trp_publication_t *what, bool never_wait);
-/* Gives it to a member of a group on this dispatcher, or to another that is there. */
+/* Gives the job to a member on this dispatcher, or passes it on to another member. */
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words);
-/* A publication to a group has come from another node: to a member of this one. */
+/* Gives another node's job to a member on this node. */
 void trp_group_here(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words);
 /* One of a group's members. */
@@ -70,7 +70,7 @@ const trp_target_member_t *trp_group_choose_other(trp_pubsub_shard_t *shard,
 /* The runtime's hooks `shed` and `unread`. */
 void trp_group_shed_fn(void *context, trp_dispatcher_t *d, troupe_actor_t *cell);
 bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_message_t *message);
-/* Sends to a chosen member, with words that say how. True when it is in flight. */
+/* Sends the job to the chosen member. True: it is in flight. */
 bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_target_member_t *member, const trp_publication_t *what,
                     const trp_routing_words_t *words);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What reaches a dispatcher: plain, for a group, or to be confirmed. */
+/* Handles the publishes that reach a dispatcher: plain, for a group, or confirmed. */
 
 #include "pubsub/publish/incoming.h"
 

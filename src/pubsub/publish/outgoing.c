@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Cells and envelopes of publications, and what becomes of those that reach nobody. */
+/* Builds the cells and envelopes of publishes, and drops publishes that have no receiver. */
 
 #include "pubsub/publish/outgoing.h"
 
@@ -148,7 +148,7 @@ void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
     }
     size_t room = TROUPE_EVENT_TEXT_SIZE - used;
     size_t size = name->size < room - 1 ? name->size : room - 1;
-    /* The event escapes it; what has a zero inside is escaped before. */
+    /* The event escapes the name, but would end it at a zero byte. So such a name is escaped here. */
     if (memchr(name->bytes, 0, size) != NULL) {
         (void)trp_text_escape(ret_text + used, room, name->bytes, name->size);
     } else {
@@ -213,7 +213,7 @@ static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic
     return true;
 }
 
-/* The long way: any body, sender and route. */
+/* The general path, for any body, sender and route. */
 static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
                                       const trp_route_cache_topic_t *topic, uint64_t node,
                                       const trp_publication_t *what,

@@ -15,15 +15,15 @@
 #include "pubsub/publish/published_name.h"
 #include "pubsub/shard.h"
 
-/* What is published. `shared` or bytes. */
+/* A published message. Its body is `shared`, or borrowed bytes. */
 typedef struct trp_publication {
-    uint64_t sender;      /* Id. */
+    uint64_t sender;      /* The sending actor's id. */
     uint64_t sender_node; /* 0: this node. */
     const void *data;
     trp_body_t *shared;
     uint32_t size;
     uint16_t type;
-    trp_deadline_t deadline; /* Of a request. */
+    trp_deadline_t deadline; /* Set for a request. */
     trp_view_t headers;      /* Empty with `shared`, which holds its own. */
 } trp_publication_t;
 
@@ -42,10 +42,10 @@ static inline troupe_ref_t trp_publication_sender(const trp_pubsub_shard_t *shar
     return what->sender == 0 ? troupe_ref_none() : (troupe_ref_t){node, what->sender};
 }
 
-/* Whom a publication has reached. Subscriptions that are pending are not there yet. */
+/* The subscribers that a publication has reached. Pending subscriptions do not count. */
 typedef struct trp_publish_reach {
     uint32_t found; /* Subscribers. */
-    uint32_t taken; /* Of them, mailboxes that took it; for the others it was counted as dropped. */
+    uint32_t taken; /* Those that took it. The others have counted a drop. */
 } trp_publish_reach_t;
 
 /* How a cell with TRP_MESSAGE_TOPIC is to be expanded, in extension words behind that of a foreign
@@ -68,9 +68,9 @@ typedef struct trp_routing_words {
     uint8_t route;
     uint8_t hops; /* Times that it was passed on to another member. */
     bool never_wait;
-    bool is_priority; /* Between nodes: although its topic is not. */
-    /* High half: the confirmed publish to answer; of others, between nodes, the hops. Low half: hash of a
-     * key. */
+    bool is_priority; /* The publish uses the link's priority lane, although its topic does not. */
+    /* The high half names the confirmed publish or, for another publish between nodes, holds the hops. The low half
+     * is the key's hash. */
     uint64_t token;
     uint64_t origin; /* Uid of the node that asks; 0: this one. */
 } trp_routing_words_t;
@@ -225,7 +225,8 @@ static inline bool trp_topic_is_priority(const trp_route_cache_topic_t *topic)
     return atomic_load_explicit(&topic->targets->is_priority, memory_order_relaxed);
 }
 
-/* The short way to another node, for inline bytes from this node without a deadline or headers. False: nothing was done. */
+/* The fast path to another node, for a local sender's inline bytes without a deadline or headers. False: nothing was
+ * done. */
 static TRP_ALWAYS_INLINE bool trp_publish_brief(trp_dispatcher_t *d,
                                                 const trp_route_cache_topic_t *topic, uint64_t node,
                                                 const trp_publication_t *what)
@@ -262,7 +263,7 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
 void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                uint64_t node, const trp_publication_t *what,
                                const trp_routing_words_t *words, trp_view_t keys);
-/* What a dead letter says of a publish: the subscriber's path, if there is one, and the topic. */
+/* Writes a dead letter's text: the subscriber's path, if there is one, and the topic. */
 void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
                       char ret_text[TROUPE_EVENT_TEXT_SIZE]);
 /* Counts and reports a publication that reaches nobody. */

@@ -17,8 +17,8 @@
 
 /* ---- to everybody ---------------------------------------------------------------------------- */
 
-static void publish_near_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                             const trp_publication_t *what)
+static void publish_to_dispatchers(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                                   const trp_publication_t *what)
 {
     if (TRP_LIKELY((topic->flags & TRP_ROUTE_CACHE_MANY) == 0)) {
         for (uint32_t i = 0; i < topic->near_len; i++) {
@@ -45,7 +45,7 @@ void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
         is_reached = true;
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && topic->near_len > 0) {
-        publish_near_all(shard, topic, what);
+        publish_to_dispatchers(shard, topic, what);
         is_reached = true;
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && (topic->flags & TRP_ROUTE_CACHE_HERE) != 0) {
@@ -154,10 +154,10 @@ static TRP_NOINLINE troupe_err_t publish_any(troupe_actor_t *self, troupe_topic_
     return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
 }
 
-static TRP_NOINLINE TRP_FLATTEN troupe_err_t publish_far(troupe_actor_t *self,
-                                                         trp_route_cache_topic_t *topic,
-                                                         troupe_type_t type, const void *body,
-                                                         size_t size)
+static TRP_NOINLINE TRP_FLATTEN troupe_err_t publish_to_one_node(troupe_actor_t *self,
+                                                                 trp_route_cache_topic_t *topic,
+                                                                 troupe_type_t type,
+                                                                 const void *body, size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
     const trp_publication_t what = {
@@ -170,9 +170,11 @@ static TRP_NOINLINE TRP_FLATTEN troupe_err_t publish_far(troupe_actor_t *self,
     return publish_bytes(trp_pubsub_shard_of(d), self, topic, type, trp_view_make(body, size));
 }
 
-/* A short message for one other dispatcher, or one subscriber here, is hardly more than a tell. */
-static TRP_NOINLINE troupe_err_t publish_near(troupe_actor_t *self, trp_route_cache_topic_t *topic,
-                                              troupe_type_t type, const void *body, size_t size)
+/* The fast path for a short message to one other dispatcher, or to one subscriber on this dispatcher. */
+static TRP_NOINLINE troupe_err_t publish_to_one_dispatcher(troupe_actor_t *self,
+                                                           trp_route_cache_topic_t *topic,
+                                                           troupe_type_t type, const void *body,
+                                                           size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
@@ -193,15 +195,17 @@ static TRP_NOINLINE troupe_err_t publish_near(troupe_actor_t *self, trp_route_ca
 }
 
 /* The run's first message has passed the other checks. */
-static TRP_NOINLINE troupe_err_t publish_again(troupe_actor_t *self, trp_route_cache_topic_t *topic,
-                                               troupe_type_t type, const void *body, size_t size)
+static TRP_NOINLINE troupe_err_t publish_extend_run(troupe_actor_t *self,
+                                                    trp_route_cache_topic_t *topic,
+                                                    troupe_type_t type, const void *body,
+                                                    size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
     const trp_link_brief_t brief = {topic->id, topic->generation, self->id,
                                     body,      (uint32_t)size,    type.id};
     if (size > TRP_COPY_SHORT_MAX || body == NULL || trp_send_is_closed(d) ||
         !trp_plain_publish_again(d, topic->targets->nodes[0], &brief)) {
-        return publish_far(self, topic, type, body, size);
+        return publish_to_one_node(self, topic, type, body, size);
     }
     trp_balance_enter(d, TRP_USER, TRP_MADE);
     return TROUPE_OK;
@@ -221,8 +225,8 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
     if (TRP_UNLIKELY(topic == NULL) || trp_is_throttled(d->runtime)) {
         return publish_any(self, handle, type, body, size);
     }
-    return trp_topic_has_one_node(topic) ? publish_again(self, topic, type, body, size)
-                                         : publish_near(self, topic, type, body, size);
+    return trp_topic_has_one_node(topic) ? publish_extend_run(self, topic, type, body, size)
+                                         : publish_to_one_dispatcher(self, topic, type, body, size);
 }
 
 /* A name that only patterns of one other node want travels inline, and is interned at its second use. False: nothing

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Publishing to all.
+/* Publishes to all plain subscribers of a topic.
  *
  * Thread rule: the shard's dispatcher. */
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A dispatcher's topics: lines, the index by name, resolving and applying. */
+/* A dispatcher's route cache: its topics, their index by name, and updates from the directory. */
 
 #include "pubsub/publish/route_cache.h"
 
@@ -96,8 +96,9 @@ static uint32_t cache_hash(uint64_t hash)
 }
 
 typedef struct cache_slot {
-    uint32_t id;   /* 0: free. */
-    uint32_t hash; /* Low half of the name's, which also gives the slot's home. */
+    uint32_t id; /* 0: free. */
+    /* The low half of the name's hash, which also selects the first slot to probe. */
+    uint32_t hash;
 } cache_slot_t;
 
 typedef struct cache_key {

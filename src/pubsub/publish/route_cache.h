@@ -6,9 +6,9 @@
  *     chunks[id / 1024][id % 1024] -> one cache line a topic:
  *         name, snapshot | first subscriber or list | other dispatchers | flags
  *
- * A publish reads the topic's line, and then the line of each subscriber. Nothing here is shared with
- * other threads but the immutable snapshots and names. A topic is *resolved* through the directory on
- * its first use; from then on the mediator sends each change of it, until it is forgotten.
+ * A topic's entry fills one cache line, and is called its *line*. A publish reads that line, and then one for each
+ * subscriber. Only the immutable snapshots and names are shared with other threads. A topic is *resolved* through
+ * the directory on first use. The mediator then reports each change, until the topic is forgotten.
  *
  * Thread rule: the dispatcher's own. */
 
@@ -48,7 +48,7 @@ static inline trp_subscription_t *trp_subscriber_subscription(const trp_subscrib
 /* A list that holds its only element in place. */
 typedef struct trp_subscribers {
     union {
-        trp_subscriber_t one; /* capacity 0 */
+        trp_subscriber_t one; /* Used while the capacity is 0. */
         trp_subscriber_t *many;
     } u;
     uint32_t len;
@@ -70,17 +70,18 @@ enum {
     TRP_ROUTE_CACHE_QUEUES = 1 << 4,   /* Queue groups, which take plain publishes too. */
 };
 
-/* One topic. The first line of a list of waiting confirmed publishes hangs on `waiting`. */
+/* A topic's line. */
 typedef struct trp_route_cache_topic {
     TRP_ALIGNED(TRP_CACHE_LINE) const trp_atom_t *name; /* Referenced; NULL: the place is free. */
     trp_snapshot_t *targets;                            /* Referenced. */
-    trp_subscribers_t subscribers;                      /* Plain ones here, pending ones too. */
+    /* The plain subscribers on this dispatcher, including pending ones. */
+    trp_subscribers_t subscribers;
     uint32_t id;
     uint32_t generation;
     uint8_t flags;
     uint8_t near_len; /* Other dispatchers of this node with plain subscribers. */
     uint8_t near[TRP_ROUTE_CACHE_NEAR_MAX];
-    void *waiting; /* For the room's driver. */
+    void *waiting; /* A trp_waiting_t, or NULL. */
 } trp_route_cache_topic_t;
 
 _Static_assert(sizeof(trp_route_cache_topic_t) == TRP_CACHE_LINE, "a topic is one cache line");
@@ -111,7 +112,7 @@ typedef struct trp_route_cache {
     trp_hash_table_t subscriptions; /* By actor, name, group and id. */
     trp_list_t waiting;             /* The trp_waiting_t of its topics. */
     uint64_t subscription_len;
-    uint32_t next_subscription; /* Its number. */
+    uint32_t next_subscription; /* The number of the next subscription. */
 } trp_route_cache_t;
 
 void trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory, uint8_t number);

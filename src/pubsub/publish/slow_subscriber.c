@@ -9,9 +9,9 @@
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
-/* What was dropped: one message, or, with type 0, several. */
+/* One dropped message or, with type 0, a summary of several. */
 typedef struct slow_subscriber_loss {
-    const trp_atom_t *name; /* The topic; of several, what was subscribed to. */
+    const trp_atom_t *name; /* The topic. In a summary, the subscription's topic or pattern. */
     troupe_ref_t sender;
     uint16_t type;
 } slow_subscriber_loss_t;
@@ -38,7 +38,7 @@ static void slow_subscriber_dropped(trp_dispatcher_t *d, trp_subscription_t *sub
     trp_balance_drop(d, TRP_USER, TROUPE_DROP_SLOW_SUBSCRIBER);
     trp_mailbox_note_drop(trp_cell_find(d, subscription->actor));
     if (loss->type == TROUPE_TYPE_EVENT.id) {
-        return; /* A notice never makes another. */
+        return; /* A dropped notice causes no further notice. */
     }
     subscription->untold++;
     if (!subscription->is_slow_told && trp_dead_letters_are_told(d)) {
@@ -131,7 +131,7 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     trp_dispatcher_t *d = shard->d;
     troupe_actor_t *cell = trp_cell_find(d, subscription->actor);
     if (subscription->slow == TROUPE_SLOW_MAILBOX) {
-        /* Two for one, since the limit falls once the subscriber's pace is known. */
+        /* Drops up to two messages for each new one, because the limit falls once the subscriber's pace is known. */
         for (uint32_t i = 0; i < 2 && trp_mailbox_is_behind(cell, 1); i++) {
             (void)slow_subscriber_drop_oldest(d, topic, subscription, cell);
         }
@@ -154,7 +154,7 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     }
     const uint32_t len = trp_mailbox_backlog(cell).len;
     if (len < subscription->queue_len_max) {
-        /* Half of it, rounded up: one place is free again when nothing waits. */
+        /* The episode ends below half of the limit. Rounding up makes that work for a limit of 1. */
         if (!has_dropped && len < subscription->queue_len_max - subscription->queue_len_max / 2) {
             trp_slow_subscriber_over(shard, subscription);
         }

@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Slow subscribers: which message is dropped for one that has too many waiting, and who is told.
+/* Slow subscribers: chooses the message to drop from a long backlog, and reports the drops.
  *
  * An actor may get the same publish by several subscriptions, each with a policy of its own. So a message
  * says at its end which one it is for:
  *
  *     extension: | foreign sender, if it is one | two words of a job, if it is one | subscription, if it has a policy | topic |
  *
- * Every drop is counted. Told are the first of an episode and, when it is over, how many the others were:
- * the sum of what is told is what was dropped.
+ * Every drop is counted. One dead letter reports the first drop of an episode. Another reports the number of the
+ * rest when the episode ends.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -29,8 +29,8 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
                               const trp_subscription_t *subscription, bool is_lossy,
                               trp_message_t *message);
 
-/* Makes room for one more by the subscription's policy, or without one for a publish that never waits. Its
- * actor lives. False: it is the newcomer that was dropped. */
+/* Frees space for one message by the subscription's policy, or for a publish that never waits. The actor must be
+ * alive. False: the new message was dropped instead. */
 bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                    trp_subscription_t *subscription, const trp_publication_t *what);
 /* The subscriber has caught up, or leaves. */

@@ -11,8 +11,8 @@
  *     [6, version]                                           ack: your changes are in effect here
  *     element = [space, name, group or nil, weight, version]
  *
- * What comes in is scanned for structure before the decoder allocates for it, so that no count of a
- * peer is trusted. Thread rule: a decoded message belongs to its thread. */
+ * Input is scanned before the decoder allocates for it, so a peer's counts are never trusted. Thread rule: a decoded
+ * message belongs to its thread. */
 
 #ifndef TROUPE_PUBSUB_REGISTRY_CODEC_H
 #define TROUPE_PUBSUB_REGISTRY_CODEC_H
@@ -30,7 +30,8 @@
 #define TRP_GOSSIP_SIZE_MAX (64u * 1024u) /* A control frame. */
 #define TRP_GOSSIP_DELTA_SIZE_MAX (56u * 1024u)
 #define TRP_GOSSIP_ELEMENTS_MAX 3000u
-#define TRP_GOSSIP_VECTOR_LEN_MAX 2500u /* Uids and versions of 18 bytes at most, in one frame. */
+/* A uid and a version take at most 18 bytes, so this many fit into one frame. */
+#define TRP_GOSSIP_VECTOR_LEN_MAX 2500u
 #define TRP_GOSSIP_RANGES 64u
 #define TRP_GOSSIP_WEIGHT_MAX UINT32_C(0x7fffffff)
 
@@ -64,7 +65,7 @@ typedef struct trp_gossip {
     uint64_t head;  /* delta: the newest version that the owner has */
     uint64_t floor; /* want, delta: tombstones up to here are gone */
     uint32_t nonce; /* want, delta: of the want that is answered; 0: pushed */
-    bool is_full;   /* delta: forget what this does not tell again */
+    bool is_full;   /* delta: entries that it does not repeat are gone */
     uint32_t len;   /* Elements, hashes, or pairs of the vector. */
     trp_unpack_t items;
     trp_unpack_zone_t *zone;

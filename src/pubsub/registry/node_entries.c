@@ -78,7 +78,7 @@ static void node_entries_forget(trp_node_entries_t *bucket, trp_registry_entry_t
 
 /* ---- the log --------------------------------------------------------------------------------- */
 
-/* Closes up the holes once they are more than the entries. */
+/* Compacts the log once it has more holes than entries. */
 static void node_entries_log_compact(trp_node_entries_t *bucket)
 {
     if (bucket->log_holes * 2 <= bucket->log_len) {

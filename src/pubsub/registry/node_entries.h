@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* One node's part of the registry: what it has registered, under one growing version.
+/* A *bucket*: the entries that one node has registered, under one rising version.
  *
  *     map: {name, group} -> entry {weight, version}
  *     log: entries in order of version; only in the owner's own bucket
@@ -9,10 +9,9 @@
  *          version  3    7    8    9    12
  *          entry    a    -    c    b    d        ('-': the entry has a newer version)
  *
- * The owner hands out deltas from the log. Its removed entries stay as tombstones until every member
- * has them, or for a time; `floor` is the newest version whose tombstone is gone, and a copy that ends
- * below it must be told everything. Copies need no tombstones: they come from the owner alone and
- * without gaps. Thread rule: a bucket belongs to the registry's thread. */
+ * The owner builds deltas from its log. A removed entry stays as a tombstone until every member has it, or until it
+ * expires. `floor` is the newest version whose tombstone is gone, so a copy below it needs a full transfer. Copies
+ * need no tombstones, because they are fed only by the owner, without gaps. Thread rule: the registry's thread. */
 
 #ifndef TROUPE_PUBSUB_REGISTRY_NODE_ENTRIES_H
 #define TROUPE_PUBSUB_REGISTRY_NODE_ENTRIES_H
@@ -31,7 +30,7 @@ typedef struct trp_registry_entry {
     const trp_atom_t *name;  /* Referenced. */
     const trp_atom_t *group; /* Referenced; NULL: plain. */
     uint64_t version;
-    uint64_t removed_at;  /* Of a tombstone. */
+    uint64_t removed_at;  /* Set in a tombstone. */
     trp_node_link_t tomb; /* In the tombstones, oldest first; in a copy, in `told` or `stale`. */
     uint32_t weight;      /* 0: a tombstone. */
     size_t log_at;
@@ -39,7 +38,7 @@ typedef struct trp_registry_entry {
 
 typedef struct trp_log_item {
     uint64_t version;
-    trp_registry_entry_t *entry; /* NULL: has moved on. */
+    trp_registry_entry_t *entry; /* NULL: the entry has a newer version. */
 } trp_log_item_t;
 
 typedef struct trp_node_entries {
@@ -51,7 +50,7 @@ typedef struct trp_node_entries {
     size_t tomb_len;
     trp_list_t tombs;
     trp_list_t told,
-        stale;           /* Of a copy. Stale entries go, unless a full transfer tells them again. */
+        stale; /* For a copy. A stale entry is dropped unless the full transfer repeats it. */
     trp_log_item_t *log; /* NULL in a copy. */
     size_t log_len;
     size_t log_capacity;
@@ -77,8 +76,7 @@ size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version
 bool trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
                             uint64_t ttl_ns, size_t tomb_max);
 
-/* A copy takes one element over; weight 0 takes the entry out. Neither the bucket's version nor a log
- * is touched. TROUPE_ENOMEM. */
+/* Applies one element to a copy. Weight 0 removes the entry. The bucket's version does not change. ENOMEM. */
 troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name,
                                    const trp_atom_t *group, uint32_t weight, uint64_t version);
 

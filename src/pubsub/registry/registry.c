@@ -51,7 +51,7 @@ troupe_err_t trp_registry_init(trp_registry_t *registry, const trp_registry_opti
     trp_list_init(&registry->departed);
     trp_buf_init(&registry->out, TRP_GOSSIP_SIZE_MAX);
     registry->gossip_at = now + registry->options.gossip_interval_ns;
-    /* All of it at once: from then on no message fails for want of memory. */
+    /* Reserves the largest size now, so that encoding never fails later. */
     return trp_buf_reserve(&registry->out, TRP_GOSSIP_SIZE_MAX);
 }
 
@@ -216,7 +216,7 @@ void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_
     registry->sink.acked(registry->sink.context);
 }
 
-/* Whether the copy of its bucket is known to miss something. */
+/* Whether our copy of the peer's bucket is known to be behind. */
 static bool registry_misses(const trp_registry_peer_t *peer)
 {
     return peer->bucket.version < peer->head || !peer->is_synced || peer->is_sweeping;
@@ -252,7 +252,7 @@ bool trp_registry_is_synced(const trp_registry_t *registry)
 static void registry_on_ack(trp_registry_t *registry, trp_registry_peer_t *peer,
                             const trp_gossip_t *ack)
 {
-    /* Nobody can have what was never published. */
+    /* A peer cannot acknowledge a version that does not exist yet. */
     if (ack->to > peer->acked && ack->to <= registry->own.version) {
         peer->acked = ack->to;
         registry->sink.acked(registry->sink.context);
@@ -274,7 +274,7 @@ static troupe_err_t registry_take(trp_registry_t *registry, trp_registry_peer_t 
         return TROUPE_OK;
     case TRP_GOSSIP_WANT:
         trp_registry_on_want(registry, peer, gossip);
-        if (!peer->is_heard) { /* It has just learned of us: we may have asked as a stranger. */
+        if (!peer->is_heard) { /* The peer has just learned of this node, and may have refused our earlier request. */
             trp_registry_want_again(registry, peer, now);
         }
         return TROUPE_OK;
@@ -410,7 +410,7 @@ uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now)
 /* Digests and version vectors: how two members find out that one of them has missed something. */
 
 #define VECTOR_DIRECT_MAX                                                                          \
-    32u /* Members up to which the vector is sent without asking for ranges. */
+    32u /* Up to this many members, the whole vector is sent without comparing ranges first. */
 #define VECTOR_RANGE_BITS 6u
 
 _Static_assert(1u << VECTOR_RANGE_BITS == TRP_GOSSIP_RANGES, "a range is some bits of a hash");
@@ -531,7 +531,7 @@ static void registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *pe
     }
 }
 
-/* Another member says how far the bucket of `uid` has come. Returns whether we know of more. */
+/* Takes another member's version of the bucket of `uid`. Returns whether this node knows a newer one. */
 static bool vector_hint(trp_registry_t *registry, trp_registry_peer_t *from, uint64_t uid,
                         uint64_t version, uint64_t now)
 {

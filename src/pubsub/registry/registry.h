@@ -1,13 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The registry: who has subscribers for what, on every member of the cluster. A pure state machine:
- * time, randomness and messages come in as arguments, everything it does goes out through the sink.
+/* The registry: the subscriptions of every member of the cluster. It is a pure state machine. Time, randomness and
+ * messages are arguments, and all output goes through the sink.
  *
- * Only a node itself tells of its bucket. Data of a bucket is taken from its owner's own link and from
- * nobody else, so no peer can add to, change or wipe what another one has registered. What other
- * members tell is only *how far* an owner's bucket has come (its version); a false hint costs one
- * question to the owner.
+ * Each node's entries form its *bucket*. They are accepted only from that node's own link, so no peer can change
+ * another's entries. Other members only hint at a bucket's version. A false hint costs one request to the owner.
  *
  * How a change spreads:
  *   push    the owner sends what is new to every member at once (delta from..to);
@@ -69,26 +67,22 @@ void trp_registry_remove_node(trp_registry_t *registry, uint64_t uid);
 uint64_t trp_registry_drop_departed(trp_registry_t *registry, int64_t *budget);
 void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_reachable,
                                 uint64_t now);
-/* A session with the node has begun: what either has said before may have been lost, and is not waited for. */
+/* A session with the node has begun. Earlier messages may be lost, so their answers are no longer awaited. */
 void trp_registry_on_session(trp_registry_t *registry, uint64_t uid, uint64_t now);
 /* Whether every reachable member's bucket has been taken in once. */
 bool trp_registry_is_synced(const trp_registry_t *registry);
 /* ---- messages and time ----------------------------------------------------------------------- */
 
-/* Takes in a message of the member that the link says it is from. Errors are counted, and only told
- * for the log: TROUPE_EPROTOCOL, TROUPE_EREFUSED (forged, or a stranger), TROUPE_EFULL, ... */
+/* Handles a message from the member that the link has identified. Errors are counted, and returned only for the log:
+ * EPROTOCOL, EREFUSED (forged, or from a non-member), EFULL and others. */
 troupe_err_t trp_registry_receive(trp_registry_t *registry, uint64_t peer, trp_view_t bytes,
                                   uint64_t now);
 /* Says that the peer's changes up to `version` are in effect here. */
 void trp_registry_ack(trp_registry_t *registry, uint64_t peer, uint64_t version);
-/* Gossips, probes, prunes. Returns when it wants to be called again. */
+/* Gossips, probes and prunes. Returns the time of the next tick. */
 uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now);
 
 /* ---- version vectors ------------------------------------------------------------------------- */
-
-/* Digests and version vectors.
- *
- * Thread rule: a registry belongs to its thread. */
 
 void trp_registry_send_digest(trp_registry_t *registry, const trp_registry_peer_t *peer);
 

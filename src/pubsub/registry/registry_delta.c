@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Deltas: what an owner tells of its bucket, and how a copy takes it in. */
+/* Deltas: how an owner encodes the changes of its bucket, and how a copy applies them. */
 
 #include "pubsub/registry/registry_delta.h"
 
@@ -80,7 +80,7 @@ void trp_registry_flush(trp_registry_t *registry, uint64_t now)
     registry->pushed = registry->own.version;
     if (registry->peer_len == 0 || delta.from < registry->own.floor ||
         delta_encode(registry, &delta) != TROUPE_OK) {
-        return; /* The probe finds out who misses what. */
+        return; /* A later probe finds the peers that are behind. */
     }
     for (uint32_t i = 0; i < registry->peer_len; i++) {
         trp_registry_peer_t *peer = registry->peers[i];
@@ -108,8 +108,8 @@ void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer,
     trp_gossip_t delta;
     memset(&delta, 0, sizeof(delta));
     const trp_node_entries_t *own = &registry->own;
-    /* A copy that ends below the floor, and whose last full transfer began below it, may hold entries
-     * whose tombstones are gone. A version that we never had belongs to nothing we know. */
+    /* If a copy and its last full transfer are below the floor, it may hold entries whose tombstones are gone. A
+     * copy with a version that we never had is invalid too. Both need a full transfer. */
     delta.is_full =
         (want->from < own->floor && want->floor < own->floor) || want->from > own->version;
     delta.from = delta.is_full ? 0 : want->from;
@@ -169,7 +169,7 @@ bool trp_registry_sweep(trp_registry_t *registry, trp_registry_peer_t *peer, int
 static troupe_err_t delta_intern(trp_registry_t *registry, const trp_gossip_element_t *element,
                                  const trp_atom_t **ret_name, const trp_atom_t **ret_group)
 {
-    /* A tombstone needs no new names: what was never heard of can't be taken away. */
+    /* A tombstone interns no name, because an unknown name has no entry to remove. */
     troupe_err_t (*intern)(trp_intern_t *, trp_space_t, trp_view_t, const trp_atom_t **) =
         element->weight == 0 ? trp_intern_find : trp_intern_add;
     troupe_err_t err = intern(registry->names, element->space, element->name, ret_name);
@@ -222,8 +222,8 @@ static troupe_err_t delta_apply(trp_registry_t *registry, trp_registry_peer_t *p
     return err;
 }
 
-/* Takes the elements that are newer than the copy. Stops where there is no room: the copy then ends
- * there, and the rest is asked for again later. */
+/* Applies the elements that are newer than the copy. If the registry is full, it stops, and the rest is requested
+ * later. */
 static troupe_err_t delta_take(trp_registry_t *registry, trp_registry_peer_t *peer,
                                const trp_gossip_t *delta)
 {
@@ -276,7 +276,7 @@ troupe_err_t trp_registry_on_delta(trp_registry_t *registry, trp_registry_peer_t
         return TROUPE_OK; /* A late copy of an old answer. */
     }
     if (is_answer) {
-        /* The owner's word replaces what others hinted at. */
+        /* The owner's version replaces the hints of others. */
         peer->want_until = 0;
         peer->head = delta->head;
     } else if (delta->head > peer->head) {

@@ -19,7 +19,7 @@ void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint
 /* Repeats the last question; an answer to either will do. */
 void trp_registry_want_again(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);
 
-/* Sends the newest version without elements, which the peer acknowledges or finds a gap before. */
+/* Sends the newest version without elements. The peer acknowledges it, or notices a gap. */
 void trp_registry_probe(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);
 
 /* Drops stale entries of a copy, each for one of `*budget`. Returns true if none is left. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a registry consists of. For the registry's own files; others use registry.h.
+/* The state of a registry. Files outside this folder use registry.h.
  *
  * Thread rule: a registry belongs to its thread. */
 
@@ -30,7 +30,7 @@ typedef struct trp_registry_options {
     uint32_t delta_len_max;      /* 0: 3,000 elements. */
     uint32_t delta_size_max;     /* 0: 56 KiB. */
     uint32_t tombstones_max;     /* 0: 200,000. */
-    uint32_t entries_max;        /* Of all other nodes together; 0: 4 Mi. */
+    uint32_t entries_max;        /* For all other nodes together; 0: 4 Mi. */
 } trp_registry_options_t;
 
 typedef struct trp_registry_sink {
@@ -51,17 +51,18 @@ typedef struct trp_registry_peer {
     uint64_t uid;
     trp_node_entries_t bucket; /* Our copy of its bucket. */
     uint64_t head;             /* The newest version that we have heard of. */
-    uint64_t acked;            /* Of ours, in effect there. */
+    uint64_t acked;            /* Our newest version that is in effect there. */
     uint64_t probe_at;         /* When to ask for an acknowledgement that is missing. */
     uint64_t want_until;       /* An answer to our want is awaited until then; 0: none is. */
-    uint64_t synced_version;   /* Of the copy, when `is_synced` was set. */
+    uint64_t synced_version;   /* The copy's version when `is_synced` was set. */
     uint32_t want_nonce;
     trp_node_link_t departed_link;
     bool is_reachable;
     bool is_sweeping; /* A full transfer is running: stale entries go at its end. */
-    bool is_heard;    /* Something of it has come: it knows this node. */
-    bool is_synced;   /* Has been told everything once. */
-    bool is_relinked; /* It was missing (pubsub/missing.h), and is until it is synced again. */
+    bool is_heard;    /* The peer has sent a message, so it knows this node. */
+    bool is_synced;   /* Our copy has been complete once. */
+    /* The peer was missing (pubsub/missing.h), and stays so until it is synced again. */
+    bool is_relinked;
 } trp_registry_peer_t;
 
 typedef struct trp_registry_counts {
@@ -91,7 +92,7 @@ typedef struct trp_registry {
     trp_map_t peer_map;  /* uid -> trp_registry_peer_t */
     trp_list_t departed; /* Removed members whose entries are still being dropped. */
     uint32_t next_nonce;
-    size_t entry_len; /* Of all copies. */
+    size_t entry_len; /* The entries of all copies. */
     trp_buf_t out;    /* Scratch for encoding. */
     uint64_t gone[TRP_REGISTRY_GONE_MAX];
     uint32_t gone_at;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Wishes to be told when a change is in effect. */
+/* Tracks when changes of subscriptions are in effect. */
 
 #include "pubsub/subscribe/acks.h"
 
@@ -12,7 +12,7 @@
 
 typedef struct acks_entry {
     trp_node_link_t link;
-    uint64_t sequence; /* Given out last when the wish was entered. */
+    uint64_t sequence; /* The newest sequence number when the wish was added. */
     trp_ack_wish_t wish;
 } acks_entry_t;
 
@@ -68,7 +68,7 @@ static void acks_done(trp_acks_t *acks, const trp_ack_wish_t *wish)
     acks->sink.done(acks->sink.context, &ack);
 }
 
-/* Ends a cluster-wide wish when all have it or its time is over. */
+/* Completes a cluster-wide wish if all members have the change, or its deadline has passed. */
 static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint64_t now)
 {
     trp_subscribe_ack_t ack;
@@ -86,7 +86,7 @@ static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint6
     return true;
 }
 
-/* This node has it. */
+/* The change is in effect on this node. */
 static void acks_near_done(trp_acks_t *acks, acks_entry_t *entry)
 {
     if (entry->wish.kind == TRP_ACK_CLUSTER && !acks_try_cluster(acks, &entry->wish, 0)) {

@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* When is a subscription in effect? A pure state machine.
+/* Decides when a subscription is in effect. A pure state machine. A *wish* is a request for that acknowledgement.
  *
- * Each change that a dispatcher is told of has a sequence number, and dispatchers answer with the
- * numbers they have applied. A wish that is entered now is fulfilled on this node once no dispatcher
- * owes an answer to a number that was given out before: from then on every publish of this node finds
- * the subscriber. A cluster-wide wish then waits for the members.
+ * Each change that is sent to a dispatcher has a sequence number, and dispatchers report the numbers that they have
+ * applied. A wish is fulfilled on this node when all earlier numbers are applied. From then on, every local publish
+ * finds the subscriber. A cluster-wide wish then waits for the members.
  *
  *     wishes:  [a:3] [b:7] [c:7] [d:12]     number given out last when the wish was entered
  *     owed:    dispatcher 0: up to 9 applied, 12 told     ->  a, b, c are fulfilled
@@ -33,15 +32,15 @@ typedef enum trp_ack_kind {
 
 typedef struct trp_ack_wish {
     trp_ack_kind_t kind;
-    uint32_t cache;     /* Whom to tell. */
-    uint64_t token;     /* The shard's; of PEER: the owner's uid. */
-    uint64_t version;   /* Of the registry that members must have. */
-    uint64_t deadline;  /* Of CLUSTER. */
-    troupe_err_t error; /* Not OK: fulfilled at once with that. */
-    uint64_t updates;   /* So many of the directory's updates must be done first. */
+    uint32_t cache;     /* The dispatcher that gets the answer. */
+    uint64_t token;     /* The shard's token. With PEER, the owner's uid. */
+    uint64_t version;   /* The registry's version that members must have. */
+    uint64_t deadline;  /* Only with CLUSTER. */
+    troupe_err_t error; /* If not OK, the wish fails at once with this error. */
+    uint64_t updates;   /* The number of the directory's updates that must be done first. */
 } trp_ack_wish_t;
 
-/* What a wish has come to. */
+/* The result of a wish. */
 typedef struct trp_subscribe_ack {
     trp_ack_wish_t wish; /* error: ETIMEOUT when members are missing at the deadline. */
     uint32_t nodes;      /* Other members that have it. */
@@ -59,12 +58,13 @@ typedef struct trp_acks_sink {
 
 typedef struct trp_acks {
     trp_acks_sink_t sink;
-    uint64_t sequence;  /* Given out last. */
-    uint32_t cache_len; /* None from this one on was ever told. */
+    uint64_t sequence;  /* The newest sequence number. */
+    uint32_t cache_len; /* No dispatcher from this index on was ever sent a change. */
     uint64_t told[TRP_ROUTE_CACHES_MAX];
-    uint64_t owed[TRP_ROUTE_CACHES_MAX]; /* The number that it began to owe with. */
+    /* The first number that each dispatcher has not confirmed. */
+    uint64_t owed[TRP_ROUTE_CACHES_MAX];
     uint64_t applied[TRP_ROUTE_CACHES_MAX];
-    uint64_t updates;   /* That are done. */
+    uint64_t updates;   /* The number of finished updates. */
     trp_list_t held;    /* Wait for updates, oldest first. */
     trp_list_t near;    /* Wait for dispatchers, oldest first. */
     trp_list_t cluster; /* Wait for members. */

@@ -16,7 +16,7 @@ typedef struct flush_request {
     uint32_t index;
 } flush_request_t;
 
-/* One marker, and what else it shows to be due. */
+/* One marker, and the further markers that it announces. */
 typedef struct flush_marker {
     uint64_t token;
     trp_flush_t due;

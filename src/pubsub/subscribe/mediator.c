@@ -17,7 +17,7 @@
 
 #define MEDIATOR_TICK_NS (100 * TRP_NS_PER_MS) /* Upper bound between two looks at the registry. */
 #define MEDIATOR_SWEEP_NS (250 * TRP_NS_PER_MS)
-#define MEDIATOR_SWEEP_LEN 4096u /* Topics looked at in one sweep: all of a million in a minute. */
+#define MEDIATOR_SWEEP_LEN 4096u /* Topics in one sweep. A million topics take a minute. */
 #define MEDIATOR_STATS_NS TRP_NS_PER_S
 #define MEDIATOR_SLICE_LEN                                                                         \
     8192 /* Topics, places and entries that one round of the dispatcher works on. */
@@ -33,11 +33,12 @@ struct trp_mediator {
     uint64_t flushed_at;
     uint64_t sweep_at;
     uint64_t stats_at;
-    uint64_t withdrawn_version;             /* Of the registry; 0: there was nothing to withdraw. */
+    /* The registry's version after the withdrawal; 0: nothing was withdrawn. */
+    uint64_t withdrawn_version;
     uint64_t withdraw_after, withdraw_last; /* The versions that are yet to be withdrawn. */
     trp_alarm_t resume;                     /* Continues the work that a slice has left. */
     uint64_t slice_at;
-    int64_t budget; /* What is left of that slice. */
+    int64_t budget; /* The work that the current slice may still do. */
     trp_log_limit_t refused_limit;
 };
 
@@ -149,7 +150,7 @@ static troupe_err_t mediator_announce(trp_mediator_t *mediator, const trp_atom_t
     if (group != NULL) {
         troupe_err_t err =
             mediator_set_joined(mediator, mediator_busy_kind(name), &here, here.is_busy);
-        (void)err; /* The other nodes then take the members for free. */
+        (void)err; /* The other nodes then consider the members free. */
     }
     return name->space == TRP_SPACE_PATTERN && group != NULL
                ? mediator_set_joined(mediator, TRP_JOINED_PATTERN, &here, here.weight)
@@ -242,7 +243,7 @@ static void mediator_send(void *context, uint64_t peer, trp_view_t bytes)
     if (mediator->pubsub->link != NULL) {
         troupe_err_t err = trp_link_control_send(mediator->pubsub->link, peer, TRP_SERVICE_PUBSUB,
                                                  bytes.data, bytes.size);
-        (void)err; /* The registry asks again for what does not come. */
+        (void)err; /* The registry requests lost messages again. */
     }
 }
 
@@ -326,7 +327,7 @@ static void mediator_reachable(trp_mediator_t *mediator, uint64_t uid, bool is_r
 {
     trp_registry_set_reachable(&mediator->registry, uid, is_reachable, mediator->d->now);
     troupe_err_t err = trp_directory_set_reachable(&mediator->pubsub->directory, uid, is_reachable);
-    (void)err; /* Groups may then still choose it; what is sent to it is counted. */
+    (void)err; /* Groups may then still choose that node. Drops are counted. */
 }
 
 static void mediator_missing(trp_mediator_t *mediator, uint64_t uid, trp_missing_kind_t kind)
@@ -442,7 +443,7 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
     if (d == NULL) {
         return;
     }
-    /* While somebody joins, others may know of it a moment sooner than it of them: they say it again. */
+    /* During a join, a peer may learn of this node before this node learns of it. The peer then repeats its message. */
     const bool is_known = trp_registry_peer(&mediator->registry, uid) != NULL;
     troupe_err_t err = trp_registry_receive(&mediator->registry, uid, bytes, d->now);
     if (err != TROUPE_OK) {

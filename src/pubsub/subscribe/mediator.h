@@ -5,7 +5,7 @@
  * directory and the registry, tells the dispatchers of changes, and acknowledges subscriptions once
  * every dispatcher (and, if asked, every member) knows of them. No publish passes through it.
  *
- * Thread rule: the system dispatcher, but for what says otherwise. */
+ * Thread rule: the system dispatcher, unless a function says otherwise. */
 
 #ifndef TROUPE_PUBSUB_SUBSCRIBE_MEDIATOR_H
 #define TROUPE_PUBSUB_SUBSCRIBE_MEDIATOR_H

@@ -17,9 +17,9 @@
 #define PATTERN_REST '>'
 
 struct trp_trie_node {
-    /* The children `*` and `>`. Every match asks for them, so they need no lookup. */
+    /* The children `*` and `>`. Every match needs them, so they are kept outside the table. */
     trp_trie_node_t *one, *rest;
-    void *value; /* Of the pattern that ends here, or NULL. */
+    void *value; /* The value of the pattern that ends here, or NULL. */
     trp_trie_node_t *parent;
     uint64_t number; /* Stands for the node in its children's hashes. */
     uint32_t child_count;
@@ -214,7 +214,7 @@ static troupe_err_t trie_make_child(trp_trie_t *trie, trp_trie_node_t *parent, t
     return TROUPE_OK;
 }
 
-/* Frees the node and its parents as long as they carry nothing. */
+/* Frees the node and its ancestors while they have no value and no child. */
 static void trie_prune(trp_trie_t *trie, trp_trie_node_t *node)
 {
     while (node != trie->root && node->value == NULL && node->child_count == 0) {

@@ -50,7 +50,7 @@ static void subscribe_avoid(trp_pubsub_shard_t *shard, trp_subscription_t *subsc
     if (trp_subscription_avoid(&shard->cache, subscription, reason, is_on)) {
         troupe_err_t err =
             subscribe_place(shard, subscription->name, subscription->group, &no_wish);
-        (void)err; /* The next change says as much. */
+        (void)err; /* The next change reports the same. */
     }
 }
 
@@ -216,7 +216,7 @@ void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
     op_free(shard, op);
 }
 
-/* Fetches the newest snapshot of a topic that is used here, and says so. */
+/* Fetches the newest snapshot of a topic that is used here, and confirms that to the mediator. */
 void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
 {
     trp_resolved_t resolved;
@@ -238,7 +238,7 @@ void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
     trp_applied_message_t applied = {changed.sequence, d->index};
     troupe_err_t err = trp_dispatcher_post(d, trp_runtime_system_index(shard->pubsub->runtime),
                                            trp_mediator_applied, &applied, sizeof(applied));
-    (void)err; /* The next one says as much. */
+    (void)err; /* The next confirmation covers this one. */
 }
 
 /* ---- removing -------------------------------------------------------------------------------- */
@@ -281,7 +281,7 @@ void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id)
 
 /* ---- the two calls --------------------------------------------------------------------------- */
 
-/* What a call is about; the names are borrowed. */
+/* The arguments of a subscribe or unsubscribe. The names are borrowed. */
 typedef struct subscribe_call {
     trp_pubsub_shard_t *shard;
     const troupe_actor_t *self;

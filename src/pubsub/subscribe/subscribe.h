@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a shard does as its actors and its dispatcher end.
+/* Cleans up a shard's subscriptions when an actor or the dispatcher ends.
  *
  * Thread rule: the shard's dispatcher. */
 
@@ -18,7 +18,7 @@
 bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
                                 troupe_subscribe_options_t *ret_options);
 
-/* The runtime's: an actor of this dispatcher has ended. */
+/* The runtime's hook: an actor of this dispatcher has ended. */
 void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id);
 void trp_pubsub_shard_busy_fn(void *context, trp_dispatcher_t *d, uint64_t id, bool is_busy);
 bool trp_pubsub_shard_walk_fn(trp_dispatcher_t *d, uint64_t id, trp_paced_subscription_fn visit,

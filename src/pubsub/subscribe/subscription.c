@@ -36,14 +36,14 @@ static troupe_err_t subscribers_reserve(trp_subscribers_t *list)
     return TROUPE_OK;
 }
 
-/* There is room. */
+/* The caller has reserved the space. */
 static uint32_t subscribers_push(trp_subscribers_t *list, trp_subscriber_t subscriber)
 {
     trp_subscribers_items(list)[list->len] = subscriber;
     return list->len++;
 }
 
-/* Keeps the order of the others out of it: the last takes the empty place. */
+/* Moves the last subscriber into the gap, so the order changes. */
 static void subscribers_remove(trp_subscribers_t *list, uint32_t at)
 {
     trp_subscriber_t *items = trp_subscribers_items(list);

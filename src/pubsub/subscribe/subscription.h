@@ -16,7 +16,7 @@
 
 #include "pubsub/publish/route_cache.h"
 
-#define TRP_SUBSCRIBERS_MAX (1u << 24) /* Of one topic on one dispatcher. */
+#define TRP_SUBSCRIBERS_MAX (1u << 24) /* For one topic on one dispatcher. */
 
 typedef enum trp_subscription_state {
     TRP_SUBSCRIPTION_PENDING = 1,
@@ -45,18 +45,18 @@ struct trp_subscription {
     trp_subscription_t *actor_next;
     trp_subscription_t *actor_prev;
     trp_subscription_sink_t *sink; /* Borrowed; NULL: none. */
-    void *op;                      /* For the driver: what will acknowledge it. */
-    uint32_t at;                   /* In its list of subscribers. */
+    void *op;                      /* The trp_op_t that will acknowledge it, or NULL. */
+    uint32_t at;                   /* Its index in the list of subscribers. */
     uint32_t queue_len_max;        /* With a slow policy. */
-    uint32_t number;               /* Another than any of its dispatcher's had lately. */
-    uint32_t id;                   /* The actor's own, which tells its subscriptions apart. */
-    uint64_t untold; /* Messages it was too slow for, of which nobody has been told yet. */
-    uint8_t state;   /* trp_subscription_state_t */
-    uint8_t slow;    /* troupe_slow_t */
-    uint8_t avoid;   /* TRP_AVOID_* */
+    uint32_t number;               /* Unique among the dispatcher's recent subscriptions. */
+    uint32_t id;                   /* Chosen by the actor, to tell its subscriptions apart. */
+    uint64_t untold;               /* Drops that no dead letter has reported yet. */
+    uint8_t state;                 /* trp_subscription_state_t */
+    uint8_t slow;                  /* troupe_slow_t */
+    uint8_t avoid;                 /* TRP_AVOID_* */
     bool with_topic;
     bool no_echo;
-    bool is_slow_told; /* In an episode of being too slow. */
+    bool is_slow_told; /* The first drop of this episode was reported. */
 };
 
 /* The members of one group of a topic here. */
@@ -86,7 +86,7 @@ trp_subscription_t *trp_subscription_find(const trp_route_cache_t *cache, uint64
                                           const trp_atom_t *name, const trp_atom_t *group,
                                           uint32_t id);
 
-/* The first of an actor's; follow actor_next. NULL: it has none. */
+/* The actor's first subscription, or NULL. `actor_next` leads to the others. */
 trp_subscription_t *trp_subscription_first(const trp_route_cache_t *cache, uint64_t actor);
 
 /* From now on it takes messages. */

@@ -14,7 +14,7 @@
 #include "pubsub/subscribe/subscribe.h"
 #include "pubsub/threads/port_publish.h"
 
-/* Beyond the acknowledgement's own deadline, since that says more. */
+/* Added to the timeout, so that the acknowledgement's more detailed error arrives first. */
 #define TOPICS_GRACE_MS 1000u
 
 static trp_thread_ask_t topics_ask(troupe_inbox_t *inbox, uint64_t timeout_ms)
@@ -29,7 +29,7 @@ static trp_thread_ask_t topics_ask(troupe_inbox_t *inbox, uint64_t timeout_ms)
 typedef struct topics_call {
     const char *name;
     const char *pattern;
-    troupe_topic_t topic; /* Without either. */
+    troupe_topic_t topic; /* Used if the call has no name and no pattern. */
     bool is_leaving;
     troupe_subscribe_options_t options;
 } topics_call_t;
@@ -249,7 +249,7 @@ troupe_err_t troupe_inbox_reply_with_headers(troupe_inbox_t *inbox, troupe_ref_t
     if (inbox == NULL || reply == NULL || (reply->body == NULL && reply->size > 0)) {
         return TROUPE_EINVAL;
     }
-    if (troupe_inbox_fd(inbox) < 0) { /* It is closed, or a parent process's. */
+    if (troupe_inbox_fd(inbox) < 0) { /* The inbox is closed, or was inherited through a fork. */
         return troupe_inbox_reply(inbox, to, reply->type, reply->body, reply->size, timeout_ms);
     }
     trp_runtime_t *runtime = trp_inbox_runtime(inbox);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What threads do with a port's publisher: they write records, or wait for its actor. */
+/* The threads' side of a port's publisher: they write records, or wait for its actor. */
 
 #include "pubsub/threads/port_publish.h"
 
@@ -13,9 +13,11 @@
 #include "pubsub/publish/publish.h"
 #include "pubsub/threads/port_publisher.h"
 
-#define PORT_PREFETCH_SIZE 512u /* The dispatcher has read the buffer last. */
+/* The buffer is in the dispatcher's cache, so the writer prefetches it. */
+#define PORT_PREFETCH_SIZE 512u
 #define PORT_CONFIRM_TIMEOUT_MS 5000u
-#define PORT_GRACE_MS 1000u /* Beyond a confirmation's own deadline, since that says more. */
+/* Added to the timeout, so that the confirmation's more detailed error arrives first. */
+#define PORT_GRACE_MS 1000u
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -164,8 +166,9 @@ static inline troupe_err_t port_await_room(trp_port_publisher_t *publisher, uint
     return TROUPE_ESTOPPED;
 }
 
-/* With the mutex held, which it releases. The first record of a buffer makes the actor drain it; if the actor is still
- * to come, its init does. Unless it floods, the thread does that itself in place of a sleeping dispatcher. */
+/* Called with the mutex held, and releases it. The first record of a buffer makes the actor drain it, or the actor's
+ * init if that has not run yet. If the dispatcher sleeps and the port is not flooding, this thread drains the buffer
+ * itself. */
 static TRP_NOINLINE troupe_err_t port_write_first(trp_port_publisher_t *publisher,
                                                   const port_publish_t *publish)
 {

@@ -16,7 +16,7 @@
 #include "pubsub/publish/publish.h"
 
 #define PORT_LOOK_MAX_NS                                                                           \
-    (16 * TRP_NS_PER_MS) /* The looks for room begin at 1 ms, and double up to this. */
+    (16 * TRP_NS_PER_MS) /* Polling for space begins at 1 ms, and doubles up to this interval. */
 
 static void port_unref(void *context)
 {
@@ -55,7 +55,7 @@ static bool port_has_room(const trp_port_publisher_t *publisher)
             trp_external_has_credit(publisher->runtime, &refusal->to, refusal->from.id));
 }
 
-/* Room comes from four places: credit, injectors, links and the buffer. Looking for it costs none of them anything. */
+/* Space depends on credit, injectors, links and the buffer. Polling spares each of them a notification. */
 static void port_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_port_publisher_t *publisher = TRP_CONTAINER_OF(alarm, trp_port_publisher_t, look);
@@ -79,7 +79,7 @@ static trp_port_publisher_t *port_of(const void *state)
     return *(trp_port_publisher_t *const *)state;
 }
 
-/* Once the dispatchers have ended, nobody can be told. */
+/* After the dispatchers have ended, a drop can no longer be reported. */
 static TRP_NOINLINE void port_drop(trp_dispatcher_t *d, const trp_publication_t *what,
                                    const trp_port_extra_t *extra, troupe_drop_t reason)
 {
@@ -447,7 +447,8 @@ troupe_err_t trp_port_first_use(troupe_port_t *port, uint32_t place)
     if (port->runtime->topics.context == NULL || trp_handle_is_closed(&port->handle)) {
         return trp_handle_is_closed(&port->handle) ? TROUPE_ESTOPPED : TROUPE_ENOTREADY;
     }
-    trp_tsan_hide(true); /* Instead of a mark, which every publish would pay for. */
+    /* Hides these accesses from ThreadSanitizer. Annotating them would slow every publish. */
+    trp_tsan_hide(true);
     troupe_err_t err = port_open(port, place);
     trp_tsan_hide(false);
     return err;

@@ -45,7 +45,7 @@ typedef struct trp_port_extra {
     trp_choice_t choice;
     troupe_publish_to_t to;
     uint32_t headers_size;      /* 0 with `shared`. */
-    trp_port_request_t request; /* Without an inbox: it is none. */
+    trp_port_request_t request; /* Has no inbox unless the record is a request. */
 } trp_port_extra_t;
 
 typedef struct trp_port_buffer {
@@ -83,16 +83,17 @@ typedef struct trp_port_publisher {
     uint64_t intake_pause_ns; /* The start of the last pause of the intake that it saw. */
     bool is_reminded; /* The actor has a message that makes it drain. Only the actor uses this. */
     bool is_over;     /* Closed or stopped. */
-    troupe_topic_t handle; /* That `name` is of; generation 0: none. */
+    troupe_topic_t handle; /* The handle that `name` belongs to; generation 0: none. */
     uint32_t prepaid;      /* Publishes to `name`, without options, that have their credit. */
-    size_t name_size;      /* Of the last record's topic. */
+    size_t name_size;      /* The size of the last record's topic. */
     uint8_t name[TRP_ATOM_SIZE_MAX];
     struct trp_port_publisher *self; /* The args of the spawn. */
     troupe_spawn_options_t spawn;
     trp_spawn_waiter_t waiter;
-    int fd;                      /* Of troupe_port_fd, or -1. */
+    int fd;                      /* The descriptor of troupe_port_fd, or -1. */
     trp_port_refusal_t *refusal; /* With `fd`. */
-    uint64_t look_ns; /* Not 0: `fd` is not readable, and the actor looks for room so often. */
+    /* If not 0, `fd` is not readable, and the actor polls for space at this interval. */
+    uint64_t look_ns;
     trp_alarm_t look;
 } trp_port_publisher_t;
 

@@ -8,7 +8,8 @@
 #include "actor/api/threads.h"
 #include "base/number.h"
 
-#define ANSWER_FLAG TRP_MESSAGE_DEADLINE /* With a deadline of 0, which no request has. */
+/* An answer has this flag with a deadline of 0, which no request has. */
+#define ANSWER_FLAG TRP_MESSAGE_DEADLINE
 #define ANSWER_WORDS 2u
 
 _Static_assert(sizeof(trp_port_request_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
