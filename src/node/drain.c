@@ -23,12 +23,12 @@
 #define DRAIN_LEAVE_TIMEOUT_MS 10000u /* The default of cluster.leave_timeout_ms. */
 #define DRAIN_HAND_OVER_MS 20000u     /* The least time of a leave from the hand-over on. */
 
-/* How long the mail may fail to shrink: while nothing crosses a link, and otherwise. */
+/* How long a drain waits without progress: first while no link carries anything, and then while one does. */
 #define DRAIN_PATIENCE_NS (50 * TRP_NS_PER_MS)
 #define DRAIN_LINK_PATIENCE_NS (500 * TRP_NS_PER_MS)
 /* The same for work that nobody may be waiting for. */
 #define DRAIN_OPEN_PATIENCE_NS TRP_NS_PER_S
-/* Actors that have taken so many times what waits, and still have as much, feed themselves or are fed without end. */
+/* If actors have taken this many times their backlog without shrinking it, their input never ends. */
 #define DRAIN_TURNOVER 4u
 /* A bit of `declared`: once the count is zero, it stays zero. */
 #define DRAIN_DECLARED_CLOSING (UINT64_C(1) << 63)
@@ -58,12 +58,12 @@ typedef struct drain_gather {
     drain_look_t look;
 } drain_gather_t;
 
-/* Progress is a count that is lower than ever, or than ever since its peak. */
+/* A count makes progress when it reaches a new low, overall or since its peak. */
 typedef struct drain_progress {
     uint64_t lows[DRAIN_COUNTS];
     uint64_t peaks[DRAIN_COUNTS];
     uint64_t at_ns;
-    uint64_t taken; /* At that time, as is the next. */
+    uint64_t taken; /* This and the next count are from that time. */
     uint64_t received;
     uint64_t idle_since_ns; /* Later than `at_ns` if the offloads of that time ran on. */
     bool has_read;          /* A thread has taken something from an inbox. */

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From the link's events, which are made for the rooms above it, to those for people and actors; refusals
- * are kept for the tools. */
+/* Converts the link's internal events to public ones, and records refusals for the tools. */
 
 #include "node/link_events.h"
 
@@ -21,7 +20,7 @@ static const char *const link_event_texts[] = {
     [TROUPE_LINK_RESUMED] = "resumed",
 };
 
-/* 0: it is of no interest outside. */
+/* 0: the event has no public form. */
 static uint32_t link_event_change(const trp_link_event_t *event)
 {
     switch (event->kind) {

@@ -20,7 +20,7 @@
 #define LOOKUP_LEAVE 3u /* A message of this one byte asks the node to leave. */
 #define LOOKUP_REPLY_SIZE (1u + 3u * 8u)
 
-/* What the service passes on to the actor when a reply has come. */
+/* A member's reply, as the link's service passes it to the actor. */
 typedef struct lookup_found {
     uint64_t token;
     uint64_t node;
@@ -31,7 +31,7 @@ typedef struct lookup_found {
 typedef struct lookup_waiting {
     uint64_t token; /* 0: nobody waits here. */
     troupe_ref_t asker;
-    uint64_t node; /* Who was asked: nobody else may answer. */
+    uint64_t node; /* The member that was asked. No other may answer. */
 } lookup_waiting_t;
 
 typedef struct lookup {
@@ -119,7 +119,7 @@ static void lookup_serve(trp_node_t *node, uint64_t uid, const trp_lookup_messag
     trp_store_le64(reply + 1, request->token);
     trp_store_le64(reply + 9, (uint64_t)err);
     trp_store_le64(reply + 17, id);
-    /* A reply that can't be sent is a lookup that times out. */
+    /* If the reply cannot be sent, the lookup times out. */
     (void)!trp_link_control_send(node->link, uid, TRP_SERVICE_LOOKUP, reply, sizeof(reply));
 }
 
@@ -243,7 +243,7 @@ static void lookup_end(troupe_actor_t *self, lookup_t *lookup, const lookup_foun
 {
     lookup_waiting_t *waiting = &lookup->waiting[found->token % TRP_LOOKUP_WAITING_MAX];
     if (found->token == 0 || waiting->token != found->token || waiting->node != found->node) {
-        return; /* It has given way to a newer one, or somebody answers what he wasn't asked. */
+        return; /* A newer lookup has taken the slot, or the reply is unsolicited. */
     }
     waiting->token = 0;
     troupe_err_t err = found->error == TROUPE_OK ? TROUPE_OK : TROUPE_ENOENT;

@@ -40,9 +40,9 @@ troupe_err_t trp_lookup_parse(const char *text, trp_node_address_t *ret_address,
 typedef struct trp_lookup_message {
     uint8_t kind; /* TRP_LOOKUP_* */
     uint64_t token;
-    uint64_t error;  /* troupe_err_t, of replies. */
-    uint64_t id;     /* Of replies. */
-    trp_view_t path; /* Of requests. */
+    uint64_t error;  /* A reply's troupe_err_t. */
+    uint64_t id;     /* In a reply: the actor's id. */
+    trp_view_t path; /* Only in a request. */
 } trp_lookup_message_t;
 
 enum {

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of a node: makes the rooms, starts them in order, and stops them in order. */
+/* The life cycle of a node: creates its modules, and starts and stops them in order. */
 
 #include <signal.h>
 #include <string.h>
@@ -44,7 +44,7 @@ static void node_open_log(trp_node_t *node)
     }
 }
 
-/* What is wrong with the options can only be told through the sink that they bring along. */
+/* The node has no log yet, so a problem with the options goes straight to their sink. */
 static void node_complain(const troupe_node_options_t *options, const char *problem)
 {
     trp_log_t log;
@@ -74,8 +74,8 @@ static troupe_err_t node_draw_uid(trp_node_t *node)
     return err;
 }
 
-/* The rooms, from the lowest up. What was made when one fails is ended by destroy. */
-static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *inherited)
+/* Creates the modules from the lowest layer up. After an error, troupe_node_destroy frees those that exist. */
+static troupe_err_t node_make_modules(trp_node_t *node, const trp_known_peers_t *inherited)
 {
     troupe_err_t err = node_draw_uid(node);
     if (err == TROUPE_OK) {
@@ -121,7 +121,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     troupe_node_t *made = &node->base;
     sigset_t signals;
     trp_signals_block(&signals);
-    err = node_make_rooms(node, inherited);
+    err = node_make_modules(node, inherited);
     node_restore_signals(&signals);
     if (err != TROUPE_OK) {
         troupe_node_destroy(&made);
@@ -210,8 +210,8 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     return node_start_modules(node, TRP_START_JOINING, err);
 }
 
-/* OK for the one call that is to start the node; a stop waits from then on until that is done. One that
- * was stopped before, or has left, doesn't run any more. */
+/* Returns OK to the one caller that may start the node. A stop then waits until the start has ended. A node that has
+ * stopped or left cannot start again. */
 static troupe_err_t node_begin_start(trp_node_t *node)
 {
     pthread_mutex_lock(&node->mutex);
@@ -264,8 +264,8 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
 
 /* ---- stop --------------------------------------------------------------------------------------- */
 
-/* True for the one caller that is to stop the node; the others wait for it. A start in progress is
- * waited for: what it makes is to be stopped, too. */
+/* Returns true to the one caller that stops the node. Other callers wait for that stop. It first waits for a running
+ * start, whose modules must be stopped too. */
 static bool node_begin_stop(trp_node_t *node)
 {
     pthread_mutex_lock(&node->mutex);
@@ -344,7 +344,8 @@ void troupe_node_destroy(troupe_node_t **public_node)
         (void)!troupe_node_stop(*public_node, 0);
     }
     if (node->is_of_main) {
-        trp_log_init(&node->log, NULL, NULL, TROUPE_LOG_ERROR); /* Its sink may go first. */
+        /* The program may free its sink before the node is freed. */
+        trp_log_init(&node->log, NULL, NULL, TROUPE_LOG_ERROR);
         trp_runtime_when_unused(node->base.runtime, node_free);
     } else {
         node_free(*public_node);
@@ -361,7 +362,7 @@ uint64_t troupe_node_uid(const troupe_node_t *node)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-/* Keys for everybody: what the link room makes, under a public name. */
+/* The public form of the link's key generation. */
 
 _Static_assert(TROUPE_KEY_SIZE == TRP_LINK_KEY_SIZE + 1, "one size of key");
 

@@ -19,8 +19,8 @@
 #include "node/module.h"
 #include "node/node_private.h"
 
-/* A joining node becomes up when it has the others' subscriptions; it looks so often whether it has,
- * and doesn't wait for longer than this. */
+/* A joining node is up once it has the other members' subscriptions. These are the interval and the timeout of that
+ * check. */
 #define CLUSTER_SYNC_LOOK_MS 10u
 #define CLUSTER_SYNC_MAX_MS 5000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
@@ -31,14 +31,14 @@ struct trp_node_cluster {
     trp_arena_t arena; /* Seeds and their texts. */
     troupe_string_list_t seeds;
     const char *
-        *late_seed; /* Where the first seed goes that is found later; NULL: not waited for. */
+        *late_seed; /* Space for the first seed, if the node is waiting for one; otherwise NULL. */
     _Atomic bool has_started;
-    const char *known[TRP_KNOWN_PEERS_MAX]; /* Peers of an earlier run. In the store. */
+    const char *known[TRP_KNOWN_PEERS_MAX]; /* The peers of an earlier run. In the arena. */
     size_t known_len;
-    const trp_last_view_t *last_view; /* Of an earlier run, or NULL. In the store. */
+    const trp_last_view_t *last_view; /* From an earlier run, or NULL. In the arena. */
     bool is_rejoin;
     trp_shared_settings_t shared;
-    /* Of the system dispatcher. */
+    /* Only for the system dispatcher. */
     trp_known_peers_t peers;
     troupe_ref_t saver; /* Writes the peers file. Set before the cluster starts. */
     bool was_member;
@@ -122,7 +122,7 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- known peers: on the system dispatcher -------------------------------------------------------- */
 
-/* Who leaves in order doesn't come back to be looked for; who is down may. */
+/* A member that leaves in order is forgotten. A downed member is remembered, because it may return. */
 static void cluster_tell_peers(trp_node_cluster_t *own, const troupe_member_event_t *event)
 {
     if (event->member.is_self) {
@@ -186,7 +186,7 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
         own->peers.is_changed = true;
     }
     if (!has_left) {
-        /* The cluster goes on without this node, and may have others in its actors' places already. */
+        /* The cluster goes on without this node, and may have replaced its actors already. */
         trp_runtime_end_users(d);
     }
     trp_node_set_state(own->node, has_left ? TROUPE_NODE_LEFT : TROUPE_NODE_DOWN,
@@ -256,9 +256,8 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
     core->timings.blackout_ms = node->blackout_ms;
 }
 
-/* The seeds. The core takes a node without any for the first of its cluster: when file or DNS may still
- * name some, it is not begun before they do. DNS may take long, and whoever makes the node does not wait
- * for it. */
+/* Gathers the seeds. The core founds a cluster if it has none. So if a file or DNS may still name a seed, the core
+ * starts only once they do. Creating a node never waits for DNS. */
 static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 {
     const trp_settings_t *settings = &own->node->settings;
@@ -274,7 +273,7 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
     return own->late_seed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* The peers of an earlier run. What is wrong with their file must not keep the node from starting. */
+/* Loads the peers of an earlier run. A damaged file must not keep the node from starting. */
 static troupe_err_t cluster_take_peers(trp_node_cluster_t *own, const trp_known_peers_t *inherited)
 {
     const char *path = own->node->settings.values.node.peers_file;
@@ -526,7 +525,7 @@ troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *ad
         trp_node_address_t own;
         bool is_same = trp_node_address_parse(members[i].address, &own) == TROUPE_OK &&
                        own.port == address->port && strcmp(own.host, address->host) == 0;
-        /* Of two incarnations at one address the one that isn't down counts. */
+        /* If two incarnations have the address, prefers the one that is not down. */
         if (is_same && (found == 0 || members[i].state < TROUPE_MEMBER_DOWN)) {
             found = members[i].uid;
         }

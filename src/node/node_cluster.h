@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The node's side of the cluster: feeds it seeds, and turns what it tells into the node's state and
- * into what topics must know of the members. */
+/* Connects the node to the cluster module. It supplies the seeds, and passes membership events on to the node's
+ * state and to pub/sub. */
 
 #ifndef TROUPE_NODE_NODE_CLUSTER_H
 #define TROUPE_NODE_NODE_CLUSTER_H
@@ -28,7 +28,7 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
 /* Whether the node has begun to join. NULL is fine. Any thread. */
 bool trp_node_cluster_has_begun(const trp_node_cluster_t *cluster);
-/* Leaves and waits until the node is out. ETIMEOUT. A deadline that has passed: doesn't even ask. */
+/* Leaves, and waits until the node is removed. ETIMEOUT. If the deadline has passed, no leave is requested. */
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *cluster, uint64_t deadline_ns);
 /* All members as this node sees them, in new memory for trp_free. Any thread but a dispatcher's. */
 troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member_t **ret_members,

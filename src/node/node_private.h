@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A node: what it is made of.
+/* The parts of a node.
  *
  *     settings -> log -> runtime -> link -> pubsub -> modules -> cluster -> monitor -> admin
  *
@@ -31,7 +31,7 @@ typedef struct trp_monitor trp_monitor_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
 
 typedef struct trp_node {
-    struct troupe_node base; /* First: what the public pointer points to. */
+    struct troupe_node base; /* Must be first, because the public pointer points to it. */
     trp_settings_t settings;
     trp_log_t log;
     uint64_t uid;
@@ -39,27 +39,29 @@ typedef struct trp_node {
     trp_link_t *link;    /* NULL: no links. */
     trp_refusals_t refusals;
     trp_pubsub_t *pubsub;               /* NULL: this node takes no part in topics. */
-    trp_history_owner_t *history_owner; /* Of their histories; NULL likewise. */
+    trp_history_owner_t *history_owner; /* NULL without `pubsub`. */
     trp_module_states_t modules;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */
     trp_monitor_t *monitor;
     troupe_ref_t lookup; /* The actor that looks up actors of other members. */
     troupe_type_t lookup_type;
-    /* The kernel's numbers of the dispatchers' threads, by dispatcher. Unlike a pthread_t such a number
-     * doesn't come back as soon as its thread has ended. In the settings' store. */
+    /* The kernel's thread id of each dispatcher. Unlike a pthread_t, it is not reused as soon as its thread ends. In
+     * the settings' arena. */
     _Atomic pid_t *threads;
     bool has_runtime_started;
     bool has_link_started;
     const char
-        *failed_option; /* Not NULL: a module could not start with it, for the reason below. */
+        /* The option with which a module could not start, or NULL. The reason follows. */
+        *failed_option;
     char start_problem[TROUPE_STORE_PROBLEM_SIZE];
     pthread_mutex_t mutex;
     pthread_mutex_t telling; /* Held while the program is told of a change. */
-    pthread_cond_t changed;  /* The state, is_starting or is_stop_done. On the monotonic clock. */
-    _Atomic uint32_t state;  /* troupe_node_state_t; written under the mutex. */
-    troupe_err_t reason;     /* Of the state. Under the mutex. */
-    bool is_starting;        /* As are these: under the mutex. */
+    /* Signals a change of `state`, `is_starting` or `is_stop_done`. Uses the monotonic clock. */
+    pthread_cond_t changed;
+    _Atomic uint32_t state; /* troupe_node_state_t; written under the mutex. */
+    troupe_err_t reason;    /* The cause of the state. Under the mutex. */
+    bool is_starting;       /* These flags are also under the mutex. */
     bool is_stop_begun;
     bool is_stop_done;
     troupe_err_t stop_error;
@@ -67,7 +69,8 @@ typedef struct trp_node {
     pthread_t leave_thread;
     _Atomic bool is_leave_canceled; /* While a stop waits for that thread. */
     _Atomic uint32_t leave_error;   /* The troupe_err_t of its drain. */
-    /* Run by troupe_main, which stops it when it is LEAVING, and cannot know when threads are done with it. */
+    /* troupe_main runs the node. It stops a leaving node, and cannot know when the program's threads are done with
+     * it. */
     bool is_of_main;
     _Atomic uint64_t declared; /* Unfinished work of troupe_node_work_begin. */
 } trp_node_t;
@@ -82,8 +85,8 @@ static inline const trp_node_t *trp_node_of_const(const troupe_node_t *node)
     return (const trp_node_t *)node;
 }
 
-/* Changes the state unless the node is past it (what stops doesn't come up again), wakes those who
- * wait and tells the program. Any thread. */
+/* Changes the state, unless the node is past it already. Wakes waiting threads, and calls the program's callback.
+ * Any thread. */
 void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_t reason);
 
 /* Waits until the state is one of those in `mask` (bits by state). ETIMEOUT. Not on a dispatcher. */

@@ -28,7 +28,7 @@ const char *troupe_node_state_name(troupe_node_state_t state)
     return (size_t)state < TRP_ARRAY_LEN(names) ? names[state] : "unknown";
 }
 
-/* A refused node goes on trying, so it may still join; all else goes one way. */
+/* States only advance, except that a refused node may still join. */
 static bool node_may_change(troupe_node_state_t from, troupe_node_state_t to)
 {
     if (from == TROUPE_NODE_REFUSED && to < TROUPE_NODE_REFUSED) {

@@ -28,7 +28,7 @@ static void refusals_remove(trp_refusals_t *refusals, size_t index)
             (refusals->len - index) * sizeof(refusals->rows[0]));
 }
 
-/* The uid isn't looked at: a node that is started again and again is one that is refused. */
+/* Ignores the uid, so that a node that keeps restarting takes only one row. */
 static bool refusals_are_same(const trp_link_event_t *a, const trp_link_event_t *b)
 {
     return a->by_us == b->by_us && a->reason == b->reason && strcmp(a->address, b->address) == 0 &&

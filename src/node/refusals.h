@@ -3,8 +3,8 @@
 
 /* The last refusals between this node and others, for people who wonder why two nodes don't meet.
  *
- * Each is kept once, with how often it has happened; the one that is the longest ago makes room for a new
- * one. A refusal is forgotten when the node that it was about is linked after all.
+ * Each distinct refusal has one row with a count. A new one replaces the oldest. A row is removed when its node gets
+ * a link.
  *
  * Thread rule: any thread. */
 
@@ -36,7 +36,7 @@ typedef struct trp_refusals {
 void trp_refusals_init(trp_refusals_t *refusals);
 void trp_refusals_fini(trp_refusals_t *refusals);
 
-/* Takes what a link tells; what has nothing to do with refusals is left out. */
+/* Records a link's event, if it concerns a refusal. */
 void trp_refusals_note(trp_refusals_t *refusals, const trp_link_event_t *event, uint64_t now);
 
 /* Copies them, the newest last; returns how many there are. */

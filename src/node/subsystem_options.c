@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Makes the rooms of a node from its settings. */
+/* Creates a node's core modules from its settings. */
 
 #include "node/subsystem_options.h"
 
@@ -27,7 +27,8 @@ static troupe_err_t node_note_thread(void *context, trp_dispatcher_t *d)
 
 static void node_forget_thread(void *context, trp_dispatcher_t *d)
 {
-    (void)context; /* The number stays: a stop may come from there until the very end. */
+    /* The thread's id is kept, because the thread may still call troupe_node_stop. */
+    (void)context;
     (void)d;
 }
 

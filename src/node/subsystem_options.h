@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* How the settings become the options of the rooms.
+/* Converts the settings to the options of the core modules.
  *
  * Thread rule: the creator's thread. */
 
@@ -12,7 +12,7 @@
 
 troupe_err_t trp_node_make_runtime(trp_node_t *node);
 troupe_err_t trp_node_make_link(trp_node_t *node);
-/* Makes none when the node has not the role for it. */
+/* Does nothing if the node lacks the role for topics. */
 troupe_err_t trp_node_make_pubsub(trp_node_t *node);
 
 #endif

@@ -31,12 +31,13 @@
 #define ADMIN_BACKLOG 16
 #define ADMIN_BUSY_MS 1000u /* Time to tell a client that there are too many. */
 
-/* A place for a client; the accepting thread joins the client's as soon as that has ended. */
+/* A slot for one client. The accepting thread joins the client's thread when that ends. */
 typedef struct admin_slot {
     trp_admin_t *admin;
     pthread_t thread;
     int fd;
-    bool is_taken;         /* The thread was started and not yet joined. The accepting thread's. */
+    /* The thread was started, and not yet joined. Only the accepting thread uses this. */
+    bool is_taken;
     _Atomic bool is_ended; /* The thread has nothing more to do. */
 } admin_slot_t;
 
@@ -45,7 +46,7 @@ struct trp_admin {
     int listen_fd;
     int lock_fd;
     int stop_fd;
-    int gone_fd; /* A client's thread has nothing more to do. */
+    int gone_fd; /* Readable when a client's thread has ended. */
     pthread_t thread;
     bool has_thread;
     struct sockaddr_un address;
@@ -130,7 +131,7 @@ static void admin_slot_client(trp_admin_t *admin, int fd)
     }
 }
 
-/* Only its own user and root may ask; the mode of the socket says so too. */
+/* Admits only the node's own user and root, as the socket's mode does. */
 static bool admin_is_allowed(int fd)
 {
     struct ucred peer;
@@ -156,7 +157,7 @@ static void *admin_main(void *user)
     trp_admin_t *admin = user;
     struct pollfd fds[] = {
         {admin->stop_fd, POLLIN, 0}, {admin->gone_fd, POLLIN, 0}, {admin->listen_fd, POLLIN, 0}};
-    bool is_resting = false; /* Where accept fails, it would do so at once, again and again. */
+    bool is_resting = false; /* After a failed accept the thread pauses, or it would spin. */
     for (;;) {
         uint64_t gone = 0;
         fds[2].fd = is_resting ? -1 : admin->listen_fd;
@@ -175,7 +176,7 @@ static void *admin_main(void *user)
 
 /* ---- the socket ------------------------------------------------------------------------------------ */
 
-/* Locks the name, so that what lies there can only be left over from a node that has ended. */
+/* Locks the socket's path. Any socket that is then found there is stale. */
 static troupe_err_t admin_lock(trp_admin_t *admin)
 {
     char path[sizeof(admin->address.sun_path) + 8];
@@ -192,7 +193,7 @@ static troupe_err_t admin_lock(trp_admin_t *admin)
     return TROUPE_OK;
 }
 
-/* Clears what a killed node left; anything but a socket is none of ours. */
+/* Removes the socket of a killed node. Any other kind of file is left alone. */
 static troupe_err_t admin_clear(const trp_admin_t *admin)
 {
     struct stat about;
@@ -211,7 +212,7 @@ static troupe_err_t admin_bind(trp_admin_t *admin)
     if (admin->listen_fd < 0) {
         return TROUPE_ESYSTEM;
     }
-    /* The file takes the mode of the socket: so it is never open to others, not for a moment. */
+    /* The file inherits the socket's mode at the bind, so it is never open to others. */
     if (fchmod(admin->listen_fd, S_IRUSR | S_IWUSR) != 0 ||
         bind(admin->listen_fd, (const struct sockaddr *)&admin->address, sizeof(admin->address)) !=
             0) {
@@ -312,8 +313,8 @@ void trp_admin_close(trp_admin_t **admin_p)
     trp_admin_t *admin = *admin_p;
     int saved = errno;
     admin_stop_threads(admin);
-    /* Under the lock: no other node has made a socket of that name meanwhile. The lock's file stays,
-     * for removing it would let two nodes lock different files of one name. */
+    /* The lock is still held, so the socket is ours. The lock file stays, because removing it would let two nodes
+     * lock different files with one name. */
     if (admin->listen_fd >= 0) {
         unlink(admin->address.sun_path);
     }

@@ -3,10 +3,9 @@
 
 /* The admin socket: local clients ask a node what it knows and make it do things.
  *
- * A Unix socket of mode 0600, one thread that accepts, and one thread for each client, of which there
- * are at most a handful: so whatever a client does, or doesn't do, it does to its own thread alone.
- * The socket's name is locked beside it (PATH.lock), so that two nodes never take it from each other
- * and what a killed node left behind is cleared away.
+ * It is a Unix socket with mode 0600. One thread accepts, and each of the few clients has its own thread, so a
+ * client can block only itself. A lock on PATH.lock keeps two nodes from taking the same path, and makes it safe to
+ * remove a stale socket.
  *
  * Thread rule: open and close on the node's starting and stopping threads. */
 

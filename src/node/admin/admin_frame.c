@@ -32,7 +32,7 @@ troupe_err_t trp_admin_wait(int fd, short events, int stop_fd, uint64_t deadline
     }
 }
 
-/* After a failed call: OK when it is to be made again. */
+/* Classifies errno after a failed read or write. OK: try again. */
 static troupe_err_t admin_io_error(int fd, short events, int stop_fd, uint64_t deadline_ns)
 {
     if (errno == EINTR) {

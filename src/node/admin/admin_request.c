@@ -27,7 +27,7 @@ typedef struct admin_field {
     const char *name;
     admin_kind_t kind;
     size_t offset;
-    uint32_t max; /* Of numbers. */
+    uint32_t max; /* The largest value of a number. */
     uint32_t bit; /* TRP_ADMIN_HAS_*, or 0. */
 } admin_field_t;
 
@@ -77,7 +77,7 @@ static const struct {
 #undef ADMIN_OP_ROW
 };
 
-/* A request on its way. */
+/* The state of parsing one request. */
 typedef struct admin_parse {
     trp_arena_t *arena;
     trp_admin_request_t *request;

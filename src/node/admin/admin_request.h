@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Requests of the admin socket: JSON from a local client, which may be anything, into a struct.
+/* Parses the admin socket's requests from untrusted JSON into a struct.
  *
  *     {"op": "pub", "topic": "orders", "body": "hello", "confirm": true}
  *
@@ -75,45 +75,47 @@ enum {
 
 #define TRP_ADMIN_HEADERS_MAX 32u
 #define TRP_ADMIN_PROBLEM_SIZE 160
-#define TRP_ADMIN_TIMEOUT_MS 5000u /* When the request says none. */
+#define TRP_ADMIN_TIMEOUT_MS 5000u /* The default timeout of a request. */
 #define TRP_ADMIN_TIMEOUT_MAX_MS 600000u
 
-/* Bytes lie in the store that was given. */
+/* Its texts and bytes are in the caller's arena. */
 typedef struct trp_admin_request {
     trp_admin_op_t op;
     trp_view_t topic;
     trp_view_t group;
     trp_view_t body;
-    trp_view_t id;  /* Of an entry. */
-    trp_view_t key; /* Of the instance that is called. */
+    trp_view_t id;  /* The id of a durable entry. */
+    trp_view_t key; /* The key of an entity, or of a service's instance. */
     const char
-        *target; /* Path, address with path, or reference; of services a name. NULL: not given. */
+        /* A path, an address with a path, a reference, or a service's name. NULL: not given. */
+        *target;
     const char *servant;          /* Path, address with path, or reference. */
-    const char *principal;        /* Who calls. */
+    const char *principal;        /* The caller's identity. */
     troupe_string_list_t headers; /* Each "name=value". */
     const char *node;             /* Address or uid of a member. */
     const char *type;             /* Name of a registered message type; NULL: text. */
-    const char *level;            /* Of a log. */
+    const char *level;            /* A log level. */
     const char *room;
     const char *error;    /* The name of the error that `reply` answers with. */
-    const char *consumer; /* Of a durable topic. */
-    const char *action;   /* These four are of `durable`. */
+    const char *consumer; /* A durable topic's consumer. */
+    const char *action;   /* These four are for `durable`. */
     uint64_t seq;
     uint64_t age_ms;
     uint64_t size;
     uint32_t timeout_ms;
     uint32_t wait_ms;
-    uint32_t limit; /* Of rows or messages; 0: none. */
+    uint32_t limit; /* The most rows or messages; 0: no limit. */
     bool confirm;
     bool is_durable;
     bool to_groups;
     bool is_pattern;
     bool may_drop;
     bool is_off;
-    bool is_lines; /* Of `pub`: each line of the body is a message. */
-    bool is_echo;  /* Of `reply`: a request is its own answer. */
+    bool is_lines; /* For `pub`: each line of the body is a message. */
+    bool is_echo;  /* For `reply`: answer each request with its own body. */
     bool
-        has_parts; /* Of `pub`: the body goes on in the next request. Of `sub`: long bodies may come in parts. */
+        /* For `pub`: the body continues in the next request. For `sub`: long bodies may come in parts. */
+        has_parts;
 } trp_admin_request_t;
 
 const char *trp_admin_op_name(trp_admin_op_t op);

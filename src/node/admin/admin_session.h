@@ -19,11 +19,10 @@
 #include "node/admin/admin_request.h"
 #include "node/node_private.h"
 
-#define TRP_ADMIN_IDLE_MS 60000u /* A client that asks for nothing for so long is cut off. */
-#define TRP_ADMIN_WRITE_MS 5000u /* One that doesn't read for so long, too. */
+#define TRP_ADMIN_IDLE_MS 60000u /* A client that is idle for this long is disconnected. */
+#define TRP_ADMIN_WRITE_MS 5000u /* So is a client that reads nothing for this long. */
 #define TRP_ADMIN_BODY_SIZE_MAX (64u * 1024u) /* Bytes of a body that a client sends or is shown. */
-#define TRP_ADMIN_PAGE_SIZE                                                                        \
-    65536u /* Bytes of rows at which a reply is sent and another one begun. */
+#define TRP_ADMIN_PAGE_SIZE 65536u /* A page of rows is sent when it reaches this size. */
 
 #define TRP_ADMIN_NO_TYPE_TEXT                                                                     \
     "no such message type is registered on the node, or the body doesn't fit it"
@@ -52,7 +51,7 @@ troupe_err_t trp_admin_run_module(trp_admin_session_t *session, const trp_admin_
 void trp_admin_reply_begin(trp_admin_session_t *session);
 /* Ends the object and sends it; `has_more`: further replies follow. */
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more);
-/* Sends a refusal. `text` says more than the error; NULL: the error's own words. */
+/* Sends an error. If `text` is NULL, the error's standard text is used. */
 troupe_err_t trp_admin_refuse(trp_admin_session_t *session, troupe_err_t err, const char *text);
 
 /* Begins a reply with an array `key`, for rows. */
@@ -78,16 +77,15 @@ void trp_admin_stop_sender(trp_admin_session_t *session);
 bool trp_admin_encode(trp_admin_session_t *session, const troupe_message_t *message,
                       trp_view_t *ret_body);
 
-/* From what people write to a reference: a path of this node, an address of any member, or a reference
- * as text ("#uid.id"). ENOENT; ENODE; ETIMEOUT; EINVAL: none of the three; or as _send. */
+/* Resolves a local path, a member's address with a path, or a reference as text ("#uid.id"). ENOENT; ENODE;
+ * ETIMEOUT; EINVAL: the text is none of these; the errors of trp_admin_send. */
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
                                uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
 /* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
 troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
                             uint64_t deadline_ns);
-/* Whether the client has gone or the node stops: then nobody waits for what the thread does. It fits
- * trp_wait_cancel_t. */
+/* Whether the client has gone, or the node stops. It has the signature of trp_wait_cancel_t. */
 bool trp_admin_is_deserted(const void *session);
 /* True when the error ends the session, rather than the operation. */
 bool trp_admin_is_over(troupe_err_t err);

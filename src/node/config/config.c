@@ -71,8 +71,7 @@ void trp_config_begin(troupe_config_t *config)
     trp_buf_clear(&config->warnings);
 }
 
-/* Adds a line and keeps the buffer zero-terminated. A line that no longer fits is left out: the first
- * ones are what matters. */
+/* Adds a line, and keeps the buffer zero-terminated. If the buffer is full, the line is left out. */
 static void config_add_line(trp_buf_t *buf, const trp_config_place_t *place, const char *text)
 {
     char raw[CONFIG_LINE_SIZE];
@@ -235,7 +234,7 @@ static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_con
     overridden.variable = &scratch;
     bool is_weaker = place->source < mark->source;
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    /* A value that is overridden is checked all the same: the slip would come up one day. */
+    /* An overridden value is validated too, because it takes effect once the override is removed. */
     troupe_err_t err = trp_option_assign(is_weaker ? &overridden : option, &config->values,
                                          &config->arena, items, len, problem);
     if (err == TROUPE_ECONFIG) {
@@ -409,7 +408,7 @@ static const trp_option_t *config_find_variable(const troupe_config_t *config, c
     return NULL;
 }
 
-/* Warns when an unknown TROUPE_ variable looks like a slip: its words, as a key, are near to one. */
+/* Warns if an unknown TROUPE_ variable is close to the name of an option. */
 static void config_warn_variable(troupe_config_t *config, const trp_config_place_t *place,
                                  const char *name, size_t size)
 {
@@ -497,7 +496,7 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
     config_check_own_settings(config);
     trp_settings_t settings;
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    size_t size = config->values.node.size; /* The program's. */
+    size_t size = config->values.node.size; /* The size that the program's headers declare. */
     troupe_err_t err = trp_settings_check_build(&config->values, problem);
     if (err == TROUPE_OK) {
         err = trp_settings_init(&settings, troupe_config_node_options(config), problem);

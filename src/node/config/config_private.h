@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the sources of a configuration share. */
+/* The state and helpers that all sources of a configuration use. */
 
 #ifndef TROUPE_NODE_CONFIG_CONFIG_PRIVATE_H
 #define TROUPE_NODE_CONFIG_CONFIG_PRIVATE_H
@@ -16,14 +16,14 @@
 #include "base/buf.h"
 #include "node/config/option.h"
 
-#define TRP_CONFIG_PROBLEMS_MAX 32 /* Lines of errors that are gathered; then it's enough. */
+#define TRP_CONFIG_PROBLEMS_MAX 32 /* Further errors are not reported. */
 #define TRP_CONFIG_PROBLEMS_SIZE_MAX 65536
 
 /* Where an option's value in force comes from. */
 typedef struct trp_config_mark {
     troupe_config_source_t source;
-    const char *origin; /* As in trp_config_place_t; NULL: it has its default. Kept. */
-    uint32_t line;      /* Of a file; 0 otherwise. */
+    const char *origin; /* As in trp_config_place_t. NULL: no source has set the option. */
+    uint32_t line;      /* 0 unless the source is a file. */
     uint32_t reading;   /* The file load it was set in, to find keys given twice. */
 } trp_config_mark_t;
 
@@ -38,16 +38,16 @@ typedef struct trp_config_setting {
 struct troupe_config {
     trp_option_values_t values;
     trp_arena_t arena;
-    trp_config_mark_t *marks;       /* One an option, in the table's order. In the store. */
+    trp_config_mark_t *marks;       /* One for each option of the table. In the arena. */
     uint32_t reading;               /* File loads so far. */
-    const char *url_of_file;        /* What store.url_file held when it was last read. */
+    const char *url_of_file;        /* The last content of store.url_file. */
     trp_config_setting_t *settings; /* In the order of their declaration. */
     size_t problems_len;
     trp_buf_t errors; /* Zero-terminated lines, or empty. */
     trp_buf_t warnings;
 };
 
-/* The place in a source that is being looked at. */
+/* A position in a source, for error messages. */
 typedef struct trp_config_place {
     troupe_config_source_t source;
     const char *origin; /* File, "environment" or "command line". */
@@ -72,7 +72,7 @@ troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place
 void trp_config_warn(troupe_config_t *config, const trp_config_place_t *place, const char *format,
                      ...) TRP_PRINTF(3, 4);
 
-/* Complains about a key that is none, with a suggestion. Returns TROUPE_ECONFIG. */
+/* Reports an unknown key, with a suggestion. Returns TROUPE_ECONFIG. */
 troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_place_t *place,
                                      const char *key);
 

@@ -16,7 +16,7 @@
 #include "node/config/option_table.h"
 #include "node/discovery/address.h"
 
-/* What people are told that a value is. */
+/* The names of the kinds, for --help and the manual. */
 #define OPTION_KIND_TEXT_TEXT "text"
 #define OPTION_KIND_TEXT_SECRET "secret"
 #define OPTION_KIND_TEXT_PATH "path"
@@ -96,7 +96,7 @@ const char *trp_option_suggest(const char *key)
         keys[i] = option_table[i].about.key;
         parts[i] = option_last_part(keys[i]);
     }
-    /* The right word in the wrong section first, then a slip in the whole, then one in the word. */
+    /* Tries the same name in another section, then a typo in the whole key, and then a typo in its last part. */
     const char *word = option_last_part(key);
     for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
         if (strcmp(parts[i], word) == 0) {
@@ -259,7 +259,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 #define OPTION_SECRET_FILE_SIZE_MAX 65536u
 #define OPTION_SHOWN_SIZE 64 /* Bytes of a wrong value that an error repeats. */
 
-/* One assignment on its way. */
+/* The state of one assignment. */
 typedef struct option_job {
     const trp_option_t *option;
     trp_arena_t *arena;
@@ -411,7 +411,7 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
-    /* "" is as if it were not set: the field is NULL then, as in options made by hand. */
+    /* An empty text becomes NULL, like an unset field of troupe_node_options_t. */
     *(const char **)job->field = kept[0] != '\0' ? kept : NULL;
     return TROUPE_OK;
 }

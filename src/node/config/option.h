@@ -21,7 +21,7 @@
 #define TRP_OPTION_KEY_SIZE_MAX 64  /* Bytes of a key with its zero; longer ones are unknown. */
 #define TRP_OPTION_PROBLEM_SIZE 256 /* Bytes of "what is wrong; what to do". */
 
-/* What a configuration fills in. The fields beside `node` are for the program. */
+/* The values of all options. The fields outside `node` are for troupe_main. */
 typedef struct trp_option_values {
     troupe_node_options_t node;
     uint32_t stop_timeout_ms;
@@ -52,7 +52,7 @@ typedef enum trp_option_kind {
 typedef struct trp_option {
     troupe_config_option_t about;
     trp_option_kind_t kind;
-    size_t offset;  /* Of the field in trp_option_values_t. */
+    size_t offset;  /* The field's offset in trp_option_values_t. */
     void *variable; /* A program's setting has this in place of a field. */
 } trp_option_t;
 

@@ -14,7 +14,7 @@
 
 #include "node/config/option_table_services.h"
 
-#define TRP_OPTION_MS_MAX 86400000u /* A day: longer waits are a slip. */
+#define TRP_OPTION_MS_MAX 86400000u /* One day. A longer time is probably a mistake. */
 #define TRP_OPTION_SIZE_MAX (UINT64_C(1) << 46)
 
 #define TRP_OPTION_TABLE(X)                                                                        \

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Copies options, puts the defaults in place, looks at what goes together, and loads the keys. */
+/* Copies the options, fills in defaults, validates their combination, and loads the keys. */
 
 #include "node/config/settings.h"
 
@@ -15,7 +15,7 @@
 #include "base/text_file.h"
 #include "node/module.h"
 
-/* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
+/* A peer's queue must hold this many windows: two until senders are parked, and two for what they have sent by then. */
 #define SETTINGS_QUEUE_WINDOWS 4u
 
 static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_problem);
@@ -293,7 +293,7 @@ void trp_settings_fini(trp_settings_t *settings)
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-/* Reads CURVE keys and allow-lists and refuses what can't work. */
+/* Reads and validates CURVE keys and allow-lists. */
 
 /* False when the text isn't 40 characters of Z85. */
 static bool settings_key_parse(const char *text, trp_link_key_t *ret_key)

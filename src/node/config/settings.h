@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Settings: a node's options copied, with the defaults in place, looked over and taken apart. What the
- * other rooms are started with.
+/* Settings: a validated and parsed copy of a node's options, with their defaults. The modules are created from them.
  *
  * Thread rule: immutable after init. */
 
@@ -22,7 +21,7 @@
 #include "node/discovery/address.h"
 #include "node/modules/table.h"
 
-#define TRP_SETTINGS_GROUPS_MAX 14u   /* What the runtime has room for besides its own two. */
+#define TRP_SETTINGS_GROUPS_MAX 14u   /* The runtime's limit, less its two built-in groups. */
 #define TRP_SETTINGS_THREADS_MAX 120u /* Dispatchers of all groups. */
 #define TRP_SETTINGS_MEMORY_SIZE_MIN (UINT64_C(1) << 20)
 #define TRP_SETTINGS_CLUSTER_SIZE_MAX 63u
@@ -46,7 +45,7 @@ typedef struct trp_settings {
     size_t groups_len;
     trp_link_key_t public_key;
     trp_link_key_t secret_key;
-    trp_link_allow_t *allowed; /* Of the list and of the file. */
+    trp_link_allow_t *allowed; /* From the option and from the file. */
     size_t allowed_len;
     troupe_log_level_t log_levels[TROUPE_LOG_ROOM_COUNT];
     const trp_modules_t *modules;

@@ -24,7 +24,7 @@ typedef struct trp_node_address {
  * `*` (all addresses), or an IPv6 address in brackets. */
 troupe_err_t trp_node_address_parse(const char *text, trp_node_address_t *ret_address);
 
-/* True for localhost, 127.0.0.0/8 and ::1. A name that must be resolved first is not taken for it. */
+/* True for localhost, 127.0.0.0/8 and ::1. Other names are not resolved, and give false. */
 bool trp_node_address_is_loopback(const trp_node_address_t *address);
 
 /* True for *, 0.0.0.0 and ::. */

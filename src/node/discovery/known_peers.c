@@ -22,7 +22,7 @@
 #include "node/node_private.h"
 
 #define KNOWN_PEERS_WRITE_MS                                                                       \
-    1000u /* Between two writes: membership may change a lot in a moment. */
+    1000u /* The least time between two writes, because membership can change in bursts. */
 #define KNOWN_PEERS_TIMER_KEY 1u
 #define KNOWN_PEERS_LOST "# lost-split "
 #define KNOWN_PEERS_MARK "\n# cluster "
@@ -221,13 +221,13 @@ typedef struct saver {
     trp_cluster_t *cluster;
     trp_known_peers_t *peers;
     bool is_writing;
-    bool has_failed; /* And was told. */
+    bool has_failed; /* The last write has failed, which was logged. */
 } saver_t;
 
 /* One write, on a thread of the offload pool. */
 typedef struct known_peers_work {
     const char *path;
-    trp_known_peers_t peers; /* As they were. */
+    trp_known_peers_t peers; /* A copy. */
     char problem[TRP_OPTION_PROBLEM_SIZE];
 } known_peers_work_t;
 

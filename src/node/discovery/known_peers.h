@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Known peers: the addresses of those who were members with this node, kept in a file, so that it finds
- * them again when it restarts and its seeds have gone or moved.
+/* Known peers: the addresses of this node's past and present members. They are kept in a file, so that a restarted
+ * node finds its cluster even if the seeds have gone.
  *
  *     events of members --> list (newest first) --> actor, once a second --> offload: file
  *
@@ -17,8 +17,7 @@
  *
  * A promise is written at once, because the cluster holds back its answer until the write has ended.
  *
- * Thread rule: a list belongs to the system dispatcher once the node has started; before that, and after
- * the dispatchers have ended, to who makes and destroys the node. */
+ * Thread rule: the system dispatcher while it runs, and otherwise the thread that creates or destroys the node. */
 
 #ifndef TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
 #define TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
@@ -43,7 +42,7 @@ typedef struct trp_node trp_node_t;
 typedef struct trp_known_peers {
     char addresses[TRP_KNOWN_PEERS_MAX][TROUPE_MEMBER_ADDRESS_SIZE]; /* The newest first. */
     size_t len;
-    uint64_t mark; /* Of the cluster that they belonged to (trp_cluster_mark); 0: not known. */
+    uint64_t mark; /* The mark of their cluster (trp_cluster_mark); 0: unknown. */
     trp_last_view_t last_view;
     bool is_changed; /* Since it was written. */
 } trp_known_peers_t;
@@ -52,9 +51,8 @@ typedef struct trp_known_peers {
 void trp_known_peers_add(trp_known_peers_t *peers, const char *address);
 void trp_known_peers_remove(trp_known_peers_t *peers, const char *address);
 
-/* Adds what is in the file; a file that isn't there is an empty one. Blocks on the disk. What can't be
- * read is left out: then, or when the file can't be read at all, ECONFIG and `ret_problem` says what is
- * wrong. ENOMEM. */
+/* Adds the file's peers. A missing file counts as empty. Blocks on the disk. ECONFIG: the file or one of its lines
+ * cannot be read, and `ret_problem` says why; the good lines were added. ENOMEM. */
 troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
                                   char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 

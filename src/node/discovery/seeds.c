@@ -24,7 +24,7 @@
 #include "node/node_private.h"
 
 #define SEEDS_LOOK_MS 500u
-#define SEEDS_LOOK_UP_MS 30000u /* Of a node that is up. */
+#define SEEDS_LOOK_UP_MS 30000u /* The interval of refreshes once the node is up. */
 #define SEEDS_TIMER_KEY 1u
 #define SEEDS_WAIT_MS 50u /* For all lookups of one refresh. Slower ones are taken by the next. */
 
@@ -138,8 +138,9 @@ typedef struct seeds_table {
     trp_seeds_fn take;
     trp_link_names_t names;
     char file_problem
-        [TRP_OPTION_PROBLEM_SIZE]; /* The last one of seeds_file; each is logged once. */
-    bool is_warned;                /* That seeds_dns cannot be resolved. */
+        /* The last problem with seeds_file, so that it is logged once. */
+        [TRP_OPTION_PROBLEM_SIZE];
+    bool is_warned; /* A failure to resolve seeds_dns was logged. */
 } seeds_table_t;
 
 static int seeds_compare(const void *a, const void *b)
@@ -252,7 +253,7 @@ typedef struct seeker {
     trp_node_t *node;
     trp_seeds_fn take;
     seeds_table_t *table; /* Owned. NULL while a refresh has it. */
-    bool is_up;           /* The node was at the last refresh. */
+    bool is_up;           /* The node was up at the last refresh. */
 } seeker_t;
 
 static troupe_err_t seeker_refreshed(troupe_actor_t *self, void *state, troupe_err_t result,

@@ -19,7 +19,7 @@
 #define VIEW_WAIT_MS 250u /* For the answers. Late ones are in the next view. */
 #define VIEW_STALE_MS 5000u
 #define VIEW_DEPTH_MAX 8u
-#define VIEW_MEMBER_SIZE_MAX 4096u /* Of a member's fields without its report. */
+#define VIEW_MEMBER_SIZE_MAX 4096u /* The size of a member's fields, without its report. */
 
 /* ---- between nodes --------------------------------------------------------------------------- */
 

@@ -24,7 +24,8 @@ typedef struct trp_field {
     const char *metric; /* Without "troupe_". NULL: none. */
     const char *help;
     size_t offset;
-    size_t size; /* Of a bool, a uint32_t, a uint64_t, or an array of uint64_t. */
+    /* The size of the field: a bool, a uint32_t, a uint64_t, or an array of uint64_t. */
+    size_t size;
     /* Names an array's element, or returns NULL to skip it. Without this function, the elements are added up. */
     const char *(*reason)(size_t index);
 } trp_field_t;

@@ -15,7 +15,8 @@
 
 #include "node/monitor/counters.h"
 
-#define TRP_PROMETHEUS_ROWS_MAX 1024u /* Of a table. The last one is "other", and has the rest. */
+/* For each table. The last row is "other", and has the rest. */
+#define TRP_PROMETHEUS_ROWS_MAX 1024u
 #define TRP_PROMETHEUS_TABLES_MAX 32u
 
 typedef struct trp_prometheus_table {
@@ -27,7 +28,7 @@ typedef struct trp_prometheus_table {
 typedef struct trp_prometheus {
     trp_buf_t *out; /* Borrowed. */
     troupe_err_t error;
-    bool is_dispatcher_late; /* Ask no dispatcher then: the questions would pile up. */
+    bool is_dispatcher_late; /* If set, ask no dispatcher, because the questions would pile up. */
     trp_prometheus_table_t tables[TRP_PROMETHEUS_TABLES_MAX];
 } trp_prometheus_t;
 

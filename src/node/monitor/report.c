@@ -22,7 +22,7 @@
 #define REPORT_TIMING_S 10u
 #define REPORT_LINKS_LEN 32u
 #define REPORT_TREE_LEN 200u
-#define REPORT_RUNNING_SAMPLES 2u /* One sample finds some actor by chance. */
+#define REPORT_RUNNING_SAMPLES 2u /* An actor with fewer samples may have been seen by chance. */
 
 typedef struct report {
     trp_monitor_t *monitor;

@@ -30,7 +30,7 @@ typedef struct snapshot_gather {
     snapshot_order_t orders[TRP_DISPATCHERS_MAX];
 } snapshot_gather_t;
 
-/* What a walk remembers. The pointers hold while the dispatcher is in the task. */
+/* The state of a walk over the actors. The pointers are valid until the task ends. */
 typedef struct snapshot_walk {
     trp_snapshot_part_t *part;
     const troupe_behavior_t *behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];

@@ -60,9 +60,9 @@ typedef struct trp_monitor_peer {
 typedef struct trp_monitor_timing {
     uint64_t count;
     uint64_t sum_ns;
-    uint64_t mean_ns; /* Of the last interval that had a timed call. */
+    uint64_t mean_ns; /* The mean of the last interval that had a timed call. */
     uint64_t at;      /* The end of that interval. */
-    uint64_t hash;    /* Of the name. 0: the entry is free. */
+    uint64_t hash;    /* The name's hash. 0: the entry is free. */
 } trp_monitor_timing_t;
 
 /* The counters of the last report, from which the next one works out its rates. */

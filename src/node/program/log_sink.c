@@ -57,7 +57,7 @@ void trp_log_sink_write(const troupe_log_record_t *record, void *user)
         return;
     }
     line[size] = '\n';
-    /* Nobody is there to be told when this fails. */
+    /* A failure to write the log cannot be reported. */
     ssize_t written = write(sink->fd, line, size + 1);
     (void)written;
 }

@@ -33,10 +33,10 @@
 
 #define NODE_PATH_SIZE 4096
 #define NODE_EXIT_AT_ONCE 1
-/* One wish may come as several signals: timeout(1) signals its child and then its whole group. */
+/* Signals within this time count as one, because timeout(1) signals its child and then its whole group. */
 #define NODE_SAME_WISH_NS TRP_NS_PER_S
 
-/* What ends one incarnation of the node. */
+/* Why an incarnation of the node ends. */
 typedef enum node_end {
     NODE_RUNS = 0,
     NODE_SIGNALLED,
@@ -61,7 +61,7 @@ typedef struct node_program {
     uint32_t stop_timeout_ms;
     uint32_t join_timeout_ms;
     uint32_t ends_asked; /* How often signals have asked for the end so far. */
-    uint64_t asked_ns;   /* When they did last. */
+    uint64_t asked_ns;   /* The time of the last such signal. */
     bool rejoins;
     bool exits_when_refused;
     _Atomic uint32_t state;
@@ -179,7 +179,7 @@ static bool node_open_fds(node_program_t *program)
 
 /* ---- signals and states --------------------------------------------------------------------------- */
 
-/* One that comes right behind another says the same. */
+/* Counts a signal to stop, unless it closely follows another. */
 static void node_end_asked(node_program_t *program)
 {
     uint64_t now = trp_clock_now();
@@ -292,8 +292,8 @@ static void *node_stop_main(void *user)
     return NULL;
 }
 
-/* Waits for the stop. The second signal ends the process at once: the first asks for a stop already in progress, when an
- * operator or the cluster has ended the node. */
+/* Waits for the stop. A second signal ends the process at once. If an operator or the cluster began the stop, that
+ * still takes two signals. */
 static void node_stop_wait(node_program_t *program)
 {
     while (!atomic_load_explicit(&program->is_stopped, memory_order_acquire)) {
@@ -396,7 +396,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
     return err == TROUPE_OK || err == TROUPE_ETIMEOUT ? TRP_EXIT_OK : TRP_EXIT_FAILED;
 }
 
-/* A node that was downed comes back under a new uid, unless told not to, or to end. */
+/* A downed node rejoins under a new uid, unless `node.rejoin` is off or a signal has arrived. */
 static trp_exit_t node_live(node_program_t *program)
 {
     for (;;) {

@@ -102,7 +102,7 @@ troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request
                             : trp_admin_refuse(session, err, NULL);
 }
 
-/* The member that people mean by a uid of 16 digits or an address. ENODE. */
+/* Finds a member by its address, or by its uid in 16 hexadecimal digits. ENODE. */
 static troupe_err_t cluster_find(trp_node_t *node, const char *text, uint64_t *ret_uid)
 {
     trp_node_address_t address;
@@ -195,7 +195,7 @@ static void cluster_link(trp_json_t *json, const trp_link_peer_info_t *info)
     trp_json_object_end(json);
 }
 
-/* Who was refused has no link: it is a row of its own among them. */
+/* A refused node has no link, so it gets a row of its own. */
 static void cluster_refusal(trp_json_t *json, const trp_refusal_row_t *row)
 {
     trp_json_object_begin(json, NULL);
@@ -263,7 +263,7 @@ static troupe_err_t cluster_answer_ping(trp_admin_session_t *session, const char
     return trp_admin_reply_send(session, false);
 }
 
-/* The way to a member and back, through both system dispatchers: a look-up of what every node has. */
+/* Times a round trip through both system dispatchers, by looking up an actor that every node has. */
 static troupe_err_t cluster_ping_member(trp_admin_session_t *session,
                                         const trp_admin_request_t *request)
 {

@@ -61,7 +61,8 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     troupe_node_state_t state = TROUPE_NODE_CREATED;
     troupe_err_t reason = TROUPE_OK;
     (void)request;
-    (void)!trp_node_wait_state(node, UINT32_MAX, 0, &state, &reason); /* It has one at once. */
+    /* Every state matches, so this does not wait. */
+    (void)!trp_node_wait_state(node, UINT32_MAX, 0, &state, &reason);
     trp_admin_reply_begin(session);
     trp_json_text(json, "version", troupe_version_text());
     trp_json_text(json, "program",

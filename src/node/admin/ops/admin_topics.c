@@ -17,9 +17,8 @@
 #include "node/admin/admin_frame.h"
 #include "node/admin/ops/admin_ops.h"
 
-#define TOPICS_LOOK_MS                                                                             \
-    100u /* While it waits, so often the session looks whether its client is still there. */
-#define TOPICS_DROP_LEN 4096u /* Messages that wait for a client that slows nobody. */
+#define TOPICS_LOOK_MS 100u /* How often a waiting session checks that its client is still there. */
+#define TOPICS_DROP_LEN 4096u /* The backlog of a client that must not slow its publishers. */
 
 _Static_assert(TROUPE_TOPIC_SIZE_MAX == 2048, "it is told below");
 
@@ -47,7 +46,7 @@ static troupe_err_t topics_refuse(trp_admin_session_t *session, const trp_admin_
     return trp_admin_refuse(session, err, text);
 }
 
-/* What the client has asked to send. */
+/* The message that the client wants to send. */
 typedef struct topics_message {
     troupe_message_t message;
     troupe_publish_options_t options;
@@ -81,7 +80,7 @@ static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_re
                : TROUPE_ETYPE;
 }
 
-/* False: it is no name for a function that takes text. */
+/* Copies the topic as a C string. False: that is not possible. */
 static bool topics_name(const trp_admin_request_t *request,
                         char ret_name[TROUPE_TOPIC_SIZE_MAX + 1])
 {
@@ -166,8 +165,8 @@ static troupe_err_t topics_receive(trp_admin_session_t *session, troupe_inbox_t 
 
 /* ---- pub and request ------------------------------------------------------------------------- */
 
-/* Waits for as long as a slow subscriber pushes back. Of lines, only the first waits longer than a moment, and the client
- * sends the rest again. The flush keeps the order of consecutive clients. */
+/* Waits while a slow subscriber pushes back. In a batch of lines, only the first line waits for long, and the client
+ * resends the rest. The flush keeps the order of consecutive clients. */
 static troupe_err_t topics_publish(trp_admin_session_t *session, const trp_admin_request_t *request,
                                    troupe_topic_t topic, const topics_message_t *what,
                                    uint64_t *len)
@@ -355,7 +354,7 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
 
 /* ---- sub and reply --------------------------------------------------------------------------- */
 
-/* What `reply` answers with. */
+/* The answer that `reply` gives. */
 typedef struct topics_answer {
     topics_message_t what;
     troupe_err_t error;
@@ -384,7 +383,7 @@ static void topics_on_lost_job(trp_dispatcher_t *d, void *payload, size_t size)
                  TRP_PAYLOAD(uint16_t, payload, size));
 }
 
-/* The client's next frame acknowledges the job. A job that it leaves with is counted as dropped. */
+/* The client's next frame acknowledges the job. If the client leaves first, the job is counted as dropped. */
 static troupe_err_t topics_await_ack(trp_admin_session_t *session, uint16_t type, troupe_err_t err)
 {
     if (err == TROUPE_OK) {

@@ -16,7 +16,7 @@
 #include "node/module.h"
 #include "node/monitor/prometheus.h"
 
-#define DURABLE_LOOK_MS 250u /* So often a session looks whether its client is still there. */
+#define DURABLE_LOOK_MS 250u /* How often a session checks that its client is still there. */
 #define DURABLE_BATCH_LEN                                                                          \
     16u /* The client must print a batch within the acknowledgement's timeout. */
 
@@ -24,7 +24,7 @@ typedef struct durable_sub {
     trp_admin_session_t *session;
     const trp_admin_request_t *request;
     uint32_t taken;
-    troupe_err_t error; /* The connection's error. */
+    troupe_err_t error; /* An error of the client's connection. */
 } durable_sub_t;
 
 /* Names the problem of this node's store, if it has one. */

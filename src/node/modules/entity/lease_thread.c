@@ -16,7 +16,7 @@
 #include "store/rows.h"
 
 #define LEASE_THREAD_RETRY_NS (100 * TRP_NS_PER_MS)
-#define LEASE_THREAD_STOP_NS (500 * TRP_NS_PER_MS) /* To free the lease. */
+#define LEASE_THREAD_STOP_NS (500 * TRP_NS_PER_MS) /* The time that a stop has to free the lease. */
 #define LEASE_THREAD_LOG_NS (10 * TRP_NS_PER_S)
 
 typedef struct trp_lease_thread {

@@ -198,7 +198,7 @@ static troupe_err_t entities_locate(trp_admin_session_t *session, const char *na
 typedef struct entities_walk {
     trp_admin_session_t *session;
     uint32_t left;      /* Rows, until the limit. */
-    troupe_err_t error; /* Of the connection. */
+    troupe_err_t error; /* An error of the client's connection. */
 } entities_walk_t;
 
 static const char *entities_name_row(const troupe_store_row_t *row)

@@ -78,7 +78,7 @@ static const trp_field_t datagram_counters[] = {
 #undef RECORD
 
 typedef struct trp_admin_gateways {
-    trp_traffic_table_t before; /* No rows: there is one look only. */
+    trp_traffic_table_t before; /* Empty if only one sample was taken. */
     trp_traffic_table_t now;
     uint64_t between_ns;
 } trp_admin_gateways_t;
@@ -87,7 +87,7 @@ typedef struct trp_admin_gateways {
 
 /* ---- taking ---------------------------------------------------------------------------------- */
 
-/* Lets the clients do something between two looks; returns how long that was. */
+/* Waits between two samples, and returns the elapsed time. */
 static uint64_t gateway_pause(const trp_admin_session_t *session, uint32_t wait_ms)
 {
     const uint64_t begin = trp_clock_now();
@@ -230,7 +230,7 @@ static void write_rows(trp_json_t *json, const trp_admin_gateways_t *gateways, b
     trp_json_array_end(json);
 }
 
-/* With `wait_ms` it looks twice, so far apart, and adds rates. */
+/* With `wait_ms`, takes two samples that far apart, and adds rates. */
 static troupe_err_t gateway_write_stats(trp_admin_session_t *session,
                                         const trp_admin_request_t *request)
 {
@@ -275,7 +275,7 @@ static void metrics_gateways(trp_node_t *node, trp_prometheus_t *writer)
 
 /* ---- sessions -------------------------------------------------------------------------------- */
 
-/* One look, or two that are `between_ns` apart. */
+/* One sample of the sessions, or two that are `between_ns` apart. */
 typedef struct rolls {
     trp_top_sessions_t before;
     trp_top_sessions_t now;
@@ -291,7 +291,7 @@ static troupe_err_t rolls_look(const trp_admin_session_t *session,
                                  ret_top);
 }
 
-/* Who is among the busiest then may not have been before. */
+/* A session among the busiest of the second sample may not be among those of the first. */
 static troupe_err_t rolls_take(const trp_admin_session_t *session,
                                const trp_admin_request_t *request, uint32_t limit, rolls_t *rolls)
 {
@@ -312,7 +312,7 @@ static void rolls_fini(rolls_t *rolls)
     trp_top_sessions_fini(&rolls->now);
 }
 
-/* One that has begun since did all that it has done in between. */
+/* For a session that began after the first sample, all its traffic counts. */
 static void write_session_rates(trp_json_t *json, const rolls_t *rolls,
                                 const trp_top_sessions_row_t *row)
 {
@@ -334,7 +334,7 @@ static void write_reason(trp_json_t *json, const char *reason, uint64_t frames)
     }
 }
 
-/* Frames in either direction that came to nothing. */
+/* Writes the dropped frames of both directions. */
 static void write_losses(trp_json_t *json, const trp_top_sessions_row_t *row)
 {
     trp_json_object_begin(json, "dropped");

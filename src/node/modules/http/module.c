@@ -20,7 +20,8 @@
 #include "node/monitor/worker.h"
 #include "node/node_cluster.h"
 
-#define HTTP_HEAD_SIZE_MAX 16384u /* Of a request. A response leaves in pieces of this size. */
+/* The limit of a request's head. A response is sent in pieces of this size. */
+#define HTTP_HEAD_SIZE_MAX 16384u
 #define HTTP_BODY_SIZE_MAX ((size_t)8 * 1024 * 1024)
 #define HTTP_CONNECTIONS_MAX 128u
 #define HTTP_CONNECTIONS_PER_ADDRESS_MAX 32u
@@ -198,7 +199,8 @@ static void skip_seed(void *context, const trp_cluster_seed_t *seed)
     (void)seed;
 }
 
-/* NULL: nothing. Other groups than the default one are meant for actors that block. */
+/* Returns why the node is not ready, or NULL. Only the default group counts, because other groups are for actors
+ * that block. */
 static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
                                  char out[HTTP_REASON_SIZE])
 {
@@ -228,7 +230,7 @@ static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
         return "store: no older member has confirmed the database yet";
     }
     for (uint32_t i = 0; i < group->len; i++) {
-        char path[TROUPE_PATH_SIZE_MAX]; /* Not told: the probe needs no token. */
+        char path[TROUPE_PATH_SIZE_MAX]; /* Not shown, because the probe needs no token. */
         const uint64_t held_ns = trp_watchdog_held_ns(d, group->first + i, path);
         if (held_ns >= trp_clock_from_ms(HTTP_HUNG_MS)) {
             (void)trp_text_format(out, HTTP_REASON_SIZE,
@@ -260,7 +262,7 @@ static void http_ready(troupe_actor_t *self, trp_monitor_t *monitor)
 
 /* ---- access ---------------------------------------------------------------------------------- */
 
-/* The time does not tell how many bytes are right. */
+/* Compares in constant time. */
 static bool is_token(troupe_text_t shown, const char *token)
 {
     const size_t size = strlen(token);

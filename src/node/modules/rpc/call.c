@@ -13,13 +13,13 @@
 #include "node/admin/admin_session.h"
 #include "node/modules/rpc/module.h"
 
-#define CALL_NAMES_MAX 256u /* Services that are looked at for a hint. */
+#define CALL_NAMES_MAX 256u /* The most services that are searched for a similar name. */
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
 typedef struct call_search {
     const char *name;
-    uint64_t near; /* This node's own servant is preferred, one that can't be reached taken last. */
+    uint64_t near; /* A servant on this node is preferred. An unreachable one comes last. */
     uint32_t rank;
     troupe_ref_t servant;
     char names[CALL_NAMES_MAX][TRP_DYNAMIC_NAME_SIZE];

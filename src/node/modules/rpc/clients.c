@@ -23,7 +23,7 @@
     "cluster"
 #define CLIENTS_TOKEN_SIZE_MAX 3072u /* With other headers beside it. */
 
-/* To which services a setting means something. */
+/* The kinds of address to which a setting applies. */
 typedef enum client_reach {
     CLIENT_ANY,
     CLIENT_ENDPOINT,
@@ -56,7 +56,7 @@ static const trp_service_setting_t *setting_find(const trp_service_setting_t *ta
     return table->name != NULL ? table : NULL;
 }
 
-/* What the file's functions work at. */
+/* The state of reading the map. */
 typedef struct clients_job {
     const troupe_string_list_t *pairs;
     trp_arena_t *arena;
@@ -134,7 +134,7 @@ const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting
 
 /* ---- services ---------------------------------------------------------------------------------- */
 
-/* Cuts "name=value"; the name is kept. NULL without memory. */
+/* Returns a copy of the name in "name=value", or NULL without memory. */
 static char *clients_name(trp_arena_t *arena, const char *pair, const char **ret_value)
 {
     const char *equals = strchr(pair, '=');
@@ -201,7 +201,7 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
     *dot = '\0';
     const trp_client_t *found = trp_client_find(job->clients.items, job->clients.len, name);
     *dot = '.';
-    if (found == NULL) { /* What it belongs to is a setting itself. */
+    if (found == NULL) { /* The name's prefix is a setting, and not a service. */
         return clients_complain(job, name, CLIENTS_NO_SERVICE);
     }
     trp_client_t *client = &job->clients.items[found - job->clients.items];
@@ -218,7 +218,7 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
     return err == TROUPE_ECONFIG ? clients_complain(job, name, problem) : err;
 }
 
-/* First the services, then what is said of them: the map has no order. */
+/* Reads the services first and their settings second, because the map has no order. */
 static troupe_err_t clients_go(clients_job_t *job, bool wants_settings)
 {
     const troupe_string_list_t *pairs = job->pairs;

@@ -64,7 +64,7 @@ static const trp_field_t client_counters[] = {
 
 /* ---- who serves what ------------------------------------------------------------------------- */
 
-/* Copied, as the visitor runs under a lock of the rpc room. */
+/* A copy, because the visitor runs under a lock of the rpc module. */
 typedef struct service_row {
     char name[256];
     char refused[256];
@@ -240,7 +240,7 @@ static void method_begin(trp_json_t *json, const char *service, const char *meth
     trp_json_text(json, "method", name);
 }
 
-/* With a lock of the rpc room held; it writes to memory only. */
+/* Runs under a lock of the rpc module, so it writes only to memory. */
 static void method_write(void *user, const troupe_method_stats_t *stats)
 {
     trp_json_t *json = user;
@@ -249,7 +249,7 @@ static void method_write(void *user, const troupe_method_stats_t *stats)
     trp_json_object_end(json);
 }
 
-/* The same of a method that was called from here. */
+/* The same for a method that this node has called. */
 static void called_write(void *user, const troupe_proxy_stats_t *stats)
 {
     trp_json_t *json = user;

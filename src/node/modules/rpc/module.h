@@ -15,7 +15,7 @@
 /* A setting that follows a service's name, also in `services.serve`. A table of them ends with a NULL name. */
 typedef struct trp_service_setting {
     const char *name;
-    size_t offset; /* Of a uint32_t, or of a pointer if it is a text. */
+    size_t offset; /* The offset of a uint32_t, or of a pointer for a text. */
     bool is_text;
     unsigned reach; /* For the table's owner. */
 } trp_service_setting_t;

@@ -17,10 +17,9 @@
 #include "node/modules/rpc/module.h"
 
 #define RPC_SERVERS_KEY "services.serve"
-#define RPC_SERVERS_NAME_SIZE                                                                      \
-    320 /* Of a service's name and a setting's; longer ones are unknown. */
+#define RPC_SERVERS_NAME_SIZE 320 /* The size of "service.setting". Longer names are unknown. */
 
-/* What is said of one of the program's servants. */
+/* The configuration of one of the program's servants. */
 typedef struct rpc_servers {
     bool is_wanted;
     bool has_settings;
@@ -32,7 +31,7 @@ typedef struct rpc_servers_job {
     trp_config_place_t place;
     const troupe_servant_t *servants;
     size_t len;
-    rpc_servers_t *servings; /* One a servant. */
+    rpc_servers_t *servings; /* One for each servant. */
 } rpc_servers_job_t;
 
 /* ---- settings -------------------------------------------------------------------------------- */
@@ -78,7 +77,7 @@ static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service,
 
 /* ---- services -------------------------------------------------------------------------------- */
 
-/* That of the servant; NULL: the program has none of that name. */
+/* Finds a servant's configuration by its service's name. NULL: the program has no such servant. */
 static rpc_servers_t *rpc_servers_find(const rpc_servers_job_t *job, const char *service)
 {
     for (size_t i = 0; i < job->len; i++) {
@@ -92,7 +91,7 @@ static rpc_servers_t *rpc_servers_find(const rpc_servers_job_t *job, const char 
 static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, const char *service)
 {
     const char *near = NULL;
-    size_t nearest = 3; /* More slips than that make another word. */
+    size_t nearest = 3; /* A name with this many edits is not suggested. */
     for (size_t i = 0; i < job->len; i++) {
         size_t distance = trp_text_distance(service, job->servants[i].service->name);
         if (distance <= nearest) {
@@ -126,7 +125,7 @@ static troupe_err_t rpc_servers_take(rpc_servers_job_t *job, const char *pair)
     return rpc_servers_complain_name(job, name);
 }
 
-/* Settings of a service that isn't to be served are a slip. */
+/* Reports settings for a service that is not served. */
 static void rpc_servers_check_wanted(rpc_servers_job_t *job)
 {
     for (size_t i = 0; i < job->len; i++) {
@@ -175,7 +174,7 @@ static bool rpc_servers_permits(void *context, troupe_text_t principal, const ch
 
 /* ---- all ------------------------------------------------------------------------------------- */
 
-/* Looks at all of it, so that all errors are told at once. */
+/* Goes on after an error, so that all errors are reported at once. */
 static troupe_err_t rpc_servers_read(rpc_servers_job_t *job)
 {
     troupe_config_t *config = job->config;
