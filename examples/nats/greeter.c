@@ -19,7 +19,7 @@ static troupe_err_t greeter_init(troupe_actor_t *self, void *state, const void *
     (void)state;
     (void)args;
     options.no_ack = true;
-    return troupe_subscribe_pattern(self, "greet", 5, &options);
+    return troupe_subscribe_pattern(self, "greet", strlen("greet"), &options);
 }
 
 static troupe_err_t greeter_receive(troupe_actor_t *self, void *state,

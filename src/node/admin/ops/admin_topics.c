@@ -80,7 +80,7 @@ static troupe_err_t topics_read(trp_admin_session_t *session, const trp_admin_re
                : TROUPE_ETYPE;
 }
 
-/* Copies the topic as a C string. False: that is not possible. */
+/* Copies the topic as a C string. False: it is empty, too long, or has a zero byte. */
 static bool topics_name(const trp_admin_request_t *request,
                         char ret_name[TROUPE_TOPIC_SIZE_MAX + 1])
 {

@@ -91,7 +91,7 @@ static rpc_servers_t *rpc_servers_find(const rpc_servers_job_t *job, const char 
 static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, const char *service)
 {
     const char *near = NULL;
-    size_t nearest = 3; /* A name with this many edits is not suggested. */
+    size_t nearest = 3; /* A name that needs more edits is not suggested. */
     for (size_t i = 0; i < job->len; i++) {
         size_t distance = trp_text_distance(service, job->servants[i].service->name);
         if (distance <= nearest) {
