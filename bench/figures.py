@@ -17,7 +17,7 @@ import sys
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-COLUMNS = ("group", "name", "command", "select", "field", "bound", "scale")
+COLUMNS = ("group", "name", "command", "select", "field", "bound")
 SPREAD = ("median", "min", "max")
 FIELDS = (*SPREAD, "ratio", "excess", "allocs_per_msg", "lost")
 COMPARISONS = {
@@ -53,8 +53,8 @@ def read_figures(path):
                 raise TableError(f"{path}:{number}: not a figure")
             figure["is_judged"] = figure["bound"] != "-"
             comparison, bound = figure["bound"].split() if figure["is_judged"] else (">=", "0")
-            if comparison not in COMPARISONS or figure["scale"] not in ("rate", "time", "none"):
-                raise TableError(f"{path}:{number}: unknown comparison or scale")
+            if comparison not in COMPARISONS:
+                raise TableError(f"{path}:{number}: unknown comparison")
             if comparison not in WORST_RUNS.get(figure["field"], COMPARISONS):
                 raise TableError(f"{path}:{number}: the best run would decide")
             figure["comparison"], figure["bound"] = comparison, float(bound)
@@ -113,25 +113,6 @@ def skip_reason(figure: dict, rows: list[dict]) -> str | None:
     return None
 
 
-def box_scale(rows):
-    """The speed of the machine as the command began, as a share of the reference machine's."""
-    for row in rows:
-        if row["bench"] == "box" and row["case"] == "scale":
-            return row["median"]
-    return 1.0
-
-
-def scaled_bound(figure, scale):
-    """The bound at that speed of the machine."""
-    if figure["scale"] == "rate":
-        return figure["bound"] * scale
-    if figure["scale"] == "time":
-        return figure["bound"] / scale
-    if figure["field"] == "allocs_per_msg":
-        return figure["bound"] + ALLOCS_TOLERANCE
-    return figure["bound"]
-
-
 def number(value):
     """A number as people read it."""
     if value is None:
@@ -144,18 +125,17 @@ def number(value):
 
 
 def judge(figure, rows):
-    """(holds, bound, worst row) of a figure; the worst row is None when a row is missing. Each row is
-    judged by the scale beside its own runs, if it has one."""
+    """(holds, bound, worst row) of a figure; the worst row is None when a row is missing."""
+    bound = figure["bound"] + (ALLOCS_TOLERANCE if figure["field"] == "allocs_per_msg" else 0)
     compare = COMPARISONS[figure["comparison"]]
     found = []
     for wanted in selections(figure["select"]):
         own = [row for row in rows if matches(row, wanted) and row[figure["field"]] is not None]
         if not own:
-            return False, scaled_bound(figure, box_scale(rows)), None
+            return False, bound, None
         found += own
     sign = 1 if figure["comparison"].startswith(">") else -1
-    bounds = [(scaled_bound(figure, row.get("scale") or box_scale(rows)), row) for row in found]
-    bound, worst = min(bounds, key=lambda pair: sign * (pair[1][figure["field"]] - pair[0]))
+    worst = min(found, key=lambda row: sign * row[figure["field"]])
     return compare(worst[figure["field"]], bound), bound, worst
 
 
@@ -207,7 +187,7 @@ def main():
     if arguments.list:
         for figure in figures:
             print(f"{figure['group']:<8} {figure['name']}: {figure['field']} "
-                  f"{limit_text(figure, figure['bound'])} ({figure['scale']})")
+                  f"{limit_text(figure, figure['bound'])}")
         return 0
     return run_figures(arguments.program, figures)
 

@@ -28,13 +28,19 @@ Results = dict[str, list[dict[str, Any]]]  # The rows of each command.
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/reference/benchmarks.md"
-HEADLINES = {
-    "pub/sub one-way, one node, each pair across dispatchers": "topics within a node | {} messages/s",
-    "pub/sub one-way across two processes, over raw ZeroMQ": "two processes, actor to actor | {} times raw ZeroMQ",
-    "thread to thread, 32 B, over raw ZeroMQ": "two processes, thread to thread | {} times raw ZeroMQ",
-    "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's": "two processes, median latency | {} times raw ZeroMQ's",
-    "two-way calls in turn over TCP, over gRPC": "typed calls over TCP, one at a time | {} times gRPC",
-}
+# The README's rows: the work, the peer, and the figures for actors and for threads.
+HEADLINES = [
+    ("throughput of a realistic mix", "Zenoh", "the mix between actors, over Zenoh", "the mix between threads, over Zenoh"),
+    ("throughput of a realistic mix", "NATS", "the mix between actors, over NATS", "the mix between threads, over NATS"),
+    ("throughput of a realistic mix", "ZeroMQ",
+     "the mix between actors, over raw ZeroMQ", "the mix between threads, over raw ZeroMQ"),
+    ("throughput of a flood", "ZeroMQ",
+     "pub/sub one-way across two processes, over raw ZeroMQ", "thread to thread, 32 B, over raw ZeroMQ"),
+    ("median one-way latency", "ZeroMQ",
+     "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's", "one-way p50 at 50,000 msg/s, threads, over raw ZeroMQ's"),
+    ("median round trip, with `link.direct`", "ZeroMQ",
+     "round trip between actors, p50 over raw ZeroMQ's", "round trip between threads, p50 over raw ZeroMQ's"),
+]
 SYSTEMS = {"none": "Troupe", "zenoh": "Zenoh", "zeromq": "ZeroMQ", "nats": "NATS"}
 SIZES = {32: "32 B", 256: "256 B", 1024: "1 KiB", 16384: "16 KiB"}
 
@@ -46,7 +52,7 @@ def number(value: float) -> str:
 
 
 def judged(figure: Figure, results: Results) -> tuple[bool, float, str]:
-    """Whether the figure holds, its bound on this machine, and its value."""
+    """Whether the figure holds, its bound, and its value."""
     holds, bound, worst = figures.judge(figure, results[figure["command"]])
     return holds, bound if figure["bound"] else 0, number(worst[figure["field"]])
 
@@ -86,13 +92,25 @@ def draw(results: Results) -> None:
     (ROOT / "docs/peers.svg").write_text(subprocess.check_output(["gnuplot"], input="\n".join(script), text=True))
 
 
+def winner(peer: str, name: str, ratio: float) -> str:
+    """Says who is faster. A figure with p50 in its name is a ratio of times, and any other a ratio of rates."""
+    speed = 1 / ratio if "p50" in name else ratio
+    factor = f"{max(speed, 1 / speed):.1f}"
+    return "about equal" if factor == "1.0" else f"{'Troupe' if speed > 1 else peer} is {factor} times as fast"
+
+
+def headlines(ratios: dict[str, float]) -> str:
+    rows = [f"| {work} | {peer} | {' | '.join(winner(peer, name, ratios[name]) for name in names)} |"
+            for work, peer, *names in HEADLINES]
+    return "\n".join(["| Work | Beside | Between actors | Between threads |", "|---|---|---|---|", *rows])
+
+
 def write(listed: list[Figure], machine: str, results: Results) -> None:
     replace(PAGE, "machine", machine)
     for group in {figure["group"] for figure in listed}:
         replace(PAGE, group, table([figure for figure in listed if figure["group"] == group], results))
-    values = {figure["name"]: judged(figure, results)[2] for figure in listed}
-    rows = [f"| {row.format(values[name])} |" for name, row in HEADLINES.items()]
-    replace(ROOT / "README.md", "figures", "\n".join(["| Work | Result |", "|---|---|", *rows]))
+    ratios = {figure["name"]: figures.judge(figure, results[figure["command"]])[2]["ratio"] for figure in listed}
+    replace(ROOT / "README.md", "figures", headlines(ratios))
     draw(results)
 
 

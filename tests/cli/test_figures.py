@@ -16,6 +16,7 @@ import tempfile
 SOURCE = os.environ["TROUPE_SOURCE_DIR"]
 sys.path[:0] = [os.path.join(SOURCE, "tests", "support"), os.path.join(SOURCE, "bench")]
 import figures  # noqa: E402
+import report  # noqa: E402
 from fleet import run  # noqa: E402
 
 PROGRAM = os.environ["TROUPE_BENCH"]
@@ -55,7 +56,7 @@ def the_program_takes_every_command_and_has_the_rows_that_are_read():
 def table_with(field, bound, select="case=it"):
     """The one figure of a table that asks this of it."""
     with tempfile.NamedTemporaryFile("w", suffix=".tsv") as table:
-        table.write("\t".join(["core", "any", "link --case bulk", select, field, bound, "none"]) + "\n")
+        table.write("\t".join(["core", "any", "link --case bulk", select, field, bound]) + "\n")
         table.flush()
         return figures.read_figures(table.name)[0]
 
@@ -86,12 +87,15 @@ def the_worst_of_several_rows_is_judged():
     assert not holds("max", "< 5"), "no row is a failure"
 
 
-def each_row_is_judged_by_the_box_beside_its_own_runs():
-    figure = {**table_with("median", ">= 10"), "scale": "rate"}
+def a_slow_machine_lowers_no_target():
     slow_start = row(0.5, 0.5, 0.5, bench="box", case="scale")
-    assert figures.judge(figure, [row(6, 6, 6, scale=0.5), row(10, 10, 10, scale=1)])[0]
-    assert not figures.judge(figure, [slow_start, row(6, 6, 6, scale=0.5), row(9, 9, 9, scale=1)])[0]
-    assert figures.judge(figure, [slow_start, row(6, 6, 6, scale=None)])[0], "by that of the start, without one"
+    assert not figures.judge(table_with("median", ">= 10"), [slow_start, row(6, 6, 6, scale=0.5)])[0]
+
+
+def a_headline_names_the_faster_side():
+    assert report.winner("NATS", "rate", 2) == "Troupe is 2.0 times as fast"
+    assert report.winner("NATS", "p50", 2) == "NATS is 2.0 times as fast"
+    assert "about equal" in report.headlines({figure["name"]: 1.01 for figure in TABLE})
 
 
 def each_value_that_is_named_needs_a_row_that_was_measured():
@@ -112,7 +116,7 @@ def bench_figures(command, program, *asked):
     """What `scripts/bench figures` says of a table that asks this of one command: its exit status, and its lines."""
     with tempfile.NamedTemporaryFile("w", suffix=".tsv") as table:
         for select, field, bound in asked:
-            table.write("\t".join(["core", f"{field} {bound}", command, select, field, bound, "none"]) + "\n")
+            table.write("\t".join(["core", f"{field} {bound}", command, select, field, bound]) + "\n")
         table.flush()
         done = subprocess.run([os.path.join(SOURCE, "scripts", "bench"), "figures", "core", "--table", table.name],
                               env={**os.environ, "TROUPE_BENCH": program}, stdout=subprocess.PIPE, text=True, check=False)
@@ -156,7 +160,8 @@ def no_rate_is_judged_that_has_a_ratio_beside_it():
     for figure in TABLE:
         command, select = rows_of(figure)
         has_ratio = any(command == other and select <= narrower for other, narrower in ratios)
-        if figure["scale"] == "rate" or not figure["is_judged"]:
+        is_rate = figure["field"] == "median" and figure["comparison"] == ">=" and figure["bound"] >= 1e5
+        if is_rate or not figure["is_judged"]:
             assert figure["is_judged"] != has_ratio, figure["name"]
 
 
@@ -213,7 +218,8 @@ CASES = [
     no_rate_is_judged_that_has_a_ratio_beside_it,
     no_figure_holds_of_a_benchmark_that_failed_midway,
     what_never_arrives_is_lost,
-    each_row_is_judged_by_the_box_beside_its_own_runs,
+    a_slow_machine_lowers_no_target,
+    a_headline_names_the_faster_side,
     the_scale_of_the_box_is_the_mean_of_its_costs,
     a_bound_that_the_best_run_decides_is_refused,
     what_must_never_happen_is_judged_by_every_run,
