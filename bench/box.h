@@ -7,8 +7,8 @@
  * that everything else is made of, so that its figures can be read against them: a malloc+free pair,
  * the hop of a cache line between two cores, and the wake-up of a thread that sleeps in the kernel.
  * The scale is how much of the reference machine's speed was there: the geometric mean of reference
- * over measured cost, at least 0.5 and at most 1. Bounds that are absolute numbers are multiplied by
- * it. A host may move the cores of a virtual machine every few seconds, so it is taken after each run, too. */
+ * over measured cost, at least 0.5 and at most 1. It is reported, and changes no target.
+ * A host may move the cores of a virtual machine every few seconds, so it is taken after each run, too. */
 
 #ifndef TROUPE_BENCH_BOX_H
 #define TROUPE_BENCH_BOX_H
