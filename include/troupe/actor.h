@@ -59,7 +59,7 @@ typedef struct troupe_signal {
     troupe_ref_t who;
 } troupe_signal_t;
 
-/* What a supervisor decides about a child that failed. */
+/* A supervisor's decision about a failed child. */
 typedef enum troupe_directive {
     TROUPE_RESUME = 1, /* Keep the state, take the next message. */
     TROUPE_RESTART,    /* Stop its children, stop and init again; the mailbox is kept. */
@@ -69,7 +69,7 @@ typedef enum troupe_directive {
 
 typedef struct troupe_failure {
     troupe_ref_t child;
-    troupe_err_t error;     /* What its callback returned. */
+    troupe_err_t error;     /* The error that its callback returned. */
     uint32_t restart_count; /* Restarts within the window so far. */
 } troupe_failure_t;
 

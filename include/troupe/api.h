@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What every public header needs: symbol visibility, must-use results, C++ linkage. */
+/* Definitions for every public header: symbol visibility, must-use results and C++ linkage. */
 
 #ifndef TROUPE_API_H
 #define TROUPE_API_H

@@ -35,7 +35,7 @@ TROUPE_API troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe
                                    const void *body, size_t size, uint32_t timeout_ms,
                                    troupe_reply_fn on_reply, void *context);
 
-/* Fails the ask or request being handled with that error. The actor itself goes on. EINVAL: `error` is no error;
+/* Fails the current ask or request with that error. The actor itself goes on. EINVAL: `error` is not an error code;
  * ENOENT: the sender is not asking. Since 0.2. */
 TROUPE_API troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error);
 

@@ -40,7 +40,7 @@ typedef struct troupe_audience troupe_audience_t;
 
 typedef struct troupe_audience_options {
     size_t size;              /* sizeof(troupe_audience_options_t) */
-    troupe_framing_t framing; /* That of the members' listeners. */
+    troupe_framing_t framing; /* The framing of the members' listeners. */
     bool is_paced;            /* See above. */
     uint32_t patience_ms;     /* Wait for a stalled member, up to twice this long; 0: 100. */
 } troupe_audience_options_t;

@@ -19,7 +19,7 @@ TROUPE_BEGIN_DECLS
 /* ---- using one ------------------------------------------------------------------------------- */
 
 typedef enum troupe_backplane_event_kind {
-    TROUPE_BACKPLANE_CONNECTED = 1,    /* What others publish from now on arrives. */
+    TROUPE_BACKPLANE_CONNECTED = 1,    /* Other nodes' broadcasts arrive from now on. */
     TROUPE_BACKPLANE_DISCONNECTED = 2, /* Once for each outage, also for one at the start. */
     TROUPE_BACKPLANE_GAP = 3,          /* This node may have missed broadcasts before now. */
 } troupe_backplane_event_kind_t;
@@ -31,7 +31,7 @@ typedef enum troupe_backplane_event_kind {
 
 typedef struct troupe_backplane_event {
     troupe_backplane_event_kind_t kind;
-    uint32_t causes; /* Of a GAP: one or several. */
+    uint32_t causes; /* For a GAP: one or several causes. */
 } troupe_backplane_event_t;
 
 /* Limits and callbacks that apply to any backplane. Zero means the default. */
@@ -65,7 +65,7 @@ typedef struct troupe_backplane_info {
     uint64_t outages;
     uint64_t gaps;      /* Events. */
     uint64_t published; /* Taken by the backplane. */
-    uint64_t lost;      /* Of these: not confirmed by the broker. Some may have arrived. */
+    uint64_t lost;      /* Sent, but not confirmed by the broker. Some may have arrived. */
     uint64_t unsent;    /* Backplane down or full: delivered only on this node. */
     uint64_t rejected;  /* Too large: not delivered, and the caller got ETOOBIG. */
     uint64_t received;  /* From others; the echo of its own is not counted. */

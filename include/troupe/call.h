@@ -55,7 +55,7 @@ typedef struct troupe_proxy_options {
      * turn. */
     const char *address;
     troupe_ref_t servant;         /* Or a specific actor of any node: see troupe_lookup_at. */
-    uint32_t timeout_ms;          /* Of each call; 0: the contract's, or TROUPE_CALL_TIMEOUT_MS. */
+    uint32_t timeout_ms;          /* For each call; 0: the contract's, or TROUPE_CALL_TIMEOUT_MS. */
     uint32_t dispatch_timeout_ms; /* Wait until a call can be sent; 0: 1,000. */
     uint32_t calls_max;           /* Calls in flight, then EFULL; 0: 65,536. */
     size_t reply_size_max;        /* Packed; beyond that ETOOBIG. 0: what the contract allows. */
@@ -118,8 +118,8 @@ typedef struct troupe_call_options {
 /* A call's target and arguments, all borrowed until the function returns. */
 typedef struct troupe_request {
     troupe_proxy_t *proxy;
-    const troupe_method_t *method;        /* Of the proxy's service. */
-    const void *message;                  /* Of the method's layout; NULL when it takes none. */
+    const troupe_method_t *method;        /* A method of the proxy's service. */
+    const void *message;                  /* The method's request struct; NULL if it takes none. */
     const troupe_call_options_t *options; /* NULL: the proxy's settings. */
 } troupe_request_t;
 
@@ -130,7 +130,7 @@ typedef struct troupe_request {
 typedef struct troupe_result {
     troupe_err_t error;
     uint32_t raised;      /* Number of the declared error; 0: none was raised. */
-    const void *reply;    /* Of the reply's layout or the declared error's; NULL: none. */
+    const void *reply;    /* The reply's struct, or the declared error's; NULL: none. */
     const char *text;     /* The error message; "" only for OK, EEND and ERAISED. */
     troupe_ref_t servant; /* The servant that answered, or none. */
     /* Private. */

@@ -59,7 +59,7 @@ typedef struct troupe_connect_options {
      * to 8 addresses in turn. It starts with the last session's address, or with the next one if
      * that session was short. */
     const char *address;
-    const char *name; /* Of the connector's actor; NULL: made from its id. */
+    const char *name; /* The actor's name; NULL: made from its id. */
     /* "The client" is the server here. DATAGRAM: without tls, unix sockets and `connect_ms`. */
     troupe_session_options_t session;
     const troupe_tls_client_options_t *tls; /* NULL: not encrypted. */
@@ -100,7 +100,7 @@ typedef struct troupe_connector_info {
     uint64_t handshakes;
     uint64_t others;
     char error[160];                 /* The last failure's message, or "". */
-    troupe_datagram_drops_t dropped; /* Of all its sessions. */
+    troupe_datagram_drops_t dropped; /* The total of all its sessions. */
 } troupe_connector_info_t;
 
 /* "resolving", ...; "?" for an unknown value. Static. Any thread. */

@@ -43,7 +43,7 @@ typedef enum troupe_member_state {
 /* "joining", "weakly_up", ... Static; "unknown" for a number that is no state. */
 TROUPE_API const char *troupe_member_state_name(troupe_member_state_t state);
 
-/* What subscribers are told. */
+/* The kinds of membership event. */
 typedef enum troupe_member_event_kind {
     TROUPE_MEMBER_EVENT_JOINED = 1,
     TROUPE_MEMBER_EVENT_WEAKLY_UP = 2,
@@ -56,7 +56,7 @@ typedef enum troupe_member_event_kind {
     TROUPE_MEMBER_EVENT_REACHABLE = 9,
     TROUPE_MEMBER_EVENT_LEADER_CHANGED = 10, /* uid 0: there is none at present. */
     TROUPE_MEMBER_EVENT_OLDEST_CHANGED = 11, /* uid 0: there is none at present. */
-    TROUPE_MEMBER_EVENT_SELF_REMOVED = 12,   /* This incarnation is no member any more. */
+    TROUPE_MEMBER_EVENT_SELF_REMOVED = 12,   /* This incarnation has been removed. */
 } troupe_member_event_kind_t;
 
 /* "member_joined", "leader_changed", ... Static. */

@@ -46,7 +46,7 @@ typedef struct troupe_config_option {
     const char *default_text; /* "" when there is none. */
     const char *choices;      /* "text|json"; "" when any value is good. */
     const char *help;
-    uint64_t min; /* Of numbers and sizes. */
+    uint64_t min; /* For numbers and sizes. */
     uint64_t max;
 } troupe_config_option_t;
 

@@ -27,7 +27,7 @@
 
 TROUPE_BEGIN_DECLS
 
-#define TROUPE_DURABLE_NAME_SIZE_MAX 255u /* Of a topic, and of a consumer. */
+#define TROUPE_DURABLE_NAME_SIZE_MAX 255u /* For topics and consumers. */
 #define TROUPE_DURABLE_BODY_SIZE_MAX (1024u * 1024u)
 #define TROUPE_DURABLE_END UINT64_MAX /* As a position: after the last entry. */
 #define TROUPE_PRODUCER_WINDOW_MAX 65536u
@@ -122,7 +122,7 @@ typedef struct troupe_entry {
     troupe_message_t message;
     troupe_text_t type_name;
     troupe_text_t bytes; /* The body as it is stored. */
-    /* Of a dead letter, also a resent one: the consumer that gave up, and the entry's number in the topic. */
+    /* For a dead letter, also a resent one: the consumer that gave up, and the entry's number in the topic. */
     troupe_text_t consumer;
     uint64_t origin_seq;
 } troupe_entry_t;

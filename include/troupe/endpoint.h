@@ -38,7 +38,7 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_guest {
     const char *address;          /* "192.0.2.1:50000", "unix" */
     const troupe_tls_info_t *tls; /* NULL: the connection isn't encrypted. */
-    const void *headers;          /* Of its call; for troupe_guest_header. */
+    const void *headers;          /* The call's headers, for troupe_guest_header. */
     size_t headers_size;
 } troupe_guest_t;
 

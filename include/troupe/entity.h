@@ -30,7 +30,7 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_KIND_SHARDS 1024u
 #define TROUPE_KIND_NAME_SIZE_MAX 255u
 #define TROUPE_ENTITY_KEY_SIZE_MAX 255u
-#define TROUPE_ENTITY_BODY_SIZE_MAX (1024u * 1024u) /* Of a state, an event or a timer. */
+#define TROUPE_ENTITY_BODY_SIZE_MAX (1024u * 1024u) /* For a state, an event or a timer. */
 
 /* ---- kinds ----------------------------------------------------------------------------------- */
 
@@ -47,7 +47,8 @@ typedef struct troupe_kind_options {
      * and starts again whenever it stops. */
     bool is_singleton;
     uint32_t
-        idle_ms; /* An entity stops after this time without mail, but for its timers; 0: 300,000. */
+        /* An entity stops after this time without mail. Its timers do not count. 0: 300,000. */
+        idle_ms;
     uint32_t entities_max; /* On this node. Mail for further ones is dropped. 0: 4,194,304. */
     /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply` for each later
      * event, and `start`. All may be NULL. If one fails, the entity does not start, and its mail is dropped. */
@@ -110,9 +111,10 @@ TROUPE_API troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_en
 
 /* ---- inside an entity, from `init` on -------------------------------------------------------- */
 
-/* The entity's own address, which is valid as long as the entity. `kind` is NULL if `self` is no entity. */
+/* The entity's own address, which is valid as long as the entity. `kind` is NULL if `self` is not an entity. */
 TROUPE_API troupe_entity_t troupe_entity_self(const troupe_actor_t *self);
-/* Is higher for each new owner of the key, so other systems can use it as a fencing token. 0: `self` is no entity. */
+/* The epoch rises with each new owner of the key, so other systems can use it as a fencing token. 0: `self` is not
+ * an entity. */
 TROUPE_API uint64_t troupe_entity_epoch(const troupe_actor_t *self);
 /* The number of the entity's last event. The first has the number 1. */
 TROUPE_API uint64_t troupe_entity_seq(const troupe_actor_t *self);
@@ -162,8 +164,8 @@ typedef struct troupe_kind_info {
     bool is_durable;
     bool is_singleton;
     uint32_t nodes;         /* Members that offer it. */
-    uint32_t shards;        /* That this node owns. */
-    uint32_t shards_wanted; /* That this node should own. */
+    uint32_t shards;        /* The shards that this node owns. */
+    uint32_t shards_wanted; /* The shards that this node should own. */
     uint64_t entities;      /* On this node now, */
     uint64_t loading;       /* and how many of them are being read from the store. */
     uint64_t started;       /* Since the node's start, as are the next two. */

@@ -62,7 +62,7 @@ typedef enum troupe_event_kind {
     TROUPE_EVENT_STALLED = 1 << 7,
 } troupe_event_kind_t;
 
-/* What has happened to a link to another node. */
+/* The kinds of change of a link to another node. */
 typedef enum troupe_link_change {
     TROUPE_LINK_UP = 1,  /* Messages cross it. */
     TROUPE_LINK_LOST,    /* Its connections broke. They are made again, and what waits is kept. */

@@ -58,7 +58,7 @@ typedef troupe_err_t (*troupe_frame_cut_fn)(void *context, const void *data, siz
 typedef troupe_err_t (*troupe_frame_head_fn)(void *context, size_t body_size, void *out,
                                              size_t *ret_size);
 
-/* Zeroed, but for its size, it means "no framing". */
+/* With only `size` set, it means "no framing". */
 typedef struct troupe_framing {
     size_t size; /* sizeof(troupe_framing_t) */
     troupe_framing_kind_t kind;

@@ -53,7 +53,7 @@ typedef struct troupe_listener_options {
      * "unix:/run/chat.sock"; port 0 takes a free one. With "proxy:" before it, connections from the node's
      * `gateway_trusted_proxies` begin with a PROXY protocol header (since 0.2). Copied. */
     const char *address;
-    const char *name; /* Of the listener's actor; NULL: made from its id. */
+    const char *name; /* The actor's name; NULL: made from its id. */
     troupe_session_options_t session;
     const troupe_tls_options_t *tls; /* STREAM. Copied; NULL: not encrypted. */
     uint32_t backlog;                /* STREAM: connections that the kernel holds; 0: 1,024. */
@@ -101,7 +101,7 @@ typedef struct troupe_listener_info {
     uint64_t refused;
     uint64_t handshakes_failed;      /* TLS or WebSocket, including timeouts. */
     uint64_t connections;            /* Now. */
-    troupe_datagram_drops_t dropped; /* Of all sessions. */
+    troupe_datagram_drops_t dropped; /* The total of all sessions. */
     uint64_t errors;                 /* DATAGRAM: socket errors, such as an unreachable peer. */
     bool is_draining;
     uint64_t cut; /* Sessions that a drain ended before they had finished. */

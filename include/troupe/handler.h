@@ -56,7 +56,7 @@ static inline troupe_key_t troupe_key_name(const char *name)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-/* What became of a frame. Also the codes of error frames; the program's own begin at
+/* The outcome of a frame. These are also the codes of error frames. A program's own codes begin at
  * TROUPE_ERROR_CODE_USER. */
 typedef enum troupe_outcome {
     TROUPE_OUTCOME_HANDLED = 0, /* Its handler returned OK. */
@@ -74,7 +74,7 @@ typedef enum troupe_outcome {
 /* "handled", "answered", ...; "?" for an unknown value. Static. Any thread. */
 TROUPE_API const char *troupe_outcome_name(troupe_outcome_t outcome);
 
-/* What is done about an outcome from UNKNOWN on, besides counting it. */
+/* The reaction to an outcome from UNKNOWN on. The outcome is counted in any case. */
 typedef enum troupe_policy {
     TROUPE_POLICY_DEFAULT = 0,
     TROUPE_POLICY_IGNORE, /* Nothing. */
@@ -139,7 +139,7 @@ typedef struct troupe_incoming {
     const void *key;  /* As received, without a name's size byte. MEMBER_NUMBER: a uint32_t. */
     size_t key_size;  /* 0: the frame has no key. */
     const void *body; /* Behind the key; the whole frame if the key is a member. */
-    size_t size;      /* Of the body. */
+    size_t size;      /* The body's size. */
     const struct cJSON *json;             /* JSON; NULL before it was decoded. */
     const struct msgpack_object *msgpack; /* MSGPACK; likewise. Texts point into the frame. */
     troupe_err_t error;                   /* In `end` and `refuse`: of a frame that failed. */
@@ -193,7 +193,7 @@ typedef struct troupe_handler {
     uint32_t cost;                /* Messages that it counts for in the rate; 0: 1. */
     size_t body_size_min;         /* Bytes. */
     size_t body_size_max;         /* 0: as the framing allows. */
-    uint32_t kinds;               /* Of the body itself, TROUPE_KIND_*; 0: any. */
+    uint32_t kinds;               /* The allowed TROUPE_KIND_* of the body; 0: any. */
     const troupe_field_t *fields; /* Not NULL: the body is a map with these. */
     size_t field_len;
     troupe_check_fn check; /* May be NULL. */

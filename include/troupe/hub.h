@@ -28,7 +28,7 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_hub_result {
     const char *error; /* NULL: a success. */
     troupe_hub_data_t data;
-    troupe_err_t failure; /* Of `request-failed`; else OK. */
+    troupe_err_t failure; /* The cause of `request-failed`; otherwise OK. */
 } troupe_hub_result_t;
 
 /* Filters run around actions: the hub's, then the handler's, and back in reverse order. Each
@@ -105,7 +105,7 @@ typedef struct troupe_hub_limits {
 /* Enables presence or history for groups. The first matching rule applies. All nodes must have the
  * same rules. */
 typedef struct troupe_hub_group_rule {
-    const char *prefix; /* Of the groups' names; "": all. */
+    const char *prefix; /* A prefix of groups' names; "": all groups. */
     bool has_presence;  /* Members see the list, joins and leaves of all nodes. */
     /* Numbered broadcasts kept for clients that resume (<troupe/history.h>); 0: no history. */
     uint32_t history_len;
@@ -125,7 +125,7 @@ typedef struct troupe_hub_options {
     /* Asked at each upgrade, with or without a token, and for each `auth:`; see troupe_hub_admit.
      * It may defer. NULL: all are anonymous. */
     troupe_hub_action_fn authenticate;
-    const char *token_parameter; /* Of the upgrade's query; NULL: "token". */
+    const char *token_parameter; /* Its name in the upgrade's query; NULL: "token". */
     bool keeps_session;          /* `auth:failed` keeps the previous session. */
     bool admits_on_failure; /* An authenticator failure at the upgrade gives anonymous, not 401. */
     bool is_send_only;      /* This node has no connections, and is sent no broadcasts. */

@@ -38,7 +38,7 @@ typedef struct troupe_hub_target {
 
 typedef struct troupe_hub_broadcast {
     troupe_hub_target_t to;
-    const char *action; /* Those that begin with @ are the hub's own. */
+    const char *action; /* Names that begin with @ are reserved. */
     troupe_hub_data_t data;
 } troupe_hub_broadcast_t;
 

@@ -161,12 +161,12 @@ typedef enum troupe_hub_call_kind {
     TROUPE_HUB_CALL_DISCONNECT,
 } troupe_hub_call_kind_t;
 
-/* Zeroed but for what its kind needs. All is copied but `reply_layout`. */
+/* Set only the fields that its kind needs. Everything except `reply_layout` is copied. */
 typedef struct troupe_hub_call {
     troupe_hub_call_kind_t kind;
     const char *action; /* Does not begin with @. */
     troupe_hub_data_t data;
-    const troupe_layout_t *reply_layout; /* What the data of a success must be; NULL: anything. */
+    const troupe_layout_t *reply_layout; /* The layout of a successful answer; NULL: any data. */
     const char *token;
     const char *query; /* CONNECT: a new URL query, such as "token=t2"; NULL: unchanged. */
     const char *group;
@@ -194,8 +194,8 @@ typedef struct troupe_hub_reply {
     troupe_err_t error;
     troupe_hub_phase_t phase; /* In which it has ended. */
     bool was_sent;            /* In any attempt. If false, the hub has not run the call. */
-    const char *code;         /* Of ERAISED: "troupe:error:busy"; else "". */
-    troupe_text_t data;       /* One JSON value, with a zero behind it; empty: none. */
+    const char *code;         /* With ERAISED, such as "troupe:error:busy"; else "". */
+    troupe_text_t data;       /* One JSON value, zero-terminated; empty: none. */
     const void *message; /* `data` as `reply_layout` has it; NULL without, or after an error. */
     troupe_problem_t problem; /* The error in words. */
     troupe_memory_t memory;   /* Private. */

@@ -45,7 +45,7 @@ TROUPE_API troupe_err_t troupe_hub_expose_service(troupe_hub_t *hub,
 
 typedef struct troupe_hub_topic_options {
     size_t size;        /* sizeof(troupe_hub_topic_options_t) */
-    const char *action; /* Of the broadcasts. NULL: the topic's name. */
+    const char *action; /* The broadcasts' action. NULL: the topic's name. */
     bool is_public;     /* Every connection gets the messages, also an anonymous one. */
     uint8_t reserved[7];
 } troupe_hub_topic_options_t;

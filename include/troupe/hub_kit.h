@@ -23,7 +23,7 @@ typedef struct troupe_hub_probe troupe_hub_probe_t;
  * probe's next use. */
 typedef struct troupe_hub_heard {
     const char *text;   /* All of it. */
-    const char *action; /* Of a broadcast. */
+    const char *action; /* Set for a broadcast. */
     const char *error;
     const char *data; /* JSON. */
 } troupe_hub_heard_t;

@@ -19,11 +19,11 @@ TROUPE_BEGIN_DECLS
 
 /* Members of all such groups on all nodes together. Beyond it a join is EFULL. */
 #define TROUPE_HUB_MEMBERS_MAX 2000000u
-#define TROUPE_HUB_WATCHERS_MAX 256u /* Of a node. */
+#define TROUPE_HUB_WATCHERS_MAX 256u /* On one node. */
 
 typedef struct troupe_hub_name {
     uint32_t size;
-    char text[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* With a zero behind it. */
+    char text[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* Zero-terminated. */
 } troupe_hub_name_t;
 
 typedef struct troupe_hub_member {
@@ -49,7 +49,7 @@ typedef enum troupe_hub_presence_kind {
 typedef struct troupe_hub_presence_event {
     troupe_hub_presence_kind_t kind;
     troupe_hub_name_t group;    /* WATCHING, REFUSED: the prefix. */
-    troupe_hub_member_t member; /* Of JOIN and LEAVE. */
+    troupe_hub_member_t member; /* Set for JOIN and LEAVE. */
 } troupe_hub_presence_event_t;
 
 /* Sends a local actor or inbox the events of all groups that begin with `prefix` (empty: all),
@@ -65,7 +65,7 @@ TROUPE_API troupe_err_t troupe_hub_presence_unwatch(troupe_hub_t *hub, troupe_re
 TROUPE_API const troupe_hub_presence_event_t *
 troupe_hub_presence_event(const troupe_hub_t *hub, const troupe_message_t *message);
 
-/* What this node has seen since its start. There are `joins` - `leaves` members now. */
+/* This node's totals since its start. The current number of members is `joins` - `leaves`. */
 typedef struct troupe_hub_presence_info {
     size_t size;    /* sizeof(troupe_hub_presence_info_t), set by the caller */
     uint64_t nodes; /* Other nodes that are currently heard from. */

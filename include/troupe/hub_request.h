@@ -20,7 +20,7 @@ typedef struct troupe_hub troupe_hub_t;
 /* Bytes of a request id, or of the name of an action, group, session or error. All are non-empty
  * UTF-8. Only a request id may contain a zero byte. */
 #define TROUPE_HUB_NAME_SIZE_MAX 255u
-#define TROUPE_HUB_GROUPS_MAX 256u /* Of a connection, and of a broadcast. */
+#define TROUPE_HUB_GROUPS_MAX 256u /* For a connection, and for a broadcast. */
 #define TROUPE_HUB_TIMER_KEY (UINT64_MAX - 15u)
 
 /* Outgoing `data`: a JSON value, a contract message, or, if zeroed, none. It is converted for

@@ -25,7 +25,7 @@ typedef struct troupe_inbox troupe_inbox_t;
 
 /* Opens a port on a started node. */
 TROUPE_API troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port);
-/* Nulls the pointer. What the port has accepted is still sent. */
+/* Nulls the pointer. Messages that the port has accepted are still sent. */
 TROUPE_API void troupe_port_close(troupe_port_t **port);
 /* Sends like troupe_tell, with `from` (which may be none) as the sender. Messages with the same
  * `from` stay in order. If the receiver's dispatcher or node, or the dispatcher of `from`, is

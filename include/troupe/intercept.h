@@ -18,7 +18,7 @@
 
 TROUPE_BEGIN_DECLS
 
-#define TROUPE_INTERCEPTORS_MAX 8u /* Of one proxy, of one service. */
+#define TROUPE_INTERCEPTORS_MAX 8u /* For one proxy or service. */
 #define TROUPE_ATTEMPTS_MAX 9u     /* The most that one call may be allowed. */
 #define TROUPE_HEADERS_SIZE_MAX                                                                    \
     4096u /* Bytes of all headers of a call or an answer, 4 for each included. */

@@ -30,8 +30,8 @@
 TROUPE_BEGIN_DECLS
 
 #define TROUPE_LAYOUT_NUMBER_MAX                                                                   \
-    65535u /* Of fields, values of enums, methods and errors, from 1 on. */
-#define TROUPE_LAYOUT_FIELDS_MAX 256u /* Of one message. */
+    65535u /* For fields, values of enums, methods and errors. Numbers begin at 1. */
+#define TROUPE_LAYOUT_FIELDS_MAX 256u /* In one message. */
 #define TROUPE_LAYOUT_DEPTH_MAX 32u   /* Messages within messages. */
 
 /* ---- values ---------------------------------------------------------------------------------- */
@@ -123,11 +123,11 @@ typedef struct troupe_layout_field {
     const char *name;
     troupe_layout_type_t type;       /* MAP: of the values. */
     const troupe_layout_type_t *key; /* MAP: integers, TEXT or ENUM; else NULL. */
-    uint32_t offset;                 /* Of the value, or of the pointer to elements or a message. */
-    uint32_t side_offset;            /* OPTIONAL: of `has_x`; LIST, MAP: of `x_len`. */
-    uint32_t len_max;                /* LIST, MAP: elements; 0: any. */
-    uint32_t element_size;           /* LIST, MAP: sizeof one element or entry. */
-    uint32_t value_offset;           /* MAP: of the value in an entry. */
+    uint32_t offset;       /* Locates the value, or the pointer to elements or a message. */
+    uint32_t side_offset;  /* OPTIONAL: of `has_x`; LIST, MAP: of `x_len`. */
+    uint32_t len_max;      /* LIST, MAP: elements; 0: any. */
+    uint32_t element_size; /* LIST, MAP: sizeof one element or entry. */
+    uint32_t value_offset; /* MAP: of the value in an entry. */
     uint16_t number;
     uint8_t form;     /* troupe_form_t */
     bool has_default; /* PLAIN: it may be missing; then it is what `defaults` has. */
@@ -142,8 +142,8 @@ typedef struct troupe_layout {
     const void *defaults;  /* A struct as the generated _INIT has it. */
     uint32_t size;         /* sizeof the struct */
     uint32_t size_max;     /* Packed bytes of a whole message; 0: any. */
-    uint32_t error_number; /* Of a declared error; 0 for other messages. */
-    uint64_t hash;         /* Of the description of this message alone. */
+    uint32_t error_number; /* For a declared error; 0 for other messages. */
+    uint64_t hash;         /* The hash of this message's own description. */
     uint32_t revision;     /* As of an enum. */
 } troupe_layout_t;
 
@@ -162,7 +162,7 @@ typedef struct troupe_method {
     uint32_t flags;       /* TROUPE_METHOD_* */
     uint32_t deadline_ms; /* 0: the contract names none. */
     uint16_t number;
-    const char *permission; /* What the principal must have; NULL: nothing. */
+    const char *permission; /* The principal needs this; NULL: none. */
 } troupe_method_t;
 
 typedef struct troupe_service {
@@ -171,7 +171,7 @@ typedef struct troupe_service {
     uint32_t method_len;
     uint32_t reserved_len;
     const uint16_t *reserved;
-    /* Of the service and all that it needs, as troupe_contract_describe writes it; and its hash. */
+    /* The service and its messages, as troupe_contract_describe writes them, and the hash of that. */
     const void *description;
     size_t description_size;
     uint64_t hash;

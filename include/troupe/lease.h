@@ -14,7 +14,7 @@ TROUPE_BEGIN_DECLS
 
 /* A worker's hold on one entry. It is a plain value, which may be copied and sent to other nodes. Since 0.4. */
 typedef struct troupe_lease {
-    uint64_t seq; /* Of the entry. The other fields are the library's. */
+    uint64_t seq; /* The entry's number. The other fields are private. */
     uint64_t id;
     uint64_t generation;
 } troupe_lease_t;

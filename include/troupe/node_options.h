@@ -40,7 +40,7 @@ typedef enum troupe_node_state {
 /* "created" ... "stopped". Static. */
 TROUPE_API const char *troupe_node_state_name(troupe_node_state_t state);
 
-/* What members of a side do when a part of the cluster stays unreachable. */
+/* The strategy that decides which side of a split survives. */
 typedef enum troupe_split_policy {
     TROUPE_SPLIT_DEFAULT = 0, /* TROUPE_SPLIT_KEEP_MAJORITY */
     TROUPE_SPLIT_KEEP_MAJORITY = 1,
@@ -61,9 +61,9 @@ typedef struct troupe_node_options {
     size_t size; /* sizeof(troupe_node_options_t) */
 
     const char *cluster_name;
-    const char *name;      /* Of the node, for people; NULL: its address. */
+    const char *name;      /* For logs and tools; NULL: the node's address. */
     const char *bind;      /* "host:port"; port 0 takes a free one. NULL: no links. */
-    const char *advertise; /* What others dial, when it isn't what is bound. */
+    const char *advertise; /* The address that others dial, if it is not `bind`. */
     troupe_string_list_t seeds;
     const char *seeds_file; /* One "host:port" a line; reread while the node runs. */
     const char *seeds_dns;  /* "name:port": every address of the name is a seed. */
@@ -124,9 +124,9 @@ typedef struct troupe_node_options {
         *peers_file; /* Where addresses of members are kept for the next start; NULL: nowhere. */
 
     uint32_t gateway_drain_ms;        /* For sessions to end at a stop; 0: 5,000. */
-    uint32_t gateway_connections_max; /* Of all listeners together; 0: no bound. */
+    uint32_t gateway_connections_max; /* For all listeners together; 0: no bound. */
     uint64_t output_size_max;   /* Message memory that may wait for all clients of gateways. */
-    uint32_t gateway_gather_us; /* What clients are sent may wait for more of it; 0: 200. */
+    uint32_t gateway_gather_us; /* The longest delay of output for batching; 0: 200. */
 
     /* An endpoint (<troupe/endpoint.h>) that begins with the node. */
     const char *endpoint_address;          /* "host:port"; NULL: there is none. */

@@ -13,9 +13,8 @@
  * middleware sees an unchecked body. Each kind of failure has a policy (`troupe_policy_t`) and a
  * counter. Only cJSON, and contract messages above 16 KiB as a struct, allocate memory.
  *
- * What handlers, middleware and options point to is borrowed, and must outlive the protocol. Thread
- * rule: one thread until it is built, then any. Call functions that take `self` in that actor's
- * callbacks. Since 0.1. */
+ * Everything that handlers, middleware and options point to is borrowed, and must outlive the protocol. Thread rule:
+ * one thread until it is built, then any. Call functions that take `self` in that actor's callbacks. Since 0.1. */
 
 #ifndef TROUPE_PROTOCOL_H
 #define TROUPE_PROTOCOL_H
@@ -32,7 +31,7 @@ TROUPE_BEGIN_DECLS
 
 /* ---- making ---------------------------------------------------------------------------------- */
 
-/* TROUPE_POLICY_CALL. What it returns is what troupe_protocol_dispatch returns. */
+/* For TROUPE_POLICY_CALL. troupe_protocol_dispatch returns its result. */
 typedef troupe_err_t (*troupe_refuse_fn)(troupe_incoming_t *in, void *context,
                                          troupe_outcome_t outcome);
 
@@ -142,7 +141,7 @@ TROUPE_API troupe_err_t troupe_protocol_refuse(troupe_incoming_t *in, uint32_t c
 
 typedef struct troupe_protocol_info {
     size_t size;                         /* sizeof(troupe_protocol_info_t), set by the caller */
-    uint64_t counts[TROUPE_OUTCOME_LEN]; /* Of all frames. */
+    uint64_t counts[TROUPE_OUTCOME_LEN]; /* All frames, by outcome. */
     uint64_t answers_lost; /* Error frames that could not be sent: the client does not read. */
     uint64_t not_frames;   /* Dispatched messages that were not frames. */
 } troupe_protocol_info_t;
@@ -158,7 +157,7 @@ typedef struct troupe_handler_info {
 /* Any thread. Under traffic the counters are not an atomic snapshot. EINVAL: not built. */
 TROUPE_API troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
                                             troupe_protocol_info_t *ret_info);
-/* Of one handler. ENOENT: there is none of that key. */
+/* The counters of one handler. ENOENT: no handler has that key. */
 TROUPE_API troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t key,
                                            troupe_handler_info_t *ret_info);
 

@@ -43,10 +43,10 @@ typedef struct troupe_topic {
     uint64_t hash;
 } troupe_topic_t;
 
-/* What happens to a local publisher when another node cannot keep up. */
+/* The policy for a local publisher when another node cannot keep up. */
 typedef enum troupe_slow_node {
     TROUPE_SLOW_NODE_PARK = 0, /* It is parked, at most as long as the link may stall. */
-    TROUPE_SLOW_NODE_DROP = 1, /* What the node misses is dropped and counted against it. */
+    TROUPE_SLOW_NODE_DROP = 1, /* Messages for that node are dropped and counted. */
 } troupe_slow_node_t;
 
 typedef struct troupe_topic_options {
@@ -140,9 +140,9 @@ typedef struct troupe_published {
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
-/* What happens when a subscriber has `queue_len_max` messages queued. Drops count as "subscriber
- * too slow". One dead letter, with subscriber and topic, reports the first drop. Another counts the
- * rest when the subscriber catches up or leaves. */
+/* The policy for a subscriber that has `queue_len_max` messages queued. Drops count as "subscriber too slow". One
+ * dead letter, with subscriber and topic, reports the first drop. Another counts the rest when the subscriber
+ * catches up or leaves. */
 typedef enum troupe_slow {
     TROUPE_SLOW_MAILBOX = 0,     /* Its mailbox's own bounds and policy decide. */
     TROUPE_SLOW_DROP_NEWEST = 1, /* The message that comes is dropped. */
@@ -262,7 +262,7 @@ typedef struct troupe_topic_info {
     size_t name_size;
     uint64_t subscribers_here;   /* On this node, with those of groups and matching patterns. */
     uint64_t subscribers_others; /* On the other nodes, as far as is known here. */
-    uint32_t nodes;              /* That have subscribers. */
+    uint32_t nodes;              /* The nodes that have subscribers. */
     uint32_t groups;
 } troupe_topic_info_t;
 
@@ -273,7 +273,7 @@ typedef bool (*troupe_topic_visit_fn)(const troupe_topic_info_t *info, void *con
  * match is included if this node has opened it or published to it. ENOTREADY. */
 TROUPE_API troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit,
                                             void *context);
-/* What is known of one topic; `ret_info->name` is NULL. ENOENT: the handle is closed. */
+/* Counts one topic's subscribers. `ret_info->name` is NULL. ENOENT: the handle is closed. */
 TROUPE_API troupe_err_t troupe_topic_count(troupe_node_t *node, troupe_topic_t topic,
                                            troupe_topic_info_t *ret_info);
 

@@ -26,7 +26,7 @@ typedef uint64_t (*troupe_hash_key_fn)(const troupe_message_t *message);
 typedef struct troupe_router_options {
     size_t size; /* sizeof(troupe_router_options_t) */
     troupe_route_t route;
-    const char *name;                  /* Of the router; NULL: made from its id. */
+    const char *name;                  /* The router's name; NULL: made from its id. */
     const troupe_behavior_t *behavior; /* A pool: `routees_len` children of this behavior ... */
     const void *args;
     size_t args_size;

@@ -95,7 +95,7 @@ typedef struct troupe_servant {
     size_t size; /* sizeof(troupe_servant_t) */
     const troupe_service_t *service;
     const troupe_method_fn *functions; /* In the order of service->methods; generated. */
-    const void *methods;               /* What these call: the program's. */
+    const void *methods;               /* The program's struct of methods. */
     /* An instance's state and callbacks. `receive` gets the messages that are not calls. NULL: no
      * state. */
     const troupe_behavior_t *behavior;
@@ -116,7 +116,7 @@ typedef bool (*troupe_permit_fn)(void *context, troupe_text_t principal, const c
 
 typedef struct troupe_serve_options {
     size_t size;      /* sizeof(troupe_serve_options_t) */
-    const char *name; /* Of the actor below /user; NULL: the service's. */
+    const char *name; /* The actor's name below /user; NULL: the service's. */
     troupe_instances_t instances;
     /* CALLER, KEY: an instance stops after this time without calls; 0: 300,000. */
     uint32_t idle_ms;

@@ -16,8 +16,8 @@ TROUPE_BEGIN_DECLS
 /* One servant that this node knows of. Valid until the callback returns. */
 typedef struct troupe_service_info {
     const char *name;     /* "bank.teller" */
-    uint64_t hash;        /* Of its version of the contract. */
-    troupe_ref_t servant; /* Of this node or another one. */
+    uint64_t hash;        /* Identifies its version of the contract. */
+    troupe_ref_t servant; /* On any node. */
     uint32_t instances;   /* troupe_instances_t */
     bool is_reachable;
     /* Why its version is incompatible with this node's; "" if it is compatible, or this node has
@@ -34,7 +34,7 @@ TROUPE_API void troupe_services(troupe_node_t *node, troupe_service_fn fn, void 
 TROUPE_API troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant,
                                                 void *out, size_t capacity, size_t *ret_size);
 
-/* Of one method that is served here, since the node's start. */
+/* The counters of a method that this node serves, since the node's start. */
 typedef struct troupe_method_stats {
     const char *service;
     const char *method;
@@ -58,7 +58,7 @@ typedef struct troupe_error_count {
     uint64_t count;
 } troupe_error_count_t;
 
-/* Of one method that proxies of this node have called, whoever serves it, since the node's start. */
+/* The counters of a method that this node's proxies have called, since the node's start. */
 typedef struct troupe_proxy_stats {
     const char *service;
     const char *method;

@@ -41,7 +41,7 @@ typedef enum troupe_transport {
 #define TROUPE_IDLE_FOREVER UINT32_MAX    /* An `idle_ms`. */
 #define TROUPE_KEEPALIVE_NEVER UINT32_MAX /* A `keepalive_ms`. */
 
-/* What happens when more than `send_size_max` is queued for a client. */
+/* The policy for a client that has more than `send_size_max` queued. */
 typedef enum troupe_slow_client {
     TROUPE_SLOW_CLIENT_REFUSE = 0, /* troupe_session_send refuses: the actor decides. */
     /* Also ends the session, and discards its output. STREAM only: datagrams wait for the local
@@ -64,7 +64,7 @@ typedef struct troupe_heartbeat {
     uint32_t after_ms; /* Silence before the frame is sent; 0: never. */
     /* Time for any input to follow; 0: `after_ms`, or no limit with DATAGRAM. */
     uint32_t answer_ms;
-    const void *body; /* Of the frame; copied. */
+    const void *body; /* The frame's body; copied. */
     size_t size;      /* TROUPE_HEARTBEAT_SIZE_MAX at most. */
 } troupe_heartbeat_t;
 
@@ -174,7 +174,7 @@ typedef enum troupe_unsent {
     TROUPE_UNSENT_LEN
 } troupe_unsent_t;
 
-/* What became of the frames that were sent: `frames_out` = written + waiting + all that are unsent. */
+/* The outcomes of sent frames: `frames_out` = written + waiting + all that are unsent. */
 typedef struct troupe_frames_sent {
     uint64_t written; /* Given to the kernel. */
     uint64_t waiting; /* Not yet. */
@@ -230,7 +230,7 @@ TROUPE_API troupe_err_t troupe_session_shut(troupe_actor_t *self);
  * waits in its mailbox becomes dead letters. The same as troupe_stop in a session. EINVAL: no session. */
 TROUPE_API troupe_err_t troupe_session_close(troupe_actor_t *self);
 
-/* EINVAL: `self` is no session. */
+/* EINVAL: `self` is not a session. */
 TROUPE_API troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret_info);
 
 /* The negotiated TLS parameters. EINVAL: `self` is not a session; ENOENT: no TLS, or the connection

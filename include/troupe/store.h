@@ -22,8 +22,8 @@
 
 TROUPE_BEGIN_DECLS
 
-#define TROUPE_STORE_KEY_SIZE_MAX 512u                  /* Of a key, and of a name. */
-#define TROUPE_STORE_BODY_SIZE_MAX (2u * 1024u * 1024u) /* Of one row. */
+#define TROUPE_STORE_KEY_SIZE_MAX 512u                  /* For a key, and for a name. */
+#define TROUPE_STORE_BODY_SIZE_MAX (2u * 1024u * 1024u) /* For one row. */
 #define TROUPE_STORE_PROBLEM_SIZE 256u
 
 typedef enum troupe_store_op {
@@ -50,7 +50,8 @@ typedef struct troupe_store_row {
     troupe_text_t name;
     uint64_t seq;
     uint64_t
-        time_ms; /* Since 1970. In the log: when it was written. Of a cell: when it is due, or 0. */
+        /* Since 1970. For a log row, when it was written. For a cell, when it is due, or 0. */
+        time_ms;
     troupe_text_t type;
     uint64_t version;
     troupe_text_t body;

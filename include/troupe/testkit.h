@@ -83,8 +83,8 @@ typedef struct troupe_sim_stats {
     size_t size;         /* sizeof(troupe_sim_stats_t), set by the caller */
     uint64_t switches;   /* From one simulated thread to another. */
     uint64_t bytes_sent; /* On links. */
-    uint64_t trace_hash; /* Of which thread ran when. Equal runs have equal hashes. */
-    uint64_t bytes_hash; /* Of all bytes sent. */
+    uint64_t trace_hash; /* Hashes the schedule of threads. Equal runs have equal hashes. */
+    uint64_t bytes_hash; /* Hashes all bytes sent. */
 } troupe_sim_stats_t;
 
 /* Reads the simulation's counters. */

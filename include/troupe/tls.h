@@ -21,7 +21,7 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_TLS_PATH_SIZE 512       /* Bytes of a path, with its zero. */
 #define TROUPE_TLS_NAME_SIZE 256       /* Bytes of a server name, with its zero. */
 #define TROUPE_TLS_PROTOCOLS_SIZE 256  /* Bytes of the ALPN list, with its zero. */
-#define TROUPE_TLS_IDENTITIES_MAX 16   /* Of a listener. */
+#define TROUPE_TLS_IDENTITIES_MAX 16   /* For one listener. */
 #define TROUPE_TLS_SUBJECT_SIZE 256    /* With its zero; longer subjects are truncated. */
 #define TROUPE_TLS_FINGERPRINT_SIZE 65 /* A SHA-256 in hexadecimal, with its zero. */
 #define TROUPE_TLS_NAMES_MAX 256       /* Entries in troupe_tls_peer_t.names. */
@@ -102,7 +102,7 @@ typedef struct troupe_tls_info {
     char server_name[TROUPE_TLS_NAME_SIZE];   /* Requested by SNI; "": none. */
     char protocol[TROUPE_TLS_PROTOCOLS_SIZE]; /* By ALPN; "": none. */
     bool is_resumed;                          /* Resumed with a ticket. */
-    char subject[TROUPE_TLS_SUBJECT_SIZE];    /* Of its certificate (RFC 2253); "": none. */
+    char subject[TROUPE_TLS_SUBJECT_SIZE];    /* From its certificate (RFC 2253); "": none. */
     char fingerprint[TROUPE_TLS_FINGERPRINT_SIZE]; /* SHA-256 of its certificate; "": none. */
 } troupe_tls_info_t;
 

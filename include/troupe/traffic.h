@@ -23,7 +23,7 @@ typedef struct troupe_traffic {
     uint64_t bytes_in;
     uint64_t bytes_out;
     uint64_t waiting_size;     /* Bytes that wait for clients now. */
-    troupe_frames_sent_t sent; /* What became of `frames_out`. */
+    troupe_frames_sent_t sent; /* The outcomes of `frames_out`. */
 } troupe_traffic_t;
 
 /* Queries each dispatcher, with the errors of troupe_node_stats. ENOENT: no such listener. A

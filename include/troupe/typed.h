@@ -52,7 +52,7 @@ TROUPE_BEGIN_DECLS
  * structs than on the wire. */
 #define TROUPE_MESSAGE_MEMORY_MAX (16u * 1024u * 1024u)
 
-/* What the typed functions below do for any layout. */
+/* The typed functions below call these, which take any layout. */
 static inline troupe_err_t troupe_message_body(troupe_actor_t *self, troupe_type_t type,
                                                const troupe_layout_t *layout, const void *message,
                                                troupe_body_t **ret_body)

@@ -38,7 +38,7 @@ typedef enum troupe_close_code {
 } troupe_close_code_t;
 
 #define TROUPE_CLOSE_REASON_SIZE_MAX 123u
-#define TROUPE_HTTP_HEAD_SIZE_MAX 16384u /* Of a request or a response; more is 431. */
+#define TROUPE_HTTP_HEAD_SIZE_MAX 16384u /* For a request or a response; more is 431. */
 #define TROUPE_HTTP_HEADERS_MAX 64u
 
 /* Chooses the behavior for an upgrade. The first matching route applies. No match is 404. */
@@ -54,7 +54,7 @@ typedef struct troupe_websocket_route {
     bool is_guarded;
 } troupe_websocket_route_t;
 
-/* What a plain GET or HEAD of that path gets. The connection is closed then. */
+/* The response to a plain GET or HEAD of that path. The connection is then closed. */
 typedef struct troupe_http_file {
     const char *path;
     const char *type; /* "text/html; charset=utf-8" */
@@ -77,10 +77,10 @@ typedef struct troupe_websocket_options {
     /* "chat.v2,chat.v1". A listener takes the first of the client's that is among them, or none.
      * NULL: none. */
     const char *subprotocols;
-    uint32_t fragments_max; /* Of one message, however small; more are too big. 0: 4,096. */
+    uint32_t fragments_max; /* For one message, however small they are. 0: 4,096. */
     troupe_deflate_t deflate;
 
-    /* Of listeners. */
+    /* For listeners. */
     const troupe_websocket_route_t *routes; /* None: any path. */
     size_t route_len;
     /* Allowed origins, "https://a.example,https://b.example:8443"; "*": any. NULL: the request's
@@ -92,7 +92,7 @@ typedef struct troupe_websocket_options {
     const char
         *health_path; /* Is answered with 200 while it listens; NULL: "/healthz"; "": none. */
 
-    /* Of connectors; read for each connection, on the connector's dispatcher. */
+    /* For connectors. Read for each connection, on the connector's dispatcher. */
     const char *target;  /* "/chat?room=7"; NULL: "/". */
     const char *headers; /* More lines of the request, each with its CR LF; NULL: none. */
     /* Called, outside any actor's callback, if the server's status is not 101. May be NULL. */
@@ -135,7 +135,7 @@ typedef struct troupe_websocket_info {
     size_t size;               /* sizeof(troupe_websocket_info_t), set by the caller */
     troupe_text_t subprotocol; /* Points into the options' list; empty: none. */
     bool has_deflate;
-    uint32_t close_code;        /* Of the other side's close frame; 0: none has come. */
+    uint32_t close_code;        /* From the peer's close frame; 0: none has come. */
     troupe_text_t close_reason; /* Valid in this callback. */
 } troupe_websocket_info_t;
 
