@@ -151,16 +151,18 @@ bool cloud_must_wait(void)
     uint32_t seeds = 0;
     bool is_seed_dead = false;
     bool is_remembered = false;
+    for (uint32_t i = 0; i < plan->nodes; i++) {
+        living += !record.hosts[i].is_lost;
+    }
     for (uint32_t i = 0; i < record.lives_len && plan->strategy == TROUPE_SPLIT_LEASE; i++) {
         if (record.lives[i]->was_up && database_may_lose() == EXCUSE_NONE) {
-            return false; /* The lease exists, so any node can take it. */
+            return living == 0; /* The lease exists, so any node can take it. */
         }
     }
     for (uint32_t i = 0; i < plan->nodes; i++) {
         if (!record.hosts[i].is_lost && troupe_node_is_up(troupe_sim_node(record.sim, i))) {
             return cloud_has_stranded_node();
         }
-        living += !record.hosts[i].is_lost;
         is_remembered =
             is_remembered || (!record.hosts[i].is_lost && record.hosts[i].remembers_split);
     }

@@ -285,6 +285,8 @@ excuse_t membership_may_not_serve(const life_t *life)
             cut_off += !can_talk(life, other) && !other->has_ended;
         } else if (other->was_up && !other->has_ended && cluster_of(other) != cluster_of(life)) {
             return EXCUSE_SECOND_CLUSTER;
+        } else if (keeps_all() && other->was_up && !other->has_ended) {
+            cut_off += !can_talk(life, other); /* It came up just before the cut. */
         }
     }
     if (keeps_all()) {
@@ -514,6 +516,19 @@ static bool awaits_failover(const life_t *life)
     return life->store_for_ms == 0 && lead >= 0;
 }
 
+/* The database keeps a verdict of the lease, unless that was written to a copy or lost in a restore. */
+static excuse_t loser_excuse(const life_t *life)
+{
+    if (record.hosts[life->host].is_paused) {
+        return EXCUSE_PAUSE;
+    }
+    if (has_lease() && awaits_failover(life)) {
+        return EXCUSE_STORE;
+    }
+    return excuse_if(!is_down_for_a_running_node(life),
+                     has_lease() ? database_may_lose() : EXCUSE_VERDICT_GONE);
+}
+
 void membership_check(uint64_t elapsed_ms)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
@@ -526,10 +541,7 @@ void membership_check(uint64_t elapsed_ms)
         if (life == NULL || life->has_ended || !life->is_given_up) {
             continue;
         }
-        const excuse_t excuse =
-            record.hosts[i].is_paused ? EXCUSE_PAUSE
-            : has_lease()             ? excuse_if(awaits_failover(life), EXCUSE_STORE)
-                          : excuse_if(!is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
+        const excuse_t excuse = loser_excuse(life);
         life->given_up_ms += elapsed_ms;
         life->given_up_running_ms += excuse == EXCUSE_NONE ? elapsed_ms : 0;
         life->given_up_excuse = excuse_either(life->given_up_excuse, excuse);

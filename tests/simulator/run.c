@@ -191,7 +191,7 @@ static bool is_anybody_stopping(void)
 }
 
 /* A short blackout is mild if it is the only fault of its kind, and no node joins or stops. A stop that nobody hears of
- * is a crash to the others. */
+ * is a crash to the others. With the lease, a blackout between two nodes is an ordinary split. */
 static bool run_is_mild_blackout(const trp_fault_t *fault)
 {
     uint32_t len = 0;
@@ -200,7 +200,8 @@ static bool run_is_mild_blackout(const trp_fault_t *fault)
     }
     return fault->kind == TRP_FAULT_BLACKOUT && len == 1 && fault->duration_ms <= RUN_BLACKOUT_MS &&
            fault->from == (1u << record.plan->nodes) - 1 && !is_anybody_joining() &&
-           !is_anybody_stopping();
+           !is_anybody_stopping() &&
+           (record.plan->strategy != TROUPE_SPLIT_LEASE || count_up() > 2);
 }
 
 static excuse_t run_severity(const trp_fault_t *fault, int32_t delay_ms)
