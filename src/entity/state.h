@@ -236,6 +236,7 @@ struct trp_entities {
     uint64_t vacant_until; /* Members that are down may have a lease until then. */
     uint64_t downed_len;   /* Voters that went down shortly after one another. */
     uint64_t downed_at;
+    uint64_t doubted_at; /* When a voter went down while this node had no lease; the boot clock. */
 };
 
 static inline trp_entities_t *trp_entities_of(const troupe_node_t *node)

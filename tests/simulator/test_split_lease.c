@@ -159,6 +159,30 @@ static void a_crash_during_an_outage_is_settled_after_it(void)
     scene_end();
 }
 
+/* Node 1 wins and takes the key. Its successor then replaces it in the view of node 0. */
+static void a_loser_that_outlives_the_winner_runs_no_stale_entity(void)
+{
+    begin_with(2, false, 0);
+    const char *key = scene_key_on(0);
+    scene_do(0, key, "add?");
+    set_outage(1);
+    REQUIRE_OK(troupe_sim_partition(scene.sim, (const uint32_t[]){0}, 1));
+    troupe_sim_sleep(scene.sim, 12000);
+    const uint64_t epoch = scene_do(1, key, "get?").epoch;
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 1));
+    REQUIRE_OK(troupe_sim_heal(scene.sim));
+    set_outage(3);
+    REQUIRE_OK(troupe_sim_start(scene.sim, 1));
+    CHECK(comes_up(1, 10000));
+    answer_t answer = {.epoch = epoch};
+    (void)!scene_ask(0, key, "get?", 10000, &answer);
+    CHECK(answer.epoch >= epoch && answer.count == 0);
+    set_outage(0);
+    troupe_sim_sleep(scene.sim, 40000);
+    CHECK_GT_U64(scene_do(0, key, "get?").epoch, epoch);
+    scene_end();
+}
+
 static void any_node_founds_once_the_lease_is_free(void)
 {
     begin(3);
@@ -292,6 +316,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_majority_without_the_database_loses),
     CHECK_CASE(an_outage_or_a_blackout_downs_nobody),
     CHECK_CASE(a_crash_during_an_outage_is_settled_after_it),
+    CHECK_CASE(a_loser_that_outlives_the_winner_runs_no_stale_entity),
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),

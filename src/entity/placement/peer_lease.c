@@ -34,16 +34,17 @@ static trp_quorum_voter_t peer_lease_voter(const trp_entity_peer_t *peer, uint64
     return (trp_quorum_voter_t){peer->address, peer->uid, peer->up_number, has_promised};
 }
 
-/* With the strategy `lease`, any voter that has not answered may win. Returns the time from which the lease counts, or 0. */
+/* With the strategy `lease`, any voter that has not answered may win. A voter that went down while this node had no
+ * lease may have won before, which only the database can tell. Returns the time from which the lease counts, or 0. */
 static uint64_t peer_lease_with_database(trp_entities_t *entities, const trp_quorum_voter_t *voters,
                                          size_t len, uint64_t stamp)
 {
-    if (trp_quorum_wins(TRP_QUORUM_STATIC, (uint32_t)len, voters, len)) {
+    const uint64_t confirmed_at = atomic_load(&entities->confirmed_at);
+    if (confirmed_at >= entities->doubted_at &&
+        trp_quorum_wins(TRP_QUORUM_STATIC, (uint32_t)len, voters, len)) {
         return stamp;
     }
-    return trp_quorum_wins(TRP_QUORUM_STATIC, 0, voters, len)
-               ? trp_min(stamp, atomic_load(&entities->confirmed_at))
-               : 0;
+    return trp_quorum_wins(TRP_QUORUM_STATIC, 0, voters, len) ? trp_min(stamp, confirmed_at) : 0;
 }
 
 /* The other strategies let a side survive only with a majority, or never. */
@@ -80,6 +81,9 @@ void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *d
 {
     if (entities->strategy != TRP_QUORUM_LEASE) {
         return;
+    }
+    if (peer_lease_is_voter(downed) && trp_clock_boot() >= atomic_load(&entities->lease_until)) {
+        entities->doubted_at = trp_clock_boot();
     }
     uint64_t left_len = peer_lease_is_voter(&entities->self);
     TRP_PEERS_FOREACH (peer, entities) {
