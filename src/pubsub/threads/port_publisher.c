@@ -233,8 +233,9 @@ static bool port_remind(troupe_actor_t *cell)
     return publisher->is_reminded;
 }
 
-/* A flooding link takes all memory that becomes free before a waiting port looks again. So a port gets one turn
- * each time that the intake has opened and closed, up to halfway to the mark that refuses publishes. */
+/* When memory is short, the node stops reading its links and ports. A flooding link takes all memory that becomes free
+ * before a waiting port looks again. So a port gets one turn whenever reading has resumed and stopped again, unless
+ * more than 13/16 of the memory is in use. */
 static bool port_must_wait(trp_runtime_t *runtime, trp_port_publisher_t *publisher)
 {
     if (!trp_is_throttled(runtime) || !trp_budget_must_wait(runtime, TRP_BUDGET_INTAKE)) {
