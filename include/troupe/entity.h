@@ -46,9 +46,8 @@ typedef struct troupe_kind_options {
     /* The kind has one entity, with the empty key. It runs on the oldest node that offers the kind, starts at once,
      * and starts again whenever it stops. */
     bool is_singleton;
-    uint32_t
-        /* An entity stops after this time without mail. Its timers do not count. 0: 300,000. */
-        idle_ms;
+    /* An entity stops after this time without mail. Its timers do not count. 0: 300,000. */
+    uint32_t idle_ms;
     uint32_t entities_max; /* On this node. Mail for further ones is dropped. 0: 4,194,304. */
     /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply` for each later
      * event, and `start`. All may be NULL. If one fails, the entity does not start, and its mail is dropped. */

@@ -49,9 +49,8 @@ typedef struct troupe_store_row {
     troupe_text_t key;
     troupe_text_t name;
     uint64_t seq;
-    uint64_t
-        /* Since 1970. For a log row, when it was written. For a cell, when it is due, or 0. */
-        time_ms;
+    /* Since 1970. For a log row, when it was written. For a cell, when it is due, or 0. */
+    uint64_t time_ms;
     troupe_text_t type;
     uint64_t version;
     troupe_text_t body;

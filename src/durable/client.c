@@ -112,7 +112,7 @@ static bool client_may_retry(troupe_err_t err)
            err == TROUPE_EBUSY || err == TROUPE_EOVERLOAD;
 }
 
-/* Nothing is sent to the inbox itself. ESTOPPED: the node has stopped. */
+/* Sleeps on the inbox, which gets no mail, so that a stop of the node ends the sleep with ESTOPPED. */
 static troupe_err_t client_sleep(trp_durable_client_t *client, troupe_inbox_t *inbox,
                                  uint64_t deadline_ns)
 {

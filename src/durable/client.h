@@ -39,7 +39,7 @@ troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t
 troupe_err_t trp_durable_client_open(const trp_durable_client_t *client,
                                      troupe_inbox_t **ret_inbox);
 
-/* EPROTOCOL: the message is no frame with that op. */
+/* EPROTOCOL: the message is not a frame with that op. */
 troupe_err_t trp_durable_client_read(const trp_durable_client_t *client,
                                      const troupe_message_t *message, trp_durable_op_t op,
                                      trp_durable_frame_t *ret_frame);
@@ -68,11 +68,11 @@ troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_
 /* One call of an entry's callback. The callback sets the flags through the functions troupe_entry_*. */
 typedef struct trp_durable_delivery {
     bool is_given_up;
-    troupe_err_t (*progress)(void *worker); /* NULL: the worker is no thread. */
+    troupe_err_t (*progress)(void *worker); /* NULL unless the worker is a thread. */
     void *worker;
     troupe_entry_fn fn;
     void *context;
-    const trp_durable_frame_t *batch; /* NULL: the callback is no consumer's. */
+    const trp_durable_frame_t *batch; /* NULL unless the callback belongs to a consumer. */
     bool is_kept;
     bool lacks_lease; /* The callback has tried to keep an entry of an older topic. */
 } trp_durable_delivery_t;

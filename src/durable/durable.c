@@ -14,13 +14,14 @@ typedef struct durable_producer {
 
 struct trp_durable {
     pthread_mutex_t mutex;
-    /* By an actor's slot. One that is killed before its init has no stop, and leaves its record to a later producer. */
+    /* Keyed by the actor's slot. An actor that is killed before its init never runs `stop`, so its record stays
+     * until a later producer replaces it. */
     trp_map_t producers;
     trp_list_t gauges;
     _Atomic uint64_t given_up;
 };
 
-/* The writer has found cells of this topic in the outbox. Its next sweep makes up for a failure here. */
+/* Runs when the writer has found cells of this topic in the outbox. If this notice fails, the next sweep repeats it. */
 static void durable_on_outbox(trp_dispatcher_t *d, void *payload, size_t size)
 {
     troupe_node_t *node = d->runtime->node;

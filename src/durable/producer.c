@@ -27,8 +27,8 @@
 #define PRODUCER_WINDOW 1000u
 #define PRODUCER_FRAMING_SIZE_MAX 64u /* The overhead of an entry or a wrapper. */
 #define PRODUCER_QUEUE_SIZE_MAX (64u * 1024u * 1024u)
-#define PRODUCER_THREAD_SIZE_MAX                                                                   \
-    (16u * 1024u * 1024u)         /* In flight; well below the queue's bound. */
+/* In flight; well below the queue's bound. */
+#define PRODUCER_THREAD_SIZE_MAX (16u * 1024u * 1024u)
 #define PRODUCER_RECEIPTS_LEN 64u /* A thread takes this many receipts at a time. */
 #define PRODUCER_CHECK_MS 1000u   /* A waiting thread checks this often that the actor runs. */
 
@@ -132,7 +132,8 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
     bool are_sent = true;
     for (size_t i = 0; i < producer->batch_len && are_sent; i++) {
         trp_durable_entry_t receipt = {.seq = frame.seq - producer->batch_len + 1 + i};
-        (void)trp_durable_take_entry(&frame.items, &receipt); /* With ids, each has its own. */
+        /* With ids, each entry has its own receipt. */
+        (void)trp_durable_take_entry(&frame.items, &receipt);
         are_sent = producer_send_receipt(self, producer, i, receipt.seq, receipt.failures != 0);
     }
     trp_buf_consume(&producer->entries, producer->batch_size);
@@ -162,7 +163,7 @@ static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void 
                             : err;
 }
 
-/* It stops rather than fails, since a restart would store later entries without the earlier ones. */
+/* After an error, the actor stops instead of failing. A restart would store later entries without the earlier ones. */
 static troupe_err_t producer_receive(troupe_actor_t *self, void *state,
                                      const troupe_message_t *message)
 {

@@ -17,7 +17,7 @@ struct troupe_producer {
     troupe_ref_t actor;
     uint32_t window;
     uint32_t in_flight;
-    size_t sent_size; /* Since nothing was in flight. */
+    size_t sent_size; /* Bytes sent since the producer last had nothing in flight. */
     uint64_t last;
     troupe_err_t error; /* Not OK: the actor has given up. */
     trp_buf_t entry;

@@ -19,8 +19,8 @@
 #include "base/number.h"
 
 #define TRP_DURABLE_TYPE "troupe.durable"
-#define TRP_DURABLE_WRAPPER                                                                        \
-    "troupe.entry" /* The type name of an entry that has more than a body. */
+/* The type name of an entry that has more than a body. */
+#define TRP_DURABLE_WRAPPER "troupe.entry"
 #define TRP_DURABLE_WRAPPED_SIZE_MAX (TROUPE_DURABLE_BODY_SIZE_MAX + 16u * 1024u)
 #define TRP_DURABLE_FRAME_SIZE_MAX (2u * 1024u * 1024u)
 /* A frame takes entries up to this number, or until it has reached this size. */

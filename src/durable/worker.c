@@ -20,20 +20,22 @@
 #include "durable/client.h"
 
 #define WORKER_BATCH_LEN 64u
-#define WORKER_WAIT_MS 2000u     /* So long a crash of the owner can go unnoticed. */
+/* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
+#define WORKER_WAIT_MS 2000u
 #define WORKER_OLD_TOPIC_MS 500u /* Between two tries to keep an entry of an older topic. */
 #define WORKER_OLD_TOPIC_TIMER 2u
 #define WORKER_VERDICTS_SIZE_MAX (TRP_DURABLE_BATCH_LEN * TRP_VARINT_SIZE_MAX)
-#define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS) /* Between two reports, at least. */
+/* The shortest time between two reports of progress. */
+#define WORKER_PROGRESS_NS (50 * TRP_NS_PER_MS)
 
 typedef struct worker {
     trp_durable_client_t client;
     trp_durable_frame_t fetch; /* Without its views. */
     char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
-    uint32_t pause_ms;  /* It may hold entries for so long without a timeout. */
+    uint32_t pause_ms;  /* How long the worker may hold entries without a timeout. */
     bool is_ending;
-    troupe_inbox_t *inbox; /* These two are a thread's. */
+    troupe_inbox_t *inbox; /* Only a thread uses these two fields. */
     uint64_t progress_ns;
     trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
     size_t settled_size;     /* the verdicts from earlier parts of that batch, */

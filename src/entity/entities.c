@@ -362,7 +362,7 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     }
     troupe_store_info_t info;
     trp_writer_info(writer, &info);
-    /* In an outage for all, a node need not have reached its database. */
+    /* If the database is away for all nodes, this node need not have reached it. */
     info.is_unverified =
         entities->link != NULL &&
         (atomic_load(&entities->store.store_id) != 0 || atomic_load(&entities->has_writing_peer)) &&

@@ -22,8 +22,8 @@ troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
 /* After the dispatchers have ended. NULL is allowed. */
 void trp_entities_destroy(trp_entities_t **entities_p);
 
-/* Opens the store, after the dispatchers have started. The errors of the store, but for EUNREACHABLE;
- * ECLUSTER: the database is another cluster's. Blocks. */
+/* Opens the store, after the dispatchers have started. Returns the store's errors, except EUNREACHABLE. ECLUSTER:
+ * the database belongs to another cluster. Blocks. */
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const troupe_node_options_t *own,
                                      bool is_rejoin, char problem[TROUPE_STORE_PROBLEM_SIZE]);
 /* Commits what entities have written, and closes the store. After they have stopped. Blocks. */

@@ -16,7 +16,8 @@
 
 #define INSPECT_PAGE_LEN 256u
 #define INSPECT_PAGE_SIZE (256u * 1024u)
-#define INSPECT_LOOK_NS (100 * TRP_NS_PER_MS) /* So often a wait looks whether the node stops. */
+/* How often a waiting thread checks whether the node stops. */
+#define INSPECT_LOOK_NS (100 * TRP_NS_PER_MS)
 
 typedef struct inspect_walk {
     trp_entities_t *entities;
@@ -92,7 +93,7 @@ static troupe_err_t inspect_walk(const inspect_walk_t *walk, troupe_store_range_
         for (trp_view_t rows = trp_buf_view(&read->rows);
              err == TROUPE_OK && trp_rows_take(&rows, &row);) {
             row.op = op;
-            /* A longer key is no entity's: durable topics keep dead letters there. */
+            /* A longer key belongs to no entity. Durable topics keep their dead letters under such keys. */
             err = row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? walk->fn(walk->user, &row) : err;
         }
         is_full = read->is_full;

@@ -78,7 +78,8 @@ void trp_kind_destroy(troupe_kind_t *kind)
 
 #define KIND_RANK_STAYS (UINT64_C(1) << 63)
 
-/* 0: it does not want the shard. Up number 0 means that the node is not yet known to be up, so it is the youngest. */
+/* Returns 0 if the offer does not want the shard. A node with up number 0 is not yet known to be up, and so counts
+ * as the youngest. */
 static uint64_t kind_rank(const trp_offer_t *offer, uint32_t shard)
 {
     bool is_singleton = (offer->flags & TRP_OFFER_SINGLETON) != 0;
@@ -152,6 +153,7 @@ void trp_entities_poke(trp_entities_t *entities)
     if (!atomic_exchange(&entities->is_poked, true) &&
         trp_runtime_post(runtime, trp_runtime_system_index(runtime), entities->step_fn, &nothing,
                          sizeof(nothing)) != TROUPE_OK) {
-        atomic_store(&entities->is_poked, false); /* The periodic step makes up for it. */
+        /* The next periodic step does the work instead. */
+        atomic_store(&entities->is_poked, false);
     }
 }

@@ -46,7 +46,7 @@ static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
     return message;
 }
 
-#define TRP_SHARD_SWEEPS 4u /* For idle entities, in one idle time. */
+#define TRP_SHARD_SWEEPS 4u /* How often idle entities are looked for within one idle time. */
 
 typedef enum trp_shard_state {
     TRP_SHARD_ABSENT = 0,
@@ -121,12 +121,14 @@ typedef struct trp_entity_extra {
 /* The first fields lie beside the key, and are all that delivery touches. */
 typedef struct trp_entity {
     troupe_actor_t *cell;
-    uint32_t
-        used_ms; /* When a sweep last found that it had had mail; wraps. 0: it has had mail since. */
+    /* When a sweep first found the entity without new mail; the value wraps. 0: mail has come since the last
+     * sweep. */
+    uint32_t used_ms;
     uint8_t key_size;
     bool has_started;
     bool has_failed;
-    bool is_deleted; /* Or, while it is loading, about to be (state/erase.h). */
+    /* The entity is deleted. While it is loading, it is about to be (state/erase.h). */
+    bool is_deleted;
     trp_shard_t *shard;
     uint64_t position; /* Its messages wait until the writer confirms this position. */
     uint64_t seq;

@@ -60,7 +60,7 @@ typedef struct trp_offer {
     uint8_t lane_first;
     uint8_t lane_len;
     bool counts;     /* Its node is a member. */
-    bool is_leaving; /* As its node has last said. A missing link also sets the flag. */
+    bool is_leaving; /* From its node's last status. A missing link also sets the flag. */
 } trp_offer_t;
 
 /* A kind's claim of the shards that it wants and does not hold. */
@@ -124,11 +124,12 @@ typedef struct trp_entity_peer {
     trp_table_entry_t entry;
     uint64_t uid;
     uint64_t up_number;
-    uint32_t state; /* troupe_member_state_t; 0: it is no member. */
+    uint32_t state; /* troupe_member_state_t; 0: it is not a member. */
     bool is_unreachable;
     bool has_session;
-    bool
-        is_unlinked; /* Others reach it, but this node has long had no session. Of `self`: there is such a peer. */
+    /* Other members reach the peer, but this node has long had no session with it. In `self`: such a peer
+     * exists. */
+    bool is_unlinked;
     bool has_entities;   /* It has greeted with the capability, */
     bool is_old;         /* or without it. */
     bool is_heard;       /* It has sent its status. */
@@ -141,7 +142,7 @@ typedef struct trp_entity_peer {
     uint64_t
         unlinked_at; /* When it will count as unlinked; 0: it has a session, or is unreachable. */
     uint64_t status_at;      /* When to send this node's status to it again. */
-    uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
+    uint64_t promised_until; /* The end of the lease that this node's last pong gave the peer. */
     uint64_t acked;          /* The last ping that it has answered. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
 } trp_entity_peer_t;
@@ -162,7 +163,7 @@ typedef enum trp_entities_phase {
 /* Whether this node writes to the same database as the older members (placement/proof.h). */
 typedef struct trp_proof {
     bool is_admitted; /* It may offer durable kinds. */
-    uint32_t denials; /* In a row. */
+    uint32_t denials; /* Consecutive denials. */
     uint64_t witness; /* The member that was asked last. */
     uint64_t ask_at;
     uint64_t denied_by; /* The older member that misses this node's writer; 0: none. */
@@ -194,7 +195,7 @@ struct trp_entities {
     /* Any thread. */
     trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */
     trp_writer_status_t store;
-    _Atomic uint64_t lease_until; /* For kinds without a store; of trp_clock_boot. */
+    _Atomic uint64_t lease_until; /* The lease for kinds without a store, by trp_clock_boot. */
     _Atomic uint64_t
         confirmed_at; /* When the database last showed no lost split; the same clock. */
     _Atomic uint32_t phase;
@@ -222,10 +223,10 @@ struct trp_entities {
     /* The system dispatcher. */
     trp_entity_peer_t self;
     trp_table_t peers;
-    trp_buf_t status; /* As it was last sent. */
+    trp_buf_t status; /* This node's status, as it was last sent. */
     trp_proof_t proof;
     trp_down_notice_t notice;
-    bool is_foreign; /* Only nodes that are no members own durable topics. */
+    bool is_foreign; /* All owners of durable topics are outside this cluster. */
     uint64_t
         foreign_until; /* A cluster that has lived on the database may be moving its shards until then. */
     trp_alarm_t alarm;

@@ -26,8 +26,8 @@
 /* ---- envelopes ------------------------------------------------------------------------------- */
 
 #define TRP_TRAILER_SIZE 16u
-#define TRP_MARKER_SIZE                                                                            \
-    24u /* A marker's body: serial, and from the owner a ticket and its front actor. */
+/* A marker's body: serial, and from the owner a ticket and its front actor. */
+#define TRP_MARKER_SIZE 24u
 
 #define TRP_MARKER_REOPENED (UINT64_C(1) << 63) /* In the serial of a probe that was granted. */
 
@@ -39,12 +39,12 @@ typedef enum trp_envelope_op {
 
 enum {
     TRP_MAIL_MARKER = 1 << 0,
-    /* The body is a saved state that moves. With MARKER, the origin has such states. With LAST, that was all. */
+    /* The body is a saved state that moves. With MARKER: the origin has such states. With LAST: no more follow. */
     TRP_MAIL_STATE = 1 << 1,
     TRP_MAIL_LAST = 1 << 2,
     /* These never cross a link. */
     TRP_MAIL_CALL = 1 << 3,     /* A service's request. */
-    TRP_MAIL_NO_START = 1 << 4, /* Means nothing to an entity that does not run. */
+    TRP_MAIL_NO_START = 1 << 4, /* The message does not start its entity. */
     TRP_MAIL_WIRE_FLAGS = TRP_MAIL_MARKER | TRP_MAIL_STATE | TRP_MAIL_LAST,
 };
 
@@ -161,7 +161,7 @@ typedef struct trp_control {
 troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control);
 troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *offer);
 
-/* Also checks all offers. An unknown kind is no error. EPROTOCOL. */
+/* Also checks all offers. An unknown kind is not an error. EPROTOCOL. */
 troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control);
 /* Takes the next offer. False at the end, or if it is malformed. */
 bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer);

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Invented reply subjects. OpenSSL's SipHash would allocate for each request. */
+/* Reply subjects that a session invents. SipHash is implemented here, because OpenSSL's would allocate for each
+ * request. */
 
 #include "nats/inbox.h"
 

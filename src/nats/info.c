@@ -13,7 +13,7 @@
 #include "net/link/link.h"
 
 #define INFO_SIZE_MAX 16384u
-#define INFO_ADDRESSES_END 3500u  /* Some clients read no longer line than 4 KiB. */
+#define INFO_ADDRESSES_END 3500u  /* Some clients cannot read a line of more than 4 KiB. */
 #define INFO_NATS_VERSION "2.9.4" /* Clients choose their features by it. */
 
 /* ---- peers ----------------------------------------------------------------------------------- */
@@ -53,7 +53,7 @@ static trp_nats_peer_t *info_find_peer(trp_nats_t *nats, uint64_t uid)
     return NULL;
 }
 
-/* Refuses nobody. A new peer replaces the next one that has no link. */
+/* Never refuses the handshake. A new peer takes the place of the next peer that has no link. */
 static troupe_err_t info_take_section(void *context, uint64_t uid, trp_view_t section, char *text,
                                       size_t text_size)
 {
@@ -153,7 +153,7 @@ troupe_err_t trp_nats_info_register(trp_nats_t *nats)
 
 /* ---- INFO ------------------------------------------------------------------------------------ */
 
-/* A stranger learns nothing about other members. */
+/* A client that has not logged in learns nothing about other members. */
 static bool info_has_addresses(const trp_nats_client_t *client)
 {
     return client->nats->options.link != NULL &&

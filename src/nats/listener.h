@@ -24,7 +24,7 @@ troupe_err_t trp_nats_listen(trp_nats_t *nats, const troupe_tls_options_t *tls);
 troupe_err_t trp_nats_reload(trp_nats_t *nats);
 /* Refuses new clients, and begins to move the others to other nodes. */
 void trp_nats_begin_drain(trp_nats_t *nats, uint64_t deadline_ns);
-/* Clients are no longer sent to that member. Any thread, as is the next. */
+/* Stops advertising that member to clients. Any thread may call this function and the next. */
 void trp_nats_member_gone(trp_nats_t *nats, uint64_t uid);
 uint64_t trp_nats_counter(const trp_nats_t *nats, size_t counter);
 

@@ -1,13 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* CONNECT: who a client is. The actor is held while it waits, so that a client that closes at once loses nothing. */
+/* Handles CONNECT, which identifies the client. The actor is held while it waits, so that a client that closes at
+ * once loses nothing. */
 
 #include "base/memory.h"
 #include "nats/reserved.h"
 #include "nats/state.h"
 
-#define LOGIN_HASHES_MAX 2u /* At a time, so that strangers cannot fill the offload pool. */
+/* The most passwords that are hashed at a time, so that unknown clients cannot fill the offload pool. */
+#define LOGIN_HASHES_MAX 2u
 
 typedef struct login {
     trp_nats_t *nats;

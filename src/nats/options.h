@@ -18,7 +18,7 @@ typedef struct trp_nats_options {
     troupe_node_t *node;
     const troupe_node_options_t *settings; /* Checked, and with their defaults. All is borrowed. */
     struct trp_link *link;                 /* Not yet started; NULL: none. */
-    const char *host;                      /* At which other members reach this node. */
+    const char *host;                      /* The host at which other members reach this node. */
     const _Atomic uint32_t *state;         /* The node's troupe_node_state_t. */
     uint64_t uid;
 } trp_nats_options_t;

@@ -116,7 +116,7 @@ static void output_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     if ((client->self->flags & TRP_CELL_BLOCKED) != 0 ||
         (client->is_waiting && trp_cell_has_asks(client->self))) {
-        client->parsed_ns = d->now; /* The delay is not the client's. */
+        client->parsed_ns = d->now; /* The client has not caused this delay. */
     }
     if (session->output_hooks != NULL &&
         (output_is_stuck(client, d->now) || output_is_overrun(client))) {

@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "pubsub/publish/headers.h"
 
-#define PROTOCOL_WORDS_MAX 6u /* One more than an operation has. */
+#define PROTOCOL_WORDS_MAX 6u /* One more word than the longest operation has. */
 #define PROTOCOL_DIGITS_MAX 18u
 #define PROTOCOL_JSON_DEPTH_MAX 16u
 #define PROTOCOL_VERSION TRP_NATS_TEXT("NATS/1.0")
@@ -218,7 +218,7 @@ static bool protocol_credential(trp_json_reader_t *json, char *out)
     }
     const size_t size =
         string.raw.size < TRP_NATS_CREDENTIAL_SIZE ? trp_json_unescape(&string, out) : 0;
-    if (size != strlen(out)) { /* A zero would hide the rest. */
+    if (size != strlen(out)) { /* A zero byte would hide the rest of the text. */
         memset(out, 0, TRP_NATS_CREDENTIAL_SIZE);
     }
     return true;

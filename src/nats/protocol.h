@@ -116,7 +116,7 @@ typedef struct trp_nats_connect {
     char name[TRP_NATS_CREDENTIAL_SIZE];
 } trp_nats_connect_t;
 
-/* False: the text is no JSON object, or an option has the wrong type. */
+/* False: the text is not a JSON object, or an option has the wrong type. */
 bool trp_nats_parse_connect(trp_view_t text, trp_nats_connect_t *ret_connect);
 
 /* ---- headers --------------------------------------------------------------------------------- */

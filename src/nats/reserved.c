@@ -46,11 +46,11 @@ typedef struct trp_nats_targets {
     reserved_target_t items[RESERVED_TARGETS_MAX];
     uint32_t next; /* The search for a target to replace begins here. */
     trp_list_t pending;
-    trp_multimap_t by_reply; /* The same, by the hash of the reply subject. */
+    trp_multimap_t by_reply; /* The pending requests, by the hash of the reply subject. */
     uint64_t seed;
     uint32_t pending_len;
     size_t pending_size;
-    uint32_t stream_len; /* Among the pending ones. */
+    uint32_t stream_len; /* How many of the pending requests are streams. */
     bool is_describing;
     troupe_err_t describe_error; /* For the request that waits. */
 } reserved_targets_t;
@@ -466,7 +466,8 @@ static troupe_err_t reserved_on_stored(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* These headers ask JetStream for a condition or an effect, which a stored header would only pretend. */
+/* These headers ask JetStream for a condition or an effect. They are refused, because storing them would have
+ * neither. */
 static bool reserved_check_headers(reserved_request_t *request)
 {
     static const char prefixes[][16] = {"Nats-Expected-", "Nats-Rollup",   "Nats-TTL",

@@ -119,8 +119,8 @@ static bool session_operate(trp_nats_client_t *client, trp_nats_op_kind_t kind,
     return true;
 }
 
-/* Input overtakes the mail, and goes on while the client is behind. It does not while flow control stops the actor, or
- * while the client may be flooding itself. */
+/* Input normally overtakes the mail, and goes on while the client is behind. It waits while flow control stops the
+ * actor, or while the client may be flooding itself. */
 static bool session_must_wait(const trp_nats_client_t *client)
 {
     const troupe_actor_t *self = client->self;
@@ -216,7 +216,7 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
     TRP_ASSERT(client->parsed_size <= client->input.size);
     const size_t left = client->input.size - client->parsed_size;
     if (!client->is_admitted && !client->is_waiting && left > TRP_NATS_LINE_SIZE_MAX) {
-        /* A stranger gets no room for a payload. */
+        /* A client that has not logged in gets no buffer for a payload. */
         (void)trp_nats_connect(client, TRP_NATS_TEXT("{}"));
     }
     const bool is_held = client->is_waiting && left > SESSION_TURN_SIZE;
@@ -289,7 +289,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
             trp_nats_jetstream_review(client);
             trp_free(ended);
         }
-    } else { /* Such as a reply to a publish that was no request. */
+    } else { /* For example, a reply to a publish that was not a request. */
         trp_drop_taken(self, message, TROUPE_DROP_NO_SUBSCRIBER);
     }
     session_run(client, TRP_NATS_TEXT(""));

@@ -91,7 +91,8 @@ typedef enum trp_nats_phase {
     TRP_NATS_WARNED,    /* It may leave by itself. */
     TRP_NATS_ANSWERING, /* It has left its queue groups, and answers the requests that it has. */
     TRP_NATS_AWAITING,  /* It gets the replies to its own requests. New requests wait. */
-    TRP_NATS_MOVING, /* The output is shut, so it connects elsewhere. Then those requests go on. */
+    /* The output is shut, so the client connects elsewhere. Its waiting requests then go on. */
+    TRP_NATS_MOVING,
 } trp_nats_phase_t;
 
 /* Members of queue groups move in two waves, so that each group keeps half of them. */

@@ -20,7 +20,8 @@
 #define SUBSCRIBE_GIVEN_LEN 4096u
 
 #define SUBSCRIBE_CLUSTER_TAG (UINT64_C(1) << 32)
-/* How long a client waits for the other members to know a subscription. If one is late, none waits for a while. */
+/* How long a client waits for the other members to know a subscription. If a member is late, no client waits for a
+ * while. */
 #define SUBSCRIBE_CLUSTER_MS 500u
 #define SUBSCRIBE_LOCAL_NS (5 * TRP_NS_PER_S)
 
@@ -426,7 +427,7 @@ static bool subscribe_remember(trp_nats_client_t *client, trp_view_t reply, trou
     return request != NULL;
 }
 
-/* For a message that may have headers, want a reply, or be no bytes. */
+/* Converts a message that may have headers, want a reply, or have a type other than bytes. */
 static TRP_NOINLINE troupe_drop_t subscribe_convert(trp_nats_client_t *client,
                                                     subscription_t *subscription,
                                                     const troupe_message_t *message,

@@ -25,7 +25,8 @@
 #define USERS_FILE_SIZE_MAX (4u << 20)
 #define USERS_LEN_MAX 10000u
 #define USERS_WORD_SIZE_MAX 255u
-#define USERS_HASH_SIZE_MIN 43u /* Behind the last $, of any accepted method. */
+/* The shortest password hash of any accepted method, counted after its last `$`. */
+#define USERS_HASH_SIZE_MIN 43u
 #define USERS_DIGESTS_LEN 1024u
 #define USERS_NAME UINT64_MAX
 #define USERS_BLANKS " \t"
@@ -34,7 +35,7 @@ struct trp_nats_users {
     _Atomic uint32_t refs;
     uint32_t len;
     trp_arena_t arena;
-    trp_nats_user_t *first; /* The last of the file. */
+    trp_nats_user_t *first; /* The list is in reverse order of the file. */
     trp_map_t index;        /* By the digests of names and credentials. */
     uint8_t key[TRP_NATS_KEY_SIZE];
     _Atomic uint64_t digests[USERS_DIGESTS_LEN]; /* Accepted passwords, by their user's name. */
@@ -65,7 +66,7 @@ static bool users_has_crypt(void)
 
 /* ---- checking -------------------------------------------------------------------------------- */
 
-/* The time does not tell how much of a guess was right. */
+/* Compares in constant time, so that the time does not tell how much of a guess was right. */
 static bool users_is_secret(const char *secret, const char *guess)
 {
     const size_t size = strlen(secret);

@@ -3,7 +3,7 @@
 
 /* The users file: who may connect, and to which subjects each may publish and subscribe.
  *
- * Thread rule: immutable once read, but for the atomic digests. Any thread may take and drop references. */
+ * Thread rule: immutable once read, except for the atomic digests. Any thread may take and drop references. */
 
 #ifndef TROUPE_NATS_USERS_H
 #define TROUPE_NATS_USERS_H

@@ -51,9 +51,8 @@ typedef struct trp_node {
     _Atomic pid_t *threads;
     bool has_runtime_started;
     bool has_link_started;
-    const char
-        /* The option with which a module could not start, or NULL. The reason follows. */
-        *failed_option;
+    /* The option with which a module could not start, or NULL. The reason follows. */
+    const char *failed_option;
     char start_problem[TROUPE_STORE_PROBLEM_SIZE];
     pthread_mutex_t mutex;
     pthread_mutex_t telling; /* Held while the program is told of a change. */

@@ -19,7 +19,7 @@ typedef struct trp_engine_meta {
 /* Sets the store's problem to the first line of `text`, and returns `err`. */
 troupe_err_t trp_engine_fail(troupe_store_t *store, troupe_err_t err, const char *text);
 
-/* Sets the problem for a fence that has missed, and returns EREFUSED. */
+/* Sets the problem for a batch that the fence has refused, and returns EREFUSED. */
 troupe_err_t trp_engine_refuse(troupe_store_t *store);
 
 /* Checks a database that was just connected to. `known_id` is the id of the earlier connections, or 0. If the database

@@ -108,7 +108,8 @@ bool trp_store_is_sqlite(const char *url)
     return engine != NULL && strcmp(engine, "sqlite") == 0;
 }
 
-/* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
+/* dlopen follows the run path of its caller. If a sanitizer wraps dlopen, the caller is the sanitizer, so this also
+ * tries libc's own. */
 static void *load_open(const char *file)
 {
     void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
@@ -180,7 +181,7 @@ static void load_blame_parameter(troupe_store_create_fn create, const char *url,
     }
 }
 
-/* Whether a host of a URL has a number that is no port. */
+/* Whether a host in the URL has an invalid port number. */
 static bool load_has_bad_port(const char *url)
 {
     const char *at = strstr(url, "://");

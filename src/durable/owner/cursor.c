@@ -18,10 +18,10 @@
 #define CURSOR_DOUBLINGS_MAX 6u
 #define CURSOR_REREAD_NS TRP_NS_PER_S
 #define CURSOR_WAKE_TIMER 1u
-#define CURSOR_LOOK_NS                                                                             \
-    (100 * TRP_NS_PER_MS) /* For workers whose node is down, and for room in the store. */
-#define CURSOR_ROWS_SIZE_MAX                                                                       \
-    ((size_t)2 * 1024 * 1024) /* Dead letters wait once a callback has written this. */
+/* How often to check for workers whose node is down, and for room in the store. */
+#define CURSOR_LOOK_NS (100 * TRP_NS_PER_MS)
+/* Once a callback has written this many bytes, further dead letters wait. */
+#define CURSOR_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -381,7 +381,8 @@ static bool cursor_check_worker(const trp_durable_topic_t *topic, trp_cursor_t *
         return false;
     }
     *alive = slot->node;
-    if (slot->due_ns <= troupe_now(topic->self)) { /* An outage of the store keeps verdicts away. */
+    if (slot->due_ns <=
+        troupe_now(topic->self)) { /* Verdicts cannot arrive during an outage of the store. */
         const uint64_t resumed_ns =
             atomic_load(&trp_local_of(topic->self->dispatcher)->entities->store.resumed_ns);
         slot->due_ns = trp_max(

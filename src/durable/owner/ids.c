@@ -9,7 +9,8 @@
 
 #define IDS_AGE_MS 3600000u
 #define IDS_MAX 262144u
-#define IDS_EXPIRE_LEN 2048u /* Blocks in one callback; more than a batch can push out. */
+/* The most blocks that one callback removes. A batch cannot push out more. */
+#define IDS_EXPIRE_LEN 2048u
 #define IDS_SEED UINT64_C(0x9e3779b97f4a7c15)
 
 /* An id is kept as two hashes: key 8 | check 8 | seq 8 | time 8. The map gives a record's address by its key. While

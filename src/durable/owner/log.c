@@ -17,8 +17,9 @@
 #define LOG_TRIM_LEN_MIN 256u /* Doubles while whole pages expire. */
 #define LOG_TRIM_LEN_MAX 32768u
 #define LOG_TRIM_SIZE (4u * 1024u * 1024u)
-#define LOG_TRIM_PAUSE_MS 1000u  /* Entries that expire within it are removed together. */
-#define LOG_TRIM_RETRY_MS 10000u /* If the owner ends while it trims. */
+#define LOG_TRIM_PAUSE_MS 1000u /* Entries that expire within this time are removed together. */
+/* A trim is retried after this time if the owner ends during it. */
+#define LOG_TRIM_RETRY_MS 10000u
 #define LOG_TRIM_DELAY_MAX_MS UINT32_MAX
 
 /* ---- answers --------------------------------------------------------------------------------- */
@@ -58,7 +59,7 @@ troupe_err_t trp_durable_answer(trp_durable_topic_t *topic, troupe_ref_t to, uin
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
-/* The dead letters have the side key. */
+/* Dead letters are stored under the entity's side key. */
 static troupe_text_t log_key(const trp_durable_topic_t *topic, bool is_side,
                              char side[TROUPE_ENTITY_KEY_SIZE_MAX + 1])
 {
@@ -203,7 +204,7 @@ static void log_count_page(trp_durable_log_t *log, trp_view_t rows)
     }
 }
 
-/* True: it has found a row that stays, and gives its age. */
+/* Returns true, with the row's age, if the page has a row that must stay. */
 static bool log_expire_page(const trp_durable_topic_t *topic, trp_durable_log_t *log,
                             trp_view_t rows, uint64_t *ret_age_ms)
 {
@@ -233,14 +234,14 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
     troupe_err_t err = TROUPE_OK;
     (void)self;
     log->trim_len = 0;
-    if (log->trim_first != log_trim_next(log)) { /* A purge has come between. */
+    if (log->trim_first != log_trim_next(log)) { /* A purge ran while the page was being read. */
         return trp_durable_log_trim(topic, log);
     }
     const bool is_unreadable = is_full && rows.size == 0;
     if (!log->is_dead && (is_unreadable || rows.size > 0)) {
         trp_durable_log_note_read(topic, log->trim_first, !is_unreadable);
     }
-    if (is_unreadable) { /* Retention waits there, as a consumer does. */
+    if (is_unreadable) { /* Retention waits at an unreadable entry, as a consumer does. */
         log->is_trim_due = true;
         return log_trim_later(topic, log, LOG_TRIM_RETRY_MS);
     }
@@ -425,7 +426,8 @@ void trp_durable_log_note_read(trp_durable_topic_t *topic, uint64_t seq, bool is
                     (unsigned long long)seq);
 }
 
-/* Ends a page of entries before one that is missing, but has not expired. False: that is the first. */
+/* Cuts a page of entries before the first one that is missing but has not expired. Returns false if no entry is
+ * left. */
 static bool log_cut_page(trp_durable_topic_t *topic, const trp_durable_read_t *read,
                          trp_view_t *rows)
 {

@@ -25,10 +25,11 @@
 #define TOPIC_MARK_NAME_SIZE 9u
 #define TOPIC_OUTBOX_LEN 1000u /* Cells of a page. */
 #define TOPIC_OUTBOX_SIZE (1024u * 1024u)
-#define TOPIC_OUTBOX_OVERLAP_MS 250u /* So that a page seldom begins too late for a busy source. */
+/* Pages overlap by this time, so that they seldom begin too late for a busy source. */
+#define TOPIC_OUTBOX_OVERLAP_MS 250u
 #define TOPIC_SOURCES_MAX 8192u
-#define TOPIC_ROWS_SIZE_MAX                                                                        \
-    ((size_t)2 * 1024 * 1024) /* A callback takes no further cell after writing this. */
+/* A callback takes no further cell after writing this. */
+#define TOPIC_ROWS_SIZE_MAX ((size_t)2 * 1024 * 1024)
 #define TOPIC_WATCH_MS 60000u
 
 typedef struct topic_mark {
@@ -249,7 +250,7 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
     if (mark == NULL) {
         return TROUPE_ENOMEM;
     }
-    /* Nobody waits for the answer to a batch before the mark's. */
+    /* A batch that is older than the mark is a stale retry, and nobody waits for its answer. */
     const bool is_new = frame->seq > mark->batch;
     err = is_new ? topic_append(topic, mark, frame, now_ms) : TROUPE_OK;
     err = err == TROUPE_OK ? topic_confirm(topic, mark, frame) : err;
@@ -331,7 +332,7 @@ static troupe_err_t topic_take_outbox(troupe_actor_t *self, void *state, trp_vie
     troupe_err_t err = TROUPE_OK;
     (void)context;
     topic->is_reading_outbox = false;
-    if (trp_journal_is_full(topic->self)) { /* The next sweep comes back. */
+    if (trp_journal_is_full(topic->self)) { /* The next sweep of the outbox tries again. */
         return TROUPE_OK;
     }
     uint64_t clock = topic->outbox_from + TOPIC_OUTBOX_OVERLAP_MS;
@@ -644,7 +645,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
         return topic_remove_bad(topic);
     }
     if (topic->bad_cells.size >
-        0) { /* It fails, so that the next request finds a cell that was mended. */
+        0) { /* The entity fails, so that the next request loads the cell again. It may have been repaired. */
         return TROUPE_EBODY;
     }
     topic_note_mail(topic);

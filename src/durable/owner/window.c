@@ -175,7 +175,8 @@ void trp_window_skip(trp_window_t *window, uint64_t expired)
 
 /* ---- the cells ------------------------------------------------------------------------------- */
 
-/* A worker on this node may crash it, and then nobody could count the failure. So that is counted in advance. */
+/* A worker on this node may crash the node, and then nobody could count the failure. So the failure is stored in
+ * advance. */
 static uint64_t window_stored_failures(const trp_window_slot_t *slot, uint64_t node)
 {
     return (uint64_t)slot->failures + (slot->worker != 0 && slot->node == node);
@@ -352,7 +353,8 @@ troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *wind
             window->is_changed = true;
         }
     }
-    topic->leases = trp_buf_view(&topic->out); /* Without memory, some entries only come again. */
+    /* Without memory, some leases are left out, and their entries are delivered again. */
+    topic->leases = trp_buf_view(&topic->out);
     err = trp_window_save(topic, window, name);
     topic->leases.size = 0;
     return err;

@@ -6,8 +6,9 @@
  *     finished | slot  done  done  slot  slot  done | not looked at
  *                                               high
  *
- * Two cells store it. The first has the format of release 0.2, and covers 1,024 numbers. The second has the options,
- * and all slots if the first cannot. Each says only what is true, so they can be merged whichever release wrote last.
+ * Two cells store the window. The first has the format of release 0.2, and covers 1,024 numbers. The second has the
+ * options, and all slots if the first cannot hold them. Neither calls an unfinished entry done, so the two can be
+ * merged whichever release wrote last.
  *
  * A topic that stops in order adds who holds which entry, as the `type` of the first cell. Older releases ignore that
  * column, and the next write of any release clears it. The `type` of the second cell is `start_seq`, unless that is 0.

@@ -15,7 +15,7 @@
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
 #define COMMIT_KEEP_MAX (4 * COMMIT_SIZE_MAX) /* A larger queue is freed after a burst. */
-#define COMMIT_FAILURES_MAX 3u                /* Then a batch in doubt is given up. */
+#define COMMIT_FAILURES_MAX 3u /* A batch in doubt is given up after this many failures. */
 
 bool trp_commit_has_work(trp_writer_t *writer)
 {
@@ -140,7 +140,8 @@ static void commit_landed(trp_writer_t *writer)
     pthread_mutex_unlock(&writer->mutex);
 }
 
-/* Others count their wait from the moment the turn changed, which may be right after the first attempt. */
+/* The lease counts from the batch's first attempt. Other nodes count their wait from the moment the turn changed,
+ * which may be right after that attempt. */
 static void commit_confirm(trp_writer_t *writer)
 {
     trp_writer_status_t *status = writer->options.status;
@@ -348,7 +349,8 @@ static troupe_err_t commit_add_writer(trp_writer_t *writer)
     return err;
 }
 
-/* Until the database has a cluster's name, another cluster may take it. So it is checked with each look. */
+/* Until the database has a cluster's name, another cluster may take it. So the name is checked whenever the other
+ * writers are read. */
 troupe_err_t trp_commit_open(trp_writer_t *writer)
 {
     trp_records_verdict_t verdict = TRP_RECORDS_GOOD;

@@ -12,8 +12,9 @@
 
 #define OUTBOX_CELL_LEN 1000u /* A cell ends with the entry that reaches one of these. */
 #define OUTBOX_CELL_SIZE ((size_t)256 * 1024)
-#define OUTBOX_CEILING_MS 1000u   /* Above the clock. */
-#define OUTBOX_CEILINGS_LEN 4096u /* Writers share so many cells, so that these need no clearing. */
+#define OUTBOX_CEILING_MS 1000u /* How far the stored ceiling is ahead of the clock. */
+/* All writers share this fixed number of cells, so old ceilings never need to be deleted. */
+#define OUTBOX_CEILINGS_LEN 4096u
 /* A ceiling is stored as its distance from this due time, so that the first due cell has the highest. */
 #define OUTBOX_TIME_END (UINT64_C(1) << 62)
 #define OUTBOX_SWEEP_NS (5 * TRP_NS_PER_S)
@@ -152,7 +153,7 @@ void trp_outbox_report(const trp_writer_t *writer, const troupe_store_row_t *cel
                             sizeof(uint64_t) + cell->key.size);
 }
 
-/* A claim follows each crash and each move, and these are when reports get lost. */
+/* Reports get lost in crashes and moves. A claim follows each of those, so a claim triggers a sweep. */
 void trp_outbox_landed(trp_writer_t *writer)
 {
     trp_writer_outbox_t *outbox = &writer->outbox;

@@ -17,7 +17,8 @@
 
 typedef struct trp_dispatcher trp_dispatcher_t;
 
-/* A page or a look that a dispatcher asks for. It sees all that was appended before. */
+/* A dispatcher's request for a *page* of rows, or for a *look* at the owners of shards or at one writer. The result
+ * includes everything that was appended before the request. */
 typedef struct trp_read trp_read_t;
 struct trp_read {
     trp_node_link_t link;
@@ -38,11 +39,11 @@ struct trp_read {
     trp_buf_t rows;
     bool is_full; /* More rows may follow. */
     uint64_t generation;
-    /* The writer's. */
+    /* The writer sets this and the following fields. */
     uint32_t dispatcher;
     uint32_t len;
-    bool has_failed;   /* Once, with an error that may be the whole store's. */
-    bool is_abandoned; /* Under its mutex. */
+    bool has_failed;   /* The read has failed once, perhaps because the whole store had failed. */
+    bool is_abandoned; /* Guarded by the writer's mutex. */
     size_t size;
     uint64_t after;
     char texts[];

@@ -7,19 +7,19 @@
 #include "entity/fence/rows.h"
 #include "store/load.h"
 
-#define READS_MAX 256u /* In one call of the store. */
-/* Commits wait for a call, and the size of a page is not known beforehand. So calls begin with few pages, and double
- * while they bring fewer bytes than this. */
+#define READS_MAX 256u /* The most reads in one call of the store. */
+/* Commits wait while a call reads, and the size of a page is not known beforehand. So the first call reads few
+ * pages. Their number doubles as long as a call brings fewer bytes than this. */
 #define READS_SIZE ((size_t)2 * 1024 * 1024)
-#define READS_SIZE_MAX                                                                             \
-    (4 * READS_SIZE) /* If pages are larger than expected, the engine stops here. */
+/* If pages are larger than expected, the engine stops here. */
+#define READS_SIZE_MAX (4 * READS_SIZE)
 #define READS_FIRST_LEN 8u
 
 typedef struct reads_group {
     trp_writer_t *writer;
     trp_read_t *reads[READS_MAX];
     uint32_t len;
-    uint32_t pages[TROUPE_STORE_LOG + 1]; /* With bodies, by range. */
+    uint32_t pages[TROUPE_STORE_LOG + 1]; /* The number of pages with bodies, by range. */
     trp_map_t nodes;                      /* For a look: each writer's node. */
 } reads_group_t;
 
@@ -74,7 +74,7 @@ static void reads_adapt(const reads_group_t *group, troupe_store_range_t range)
     }
 }
 
-/* Pages go together, and a look goes alone. */
+/* Reads of rows are batched. A query for the owners of shards or for a writer runs alone. */
 static void reads_take(reads_group_t *group)
 {
     trp_writer_t *writer = group->writer;
@@ -200,7 +200,7 @@ static void reads_wake(trp_writer_t *writer, trp_read_t *read)
     }
 }
 
-/* Leaves those in the group that could not be posted. */
+/* Posts the results. Reads whose result could not be posted stay in the group. */
 static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
 {
     trp_writer_t *writer = group->writer;
@@ -212,7 +212,7 @@ static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
         read->is_full = read->len >= read->query.len_max || read->size >= read->query.size_max;
         read->generation = trp_writer_generation(writer->options.status);
         if (!read->is_full && read->after > trp_writer_confirmed(writer->options.status)) {
-            read->query.from.op = 0; /* It was eager. */
+            read->query.from.op = 0; /* An eager read that did not fill must wait for its turn. */
             pthread_mutex_lock(&writer->mutex);
             trp_list_push_back(&writer->reads, &read->link);
             pthread_mutex_unlock(&writer->mutex);

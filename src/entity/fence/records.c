@@ -7,9 +7,9 @@
 #include "base/text.h"
 #include "store/rows.h"
 
-/* Writers share so many cells, so that marks need no clearing. */
+/* All writers share this fixed number of cells, so old marks never need to be deleted. */
 #define RECORDS_MARKS_LEN 4096u
-#define RECORDS_SKEW_MS 1000u /* Between the wall clocks of two nodes. */
+#define RECORDS_SKEW_MS 1000u /* The assumed difference between two nodes' wall clocks. */
 #define RECORDS_NAME_SIZE 2u
 
 typedef struct records_found {
@@ -48,7 +48,8 @@ static void records_on_row(void *context, size_t index, const troupe_store_row_t
     }
 }
 
-/* A later writer may have taken the cell, and then it proves nothing. If in doubt, a needless stop is the lesser harm. */
+/* Whether the database lacks this writer's last mark. If a later writer has reused the cell, nothing can be told. An
+ * older mark of another writer counts as a restore, because a needless stop does less harm than unnoticed loss. */
 static bool records_went_back(const trp_writer_mark_t *own, const trp_writer_mark_t *found)
 {
     return found->writer == own->writer ? found->turn < own->turn

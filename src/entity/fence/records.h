@@ -24,7 +24,7 @@ typedef enum trp_records_verdict {
 /* Reads the records. The store's errors. */
 troupe_err_t trp_records_check(trp_writer_t *writer, trp_records_verdict_t *ret_verdict);
 
-/* Adds those that are due to the batch that is being formed. ENOMEM. */
+/* Adds the records that are due to the batch that is being formed. ENOMEM. */
 troupe_err_t trp_records_add(trp_writer_t *writer);
 
 /* The open batch is confirmed. */

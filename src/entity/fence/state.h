@@ -57,7 +57,7 @@ typedef struct trp_writer_outbox {
     uint64_t ceiling; /* As it is stored. */
     uint64_t serial;
     uint64_t claims;
-    bool has_claimed; /* Since the highest ceiling was read. */
+    bool has_claimed; /* A shard was claimed since the highest ceiling was read. */
     uint8_t ceiling_name[2];
     trp_buf_t entries; /* Holds troupe_store_row_t. */
     trp_buf_t bytes;   /* The names and bodies of the open batch's cells. */
@@ -72,7 +72,7 @@ struct trp_writer {
     pthread_t thread;
     bool has_thread;
     bool has_backups; /* The engine can make backups. Never changes. */
-    trp_latch_t wake; /* Any thread, as is the next. */
+    trp_latch_t wake; /* Any thread may use this field and the next. */
     trp_latch_t ended;
 
     pthread_mutex_t mutex;                  /* Guards the fields of this group. */
@@ -80,7 +80,7 @@ struct trp_writer {
     uint64_t position;                      /* The last append's position. */
     uint64_t appended[TRP_DISPATCHERS_MAX]; /* The same for each dispatcher, until it is told. */
     trp_list_t reads;
-    trp_buf_t spared; /* Uids. */
+    trp_buf_t spared; /* The uids of nodes whose writers must not be ended. */
     bool is_spared_new;
     bool is_stopping;
     bool must_resume;
@@ -105,13 +105,14 @@ struct trp_writer {
     trp_commit_batch_t batch;
     uint64_t commit_at;    /* When to commit although nothing waits. */
     uint32_t single_reads; /* This many reads run one by one, to find the one that fails. */
-    uint32_t pages_max[TROUPE_STORE_LOG + 1]; /* In one call, by range; 0: none was read yet. */
+    /* The most pages in one call, by range; 0: none was read yet. */
+    uint32_t pages_max[TROUPE_STORE_LOG + 1];
     trp_log_limit_t log_limit;
 
     /* rejects.c */
-    trp_map_t rejected;     /* By owner: its rejection. */
-    uint32_t suspects;      /* The failing append is among this many next ones. */
-    bool is_probing;        /* An empty batch must show that the store takes any at all. */
+    trp_map_t rejected; /* By owner: its rejection. */
+    uint32_t suspects;  /* The failing append is one of the next `suspects` appends. */
+    bool is_probing; /* The next batch is empty, to find out whether the store accepts any batch. */
     uint64_t suspect_at;    /* The position of the last suspect, */
     uint64_t blamed;        /* and of the append that was found to fail. */
     troupe_err_t suspicion; /* The error of the last batch that failed, and the engine's text. */

@@ -49,8 +49,8 @@ typedef struct trp_writer_status {
     _Atomic bool has_diverged;  /* This node's database still had that writer. */
     _Atomic uint32_t rejecting; /* Dispatchers that have rejections to take. */
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
-    _Atomic bool
-        has_failed; /* Until a resume: the database has lost commits, or is another cluster's. */
+    /* The database has lost commits, or belongs to another cluster. A resume clears this. */
+    _Atomic bool has_failed;
     _Atomic bool has_gone_back; /* The database has once lost heartbeats of this node. */
     _Atomic uint64_t
         released; /* Set by the node: no entity of an earlier generation than this runs. */

@@ -17,8 +17,9 @@
 
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
-#define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS) /* To free the shards, even after the deadline. */
-#define WRITER_LOG_NS (10 * TRP_NS_PER_S)        /* Between two records of one outage. */
+/* The time that a stop has to free the shards, even after its deadline. */
+#define WRITER_STOP_MIN_NS (250 * TRP_NS_PER_MS)
+#define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
@@ -125,7 +126,8 @@ static void *writer_run(void *context)
     }
     atomic_store(&writer->options.status->lease_until, 0);
     if (writer->id != 0 &&
-        backoff.attempts == 0) { /* Otherwise the others end it after their wait. */
+        backoff.attempts ==
+            0) { /* Otherwise, other nodes end this writer when its lease has expired. */
         (void)!writer->store->end(writer->store, writer->id, writer->turn);
     }
     trp_latch_open(&writer->ended);
@@ -211,7 +213,8 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
     }
     (void)pthread_join(writer->thread, NULL);
     writer->has_thread = false;
-    writer->store->destroy(writer->store); /* A file is free for the node's next incarnation. */
+    /* Releases a SQLite file for the node's next incarnation. */
+    writer->store->destroy(writer->store);
     writer->store = NULL;
 }
 

@@ -21,8 +21,8 @@
 #include "entity/fence/read.h"
 #include "entity/fence/status.h"
 
-/* Loads the engine, tries to open the store, and starts the thread. Only an unreachable server is no error. The log
- * and `problem` give the reason of an error. */
+/* Loads the engine, tries to open the store, and starts the thread. An unreachable server is not an error. After any
+ * other failure, the log and `problem` give the reason. */
 troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer,
                               char problem[TROUPE_STORE_PROBLEM_SIZE]);
 /* Commits what is queued, until the deadline, frees all shards and joins the thread. NULL is allowed. */

@@ -14,8 +14,8 @@
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
-#define INSTANCE_RETRY_MS                                                                          \
-    1000u /* Before a timer or a singleton starts an entity that has failed. */
+/* Before a timer or a singleton starts an entity that has failed. */
+#define INSTANCE_RETRY_MS 1000u
 #define INSTANCE_RESTART_MS 10u /* Before a singleton that has stopped itself starts again. */
 
 /* ---- starting -------------------------------------------------------------------------------- */
@@ -186,7 +186,8 @@ static void instance_drop_state(trp_dispatcher_t *d, const trp_entity_t *entity,
                         trp_text_escape(text, sizeof(text), key.data, key.size));
 }
 
-/* A new entity takes over the mail and the saved state. One that never started has no successor, so that this ends. */
+/* Starts a new entity that takes over the mail and the saved state. An entity that never started gets no successor,
+ * so that failing starts cannot loop. */
 static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
 {
     trp_shard_t *shard = entity->shard;

@@ -16,8 +16,8 @@
 #define MOVE_SLOW_NS (100 * TRP_NS_PER_MS)  /* Other keys wait this long for a handler. */
 #define MOVE_POLL_NS (2 * TRP_NS_PER_MS)
 #define MOVE_REOPENED_POLL_NS (10 * TRP_NS_PER_MS)
-#define MOVE_REOPENINGS_MAX                                                                        \
-    3u /* New handlers begin in a reopened shard, so a move needs a bound. */
+/* The most times that one move reopens a shard. New handlers begin each time, so there must be a bound. */
+#define MOVE_REOPENINGS_MAX 3u
 
 static void move_close(trp_local_t *local, trp_shard_t *shard)
 {
@@ -35,8 +35,8 @@ void trp_move_begin(trp_local_t *local, trp_shard_t *shard)
     move_close(local, shard);
 }
 
-/* When the oldest handler began that the move must wait for, or TRP_CLOCK_NEVER. A call that is deferred without a hold
- * may be waiting for mail, so it counts only while the shard can still take some. */
+/* Returns the start time of the oldest handler that the move must wait for, or TRP_CLOCK_NEVER. A call that is
+ * deferred without a hold may be waiting for mail, so it counts only while the shard can still take mail. */
 static uint64_t move_oldest_handler(const trp_local_t *local, trp_shard_t *shard)
 {
     const trp_kind_extension_t *extension = &shard->lane->config->extension;
@@ -65,7 +65,7 @@ bool trp_move_is_waiting(const trp_local_t *local, trp_shard_t *shard)
     return shard->closes_ns == 0 && move_oldest_handler(local, shard) <= shard->reopened_ns;
 }
 
-/* The other keys of the shard have no owner meanwhile. */
+/* Whether to stop the entity now. The wait is bounded, because the shard's other keys have no owner meanwhile. */
 static bool move_entity_is_done(const trp_local_t *local, trp_entity_t *entity)
 {
     const trp_shard_t *shard = entity->shard;

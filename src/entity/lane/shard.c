@@ -15,7 +15,8 @@
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
-#define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For the next sign of saved states. */
+/* How long a new owner waits for the next sign that saved states are coming. */
+#define SHARD_RESTORE_NS (5 * TRP_NS_PER_S)
 #define SHARD_RETRY_NS TRP_NS_PER_S
 
 /* ---- what its alarm does --------------------------------------------------------------------- */
@@ -97,7 +98,8 @@ static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind
     shard->generation = kind->generation;
     shard->is_scanning = false;
     shard->opened_ms = trp_clock_wall_ms();
-    shard->due_ms = (kind->mode & TRP_OFFER_DURABLE) != 0 ? 1 : 0; /* Only the store knows. */
+    /* Only the store knows when the next timer is due. */
+    shard->due_ms = (kind->mode & TRP_OFFER_DURABLE) != 0 ? 1 : 0;
     if (awaits_states || kind->mode != 0) {
         trp_shard_wake(local->d, shard, 0);
     }
@@ -130,7 +132,7 @@ void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- mail ------------------------------------------------------------------------------------ */
 
-/* The bytes are still as they came, so the type in them is right for the way back. */
+/* Sends the envelope back to its origin. Its bytes are unchanged, so the origin understands the type in them. */
 static TRP_NOINLINE void shard_return(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     trp_dispatcher_t *d = local->d;
@@ -273,7 +275,8 @@ troupe_actor_t *trp_shard_find(trp_local_t *local, uint64_t ticket, uint32_t num
     return trp_mailbox_is_plain(slot->entity->cell) ? slot->entity->cell : NULL;
 }
 
-/* Each pass starts the cache misses of the next: the envelope's end, the shard and the slot, the entity. */
+/* Three passes, each of which prefetches what the next one reads: the envelope's end, then the shard and the slot,
+ * then the entity. */
 void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uint32_t len)
 {
     const trp_local_t *local = trp_local_of(d);

@@ -9,8 +9,9 @@
 #include "entity/state/timers.h"
 
 #define WAKE_PAGE_LEN 128u
-#define WAKE_FIRST_PAGE_LEN 16u /* All shards that open read theirs at once. */
-/* Timers start about so many entities at a time, so that a request finds few loads ahead of its own. */
+/* The first page is short, because all shards that open read theirs at the same time. */
+#define WAKE_FIRST_PAGE_LEN 16u
+/* Timers start about this many entities at a time, so that a request finds few loads ahead of its own. */
 #define WAKE_LOADS_LEN 256u
 #define WAKE_RETRY_MS 1000u
 #define WAKE_RESCAN_NS (55 * TRP_NS_PER_S)

@@ -7,7 +7,7 @@
 #include "base/text.h"
 
 #define ENVELOPE_SIZE_MAX TROUPE_BULK_SIZE_MAX
-#define ENVELOPE_OBJECT_SIZE 256u /* Tried first for an object. */
+#define ENVELOPE_OBJECT_SIZE 256u /* The first guess at an object's encoded size. */
 
 troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body,
                                    trp_buf_t *scratch, trp_view_t *ret_bytes)

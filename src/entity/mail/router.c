@@ -16,7 +16,8 @@
 /* Above one of these, senders of mail that must wait are parked. Mail is dropped at a mailbox's bounds. */
 #define ROUTER_PARK_LEN 16384u
 #define ROUTER_PARK_SIZE ((size_t)4 * 1024 * 1024)
-#define ROUTER_STATES_SIZE ((size_t)1024 * 1024) /* In flight from one dispatcher. */
+/* The most bytes of saved states that one dispatcher has in flight. */
+#define ROUTER_STATES_SIZE ((size_t)1024 * 1024)
 
 /* A shard whose owner is being sought. */
 typedef struct router_search {
@@ -44,7 +45,7 @@ struct trp_routes {
     troupe_ref_t tickets[TROUPE_KIND_SHARDS];
     router_search_t *searches[TROUPE_KIND_SHARDS];
     uint32_t tenures[TROUPE_KIND_SHARDS]; /* From the last ticket, even if it has ended. */
-    trp_shard_set_t reopened;             /* Their last ticket came from a probe. */
+    trp_shard_set_t reopened;             /* The shards whose last ticket came from a probe. */
 };
 
 /* NULL: no such kind, or no memory. */
@@ -96,7 +97,8 @@ static void router_signal(trp_local_t *local, const router_search_t *search, uin
     trp_message_t *message = trp_envelope_make(local, 0, body, key, &trailer);
     if (message != NULL) {
         trp_envelope_view_t envelope = trp_envelope_view(message);
-        /* The id of an ask that never exists: a link keeps asks behind the large bodies of their whole dispatcher. */
+        /* The sender is the id of an ask that never exists, because a link keeps asks in order behind the large
+         * bodies of their whole dispatcher. */
         message->sender = trp_id_make(local->d->index, TRP_SLOT_ASK, 0);
         trp_balance_enter(local->d, TRP_USER, TRP_MADE);
         router_send_to(local, &envelope, to);

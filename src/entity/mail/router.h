@@ -8,8 +8,9 @@
  *                 v                                                                     |
  *     marker along the old route --> markers to the node that wants the shard --> ticket: mail flows
  *
- * An owner returns every envelope whose ticket has ended, and a ticket never becomes valid again. So when the marker is
- * back, all that was not delivered is back too, and goes before the mail that has waited meanwhile.
+ * An owner returns every envelope whose ticket has ended, and a ticket never becomes valid again. So when the marker
+ * is back, all undelivered mail is back too. The router sends that mail first, and then the mail that has waited
+ * meanwhile.
  *
  * While that node gives no ticket, *probes* ask whether the previous owner has reopened the shard (lane/move.h).
  *

@@ -12,7 +12,7 @@
 #define CLAIM_DELAY_MIN_NS (5 * TRP_NS_PER_MS)
 #define CLAIM_DELAY_MAX_NS (250 * TRP_NS_PER_MS)
 #define CLAIM_ROWS_SIZE_MAX ((size_t)1024 * 1024)
-/* The writer of a member that is down is gone by then, so one that stays belongs to another cluster. */
+/* After this time, the writer of a downed member is gone. A writer that stays belongs to another cluster. */
 #define CLAIM_FOREIGN_NS (2 * TRP_LEASE_WAIT_NS)
 #define CLAIM_LOG_NS (60 * TRP_NS_PER_S)
 
@@ -94,7 +94,8 @@ static void claim_note_cluster(troupe_kind_t *kind, bool has_stranger, bool has_
     }
 }
 
-/* A node that has no shard of a kind leaves it alone while a stranger has some, or has the database. */
+/* A stranger is a node that is not a member. If this node has no shard of a kind, it claims none while a stranger
+ * has shards of that kind, or has the database. */
 static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
 {
     trp_claim_t *claim = &kind->claim;

@@ -8,7 +8,8 @@
 #include "entity/placement/peers.h"
 #include "store/rows.h"
 
-#define NOTICE_CELLS_LEN 4096u /* Nodes share so many cells, so that notices need no clearing. */
+/* All nodes share this fixed number of cells, so old notices never need to be deleted. */
+#define NOTICE_CELLS_LEN 4096u
 #define NOTICE_LOOK_NS (500 * TRP_NS_PER_MS)
 #define NOTICE_REPEAT_NS (2 * TRP_NS_PER_S)
 #define NOTICE_ROW_SIZE_MAX 128u

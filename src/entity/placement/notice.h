@@ -15,7 +15,7 @@
 
 #include "entity/state.h"
 
-/* Stores a notice, if this node has seen that one go down. */
+/* Stores a notice for a node that this node has seen go down. */
 void trp_down_notice_post(trp_entities_t *entities, uint64_t node, uint64_t now);
 
 /* Looks for this node's notice if that is due. Returns when to call it again. */

@@ -10,7 +10,8 @@
 
 /* When a node of release 0.2 joins, topics get this long to empty the outbox before they move to it. */
 #define PEERS_OUTBOX_NS (2 * TRP_NS_PER_S)
-#define PEERS_UNLINKED_NS (10 * TRP_NS_PER_S) /* A broken connection is replaced well before. */
+/* After this time without a session, a link counts as missing. A broken connection is replaced much sooner. */
+#define PEERS_UNLINKED_NS (10 * TRP_NS_PER_S)
 
 trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
 {
@@ -21,7 +22,7 @@ trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_entity_peer_t, entry) : NULL;
 }
 
-/* Until its status says otherwise, it may have a lease from the time before it knew this node. */
+/* A new peer may hold a lease from the time before it knew this node, until its status says otherwise. */
 trp_entity_peer_t *trp_peers_add(trp_entities_t *entities, uint64_t uid)
 {
     trp_entity_peer_t *peer = trp_peers_find(entities, uid);

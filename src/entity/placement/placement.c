@@ -14,7 +14,7 @@
 #include "entity/placement/status.h"
 #include "net/link/link.h"
 
-#define PLACEMENT_STEP_NS TRP_NS_PER_S /* While the node has kinds of its own. */
+#define PLACEMENT_STEP_NS TRP_NS_PER_S /* The time between steps while the node offers any kind. */
 #define PLACEMENT_RETRY_NS (100 * TRP_NS_PER_MS)
 
 /* ---- what is wanted -------------------------------------------------------------------------- */
@@ -222,7 +222,7 @@ void trp_placement_on_poke(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-/* The digests must be right before the next claim or grant is judged, so that much cannot wait for the step. */
+/* Updates the digests at once, because the next claim or grant is judged by them. The rest waits for the next step. */
 static void placement_changed(trp_entities_t *entities, const trp_dispatcher_t *d)
 {
     TRP_KINDS_FOREACH (kind, entities) {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Placement: tells others what this node offers, works out which shards it wants, claims those, and gives up the rest.
- * Each event only updates what is known. A *step* then does whatever follows from all of it.
+/* Placement tells other nodes what this node offers, works out which shards it wants, claims those, and gives up the
+ * rest. An event only updates the known facts. A *step* then acts on all of them.
  *
  * Thread rule: the system dispatcher. */
 

@@ -7,11 +7,11 @@
 #include "entity/kind.h"
 #include "entity/placement/peers.h"
 
-#define PROOF_FIRST_NS                                                                             \
-    (250 * TRP_NS_PER_MS) /* Between two challenges, before the first proof and after it. */
+/* Between two challenges, before the first proof and after it. */
+#define PROOF_FIRST_NS (250 * TRP_NS_PER_MS)
 #define PROOF_AGAIN_NS (3 * TRP_NS_PER_S)
-#define PROOF_RETRY_NS                                                                             \
-    TRP_NS_PER_S /* Without an answer: a broken session loses control messages. */
+/* A challenge without an answer is repeated after this time, because a broken session loses control messages. */
+#define PROOF_RETRY_NS TRP_NS_PER_S
 
 static void proof_refuse(trp_entities_t *entities, const trp_entity_peer_t *peer, const char *text)
 {
@@ -132,8 +132,9 @@ void trp_proof_on_challenge(trp_entities_t *entities, trp_entity_peer_t *peer,
     }
 }
 
-/* The witness also misses a writer that was ended. A batch that is sent after its answer, and lands, rules that out.
- * During a failover, it may read the old primary once, so a node that runs needs a second denial. */
+/* A denial does not prove a second database, because the witness also misses a writer that was ended. A later batch
+ * that lands rules that out. During a failover, the witness may read the old primary once, so a running node needs a
+ * second denial. */
 void trp_proof_on_proof(trp_entities_t *entities, const trp_entity_peer_t *peer,
                         const trp_control_t *answer)
 {

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whether the members write to one live database. Each database would give out every shard, so only that of the oldest
- * member counts. A node with another one stays out until an older member vouches for it. It would otherwise take over
- * with stale data when the oldest member restarts.
+/* Checks that all members write to one live database. Each database would give out every shard, so only the oldest
+ * member's database counts. A node with another database runs no durable kind until an older member vouches for it.
+ * Otherwise it would take over with stale data when the oldest member restarts.
  *
  * A copy has the id of its original. So a node sends its writer's turn to the oldest member that writes, and that member
  * looks for the turn in its own database. A node offers no durable kind before the first proof, and asks again every

@@ -139,7 +139,7 @@ bool trp_status_step(trp_entities_t *entities, uint64_t now)
     return is_done;
 }
 
-/* Ending a writer is always safe. Those of members are spared only so that an outage of the database moves nothing. */
+/* Ending a writer is always safe. Members' writers are spared only so that an outage of the database moves no shard. */
 void trp_status_spare_writers(trp_entities_t *entities)
 {
     trp_writer_t *writer = atomic_load(&entities->writer);

@@ -10,7 +10,7 @@
 
 #include "entity/state.h"
 
-/* Works the status out, and sends it to those who lack it. False: some still lack it. */
+/* Computes the status, and sends it to the peers that lack it. False: some still lack it. */
 bool trp_status_step(trp_entities_t *entities, uint64_t now);
 
 /* Tells the writer which other writers it must leave alone. */

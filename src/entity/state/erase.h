@@ -3,8 +3,8 @@
 
 /* Deletes an entity on request, without running the program's code on its stored data.
  *
- * An entity that is loading stays so, and the loader leaves it alone. That keeps the key taken while its rows are found.
- * Mail that waits for it goes to a successor, which starts after the deletion.
+ * An entity that is loading stays in that state, and the loader leaves it alone. That reserves the key while its
+ * rows are found. Waiting mail goes to a successor, which starts after the deletion.
  *
  * Thread rule: owner dispatcher. */
 

@@ -7,8 +7,8 @@
 #include "entity/state/stored.h"
 
 #define GUARD_TRIES_MAX 3u
-#define GUARD_PAUSE_MS                                                                             \
-    900000u /* Then the entity gets another try, because the program may be mended. */
+/* After this time, a quarantined entity gets another try, because the program may have been fixed. */
+#define GUARD_PAUSE_MS 900000u
 #define GUARD_NEVER_MS (UINT64_C(1) << 61)
 #define GUARD_ROW_SIZE_MAX 512u
 
@@ -25,7 +25,7 @@ void trp_guard_want(trp_entity_t *entity)
     }
 }
 
-/* Outside the entity's transactions, which a failure would discard. No tries remove the cell. */
+/* Writes the guard outside the entity's transactions, which a failure would discard. A count of 0 removes the cell. */
 static troupe_err_t guard_write(const trp_entity_t *entity, uint64_t tries)
 {
     uint8_t bytes[GUARD_ROW_SIZE_MAX];
@@ -51,7 +51,8 @@ static troupe_err_t guard_suspect(trp_entity_t *entity, const troupe_store_row_t
 {
     trp_entities_t *entities = trp_entity_config(entity)->kind->entities;
     const uint64_t resumed_ms = atomic_load(&entities->resumed_ms);
-    const uint64_t now_ms = trp_clock_wall_ms(); /* It may have been set back since either time. */
+    /* The wall clock may have been set back since either time. */
+    const uint64_t now_ms = trp_clock_wall_ms();
     if (guard->seq >= GUARD_TRIES_MAX && now_ms - guard->version < GUARD_PAUSE_MS &&
         (guard->version >= resumed_ms || resumed_ms > now_ms)) {
         trp_stored_log(

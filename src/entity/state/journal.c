@@ -11,7 +11,7 @@
 #include "entity/state/transaction.h"
 #include "net/link/link.h"
 
-/* NULL: `self` is no entity, or this is not its callback. */
+/* NULL: `self` is not an entity, or the call is outside its callbacks. */
 static const trp_entity_t *journal_entity(const troupe_actor_t *self)
 {
     return trp_is_here(self) && (self->flags & TRP_CELL_ENTITY) != 0 ? trp_entity_of(self) : NULL;
@@ -43,7 +43,7 @@ troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
 {
     trp_entity_t *entity = NULL;
     troupe_err_t err = trp_transaction_enter(self, true, &entity);
-    /* An entity may announce its deletion after it. */
+    /* An entity may publish after it has deleted itself. */
     if (err == TROUPE_ESTOPPED && trp_store_row_fills_outbox(row) &&
         !trp_entity_of(self)->has_failed) {
         return trp_transaction_write(trp_entity_of(self), row);
@@ -125,7 +125,7 @@ troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, cons
     const troupe_message_t event = {.body = body, .size = is_object ? 0 : size, .type = type};
     entity->seq++;
     err = apply(self, self->state, &event);
-    if (err != TROUPE_OK) { /* Stored, the event would fail every later load. */
+    if (err != TROUPE_OK) { /* If this event were stored, it would fail every later load. */
         trp_fail(self->dispatcher, self, err);
     }
     return err;

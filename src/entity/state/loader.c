@@ -102,7 +102,8 @@ static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_r
     } else if (options->is_durable && config->extension.on_cell == NULL &&
                (has_cells || read->is_full)) {
         from.seq =
-            entity->seq + 1; /* Also without `apply`, since another release may have had one. */
+            /* Events are read even without `apply`, because another version of the program may have stored some. */
+            entity->seq + 1;
         page->next = loader_read(TROUPE_STORE_LOG, &from);
     } else {
         return TROUPE_OK;

@@ -23,7 +23,7 @@ typedef struct entity_timer {
     trp_multimap_link_t link;
     uint32_t at;            /* In the heap. */
     uint64_t number;        /* Orders timers that are due together. */
-    uint64_t due_ms;        /* Later than the row says if it has failed. */
+    uint64_t due_ms;        /* After a failure, this is later than the row's time. */
     troupe_store_row_t row; /* Its texts lie in `bytes`. */
     char bytes[];
 } entity_timer_t;

@@ -29,7 +29,8 @@ void trp_entity_timers_release_guard(trp_entity_t *entity);
 /* Frees the timers of an entity that has ended. Returns when the first is due; 0: it had none. */
 uint64_t trp_entity_timers_fini(trp_entity_t *entity);
 
-/* When a time of the wall clock comes, on the dispatcher's. The wall clock may jump, so it is a minute at most. */
+/* Converts a time of the wall clock to the dispatcher's clock. The wall clock may jump, so the result is at most a
+ * minute ahead. */
 uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms);
 
 /* Whether a periodic timer is due much more than a period ahead, and so was set before the clock went back. */

@@ -134,7 +134,7 @@ static void transaction_release_inside(troupe_actor_t *self, void *message)
     transaction_release(self->dispatcher, message);
 }
 
-/* Outside callbacks. In its sender's name, so that a slow receiver parks that entity. */
+/* Sends the message in its sender's name, so that a slow receiver parks that entity. Runs outside callbacks. */
 static void transaction_release_as_sender(trp_dispatcher_t *d, trp_message_t *message)
 {
     troupe_actor_t *cell = trp_cell_find(d, message->sender);
@@ -208,7 +208,8 @@ static void transaction_reject(trp_local_t *local)
             continue;
         }
         trp_entity_t *entity = trp_entity_of(cell);
-        entity->position = UINT64_MAX; /* No generation has this, so later messages are dropped. */
+        /* No generation has this position, so later messages are dropped. */
+        entity->position = UINT64_MAX;
         entity->has_failed = true;
         trp_stored_report(entity, "commit", entity->seq, trp_rejection_error(entry->value));
         if ((cell->flags & TRP_CELL_STOPPING) == 0) {
@@ -444,7 +445,8 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     while ((message = trp_mail_queue_pop(&sent)) != NULL) {
         transaction_send_at(local, message, transaction_position(local, entity));
     }
-    if (TRP_UNLIKELY(local->aborted != TROUPE_OK)) { /* Only now, so that its answer has left. */
+    if (TRP_UNLIKELY(local->aborted !=
+                     TROUPE_OK)) { /* The entity fails only now, after its answer has left. */
         trp_fail(d, cell, local->aborted);
         local->aborted = TROUPE_OK;
     }

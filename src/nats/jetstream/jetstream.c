@@ -22,8 +22,8 @@
 #define JETSTREAM_PULLS_MAX 512u
 #define JETSTREAM_QUEUED_MAX 4096u /* Acknowledgements and calls. */
 
-#define JETSTREAM_WAIT_MS                                                                          \
-    2000u /* A PULL waits this long at the topic, so a crash there is noticed. */
+/* A PULL waits this long at the topic, so a crash there is noticed. */
+#define JETSTREAM_WAIT_MS 2000u
 #define JETSTREAM_HEARTBEAT_MIN_MS 100u
 #define JETSTREAM_CALL_NS (10 * TRP_NS_PER_S)
 #define JETSTREAM_SETTLE_NS (60 * TRP_NS_PER_S)
@@ -36,7 +36,7 @@
 
 typedef struct jetstream_pull {
     trp_node_link_t link;
-    uint64_t wanted; /* Entries that it still takes. */
+    uint64_t wanted; /* How many more entries the pull takes. */
     uint64_t until_ns;
     uint64_t heartbeat_ns; /* The interval; 0: none. */
     uint64_t sent_ns;      /* When it last got an entry or a heartbeat. */

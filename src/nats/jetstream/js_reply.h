@@ -23,7 +23,8 @@ void trp_js_reply_stored(trp_nats_client_t *client, trp_view_t reply, const char
 void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const trp_js_names_t *names,
                            const trp_durable_frame_t *answer);
 
-/* Sends a status such as "404 No Messages" for a pull. If `unsent` is not 0, the pull ends short by so many entries. */
+/* Sends a status such as "404 No Messages" for a pull. `unsent`, unless 0, is the number of entries that the pull
+ * did not get. */
 void trp_js_reply_status(trp_nats_client_t *client, trp_view_t reply, const char *status,
                          uint64_t unsent);
 /* Sends an entry of the answer to a PULL. False: there is no memory, or the output has refused it. */

@@ -14,8 +14,8 @@
 
 #define TRP_JS_APPEND "troupe.append."
 #define TRP_JS_NAME_SIZE (TROUPE_DURABLE_NAME_SIZE_MAX + 1)
-#define TRP_JS_SUBJECT_SIZE                                                                        \
-    (2 * TRP_JS_NAME_SIZE + 192) /* Enough for any subject that a node writes. */
+/* Enough for any subject that a node writes. */
+#define TRP_JS_SUBJECT_SIZE (2 * TRP_JS_NAME_SIZE + 192)
 #define TRP_JS_PROBLEM_SIZE 384u
 
 typedef enum trp_js_call {

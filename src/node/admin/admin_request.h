@@ -86,9 +86,8 @@ typedef struct trp_admin_request {
     trp_view_t body;
     trp_view_t id;  /* The id of a durable entry. */
     trp_view_t key; /* The key of an entity, or of a service's instance. */
-    const char
-        /* A path, an address with a path, a reference, or a service's name. NULL: not given. */
-        *target;
+    /* A path, an address with a path, a reference, or a service's name. NULL: not given. */
+    const char *target;
     const char *servant;          /* Path, address with path, or reference. */
     const char *principal;        /* The caller's identity. */
     troupe_string_list_t headers; /* Each "name=value". */
@@ -113,9 +112,8 @@ typedef struct trp_admin_request {
     bool is_off;
     bool is_lines; /* For `pub`: each line of the body is a message. */
     bool is_echo;  /* For `reply`: answer each request with its own body. */
-    bool
-        /* For `pub`: the body continues in the next request. For `sub`: long bodies may come in parts. */
-        has_parts;
+    /* For `pub`: the body continues in the next request. For `sub`: long bodies may come in parts. */
+    bool has_parts;
 } trp_admin_request_t;
 
 const char *trp_admin_op_name(trp_admin_op_t op);

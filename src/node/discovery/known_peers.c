@@ -21,8 +21,8 @@
 #include "node/discovery/address.h"
 #include "node/node_private.h"
 
-#define KNOWN_PEERS_WRITE_MS                                                                       \
-    1000u /* The least time between two writes, because membership can change in bursts. */
+/* The least time between two writes, because membership can change in bursts. */
+#define KNOWN_PEERS_WRITE_MS 1000u
 #define KNOWN_PEERS_TIMER_KEY 1u
 #define KNOWN_PEERS_LOST "# lost-split "
 #define KNOWN_PEERS_MARK "\n# cluster "

@@ -16,8 +16,8 @@
 
 #define KEY_SIZE 320
 #define VALUES_MAX 48u
-#define BUCKET_FIRST                                                                               \
-    14u             /* The bounds of a histogram double from 2^14 ns, which is 16 us, to 34 s. */
+/* The bounds of a histogram double from 2^14 ns, which is 16 us, to 34 s. */
+#define BUCKET_FIRST 14u
 #define BUCKETS 22u /* In a row, the count and the sum follow them. */
 
 typedef struct row {

@@ -15,8 +15,8 @@
 #include "node/monitor/wait_sampler.h"
 
 #define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
-#define TRP_SNAPSHOT_BEHAVIORS_MAX                                                                 \
-    64u /* For each dispatcher. The last row is "other", and has the rest. */
+/* For each dispatcher. The last row is "other", and has the rest. */
+#define TRP_SNAPSHOT_BEHAVIORS_MAX 64u
 #define TRP_SNAPSHOT_TOP_LEN 10u
 #define TRP_SNAPSHOT_TREE_LEN 64u
 

@@ -7,8 +7,8 @@
 #include "base/text.h"
 
 #define SAMPLER_PICK_NS (97 * TRP_NS_PER_MS) /* Out of step with a program's timers. */
-#define SAMPLER_COUNT_NS                                                                           \
-    (4 * TRP_NS_PER_MS) /* Counting takes memory, and most mailboxes empty sooner. */
+/* Counting takes memory, and most mailboxes empty sooner. */
+#define SAMPLER_COUNT_NS (4 * TRP_NS_PER_MS)
 #define SAMPLER_WAIT_MAX_NS (35 * TRP_NS_PER_S) /* Above the last bucket. */
 #define SAMPLER_RUN_NS (150 * TRP_NS_PER_S)
 

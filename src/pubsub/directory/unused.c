@@ -10,8 +10,8 @@
 #include "pubsub/directory/directory.h"
 
 #define UNUSED_LEN_MAX 8192u
-#define UNUSED_SHARE                                                                               \
-    4u /* Divides the node's limit of names, to bound both the queued and the kept records. */
+/* Divides the node's limit of names, to bound both the queued and the kept records. */
+#define UNUSED_SHARE 4u
 #define UNUSED_FINGERPRINTS (1u << 18)
 
 static uint32_t unused_len_max(const trp_directory_t *directory)

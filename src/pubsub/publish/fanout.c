@@ -222,8 +222,8 @@ static inline trp_subscribers_t *fanout_list_of(trp_pubsub_shard_t *shard,
 
 #define FANOUT_WIDE_LEN 8u
 #define FANOUT_COPY_SIZE_MAX 64u /* Sharing a smaller body saves little. */
-#define FANOUT_COPIES_SHARE                                                                        \
-    1024u /* The copies of one body may take the memory limit divided by this. */
+/* The copies of one body may take the memory limit divided by this. */
+#define FANOUT_COPIES_SHARE 1024u
 
 /* A publish that waits in the relay, for one list of subscribers. */
 typedef struct fanout_relayed {

@@ -74,9 +74,8 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
 
 /* A job that may move to another member begins its extension, behind a foreign sender, with these words. */
 typedef struct trp_job_words {
-    uint64_t
-        /* The member's id, inverted. An actor to which the job was forwarded therefore does not hand it over. */
-        member;
+    /* The member's id, inverted. An actor to which the job was forwarded therefore does not hand it over. */
+    uint64_t member;
     uint32_t topic; /* As trp_name_word. */
     uint32_t group;
 } trp_job_words_t;

@@ -409,8 +409,8 @@ uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now)
 
 /* Digests and version vectors: how two members find out that one of them has missed something. */
 
-#define VECTOR_DIRECT_MAX                                                                          \
-    32u /* Up to this many members, the whole vector is sent without comparing ranges first. */
+/* Up to this many members, the whole vector is sent without comparing ranges first. */
+#define VECTOR_DIRECT_MAX 32u
 #define VECTOR_RANGE_BITS 6u
 
 _Static_assert(1u << VECTOR_RANGE_BITS == TRP_GOSSIP_RANGES, "a range is some bits of a hash");

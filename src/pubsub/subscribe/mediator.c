@@ -19,8 +19,8 @@
 #define MEDIATOR_SWEEP_NS (250 * TRP_NS_PER_MS)
 #define MEDIATOR_SWEEP_LEN 4096u /* Topics in one sweep. A million topics take a minute. */
 #define MEDIATOR_STATS_NS TRP_NS_PER_S
-#define MEDIATOR_SLICE_LEN                                                                         \
-    8192 /* Topics, places and entries that one round of the dispatcher works on. */
+/* Topics, places and entries that one round of the dispatcher works on. */
+#define MEDIATOR_SLICE_LEN 8192
 
 struct trp_mediator {
     trp_pubsub_t *pubsub;

@@ -15,8 +15,8 @@
 #include "base/tsan.h"
 #include "pubsub/publish/publish.h"
 
-#define PORT_LOOK_MAX_NS                                                                           \
-    (16 * TRP_NS_PER_MS) /* Polling for space begins at 1 ms, and doubles up to this interval. */
+/* Polling for space begins at 1 ms, and doubles up to this interval. */
+#define PORT_LOOK_MAX_NS (16 * TRP_NS_PER_MS)
 
 static void port_unref(void *context)
 {

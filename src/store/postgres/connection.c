@@ -161,7 +161,7 @@ static bool pg_url_is_clear(const char *url)
     return *rest == '\0' || rest[1 + strcspn(rest + 1, *rest == '?' ? "@" : "@?")] != '@';
 }
 
-/* Whether each element of a list of ports or of addresses is one, or is empty. */
+/* Whether each element of a list of ports or addresses is valid or empty. */
 static bool pg_list_is_valid(const char *list, bool has_ports)
 {
     for (size_t size = 0;; list += size + 1) {
@@ -211,7 +211,7 @@ troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)
     if (!pg_url_is_clear(url)) {
         return TROUPE_EINVAL;
     }
-    char *message = NULL; /* It quotes the URL. */
+    char *message = NULL; /* The message is not shown, because it quotes the URL. */
     *pg = (trp_pg_t){.store = store,
                      .options = PQconninfoParse(url, &message),
                      .hosts_len = 1,

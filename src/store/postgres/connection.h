@@ -27,7 +27,7 @@ typedef struct trp_pg {
     PGconn *conn; /* NULL: not connected. */
     size_t host;  /* The index of the URL's current host, or of the next to try. */
     size_t hosts_len;
-    trp_pg_start_t **starts; /* By host: one that has outlasted its call, or NULL. */
+    trp_pg_start_t **starts; /* By host: a start that has outlasted its call, or NULL. */
     int stop_fd;             /* Readable after an interrupt. */
     uint64_t login_ns;       /* The silence that ends a login; 0: no login is under way. */
     uint64_t silence_ns;     /* The same for statements. It grows while the server is slow. */
@@ -35,7 +35,7 @@ typedef struct trp_pg {
     bool has_begun;     /* A pooled transaction is queued. */
     bool lacks_standby; /* An earlier session was found waiting for the synchronous standby. */
     char name[TRP_PG_NAME_SIZE];   /* The application_name of its transactions. */
-    troupe_err_t err;              /* The first one since the last sync. */
+    troupe_err_t err;              /* The first error since the last sync. */
     char state[TRP_PG_STATE_SIZE]; /* The SQLSTATE of the last error, or empty. */
 } trp_pg_t;
 

@@ -170,7 +170,7 @@ typedef struct postgres_store {
 typedef struct postgres_reader {
     const troupe_store_query_t *queries;
     size_t index; /* The query that the next result answers. */
-    size_t len;   /* So many queries have all their bodies. */
+    size_t len;   /* The number of queries that have all their bodies. */
     troupe_store_row_fn fn;
     void *context;
 } postgres_reader_t;
@@ -241,7 +241,7 @@ static troupe_err_t postgres_connect(postgres_store_t *self)
 /* Ends a call. After a failure, the next call chooses a host and checks the database again. */
 static troupe_err_t postgres_finish(postgres_store_t *self, troupe_err_t err)
 {
-    if (err != TROUPE_OK) { /* The database may have gone back. */
+    if (err != TROUPE_OK) { /* After a failure, the database may have been restored. */
         memset(self->floors, 0, sizeof(self->floors));
     }
     if (err != TROUPE_OK && err != TROUPE_EREFUSED) {
@@ -437,7 +437,8 @@ static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64
         self->tried = 0;
         *ret_id = self->id;
     }
-    /* A lock on a table passes as an outage does. EBUSY would say that the database is another node's. */
+    /* A locked table is reported as an outage, because it is temporary. EBUSY would mean that another node has the
+     * database. */
     return postgres_finish(self, err == TROUPE_EBUSY ? TROUPE_EUNREACHABLE : err);
 }
 

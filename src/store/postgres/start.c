@@ -13,7 +13,7 @@
 #include "base/tsan.h"
 
 struct trp_pg_start {
-    _Atomic uint32_t refs; /* The engine's and the thread's. */
+    _Atomic uint32_t refs; /* The engine and the thread each hold one. */
     PGconn *_Atomic conn;
     int fd;
     size_t len;          /* The length of each list, with its NULL. */

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Starts a connection on a thread of its own, because libpq looks the host's name up there, and nothing can end that.
+/* Starts a connection on a thread of its own, because libpq looks up the host's name in that call, and a lookup
+ * cannot be interrupted.
  *
  * Thread rule: the engine's thread. */
 

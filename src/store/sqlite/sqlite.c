@@ -23,7 +23,7 @@
 /* In pages. The WAL is checkpointed at half the database's size, within these bounds. */
 #define SQLITE_WAL_MIN 256u
 #define SQLITE_WAL_MAX 8192u
-#define SQLITE_FREE_IDLE_MAX 256u /* So many free pages stay in the file. */
+#define SQLITE_FREE_IDLE_MAX 256u /* This many free pages stay in the file. */
 #define SQLITE_FREE_BUSY_MAX 16384u
 #define SQLITE_VACUUM_STEPS_MAX 32u
 #define SQLITE_CANCEL_OPS 10000
@@ -617,7 +617,7 @@ static troupe_err_t sqlite_read_some(troupe_store_t *store, const troupe_store_q
 {
     sqlite_store_t *self = (sqlite_store_t *)store;
     troupe_err_t err = self->db == NULL ? sqlite_connect_to_read(self) : TROUPE_OK;
-    if (err == TROUPE_OK) { /* It takes the locks once. */
+    if (err == TROUPE_OK) { /* One transaction takes the locks only once. */
         err = sqlite_run(self, SQLITE_SQL_BEGIN_READ, 0, &sqlite_no_row);
     }
     trp_store_meter_t meter = {fn, context, 0};

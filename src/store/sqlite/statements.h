@@ -48,7 +48,7 @@ typedef enum sqlite_statement {
     SQLITE_SQL_LEN,
 } sqlite_statement_t;
 
-/* A run is so many appends that differ only in their bodies, and whose numbers follow each other. */
+/* A run is this many appends with consecutive numbers that differ only in their bodies. */
 #define SQLITE_RUN_LEN 16
 #define SQLITE_RUN_BODY 9 /* The parameter of the first body. The others follow it. */
 #define SQLITE_RUN_ROW(i) ", (?2, ?6, ?3 + " #i ", ?4, ?8, ?5, ?)"

@@ -17,8 +17,8 @@
 #include "node/monitor/prometheus.h"
 
 #define DURABLE_LOOK_MS 250u /* How often a session checks that its client is still there. */
-#define DURABLE_BATCH_LEN                                                                          \
-    16u /* The client must print a batch within the acknowledgement's timeout. */
+/* The client must print a batch within the acknowledgement's timeout. */
+#define DURABLE_BATCH_LEN 16u
 
 typedef struct durable_sub {
     trp_admin_session_t *session;

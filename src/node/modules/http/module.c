@@ -29,8 +29,8 @@
 #define HTTP_ACCEPTS_PER_S 500u
 #define HTTP_HANDSHAKES_PER_S 100u
 #define HTTP_TIMEOUT_MS 10000u
-#define HTTP_HUNG_MS                                                                               \
-    5000u /* A dispatcher that is in one callback for so long makes the node unready. */
+/* A dispatcher that is in one callback for so long makes the node unready. */
+#define HTTP_HUNG_MS 5000u
 #define HTTP_TOKEN_SIZE_MAX 512u
 #define HTTP_REASON_SIZE 512
 
