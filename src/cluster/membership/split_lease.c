@@ -360,6 +360,10 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
         trp_view_stop(core, TRP_STOP_YIELDED);
         return;
     }
+    /* A verdict also holds if its winners are gone, so it is applied before the record is replaced. */
+    if (record->cluster == core->cluster) {
+        lease_down_excluded(core, record);
+    }
     if (may_write && !lease_lists_a_member(core, record)) {
         lease_on_alien(core, record, exchange->next);
         return;
@@ -370,7 +374,6 @@ static void lease_follow(trp_cluster_core_t *core, const lease_record_t *record,
     }
     exchange->is_confirmed = true;
     lease->confirmed_until = exchange->asked_at + LEASE_FRESH_NS;
-    lease_down_excluded(core, record);
     if (may_write && !exchange->is_own_write && lease_must_write(core)) {
         lease_write(core, record, exchange->next);
     }

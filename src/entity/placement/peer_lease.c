@@ -82,7 +82,8 @@ void trp_peer_lease_on_down(trp_entities_t *entities, const trp_entity_peer_t *d
     if (entities->strategy != TRP_QUORUM_LEASE) {
         return;
     }
-    if (peer_lease_is_voter(downed) && trp_clock_boot() >= atomic_load(&entities->lease_until)) {
+    if ((entities->self.flags & TRP_STATUS_LEASED) != 0 && peer_lease_is_voter(downed) &&
+        trp_clock_boot() >= atomic_load(&entities->lease_until)) {
         entities->doubted_at = trp_clock_boot();
     }
     uint64_t left_len = peer_lease_is_voter(&entities->self);
@@ -117,9 +118,17 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)
     return entities->ping_at;
 }
 
+/* A node that may have lost a split gives no pong, or else newcomers would run its entities. */
+static bool peer_lease_may_have_lost(trp_entities_t *entities)
+{
+    const uint64_t confirmed_at = atomic_load(&entities->confirmed_at);
+    return confirmed_at < entities->doubted_at && trp_clock_boot() >= confirmed_at + TRP_LEASE_NS;
+}
+
 void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp)
 {
-    if (peer->state != 0 && entities->self.state < TROUPE_MEMBER_DOWN) {
+    if (peer->state != 0 && entities->self.state < TROUPE_MEMBER_DOWN &&
+        !peer_lease_may_have_lost(entities)) {
         peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
         trp_peers_send(entities, peer->uid,
                        &(trp_control_t){.kind = TRP_CONTROL_PONG, .id = stamp});
