@@ -37,6 +37,7 @@ typedef struct tap {
     uint64_t
         routed_ms[TRACKING_STREAMS]; /* When the node sent its last message that has arrived. */
     uint64_t link_drops;
+    uint64_t unlogged_drops;
 } tap_t;
 
 static tracked_t tracked[TRACKING_MAX];
@@ -125,15 +126,18 @@ static bool tracking_reason_holds(const life_t *life, uint32_t stream, const cha
            (record_was_hindered(life) || database_was_hindered(life, 0));
 }
 
-/* Unlike a subscriber, the log gets the dead letters of a node that stops. Its rate limit is lifted. */
+/* Unlike a subscriber, the log gets the dead letters of a node that stops. Its rate limit is lifted after each record.
+ * Until then, it still suppresses the drops of another dispatcher. */
 void tracking_on_log(const life_t *life, const troupe_log_record_t *line)
 {
     tap_t *tap = &taps[life->index];
     if (tap->node == NULL || strcmp(line->event, "dead_letter") != 0) {
         return;
     }
-    memset(&trp_runtime_core(trp_node_runtime(tap->node))->events->dead_letter_limit, 0,
-           sizeof(trp_log_limit_t));
+    trp_log_limit_t *limit =
+        &trp_runtime_core(trp_node_runtime(tap->node))->events->dead_letter_limit;
+    tap->unlogged_drops += atomic_exchange(&limit->suppressed, 0);
+    atomic_store(&limit->open_ns, 0);
     const char *reason = line->fields[0].value;
     const char *type = line->fields[2].value;
     if (strncmp(type, TRACKING_TYPE, strlen(TRACKING_TYPE)) != 0) {
@@ -198,7 +202,8 @@ static bool tracking_explain(const tracked_t *item, tap_t *tap)
         return true;
     }
     if (item->to == NULL) {
-        return tap->drops[item->stream]-- > 0;
+        return tap->drops[item->stream] > 0 ? tap->drops[item->stream]-- > 0
+                                            : item->at->has_ended && tap->unlogged_drops-- > 0;
     }
     const bool is_queued = record.plan->strategy == TROUPE_SPLIT_KEEP_ALL && !item->at->has_ended &&
                            !item->at->opinions[item->to->index].is_down;

@@ -5,7 +5,6 @@
 
 #include "actor/api/mailbox.h"
 #include "base/memory.h"
-#include "base/text.h"
 #include "entity/mail/router.h"
 #include "entity/state/guard.h"
 #include "entity/state/lease.h"
@@ -174,18 +173,6 @@ static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe
     }
 }
 
-static void instance_drop_state(trp_dispatcher_t *d, const trp_entity_t *entity,
-                                const troupe_store_row_t *state)
-{
-    char text[TROUPE_EVENT_TEXT_SIZE];
-    const troupe_text_t key = trp_entity_key(entity);
-    troupe_type_t type = {0};
-    (void)!trp_types_find(d->types, state->type.data, state->type.size, &type);
-    trp_balance_enter(d, TRP_USER, TRP_MADE);
-    trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, troupe_ref_none(), troupe_ref_none(), type.id,
-                        trp_text_escape(text, sizeof(text), key.data, key.size));
-}
-
 /* Starts a new entity that takes over the mail and the saved state. An entity that never started gets no successor,
  * so that failing starts cannot loop. */
 static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
@@ -217,9 +204,6 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
         trp_router_send_state(local, entity, &state);
     } else if (err != TROUPE_ESTOPPED) {
         trp_stored_report(entity, "successor", entity->seq, err);
-    } else if ((reason != TROUPE_OK || !trp_lane_is_running(shard->lane)) &&
-               trp_rows_take(&saved, &state)) {
-        instance_drop_state(local->d, entity, &state);
     }
 }
 
