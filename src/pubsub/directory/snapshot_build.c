@@ -186,6 +186,16 @@ static void snapshot_builder_add_members(trp_builder_t *builder, const trp_direc
     }
 }
 
+/* If all members are local, the last one to stop needs somebody who takes its unread jobs. */
+static void snapshot_builder_add_fallback(trp_builder_t *builder, const trp_directory_t *directory,
+                                          const trp_topic_t *topic, trp_target_group_t *group)
+{
+    snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_UNREACHABLE);
+    group->has_fallback = group->member_len > group->local_len;
+    group->member_len = group->local_len;
+    group->weight = group->local_weight;
+}
+
 /* Adds local members first, then reachable nodes. Unreachable nodes are added only if the group has no other member. */
 static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directory_t *directory,
                                        const trp_topic_t *topic, const trp_atom_t *name)
@@ -202,6 +212,8 @@ static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directo
     snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_REACHABLE);
     if (group->member_len == 0) {
         snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_UNREACHABLE);
+    } else if (group->member_len == group->local_len) {
+        snapshot_builder_add_fallback(builder, directory, topic, group);
     }
     trp_target_member_t *members = &builder->members[group->member_first];
     uint32_t free_weight = 0;

@@ -473,7 +473,13 @@ bool trp_group_unread_fn(void *context, trp_dispatcher_t *d, uint64_t id, trp_me
         (void)trp_fanout_job(shard, topic, pick.member, &what, &words);
     } else if (!group_is_pending(shard, topic, group) ||
                !trp_confirm_reply_hold(shard, topic, &what, &words)) {
-        return false;
+        const trp_target_group_t *target = trp_snapshot_group(topic->targets, group);
+        if (target == NULL || !target->has_fallback) {
+            return false;
+        }
+        group_pass(shard, topic,
+                   &topic->targets->members[target->member_first + target->member_len], &what,
+                   &words);
     }
     trp_balance_take(d, TRP_USER); /* Its copy counts as a new message. */
     trp_message_free(&d->pool, message);
