@@ -19,7 +19,7 @@ NOTICE = "<!-- Generated from include/troupe by scripts/lib/reference.py --write
 
 SUBJECTS = {
     "Nodes": "node node_options config settings main cluster lookup",
-    "Actors": "actor ref type object ask abort timer offload router",
+    "Actors": "actor ref type object packed ask abort timer offload router",
     "Topics": "pubsub publish history",
     "Threads": "inbox topics",
     "Entities": "entity durable lease store",

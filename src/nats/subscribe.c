@@ -375,7 +375,7 @@ bool trp_nats_body_of(const trp_nats_client_t *client, const troupe_message_t *m
     if (type == NULL || type->layout == NULL) {
         return false;
     }
-    /* A C++ program that was built with release 0.3 keeps the message packed. */
+    /* A node that uses the message only from C++ keeps it packed. */
     const bool is_packed = type->encode == NULL && type->fixed_size != type->layout->size;
     void *copy = NULL;
     troupe_err_t err = is_packed

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actors of the README, the tutorial and docs/guide/cpp.md in the test kit. test_header.sh extracts them. */
+/* The actors of the README, the tutorial and the C++ guides in the test kit. test_header.sh extracts them. */
 
 #include <numeric>
 #include <troupe/troupe.hpp>
@@ -303,6 +303,84 @@ void an_entity_with_options_stores_only_good_states(troupe::node &here, troupe::
     troupe_kinds(there.raw(), check, nullptr);
 }
 
+/* Passes packed bytes to the C functions, as programs for release 0.3 do. */
+struct Packer {
+    using protocol = troupe::takes<stock::item(stock::item)>;
+    using events = troupe::takes<stock::item>;
+    using snapshot = stock::item;
+    stock::item last;
+    void restore(stock::item saved) { last = std::move(saved); }
+    void apply(const stock::item &added) { last = added; }
+    stock::item on(context &self, const stock::item &item) const
+    {
+        const string body = troupe::pack(item);
+        troupe_type_t type{};
+        troupe::check(troupe_type_find(self.raw_node(), "stock.item", &type));
+        troupe::check(troupe_entity_append(self.raw(), type, body.data(), body.size()));
+        troupe::check(troupe_entity_save(self.raw(), type, body.data(), body.size()));
+        troupe::check(
+            troupe_entity_publish(self.raw(), "packed", nullptr, type, body.data(), body.size()));
+        troupe::check(troupe_timer_once(self.raw(), 1, 86400000, type, body.data(), body.size()));
+        return last;
+    }
+};
+
+void c_functions_take_and_give_packed_messages(troupe::node &here, troupe::node &there)
+{
+    const stock::item tea{"tea", 2};
+    const string body = troupe::pack(tea);
+    auto inbox = here.open_inbox();
+    const auto self = inbox.accept<stock::item>();
+    there.offer<Packer>("packer");
+    EXPECT(here.ask(here.open_kind<Packer::protocol>("packer")["a"], tea, 30s).count == 2);
+    troupe_type_t type{};
+    troupe::check(troupe_type_find(here.raw(), "stock.item", &type));
+    troupe::check(troupe_producer_send(here.open_producer("packed").raw(), type, body.data(),
+                                       body.size(), 30000));
+    troupe::check(troupe_inbox_tell(inbox.raw(), self.raw(), type, body.data(), body.size(), 1000));
+    here.tell(self, tea);
+    there.tell(self, tea);
+    for (int i = 0; i < 3; i++) {
+        const auto letter = inbox.receive(1s);
+        EXPECT(letter.as<stock::item>().count == 2);
+        const troupe_message_t *raw = troupe_letter_message(letter.raw());
+        EXPECT(raw->type.id == type.id &&
+               string(static_cast<const char *>(raw->body), raw->size) == body);
+    }
+}
+
+/* The links, the entities and a mailbox have all seen the packed form before. */
+void c_can_register_the_struct_later(troupe::node &here, troupe::node &there)
+{
+    const stock::item tea{"tea", 2};
+    auto inbox = here.open_inbox();
+    auto far = there.open_inbox();
+    const auto self = inbox.accept<stock::item>();
+    here.offer<Cart>("basket");
+    const auto basket = there.open_kind<Cart::protocol>("basket")["a"];
+    EXPECT(there.ask(basket, tea, 30s).all.size() == 1);
+    here.tell(far.accept<stock::item>(), tea);
+    here.tell(self, tea);
+    troupe_type_t type{};
+    troupe::check(stock_item_type(here.raw(), &type));
+    EXPECT(troupe::type_of<stock::item>(here.raw()).id == type.id);
+    EXPECT(inbox.receive(1s).as<stock::item>().count == 2);
+    for (troupe::node *from : {&here, &there}) {
+        from->tell(self, tea);
+        const auto letter = inbox.receive(1s);
+        EXPECT(letter.is<stock::item>() && letter.as<stock::item>().name == "tea");
+        const troupe_message_t *raw = troupe_letter_message(letter.raw());
+        EXPECT(raw->type.id == type.id && static_cast<const stock_item_t *>(raw->body)->count == 2);
+    }
+    far.subscribe("late", {.cluster = true});
+    here.tell(far.accept<stock::item>(), tea);
+    here.publish("late", tea);
+    for (int i = 0; i < 3; i++) {
+        EXPECT(far.receive(1s).as<stock::item>().count == 2);
+    }
+    EXPECT(there.ask(basket, tea, 30s).all.size() == 2);
+}
+
 } // namespace
 
 /* The second simulation has nodes with the same uids, but with other type numbers. */
@@ -327,6 +405,10 @@ int main()
             a_handler_keeps_its_request(sim, here, there, notes);
             answers_to_tells_end_and_are_no_drops(sim, here, there, notes);
             a_struct_is_not_mistaken_for_another(sim, here, there);
+            c_functions_take_and_give_packed_messages(here, there);
+            if (first_to_add == 1) { /* So the remaining cases run with both forms. */
+                c_can_register_the_struct_later(here, there);
+            }
             the_outbox_feeds_consumers(sim, here, there, notes);
             an_entity_with_options_stores_only_good_states(here, there);
             jobs_and_carts_survive_a_crash(sim, here, there);

@@ -19,7 +19,8 @@ library=("-L$build" -ltroupe "-Wl,-rpath,$build" "${dependencies[@]}")
 cd "$WORK" || exit 1
 
 extract() {
-    sed -n "/<!-- $1: begin/,/<!-- $1: end/{/^<!--/d;/^\`\`\`/d;p}" "$source/README.md" "$source"/docs/{guide/cpp,tutorial}.md
+    sed -n "/<!-- $1: begin/,/<!-- $1: end/{/^<!--/d;/^\`\`\`/d;p}" "$source/README.md" \
+        "$source"/docs/{guide/cpp,guide/cpp-applications,tutorial}.md
 }
 
 prepare() {

@@ -225,8 +225,9 @@ protected:
             }
             if constexpr (!std::is_void_v<R>) {
                 type_cache &types = static_cast<pending_reply<R> *>(user)->core->types;
-                check(reads_as<R>(reply->message, types.get<R>()) ? TROUPE_OK : TROUPE_ETYPE);
-                return decode<R>(reply->message);
+                check(reads_as<R>(reply->message, types.get<R>(), types.node()) ? TROUPE_OK
+                                                                                : TROUPE_ETYPE);
+                return decode<R>(reply->message, types.node());
             }
         });
     }

@@ -66,7 +66,7 @@ public:
                       "troupe: only a contract's message has a form in JSON");
         const troupe_hub_topic_options_t options = {
             sizeof(options), access.action, access.is_public, {}};
-        ((void)type_of<Messages>(node_), ...);
+        ((void)detail::type_cache(node_).get<Messages>(), ...);
         check(troupe_hub_expose_topic(raw_, pattern.c_str(), &options));
     }
 

@@ -26,15 +26,16 @@ public:
     explicit operator bool() const { return raw() != nullptr; }
     template <class M> bool is() const
     {
-        return raw_ && detail::holds<M>(message(), detail::type_cache(node_.get()).get<M>());
+        return raw_ &&
+               detail::holds<M>(message(), detail::type_cache(node_.get()).get<M>(), node_.get());
     }
     /* Also reads a contract's message from JSON. ETYPE: it is another message. ETIMEOUT: there is none. */
     template <class M> M as() const
     {
         if constexpr (!std::is_void_v<M>) {
-            check(detail::reads_as<M>(message(), type_of<M>(node_.get())) ? TROUPE_OK
-                                                                          : TROUPE_ETYPE);
-            return detail::decode<M>(message());
+            const troupe_type_t type = detail::type_cache(node_.get()).get<M>();
+            check(detail::reads_as<M>(message(), type, node_.get()) ? TROUPE_OK : TROUPE_ETYPE);
+            return detail::decode<M>(message(), node_.get());
         }
     }
     ref<> sender() const { return ref<>(message().sender); }

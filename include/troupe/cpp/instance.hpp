@@ -91,7 +91,7 @@ template <class A> struct instance {
                 return false;
             }
             result<M> message;
-            message.set([&] { return decode<M>(raw); });
+            message.set([&] { return decode<M>(raw, self.raw_node()); });
             if (message) {
                 invoke<M, R>(raw, std::move(*message.value));
             } else {
@@ -114,7 +114,8 @@ template <class A> struct instance {
         [[maybe_unused]] const troupe_type_t *type = numbers.of;
         [[maybe_unused]] troupe_type_t given = message.type;
         if constexpr ((generated<typename entry<Es>::message> || ...)) {
-            given = is_predefined(given) ? core().json_type(given) : given;
+            given = is_predefined(given) ? core().json_type(given)
+                                         : first_number(self.raw_node(), given);
         }
         return ((given.id == (type++)->id && handle<Es>(message)) || ...) ||
                ((predefined<typename entry<Es>::message> && is_predefined(given) &&
@@ -222,7 +223,7 @@ template <class A> struct instance {
 
     template <class M> bool is(const troupe_message_t &message)
     {
-        return holds<M>(message, core().types.template get<M>());
+        return holds<M>(message, core().types.template get<M>(), self.raw_node());
     }
 
     static troupe_err_t restore(troupe_actor_t *raw, void *state,
@@ -230,14 +231,15 @@ template <class A> struct instance {
     {
         return guard(troupe_actor_node(raw), [&] {
             check(at(state).template is<typename A::snapshot>(*saved) ? TROUPE_OK : TROUPE_ETYPE);
-            at(state).actor.restore(decode<typename A::snapshot>(*saved));
+            at(state).actor.restore(decode<typename A::snapshot>(*saved, troupe_actor_node(raw)));
         });
     }
 
     template <class... Es> void apply_one(const troupe_message_t &event, takes<Es...>)
     {
         (expect_portable<Es>(), ...);
-        const bool is_known = ((is<Es>(event) && (actor.apply(decode<Es>(event)), true)) || ...);
+        const bool is_known =
+            ((is<Es>(event) && (actor.apply(decode<Es>(event, self.raw_node())), true)) || ...);
         check(is_known ? TROUPE_OK : TROUPE_ETYPE);
     }
 

@@ -30,18 +30,27 @@ struct bytes_body {
     static void check(troupe_err_t err) { troupe::check(err); }
 };
 
-template <class M, class Holder> struct object_body {
+struct local_body {
     troupe_type_t type;
-    Holder body;
+    std::unique_ptr<const troupe_local_t, local_release> body;
     const void *data() const { return body.get(); }
     static size_t size() { return TROUPE_SIZE_OBJECT; }
+    static void check(troupe_err_t err) { troupe::check(err); }
+};
+
+/* A contract's message, in the form that it has on the node. */
+template <class M> struct contract_body {
+    troupe_type_t type;
+    std::string body;
+    std::unique_ptr<c_view<M>> view;
+    const void *data() const { return view ? static_cast<const void *>(view->get()) : body.data(); }
+    size_t size() const { return view ? TROUPE_SIZE_OBJECT : body.size(); }
     void check(troupe_err_t err) const
     {
-        if constexpr (generated<M>) {
-            troupe_problem_t problem;
-            if (err != TROUPE_OK && troupe_layout_check(layout_of<M>, data(), &problem) == err) {
-                fail(err, problem.text);
-            }
+        troupe_problem_t problem;
+        if (err != TROUPE_OK && view &&
+            troupe_layout_check(layout_of<M>, data(), &problem) == err) {
+            fail(err, problem.text);
         }
         troupe::check(err);
     }
@@ -97,21 +106,25 @@ public:
 
     template <class M> auto encode(const M &message)
     {
-        using shared = std::unique_ptr<const troupe_local_t, local_release>;
+        using shared = decltype(local_body::body);
         const troupe_type_t type = get<stored<M>>();
         if constexpr (generated<M>) {
-            return object_body<M, c_view<M>>{type, c_view<M>(message)};
+            if (const troupe_type_t object = troupe_type_forms(node_, type).object;
+                object.id != 0) {
+                return contract_body<M>{object, {}, std::make_unique<c_view<M>>(message)};
+            }
+            return contract_body<M>{type, pack(message), {}};
         } else if constexpr (local<M>) {
             static_assert(std::is_copy_constructible_v<M>,
                           "troupe: this message cannot be copied, so move it to one receiver");
-            object_body<M, shared> made{type, {}};
+            local_body made{type, {}};
             if constexpr (std::is_copy_constructible_v<M>) { /* Keeps the error short. */
                 made.body.reset(new local_box<M>(node_, message));
             }
             return made;
         } else if constexpr (local<stored<M>>) {
-            return object_body<M, shared>{
-                type, shared(new local_box<stored<M>>(node_, std::move(message.value)))};
+            return local_body{type,
+                              shared(new local_box<stored<M>>(node_, std::move(message.value)))};
         } else if constexpr (std::is_same_v<M, moved<stored<M>>>) {
             return encode(message.value);
         } else if constexpr (std::is_same_v<M, bytes>) {
@@ -130,11 +143,16 @@ private:
     alignas(8) uint64_t slots_[slots_len] = {};
 };
 
-/* Whether a message is an M, whose number is `type`. Text and bytes stand in for each other. */
-template <class M> bool holds(const troupe_message_t &message, troupe_type_t type)
+/* Whether a message is an M, whose number is `type`. Text and bytes stand in for each other. Here and below, a
+ * contract's message needs the node, unless it is packed. */
+template <class M>
+bool holds(const troupe_message_t &message, troupe_type_t type,
+           [[maybe_unused]] troupe_node_t *node = nullptr)
 {
     if constexpr (local<M>) {
         return message.type.id == type.id && local_box<M>::is(message.body);
+    } else if constexpr (generated<M>) {
+        return first_number(node, message.type).id == type.id;
     }
     return predefined<M> ? is_predefined(message.type) : message.type.id == type.id;
 }
@@ -145,18 +163,25 @@ inline std::string_view bytes_of(const troupe_message_t &message)
 }
 
 /* Where only an M is expected, a JSON object stands in for a contract's message. */
-template <class M> bool reads_as(const troupe_message_t &message, troupe_type_t type)
+template <class M>
+bool reads_as(const troupe_message_t &message, troupe_type_t type, troupe_node_t *node)
 {
     const size_t first = generated<M> && is_predefined(message.type)
                              ? bytes_of(message).find_first_not_of(" \t\r\n")
                              : std::string_view::npos;
-    return first < message.size ? bytes_of(message)[first] == '{' : holds<M>(message, type);
+    return first < message.size ? bytes_of(message)[first] == '{' : holds<M>(message, type, node);
 }
 
-template <class M> M decode(const troupe_message_t &message)
+template <class M>
+M decode(const troupe_message_t &message, [[maybe_unused]] troupe_node_t *node = nullptr)
 {
     if constexpr (generated<M>) {
-        return is_predefined(message.type) ? from_json<M>(bytes_of(message)) : own<M>(message.body);
+        if (node != nullptr && is_predefined(message.type)) {
+            return from_json<M>(bytes_of(message));
+        }
+        const troupe_type_t object = troupe_type_forms(node, message.type).object;
+        return object.id != 0 && object.id == message.type.id ? own<M>(message.body)
+                                                              : unpack<M>(bytes_of(message));
     } else if constexpr (local<M>) {
         return local_box<M>::take(message.body);
     } else if constexpr (predefined<M>) {

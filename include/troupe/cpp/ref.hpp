@@ -73,10 +73,18 @@ template <class A> using protocol_t = typename protocol_of<A>::type;
 /* Whether M can go to other nodes, to entities and into the store. Since 0.4. */
 template <class M> constexpr bool is_portable = detail::sendable<detail::stored<M>>;
 
-/* Registers M, and gives its number for a C function. Since 0.4. */
+/* Registers M, and gives its number for a C function. For a contract's message, that is the number of its C struct.
+ * Since 0.4. */
 template <class M> troupe_type_t type_of(troupe_node_t *node)
 {
-    return detail::type_cache(node).get<M>();
+    if constexpr (detail::generated<M>) {
+        const troupe_type_options_t options = detail::struct_options<M>();
+        troupe_type_t type{};
+        check(troupe_type_register(node, &options, &type));
+        return type;
+    } else {
+        return detail::type_cache(node).get<M>();
+    }
 }
 
 /* An actor on any node. It may be part of a message, and converts to a reference that takes fewer messages. */

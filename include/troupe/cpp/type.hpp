@@ -94,7 +94,6 @@ template <class M> struct namesake {
     operator B() const;
 };
 
-/* A contract's message has the options that TROUPE_MESSAGE_DEFINE gives it. */
 template <class M> troupe_type_options_t type_options()
 {
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
@@ -103,20 +102,34 @@ template <class M> troupe_type_options_t type_options()
         options.layout = layout_of<M>;
         options.version = options.layout->hash;
         options.size_max = options.layout->size_max;
-        options.encode = [](const void *object, void *out, size_t capacity, size_t *ret_size) {
-            return troupe_layout_pack(layout_of<M>, object, out, capacity, ret_size, nullptr);
-        };
-        options.decode = [](const void *data, size_t size, void **ret_object) {
-            return troupe_layout_unpack_copy(layout_of<M>, data, size, TROUPE_MESSAGE_MEMORY_MAX,
-                                             ret_object, nullptr);
-        };
-        options.free_object = troupe_layout_free;
-        options.weigh = troupe_layout_weigh;
     } else {
         options.fixed_size = fixed_size<M>;
         options.version = version_of<M>();
     }
     return options;
+}
+
+/* The options that TROUPE_MESSAGE_DEFINE gives a contract's message. */
+template <generated M> troupe_type_options_t struct_options()
+{
+    troupe_type_options_t options = type_options<M>();
+    options.encode = [](const void *object, void *out, size_t capacity, size_t *ret_size) {
+        return troupe_layout_pack(layout_of<M>, object, out, capacity, ret_size, nullptr);
+    };
+    options.decode = [](const void *data, size_t size, void **ret_object) {
+        return troupe_layout_unpack_copy(layout_of<M>, data, size, TROUPE_MESSAGE_MEMORY_MAX,
+                                         ret_object, nullptr);
+    };
+    options.free_object = troupe_layout_free;
+    options.weigh = troupe_layout_weigh;
+    return options;
+}
+
+/* A contract's message can get a second number; see <troupe/packed.h>. This header identifies it by the first. */
+inline troupe_type_t first_number(troupe_node_t *node, troupe_type_t type)
+{
+    const troupe_type_t packed = troupe_type_forms(node, type).bytes;
+    return packed.id != 0 ? packed : type;
 }
 
 /* Registering takes a lock, so the number that M had last is tried first. */
@@ -132,8 +145,15 @@ template <class M> [[gnu::noinline]] troupe_type_t register_type(troupe_node_t *
                  : troupe_type_matches(node, type, &options)) {
         return type;
     }
-    if (auto err = local<M> ? troupe_local_type(node, &type)
-                            : troupe_type_register(node, &options, &type)) {
+    if constexpr (generated<M>) {
+        if (const auto as_struct = struct_options<M>();
+            troupe_type_matches(node, type, &as_struct)) {
+            return first_number(node, type);
+        }
+    }
+    if (auto err = local<M>       ? troupe_local_type(node, &type)
+                   : generated<M> ? troupe_type_register_packed(node, options.layout, &type)
+                                  : troupe_type_register(node, &options, &type)) {
         fail(err,
              (std::string("message type ") + options.name + ": " + troupe_err_text(err)).c_str());
     }
@@ -146,7 +166,7 @@ template <class M> [[gnu::noinline]] troupe_type_t register_type(troupe_node_t *
                     "%s inherits the name %s, so it arrives as its base", local_type_of<M>.name,
                     options.name);
     }
-    return type;
+    return first_number(node, type);
 }
 
 inline constexpr troupe_type_t text_type = __extension__ TROUPE_TYPE_TEXT;

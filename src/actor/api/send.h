@@ -61,6 +61,10 @@ static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *mess
     }
 }
 
+/* The id that a type's name had first. It differs from `id` once a struct has replaced a packed message; see
+ * <troupe/packed.h>. Any thread. */
+uint16_t trp_types_first_id(trp_types_t *types, uint16_t id);
+
 /* ---- objects that are sent with TROUPE_SIZE_OBJECT: any thread ------------------------------- */
 
 /* A body with a copy of the object, and with the encoded headers. ETYPE, EINVAL, ETOOBIG, EOVERLOAD, and the errors of

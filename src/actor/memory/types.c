@@ -4,12 +4,37 @@
 #include <string.h>
 
 #include <troupe/events.h>
+#include <troupe/packed.h>
 
 #include "actor/api/send.h"
 #include "actor/api/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
+
+/* Only a type with its first id is in the table of names. */
+typedef struct type_record {
+    trp_type_t type;
+    uint16_t first_id;
+    _Atomic uint16_t current_id;
+    bool
+        is_replaceable; /* Under the mutex. All who have registered these bytes can read the struct too. */
+} type_record_t;
+
+static type_record_t *type_record(trp_types_t *types, uint16_t id)
+{
+    return TRP_CONTAINER_OF(types->types[id], type_record_t, type);
+}
+
+uint16_t trp_types_first_id(trp_types_t *types, uint16_t id)
+{
+    return trp_types_at(types, id) != NULL ? type_record(types, id)->first_id : id;
+}
+
+static uint16_t types_current_id(trp_types_t *types, uint16_t id)
+{
+    return trp_types_at(types, id) != NULL ? atomic_load(&type_record(types, id)->current_id) : id;
+}
 
 static troupe_err_t builtin_add(trp_types_t *types, const char *name, size_t fixed_size,
                                 uint16_t want)
@@ -52,7 +77,7 @@ void trp_types_fini(trp_types_t *types)
 {
     uint32_t len = atomic_load_explicit(&types->len, memory_order_relaxed);
     for (uint32_t i = 1; i < len; i++) {
-        if (!types->types[i]->is_local) {
+        if (!types->types[i]->is_local && type_record(types, (uint16_t)i)->first_id == i) {
             trp_table_remove(&types->by_name, &types->types[i]->entry);
         }
         type_free(types->types[i]);
@@ -129,12 +154,26 @@ const troupe_layout_t *troupe_type_layout(troupe_node_t *node, troupe_type_t typ
     return found != NULL ? found->layout : NULL;
 }
 
+troupe_type_forms_t troupe_type_forms(troupe_node_t *node, troupe_type_t type)
+{
+    troupe_type_forms_t forms = {{0}, {0}};
+    if (type_of_node(node, type) != NULL) {
+        trp_types_t *types = &trp_node_runtime(node)->types;
+        const uint16_t first = trp_types_first_id(types, type.id);
+        const uint16_t current = types_current_id(types, type.id);
+        forms.bytes.id = types->types[first]->encode == NULL ? first : 0;
+        forms.object.id = types->types[current]->encode != NULL ? current : 0;
+    }
+    return forms;
+}
+
 static trp_type_t *type_new(const troupe_type_options_t *options, size_t size_max)
 {
-    trp_type_t *type = trp_calloc(1, sizeof(*type));
-    if (type == NULL) {
+    type_record_t *record = trp_calloc(1, sizeof(*record));
+    if (record == NULL) {
         return NULL;
     }
+    trp_type_t *type = &record->type;
     type->name = trp_strdup(options->name);
     if (type->name == NULL) {
         trp_free(type);
@@ -151,21 +190,24 @@ static trp_type_t *type_new(const troupe_type_options_t *options, size_t size_ma
     return type;
 }
 
-/* With the mutex held. */
-static troupe_err_t types_add(trp_types_t *types, trp_type_t *type)
+/* With the mutex held. `replaced` is NULL, or has the name so far. */
+static troupe_err_t types_add(trp_types_t *types, trp_type_t *type, type_record_t *replaced)
 {
     uint32_t id = atomic_load_explicit(&types->len, memory_order_relaxed);
     if (id >= TROUPE_TYPES_MAX) {
         return TROUPE_EFULL;
     }
-    troupe_err_t err = type->is_local ? TROUPE_OK
-                                      : trp_table_add(&types->by_name, &type->entry, type->name,
-                                                      strlen(type->name));
+    troupe_err_t err =
+        type->is_local || replaced != NULL
+            ? TROUPE_OK
+            : trp_table_add(&types->by_name, &type->entry, type->name, strlen(type->name));
     if (err != TROUPE_OK) {
         return err;
     }
     type->id = (uint16_t)id;
     types->types[id] = type;
+    type_record(types, type->id)->first_id = replaced != NULL ? replaced->first_id : type->id;
+    atomic_init(&type_record(types, type->id)->current_id, type->id);
     if (type->encode == NULL) {
         types->rules[id].size_min = (uint32_t)type->fixed_size;
         types->rules[id].len = (uint32_t)(type->size_max - type->fixed_size) + 1;
@@ -174,11 +216,32 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type)
     }
     /* Release: pairs with the acquire in trp_types_at. */
     atomic_store_explicit(&types->len, id + 1, memory_order_release);
+    if (replaced != NULL) {
+        atomic_store(&replaced->current_id, type->id);
+    }
     return TROUPE_OK;
 }
 
-troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
-                                troupe_type_t *ret_type)
+/* With the mutex held. NULL: no type has the name. */
+static type_record_t *types_named(trp_types_t *types, const char *name, size_t size)
+{
+    trp_table_entry_t *found = trp_table_find(&types->by_name, name, size);
+    if (found == NULL) {
+        return NULL;
+    }
+    const uint16_t first_id = TRP_CONTAINER_OF(found, trp_type_t, entry)->id;
+    return type_record(types, types_current_id(types, first_id));
+}
+
+static bool type_is_struct_of(const trp_type_t *type, const trp_type_t *packed)
+{
+    return type->encode != NULL && type->version == packed->version &&
+           type->size_max == packed->size_max && layout_equals(type->layout, packed->layout);
+}
+
+/* `takes_struct`: the options describe a packed message, and the caller can use its struct too. */
+static troupe_err_t types_register(trp_types_t *types, const troupe_type_options_t *options,
+                                   bool takes_struct, troupe_type_t *ret_type)
 {
     options = TRP_SIZED_READ(options);
     troupe_err_t err = options_check(options);
@@ -190,22 +253,44 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
         return TROUPE_ENOMEM;
     }
     pthread_mutex_lock(&types->mutex);
-    trp_table_entry_t *found =
-        trp_table_find(&types->by_name, options->name, strlen(options->name));
-    if (found == NULL) {
-        err = types_add(types, type);
-        found = &type->entry;
-    } else if (!type_equals(TRP_CONTAINER_OF(found, trp_type_t, entry), options)) {
+    type_record_t *found = types_named(types, options->name, strlen(options->name));
+    if (found == NULL || (found->is_replaceable && type_is_struct_of(type, &found->type))) {
+        err = types_add(types, type, found);
+        found = TRP_CONTAINER_OF(type, type_record_t, type);
+        found->is_replaceable = takes_struct;
+    } else if (type_equals(&found->type, options)) {
+        found->is_replaceable = found->is_replaceable && takes_struct;
+    } else if (!takes_struct || !type_is_struct_of(&found->type, type)) {
         err = TROUPE_EEXIST;
     }
     pthread_mutex_unlock(&types->mutex);
     if (err == TROUPE_OK) {
-        ret_type->id = TRP_CONTAINER_OF(found, trp_type_t, entry)->id;
+        ret_type->id = found->type.id;
     }
-    if (err != TROUPE_OK || found != &type->entry) {
+    if (err != TROUPE_OK || &found->type != type) {
         type_free(type);
     }
     return err;
+}
+
+troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
+                                troupe_type_t *ret_type)
+{
+    return types_register(types, options, false, ret_type);
+}
+
+troupe_err_t troupe_type_register_packed(troupe_node_t *node, const troupe_layout_t *layout,
+                                         troupe_type_t *ret_type)
+{
+    if (!trp_node_is_usable(node) || layout == NULL || ret_type == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const troupe_type_options_t options = {.size = sizeof(options),
+                                           .name = layout->name,
+                                           .version = layout->hash,
+                                           .size_max = layout->size_max,
+                                           .layout = layout};
+    return types_register(&trp_node_runtime(node)->types, &options, true, ret_type);
 }
 
 troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,
@@ -218,7 +303,7 @@ troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size
     }
     type->is_local = true;
     pthread_mutex_lock(&types->mutex);
-    troupe_err_t err = types_add(types, type);
+    troupe_err_t err = types_add(types, type, NULL);
     pthread_mutex_unlock(&types->mutex);
     if (err != TROUPE_OK) {
         type_free(type);
@@ -232,12 +317,12 @@ troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,
                             troupe_type_t *ret_type)
 {
     pthread_mutex_lock(&types->mutex);
-    trp_table_entry_t *found = trp_table_find(&types->by_name, name, size);
+    const type_record_t *found = types_named(types, name, size);
     pthread_mutex_unlock(&types->mutex);
     if (found == NULL) {
         return TROUPE_ENOENT;
     }
-    ret_type->id = TRP_CONTAINER_OF(found, trp_type_t, entry)->id;
+    ret_type->id = found->type.id;
     return TROUPE_OK;
 }
 

@@ -95,11 +95,11 @@ bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope)
 void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t tag = envelope->trailer.type | 1u;
-    const uint64_t *id = trp_map_find(&local->ids, tag);
-    if (TRP_UNLIKELY(id == NULL)) {
+    /* A new type can also take over the tag of a packed one. */
+    if (TRP_UNLIKELY(local->tags.size / sizeof(uint64_t) < atomic_load(&local->d->types->len))) {
         envelope_learn_types(local);
-        id = trp_map_find(&local->ids, tag);
     }
+    const uint64_t *id = trp_map_find(&local->ids, tag);
     envelope->trailer.type = id != NULL ? *id : 0;
 }
 

@@ -7,7 +7,9 @@
 #include <troupe/hub_expose.h>
 
 #include <troupe/object.h>
+#include <troupe/packed.h>
 #include <troupe/publish.h>
+#include <troupe/typed.h>
 
 #include "base/cancel.h"
 #include "base/memory.h"
@@ -57,22 +59,30 @@ static troupe_err_t topic_deliver(troupe_actor_t *self, troupe_hub_t *hub,
 static troupe_err_t topic_relay(troupe_actor_t *self, const exposed_topic_t *exposed,
                                 const char *topic, const troupe_message_t *message)
 {
-    const troupe_layout_t *layout = troupe_type_layout(exposed->hub->runtime->node, message->type);
+    troupe_node_t *node = exposed->hub->runtime->node;
+    const troupe_layout_t *layout = troupe_type_layout(node, message->type);
+    void *copy = NULL;
+    if (layout == NULL && message->type.id != TROUPE_TYPE_TEXT.id &&
+        message->type.id != TROUPE_TYPE_BYTES.id && message->type.id != TROUPE_TYPE_BLOB.id) {
+        return TROUPE_ETYPE;
+    }
+    troupe_err_t err =
+        layout != NULL && troupe_type_forms(node, message->type).bytes.id == message->type.id
+            ? troupe_layout_unpack_copy(layout, message->body, message->size,
+                                        TROUPE_MESSAGE_MEMORY_MAX, &copy, NULL)
+            : TROUPE_OK;
     troupe_hub_broadcast_t broadcast = {
         .action = exposed->action[0] != '\0' ? exposed->action : topic,
-        .data = layout != NULL && message->size == 0
-                    ? troupe_hub_message(layout, message->body)
-                    : troupe_hub_json((troupe_text_t){message->body, message->size}),
+        .data = layout != NULL ? troupe_hub_message(layout, copy != NULL ? copy : message->body)
+                               : troupe_hub_json((troupe_text_t){message->body, message->size}),
     };
     if (!exposed->is_public) {
         broadcast.to =
             (troupe_hub_target_t){.kind = TROUPE_HUB_GROUP, .id = troupe_text_from(topic)};
     }
-    const bool has_json = layout != NULL ? message->size == 0
-                                         : message->type.id == TROUPE_TYPE_TEXT.id ||
-                                               message->type.id == TROUPE_TYPE_BYTES.id ||
-                                               message->type.id == TROUPE_TYPE_BLOB.id;
-    return has_json ? topic_deliver(self, exposed->hub, &broadcast) : TROUPE_ETYPE;
+    err = err == TROUPE_OK ? topic_deliver(self, exposed->hub, &broadcast) : err;
+    troupe_layout_free(copy);
+    return err;
 }
 
 static troupe_err_t topic_receive(troupe_actor_t *self, void *state,

@@ -126,7 +126,39 @@ static void a_local_object_is_released_on_every_path(void)
     CHECK(references == 0);
 }
 
+static void a_struct_replaces_only_bytes_whose_users_can_read_it(void)
+{
+    static const troupe_layout_t layouts[] = {{.name = "new"}, {.name = "old"}};
+    troupe_type_options_t options = {
+        sizeof(options),   "new",       .encode = encode, .decode = decode, .free_object = free,
+        .layout = layouts, .version = 1};
+    troupe_type_t packed;
+    troupe_type_t object;
+    troupe_type_t again;
+    begin();
+    CHECK_ERR(troupe_type_register_packed(node, NULL, &packed), TROUPE_EINVAL);
+    CHECK_OK(troupe_type_register_packed(node, layouts, &packed));
+    CHECK_ERR(troupe_type_register(node, &options, &object), TROUPE_EEXIST);
+    CHECK(troupe_type_forms(node, packed).object.id == 0);
+    options.version = 0;
+    CHECK_OK(troupe_type_register(node, &options, &object));
+    CHECK_OK(troupe_type_register_packed(node, layouts, &again));
+    CHECK(object.id != packed.id && again.id == object.id);
+    CHECK(troupe_type_forms(node, packed).object.id == object.id);
+    CHECK(troupe_type_forms(node, object).bytes.id == packed.id);
+
+    /* The C++ header of release 0.3 registers these options. */
+    const troupe_type_options_t bytes = {sizeof(bytes), "old", .layout = &layouts[1]};
+    CHECK_OK(troupe_type_register_packed(node, bytes.layout, &packed));
+    CHECK_OK(troupe_type_register(node, &bytes, &again));
+    options.name = bytes.name;
+    options.layout = bytes.layout;
+    CHECK_ERR(troupe_type_register(node, &options, &object), TROUPE_EEXIST);
+    end();
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_struct_replaces_only_bytes_whose_users_can_read_it),
     CHECK_CASE(an_object_is_copied_with_its_headers),
     CHECK_CASE(a_local_object_is_released_on_every_path),
 };

@@ -312,6 +312,7 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t 
 {
     uint8_t *at = data;
     uint8_t *end = data + size;
+    trp_ids_in_renew_types(scan->numbers);
     while (at != end) {
         size_t left = (size_t)(end - at);
         if (TRP_UNLIKELY(left < TRP_WIRE_ENVELOPE_SIZE)) {

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/send.h"
 #include "net/link/wire/ids_out.h"
 
 static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
@@ -51,6 +52,7 @@ troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
         at += trp_ids_out_define(at, TRP_LINK_PRIORITY_GROUP, &publish->group);
         envelope->target |= (uint64_t)TRP_LINK_PRIORITY_GROUP << 32;
     }
+    envelope->type = trp_types_first_id(outbox->types, envelope->type);
     at += trp_ids_out_type(outbox, out, out->priority_types, at, envelope->type);
     envelope->size = (uint32_t)body.size;
     trp_wire_put_body(trp_wire_put_envelope(at, envelope), body);

@@ -277,7 +277,11 @@ static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publ
         at += trp_ids_out_name(out, at, &publish->group);
     }
     if (envelope->kind != TRP_ENVELOPE_SYSTEM) {
-        at += trp_ids_out_type(outbox, out, out->types, at, envelope->type);
+        /* A peer accepts one number for each name. So a second id is never defined, and takes no faster path. */
+        if (!trp_ids_out_knows_type(out, envelope->type)) {
+            envelope->type = trp_types_first_id(outbox->types, envelope->type);
+            at += trp_ids_out_type(outbox, out, out->types, at, envelope->type);
+        }
     }
     send_finish(outbox, out, at, envelope, body);
 }

@@ -9,6 +9,7 @@
 
 #include <troupe/contract.h>
 
+#include "actor/api/send.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -114,7 +115,7 @@ static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
         trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
         return TROUPE_ENOENT;
     }
-    uint16_t *named = &numbers->type_named[type.id];
+    uint16_t *named = &numbers->type_named[trp_types_first_id(numbers->types, type.id)];
     if (*named != 0 && *named != number) {
         return TROUPE_EPROTOCOL;
     }
@@ -178,6 +179,20 @@ troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_
     return err == TROUPE_ENOENT || err == TROUPE_EVERSION
                ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
                : err;
+}
+
+void trp_ids_in_renew_types(trp_ids_in_t *numbers)
+{
+    if (numbers->type_ids == NULL || numbers->type_named == NULL || numbers->types == NULL) {
+        return;
+    }
+    while (TRP_UNLIKELY(numbers->types_len < atomic_load(&numbers->types->len))) {
+        const uint16_t id = (uint16_t)numbers->types_len++;
+        const uint16_t number = numbers->type_named[trp_types_first_id(numbers->types, id)];
+        if (numbers->type_ids[number] != 0) {
+            numbers->type_ids[number] = id;
+        }
+    }
 }
 
 uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)

@@ -47,6 +47,7 @@ typedef struct trp_ids_in {
     trp_log_t *log;     /* For refused types; may be NULL. Set after trp_ids_in_init. */
     const trp_link_topic_hooks_t *hooks;
     uint16_t *type_ids;   /* By the peer's number; 0: unknown. Made on first use. */
+    uint32_t types_len;   /* How many types the node had when `type_ids` was last renewed. */
     uint16_t *type_named; /* By local id: the peer's only number for that type name. */
     trp_unknown_type_t **type_unknown;
     size_t described_size; /* Bytes of descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
@@ -74,6 +75,9 @@ static inline uint8_t trp_ids_in_frame_posted(trp_ids_in_t *numbers)
 }
 
 void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn);
+
+/* Follows the names that a struct has taken over from a packed type. Call it before each frame. */
+void trp_ids_in_renew_types(trp_ids_in_t *numbers);
 
 /* The slow path of trp_ids_in_type. */
 uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number);
