@@ -31,7 +31,7 @@ extern troupe_slot_t *slot;
 extern troupe_result_t result;
 extern troupe_servant_t servant;
 extern troupe_due_t due;
-extern troupe_ref_t ref, listener;
+extern troupe_ref_t ref, listener, asker;
 extern troupe_topic_t topic;
 extern troupe_type_t type, order_type;
 extern const troupe_message_t *message;
