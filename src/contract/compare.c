@@ -241,9 +241,6 @@ static void compare_only(trp_comparison_t *comparison, const compare_place_t *pl
         compare_report(comparison, TROUPE_CHANGE_COMPATIBLE, place,
                        is_new ? "is new; old peers pass it over"
                               : "is gone; its number should be reserved");
-        if (is_new) {
-            compare_rollback(comparison, TRP_ROLLBACK_FIELD);
-        }
     }
 }
 
@@ -297,6 +294,14 @@ static void compare_field(trp_comparison_t *comparison, const compare_place_t *p
     }
 }
 
+static trp_rollback_t compare_new_field(const trp_comparison_t *comparison,
+                                        const troupe_layout_t *before)
+{
+    return comparison->lacks_id != NULL && comparison->lacks_id(comparison->context, before)
+               ? TRP_ROLLBACK_ELEMENT
+               : TRP_ROLLBACK_FIELD;
+}
+
 static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                             const troupe_layout_t *after)
 {
@@ -315,6 +320,7 @@ static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t 
             compare_only(comparison, &place, shown, has_new);
         }
         if (has_new && !has_old) {
+            compare_rollback(comparison, compare_new_field(comparison, before));
             compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         }
         old += has_old ? 1 : 0;

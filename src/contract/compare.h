@@ -20,7 +20,8 @@ typedef struct trp_compare_pair {
 
 /* How a compatible change affects the old program, once the new one has stored it in an entity. */
 typedef enum trp_rollback {
-    TRP_ROLLBACK_FIELD,      /* A save must carry it over. */
+    TRP_ROLLBACK_FIELD, /* A save must carry it over. */
+    TRP_ROLLBACK_ELEMENT, /* The same within a list's element without an id, where a change drops it. */
     TRP_ROLLBACK_CHOICE,     /* A value of an enum, which no save can carry over. */
     TRP_ROLLBACK_UNREADABLE, /* A new message, or a value beyond the old limit. */
     TRP_ROLLBACK_LEN,
@@ -30,6 +31,8 @@ typedef struct trp_comparison {
     troupe_change_fn on_change; /* May be NULL. */
     /* Follows `on_change` for such a change. May be NULL. */
     void (*on_rollback)(void *context, trp_rollback_t rollback);
+    /* Whether a message of the old contract occurs within such an element. May be NULL. */
+    bool (*lacks_id)(void *context, const troupe_layout_t *layout);
     void *context;
     bool is_brief;             /* Report only the first breaking change, and stop there. */
     troupe_change_t change;    /* The worst so far. */

@@ -165,6 +165,32 @@ trp_unknown_t trp_unknown_find(const troupe_layout_t *layout, trp_view_t message
     return worst;
 }
 
+size_t trp_unknown_count(const troupe_layout_t *layout, trp_view_t message, trp_view_t elements)
+{
+    const trp_view_t none = trp_view_make("", 0);
+    size_t count = 0;
+    uint32_t len = 0;
+    unknown_field_t field;
+    for (trp_view_t fields = unknown_items(message, true, &len);
+         unknown_take_field(&fields, &field);) {
+        const troupe_layout_field_t *known = unknown_look_up(layout, field.number);
+        count += unknown_is_new(layout, field.number);
+        if (known == NULL || known->type.value != TROUPE_VALUE_MESSAGE) {
+            continue;
+        }
+        trp_view_t items = known->form >= TROUPE_FORM_LIST
+                               ? unknown_items(field.value, known->form == TROUPE_FORM_MAP, &len)
+                               : field.value;
+        while (unknown_take_value(&items, &message)) { /* A map's key has no fields. */
+            count += trp_unknown_count(known->type.message, message, none);
+        }
+    }
+    while ((layout = unknown_take_element(&elements, &message)) != NULL) {
+        count += trp_unknown_count(layout, message, none);
+    }
+    return count;
+}
+
 /* ---- matching the items of two lists or maps ------------------------------------------------- */
 
 /* A hash of what this program reads of a value. */
@@ -193,23 +219,32 @@ static uint64_t unknown_hash(const troupe_layout_type_t *type, trp_view_t value,
     return trp_hash_u64(hash);
 }
 
-/* A hash of an element's id; 0: it has none. */
-static uint64_t unknown_id(const troupe_layout_field_t *list, trp_view_t element)
+/* Only its name shows that a field is an id. Two different elements can share any other value, such as a count. */
+const troupe_layout_field_t *trp_unknown_id_field(const troupe_layout_t *layout)
 {
-    const uint32_t kinds = 1u << TROUPE_VALUE_TEXT | 1u << TROUPE_VALUE_BYTES |
-                           1u << TROUPE_VALUE_U32 | 1u << TROUPE_VALUE_I32 |
-                           1u << TROUPE_VALUE_U64 | 1u << TROUPE_VALUE_I64;
+    const troupe_layout_field_t *id = NULL;
+    for (uint32_t i = 0; i < layout->field_len; i++) {
+        const troupe_layout_field_t *field = &layout->fields[i];
+        if (field->form < TROUPE_FORM_LIST && field->name != NULL &&
+            (strcmp(field->name, "id") == 0 || (id == NULL && strcmp(field->name, "key") == 0))) {
+            id = field;
+        }
+    }
+    return id;
+}
+
+/* A hash of an element's id; 0: it has none. `id` may be NULL. */
+static uint64_t unknown_id(const troupe_layout_field_t *id, trp_view_t element)
+{
     uint32_t len = 0;
     trp_view_t fields = unknown_items(element, true, &len);
-    unknown_field_t first;
-    if (list->form != TROUPE_FORM_LIST || list->type.value != TROUPE_VALUE_MESSAGE ||
-        list->type.message->field_len == 0 || !unknown_take_field(&fields, &first)) {
-        return 0;
+    unknown_field_t field;
+    while (id != NULL && unknown_take_field(&fields, &field)) {
+        if (field.number == id->number) {
+            return unknown_hash(&id->type, field.value, 1) | 1u;
+        }
     }
-    const troupe_layout_field_t *id = list->type.message->fields;
-    return id->number == first.number && (kinds >> id->type.value & 1u) != 0
-               ? trp_hash_bytes(first.value.data, first.value.size, 1) | 1u
-               : 0;
+    return 0;
 }
 
 typedef struct unknown_item {
@@ -217,7 +252,10 @@ typedef struct unknown_item {
     trp_view_t value;
     uint64_t hash; /* Of the key, or else of the value. */
     uint64_t id;
-    size_t next; /* The next old item with that hash, as its index + 1. */
+    size_t next;    /* The next old item with that hash, as its index + 1. */
+    size_t old_len; /* The old items with that hash, from this one on, */
+    bool is_mixed;  /* and whether their bytes differ. */
+    size_t new_len; /* The new items with that hash. Only the first old one counts them. */
     const struct unknown_item *partner;
 } unknown_item_t;
 
@@ -234,6 +272,7 @@ static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
 {
     const troupe_layout_field_t *field = match->field;
     const bool is_map = field->form == TROUPE_FORM_MAP;
+    const troupe_layout_field_t *id = is_map ? NULL : trp_unknown_id_field(field->type.message);
     unknown_item_t item = {0};
     while ((!is_map || unknown_take_value(&in, &item.key)) &&
            unknown_take_value(&in, &item.value)) {
@@ -242,30 +281,56 @@ static troupe_err_t unknown_add_items(unknown_match_t *match, trp_view_t in)
         }
         item.hash = 1u | (is_map ? unknown_hash(field->key, item.key, 0)
                                  : unknown_hash(&field->type, item.value, 0));
-        item.id = unknown_id(field, item.value);
+        item.id = unknown_id(id, item.value);
         match->items[match->len++] = item;
     }
     return TROUPE_OK;
 }
 
-/* Pairs new items with old ones. Equal items pair in their order. An id that several old items have pairs nothing. */
-static troupe_err_t unknown_pair(const unknown_match_t *match, bool is_by_id)
+/* Links and counts the items with the same hash. `firsts` gets the first old one, as its index + 1. */
+static troupe_err_t unknown_group(const unknown_match_t *match, bool is_by_id, trp_map_t *firsts)
 {
-    trp_map_t firsts = {0};
     troupe_err_t err = TROUPE_OK;
     for (size_t i = match->old_len; err == TROUPE_OK && i-- > 0;) {
         unknown_item_t *old = &match->items[i];
         const uint64_t hash = is_by_id ? old->id : old->hash;
-        const uint64_t *first = hash != 0 ? trp_map_find(&firsts, hash) : NULL;
+        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : NULL;
+        const unknown_item_t *next = first != NULL ? &match->items[*first - 1] : NULL;
         old->next = first != NULL ? *first : 0;
-        err = hash != 0 ? trp_map_put(&firsts, hash, i + 1) : TROUPE_OK;
+        old->old_len = next != NULL ? next->old_len + 1 : 1;
+        old->is_mixed =
+            next != NULL && (next->is_mixed || !trp_view_equal(next->value, old->value));
+        old->new_len = 0;
+        err = hash != 0 ? trp_map_put(firsts, hash, i + 1) : TROUPE_OK;
     }
+    for (size_t i = match->old_len; i < match->len; i++) {
+        const uint64_t hash = is_by_id ? match->items[i].id : match->items[i].hash;
+        const uint64_t *first = hash != 0 ? trp_map_find(firsts, hash) : NULL;
+        if (first != NULL) {
+            match->items[*first - 1].new_len++;
+        }
+    }
+    return err;
+}
+
+/* An id must be unique in both lists. If one of several equal items is gone, nothing shows which. */
+static bool unknown_is_ambiguous(const unknown_item_t *old, bool is_by_id)
+{
+    return is_by_id ? old->old_len > 1 || old->new_len > 1
+                    : old->is_mixed && old->new_len > 0 && old->new_len < old->old_len;
+}
+
+/* Pairs new items with old ones. Equal items pair in their order. */
+static troupe_err_t unknown_pair(const unknown_match_t *match, bool is_by_id)
+{
+    trp_map_t firsts = {0};
+    const troupe_err_t err = unknown_group(match, is_by_id, &firsts);
     for (size_t i = match->old_len; err == TROUPE_OK && i < match->len; i++) {
         unknown_item_t *item = &match->items[i];
         const uint64_t hash = is_by_id ? item->id : item->hash;
         uint64_t *first = hash != 0 && item->partner == NULL ? trp_map_find(&firsts, hash) : NULL;
         unknown_item_t *old = first != NULL && *first != 0 ? &match->items[*first - 1] : NULL;
-        if (old != NULL && old->partner == NULL && (!is_by_id || old->next == 0)) {
+        if (old != NULL && old->partner == NULL && !unknown_is_ambiguous(old, is_by_id)) {
             old->partner = item;
             item->partner = old;
             *first = old->next;
@@ -326,10 +391,11 @@ static bool unknown_has_lists_for(const troupe_layout_t *layout, trp_view_t elem
     trp_view_t message;
     bool has_list = true;
     while (has_list && (element = unknown_take_element(&elements, &message)) != NULL) {
-        has_list = false;
+        uint32_t lists = 0;
         for (uint32_t i = 0; i < layout->field_len; i++) {
-            has_list = has_list || unknown_is_list_of(&layout->fields[i], element);
+            lists += unknown_is_list_of(&layout->fields[i], element);
         }
+        has_list = lists == 1;
     }
     return has_list;
 }

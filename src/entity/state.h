@@ -110,6 +110,7 @@ struct troupe_kind {
     _Atomic uint64_t loading;
     _Atomic uint64_t started;
     _Atomic uint64_t failed;
+    _Atomic uint64_t fields_dropped;
     _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
 
     /* The system dispatcher. */

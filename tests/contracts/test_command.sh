@@ -122,6 +122,12 @@ run 0 "$T" check old.troupe new.troupe
 has OUT "can be rolled over: yes, these changes break nothing:"
 has OUT "a.b, field 2 d"
 has OUT "can be rolled back: yes, with limits for stored data:"
+for verdict in 'id yes, with limits' 'count only at the risk of losing stored fields'; do
+    printf 'contract a;\nmessage b { 1 c: u8; }\nmessage e { 1 %s: u32; 2 b: b; 3 all: [e]; }\n' "${verdict%% *}" >list.troupe
+    sed 's/c: u8;/& 2 d: u8?;/' list.troupe >new.troupe
+    run 0 "$T" check list.troupe new.troupe
+    has OUT "can be rolled back: ${verdict#* }"
+done
 printf 'contract a;\nmessage b { 1 c: u16; }\n' >new.troupe
 run 0 "$T" check old.troupe new.troupe
 has OUT "can be rolled back: only until an entity has stored the new data:"

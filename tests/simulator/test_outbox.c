@@ -3,6 +3,8 @@
 
 /* Entities that publish to durable topics, and single items that fail, on whole nodes in virtual time. */
 
+#include <troupe/packed.h>
+
 #include "entity/placement/peers.h"
 #include "simulator/counter.h"
 #include "store/rows.h"
@@ -523,6 +525,50 @@ static void an_older_program_erases_no_field_of_a_newer_one(void)
     scene_end();
 }
 
+static const troupe_layout_field_t ledger_field = {
+    "accounts",
+    {.value = TROUPE_VALUE_MESSAGE, .message = &account_layout},
+    .number = 1,
+    .form = TROUPE_FORM_LIST};
+static const troupe_layout_t ledger_layout = {"test.ledger", &ledger_field, .field_len = 1,
+                                              .hash = 1};
+
+static troupe_err_t ledger_restore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                   const troupe_message_t *saved TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+/* The command is the packed state. */
+static troupe_err_t ledger_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    troupe_type_t type;
+    CHECK_OK(troupe_type_register_packed(troupe_actor_node(self), &ledger_layout, &type));
+    CHECK_OK(troupe_entity_save(self, type, message->body, message->size));
+    const answer_t answer = {.count = atomic_load(&troupe_entity_self(self).kind->fields_dropped)};
+    return troupe_reply(self, TROUPE_TYPE_BYTES, &answer, sizeof(answer));
+}
+
+static void a_field_that_cannot_be_kept_is_logged_and_counted_once(void)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior), .receive = ledger_receive};
+    prepare(1, true);
+    scene.kind.behavior = &behavior;
+    scene.kind.restore = ledger_restore;
+    scene_begin();
+    (void)scene_do(0, "a", "\x81\1\x92\x82\1\4\2\7\x82\1\5\2\7"); /* 4 and 5 cents, with points. */
+    restart_with_fields(1);
+    (void)scene_do(0, "b", "\x80"); /* Registers the type. */
+    CHECK_EQ_U64(scene_do(0, "a", "\x81\1\x92\x81\1\5\x81\1\4").count, 0);
+    CHECK(strstr(scene.errors, "entity.fields_dropped") == NULL);
+    for (int i = 0; i < 2; i++) {
+        CHECK_EQ_U64(scene_do(0, "a", "\x81\1\x92\x81\1\6\x81\1\4").count, 1);
+    }
+    CHECK(strstr(scene.errors, "entity.fields_dropped kind=counter key=a") != NULL);
+    scene_end();
+}
+
 static void mail_by_reference_keeps_an_entity(void)
 {
     prepare(1, true);
@@ -556,6 +602,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entity_that_only_waits_does_not_hold_up_its_shard),
     CHECK_CASE(events_are_not_skipped_for_lack_of_apply),
     CHECK_CASE(an_older_program_erases_no_field_of_a_newer_one),
+    CHECK_CASE(a_field_that_cannot_be_kept_is_logged_and_counted_once),
     CHECK_CASE(mail_by_reference_keeps_an_entity),
 };
 

@@ -9,9 +9,13 @@
 
 #include <troupe/contract.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/map.h"
+#include "base/memory.h"
 #include "contract/compare.h"
+#include "contract/unknown.h"
 #include "format.h"
 #include "json.h"
 #include "layout.h"
@@ -79,7 +83,55 @@ trc_exit_t trc_command_fmt(const trc_arguments_t *arguments)
 /* ---- check ------------------------------------------------------------------------------------- */
 
 /* The changes of one kind, a line each. */
+/* A message that a contract uses, and whether it does so within a list's element that has no id. */
+typedef struct command_use {
+    const troupe_layout_t *layout;
+    bool lacks_id;
+} command_use_t;
+
+typedef struct command_uses {
+    trp_map_t seen; /* By the layout's address + lacks_id. */
+    command_use_t *queue;
+    size_t len;
+    size_t capacity;
+} command_uses_t;
+
+static troupe_err_t command_add_use(command_uses_t *uses, const troupe_layout_t *layout,
+                                    bool lacks_id)
+{
+    const uint64_t key = (uintptr_t)layout + lacks_id;
+    if (trp_map_find(&uses->seen, key) != NULL) {
+        return TROUPE_OK;
+    }
+    if (TRP_ARRAY_RESERVE(uses->queue, uses->capacity, uses->len + 1, 8) != TROUPE_OK) {
+        return TROUPE_ENOMEM;
+    }
+    uses->queue[uses->len++] = (command_use_t){layout, lacks_id};
+    return trp_map_put(&uses->seen, key, 1);
+}
+
+static troupe_err_t command_find_uses(command_uses_t *uses, const troupe_contract_t *contract)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; err == TROUPE_OK && i < contract->message_len; i++) {
+        err = command_add_use(uses, contract->messages[i], false);
+    }
+    while (err == TROUPE_OK && uses->len > 0) {
+        const command_use_t use = uses->queue[--uses->len];
+        for (uint32_t i = 0; err == TROUPE_OK && i < use.layout->field_len; i++) {
+            const troupe_layout_field_t *field = &use.layout->fields[i];
+            if (field->type.value == TROUPE_VALUE_MESSAGE) {
+                const bool lacks_id = field->form == TROUPE_FORM_LIST &&
+                                      trp_unknown_id_field(field->type.message) == NULL;
+                err = command_add_use(uses, field->type.message, use.lacks_id || lacks_id);
+            }
+        }
+    }
+    return err;
+}
+
 typedef struct command_changes {
+    command_uses_t uses; /* In the old contract. */
     trc_out_t breaking;
     trc_out_t compatible;
     trc_out_t rollback[TRP_ROLLBACK_LEN];
@@ -101,29 +153,45 @@ static void command_add_rollback(void *context, trp_rollback_t rollback)
     trc_out_format(&changes->rollback[rollback], "        %s\n", changes->place);
 }
 
+static bool command_lacks_id(void *context, const troupe_layout_t *layout)
+{
+    command_changes_t *changes = context;
+    return trp_map_find(&changes->uses.seen, (uintptr_t)layout + 1) != NULL;
+}
+
 /* A contract does not say which messages are stored, so each limit has its condition. */
 static void command_tell_rollback(const command_changes_t *changes)
 {
     static const char *const limits[TRP_ROLLBACK_LEN] = {
         [TRP_ROLLBACK_FIELD] =
-            "the old program keeps these fields when it saves, unless it changes a list's element\n"
-            "    that has no id; if an event has one, the state must have a list of that message",
+            "the old program keeps these fields, unless it removes or moves their message",
+        [TRP_ROLLBACK_ELEMENT] = "the old program loses these fields if it changes or moves the "
+                                 "list's element that has\n"
+                                 "    them; a field named `id` or `key` in each enclosing element "
+                                 "keeps them through a change",
         [TRP_ROLLBACK_CHOICE] = "the old program cannot save an entity that has stored these",
         [TRP_ROLLBACK_UNREADABLE] =
             "the old program cannot load these new messages, or values beyond its limits",
     };
     const bool is_blocked = changes->rollback[TRP_ROLLBACK_CHOICE].buf.size > 0 ||
                             changes->rollback[TRP_ROLLBACK_UNREADABLE].buf.size > 0;
-    const bool is_limited = changes->rollback[TRP_ROLLBACK_FIELD].buf.size > 0;
-    (void)printf("can be rolled back: %s\n", is_blocked
-                                                 ? "only until an entity has stored the new data:"
-                                             : is_limited ? "yes, with limits for stored data:"
-                                                          : "yes");
+    const bool is_lossy = changes->rollback[TRP_ROLLBACK_ELEMENT].buf.size > 0;
+    const bool has_fields = is_lossy || changes->rollback[TRP_ROLLBACK_FIELD].buf.size > 0;
+    (void)printf("can be rolled back: %s\n",
+                 is_blocked   ? "only until an entity has stored the new data:"
+                 : is_lossy   ? "only at the risk of losing stored fields:"
+                 : has_fields ? "yes, with limits for stored data:"
+                              : "yes");
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         const trp_buf_t *places = &changes->rollback[i].buf;
         if (places->size > 0) {
             (void)printf("    %s:\n%.*s", limits[i], (int)places->size, places->data);
         }
+    }
+    if (has_fields) {
+        (void)puts(
+            "    after an event with a new field, the old program can save only a state that has\n"
+            "    exactly one list of that message");
     }
 }
 
@@ -150,23 +218,27 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
                                   const troupe_contract_t *after)
 {
     troupe_change_t change = TROUPE_CHANGE_NONE;
-    command_changes_t changes;
+    command_changes_t changes = {0};
     trc_out_init(&changes.breaking);
     trc_out_init(&changes.compatible);
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {
         trc_out_init(&changes.rollback[i]);
     }
-    trp_comparison_t comparison = {
-        .on_change = command_add_change, .on_rollback = command_add_rollback, .context = &changes};
-    troupe_err_t err = before != NULL && after != NULL
-                           ? trp_compare_run(&comparison, before, after, &change)
-                           : TROUPE_EINVAL;
+    trp_comparison_t comparison = {.on_change = command_add_change,
+                                   .on_rollback = command_add_rollback,
+                                   .lacks_id = command_lacks_id,
+                                   .context = &changes};
+    troupe_err_t err =
+        before != NULL && after != NULL ? command_find_uses(&changes.uses, before) : TROUPE_EINVAL;
+    err = err == TROUPE_OK ? trp_compare_run(&comparison, before, after, &change) : err;
     if (err == TROUPE_OK) {
         command_tell_changes(&changes);
     } else {
         trc_report_error(&session->report, (trc_place_t){0}, "these can't be compared: %s",
                          troupe_err_text(err));
     }
+    trp_map_fini(&changes.uses.seen);
+    trp_free(changes.uses.queue);
     trc_out_fini(&changes.breaking);
     trc_out_fini(&changes.compatible);
     for (size_t i = 0; i < TRP_ROLLBACK_LEN; i++) {

@@ -3,6 +3,7 @@
 
 #include "entity/state/stored.h"
 
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -71,7 +72,7 @@ troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_ro
     extra->would_erase |= unknown == TRP_UNKNOWN_CHOICE;
     if (is_state) {
         trp_buf_clear(&extra->unknown);
-        extra->unknown_type = id.id;
+        extra->unknown_type = trp_types_first_id(types, id.id);
         return trp_buf_append(&extra->unknown, body.data, body.size);
     }
     const troupe_err_t err = trp_unknown_add_element(&extra->unknown_events, layout, body);
@@ -95,6 +96,22 @@ static troupe_err_t stored_replace_unknown(trp_entity_extra_t *extra, const trou
     return TROUPE_OK;
 }
 
+/* A removed message counts too: the program may have moved or changed it, and a save does not show that. */
+static void stored_report_dropped(const trp_entity_t *entity, const troupe_layout_t *layout,
+                                  trp_view_t state)
+{
+    const size_t stored = trp_unknown_count(layout, trp_buf_view(&entity->extra->unknown),
+                                            trp_buf_view(&entity->extra->unknown_events));
+    const size_t kept = trp_unknown_count(layout, state, trp_view_make("", 0));
+    if (kept < stored) {
+        atomic_fetch_add(&trp_entity_config(entity)->kind->fields_dropped, stored - kept);
+        trp_stored_log(
+            entity, TROUPE_LOG_ERROR, "entity.fields_dropped",
+            "the save drops fields of a newer contract, because their message was removed, "
+            "moved, or changed without an id");
+    }
+}
+
 troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
                                      troupe_store_row_t *row)
 {
@@ -104,10 +121,11 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
     }
     trp_buf_t *out = &trp_local_of(entity->cell->dispatcher)->entry;
     const troupe_layout_t *layout = trp_types_at(entity->cell->dispatcher->types, type.id)->layout;
+    const uint16_t id = trp_types_first_id(entity->cell->dispatcher->types, type.id);
     troupe_err_t err = TROUPE_EVERSION;
     trp_buf_clear(out);
     if (layout != NULL && !extra->would_erase &&
-        (extra->unknown.size == 0 || extra->unknown_type == type.id)) {
+        (extra->unknown.size == 0 || extra->unknown_type == id)) {
         err = trp_unknown_merge(layout, trp_view_make(row->body.data, row->body.size),
                                 trp_buf_view(&extra->unknown), trp_buf_view(&extra->unknown_events),
                                 out);
@@ -122,7 +140,8 @@ troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t t
         return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
     }
     row->body = (troupe_text_t){(const char *)out->data, out->size};
-    extra->unknown_type = type.id;
+    extra->unknown_type = id;
+    stored_report_dropped(entity, layout, trp_buf_view(out));
     return stored_replace_unknown(extra, layout, trp_buf_view(out));
 }
 

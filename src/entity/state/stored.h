@@ -22,7 +22,8 @@ troupe_err_t trp_stored_deliver(troupe_actor_t *self, troupe_receive_fn fn,
 troupe_err_t trp_stored_note_unknown(trp_entity_t *entity, const troupe_store_row_t *row,
                                      bool is_state);
 
-/* Adds those parts to a state that is being saved. EVERSION: the save would erase something; ETOOBIG, ENOMEM. */
+/* Adds those parts to a state that is being saved, and logs and counts the fields whose message it lacks.
+ * EVERSION: the state has no place for a part; ETOOBIG, ENOMEM. */
 troupe_err_t trp_stored_keep_unknown(const trp_entity_t *entity, troupe_type_t type,
                                      troupe_store_row_t *row);
 

@@ -9,8 +9,8 @@
 static const troupe_layout_choice_t choices[] = {{1, "red"}};
 static const troupe_layout_enum_t color = {"color", choices, 1, 1, (const uint16_t[]){2}, 0};
 static const troupe_layout_type_t number_type = {.value = TROUPE_VALUE_U8};
-static const troupe_layout_field_t inner_fields[] = {
-    {.number = 1, .form = TROUPE_FORM_PLAIN, .type = {.value = TROUPE_VALUE_U32}},
+static troupe_layout_field_t inner_fields[] = {
+    {.number = 1, .name = "id", .form = TROUPE_FORM_PLAIN, .type = {.value = TROUPE_VALUE_U32}},
     {.number = 2,
      .form = TROUPE_FORM_PLAIN,
      .type = {.value = TROUPE_VALUE_ENUM, .choices = &color}}};
@@ -80,6 +80,25 @@ static void no_element_gets_the_fields_of_another(void)
     CHECK(merges_to(PACKED(0x81, 4, 0x93, PLAIN(1), PLAIN(1), PLAIN(1)), twins, NOTHING,
                     PACKED(0x81, 4, 0x93, NOTED(1, 10), NOTED(1, 20), PLAIN(1))));
     CHECK(merges_to(PACKED(0x81, 4, 0x91, RED(1)), twins, NOTHING, PACKED(0x81, 4, 0x91, RED(1))));
+    const trp_view_t one = PACKED(0x81, 4, 0x91, PLAIN(1));
+    const trp_view_t noted = PACKED(0x81, 4, 0x91, NOTED(1, 10));
+    const trp_view_t reds = PACKED(0x81, 4, 0x92, RED(1), RED(1));
+    CHECK(merges_to(one, twins, NOTHING, one));
+    CHECK(merges_to(one, PACKED(0x81, 4, 0x92, NOTED(1, 10), NOTED(1, 10)), NOTHING, noted));
+    CHECK(merges_to(reds, noted, NOTHING, reds));
+}
+
+static void only_its_name_makes_a_field_an_id(void)
+{
+    const trp_view_t noted = PACKED(0x81, 4, 0x91, NOTED(1, 10));
+    const trp_view_t red = PACKED(0x81, 4, 0x91, RED(1));
+    inner_fields[0].name = "count";
+    CHECK(merges_to(red, noted, NOTHING, red));
+    CHECK(merges_to(PACKED(0x81, 4, 0x92, RED(1), PLAIN(1)), noted, NOTHING,
+                    PACKED(0x81, 4, 0x92, RED(1), NOTED(1, 10))));
+    inner_fields[0].name = "key";
+    CHECK(merges_to(red, noted, NOTHING, PACKED(0x81, 4, 0x91, RED_NOTED(1, 10))));
+    inner_fields[0].name = "id";
 }
 
 static void an_event_is_kept_only_in_a_list_of_its_type(void)
@@ -91,6 +110,14 @@ static void an_event_is_kept_only_in_a_list_of_its_type(void)
     CHECK(merges_to(PACKED(0x81, 4, 0x92, PLAIN(1), PLAIN(2)), NOTHING, trp_buf_view(&events),
                     PACKED(0x81, 4, 0x92, PLAIN(1), NOTED(2, 20))));
     CHECK(merges_to(PACKED(0x80), NOTHING, trp_buf_view(&events), PACKED(0x80)));
+    const trp_view_t state =
+        PACKED(0x84, 4, 0x92, PLAIN(1), NOTED(2, 20), 5, 0x81, 8, NOTED(1, 10), 6, 60, 7, 70);
+    CHECK_EQ_U64(trp_unknown_count(&outer, state, trp_buf_view(&events)), 4);
+    troupe_layout_field_t lists[] = {outer_fields[1], outer_fields[1]};
+    const troupe_layout_t both = {"both", .fields = lists, .field_len = 2};
+    lists[1].number++;
+    CHECK_ERR(trp_unknown_merge(&both, PACKED(0x80), NOTHING, trp_buf_view(&events), &out),
+              TROUPE_EVERSION);
     CHECK_OK(trp_unknown_add_element(&events, &outer, PACKED(0x81, 7, 70)));
     CHECK_ERR(trp_unknown_merge(&outer, PACKED(0x80), NOTHING, trp_buf_view(&events), &out),
               TROUPE_EVERSION);
@@ -101,6 +128,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(unknown_parts_are_found_at_any_depth),
     CHECK_CASE(an_element_keeps_its_fields_when_it_moves_or_changes),
     CHECK_CASE(no_element_gets_the_fields_of_another),
+    CHECK_CASE(only_its_name_makes_a_field_an_id),
     CHECK_CASE(an_event_is_kept_only_in_a_list_of_its_type),
 };
 

@@ -38,6 +38,18 @@ static const trp_field_t kind_counters[] = {
 };
 #undef RECORD
 
+typedef struct entity_saves {
+    uint64_t fields_dropped;
+} entity_saves_t;
+
+#define RECORD entity_saves_t
+static const trp_field_t save_counters[] = {
+    TRP_SUM(fields_dropped, NULL, "entity_fields_dropped_total",
+            "Stored fields of a newer contract that saves did not keep."),
+    {0},
+};
+#undef RECORD
+
 #define RECORD troupe_store_info_t
 static const trp_field_t store_counters[] = {
     TRP_SUM(is_available, NULL, "store_available", "1 if the node may run durable entities."),
@@ -143,6 +155,10 @@ static void entity_write_metrics(trp_node_t *node, trp_prometheus_t *writer)
 {
     troupe_store_info_t store = {.size = sizeof(store)};
     troupe_kinds(&node->base, metrics_kind, writer);
+    TRP_KINDS_FOREACH (kind, node->modules.entities) {
+        const entity_saves_t saves = {atomic_load(&kind->fields_dropped)};
+        trp_prometheus_add(writer, save_counters, "kind", kind->name, &saves);
+    }
     if (troupe_store_info(&node->base, &store) == TROUPE_OK) {
         trp_prometheus_add(writer, store_counters, "", "", &store);
     }
