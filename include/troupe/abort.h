@@ -48,9 +48,9 @@ TROUPE_API void troupe_abort(troupe_actor_t *self, troupe_abort_t how, troupe_er
 TROUPE_API troupe_err_t troupe_ask_refuse(troupe_actor_t *self, troupe_ref_t asker,
                                           troupe_err_t error, const char *text);
 
-/* From now on, if an ask or a request of the inbox is refused with a text, the call returns the error and also sets
- * its first reply to a letter of TROUPE_TYPE_TEXT. So set that output to NULL before, and always free it. Call this
- * before other threads use the inbox. */
+/* Lets an ask or a request of the inbox get the text of a refusal. A call opts in by setting its first reply to that
+ * variable's own address: `reply = (troupe_letter_t *)&reply`. If it fails and has changed `reply`, that is a letter of
+ * TROUPE_TYPE_TEXT, which you must free. Call this before other threads use the inbox. */
 TROUPE_API void troupe_inbox_keep_refusals(troupe_inbox_t *inbox);
 
 TROUPE_END_DECLS

@@ -411,6 +411,7 @@ void a_foreign_message_is_refused_or_counted(Stage &s)
     troupe::check(troupe_type_find(s.node.raw(), "bank.account", &type));
     EXPECT(troupe_inbox_ask(s.inbox.raw(), wrong.raw(), type, "\xc1", 1, 20000, &none) ==
            TROUPE_EBODY);
+    EXPECT(none == nullptr);
     EXPECT(s.node.ask(wrong, troupe::bytes(3), patience).size() == 3 && s.ask("notes") == "note");
     EXPECT_ERROR(TROUPE_EBODY, s.node.tell(wrong, bank::entry{.text = string(101, 'x')}));
     EXPECT_ERROR(TROUPE_EINVAL, s.node.ask(s.puppet, "", 9999h));

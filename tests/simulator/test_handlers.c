@@ -111,12 +111,12 @@ static void a_timer_comes_again_unless_its_whole_handler_succeeds(void)
 
 static void check_refusal(uint32_t node, const char *command)
 {
-    troupe_letter_t *letter = NULL;
+    troupe_letter_t *letter = (void *)&letter;
     CHECK_ERR(troupe_inbox_entity_ask(scene.inboxes[node], troupe_entity(scene.kinds[node], "a"),
                                       TROUPE_TYPE_TEXT, command, strlen(command), PATIENCE_MS,
                                       &letter),
               TROUPE_EREFUSED);
-    CHECK(letter != NULL && troupe_letter_message(letter)->size == 8 &&
+    CHECK(letter != (void *)&letter && troupe_letter_message(letter)->size == 8 &&
           is_command(troupe_letter_message(letter), "sold out"));
     troupe_letter_free(&letter);
 }

@@ -244,11 +244,15 @@ private:
     R send_ask(const M &message, duration timeout, F function, Target target)
     {
         types_.get<R>(); /* A node drops a reply whose type it does not know. */
-        troupe_letter_t *answer = nullptr;
         const auto body = types_.encode(message);
+        troupe_letter_t *answer = nullptr;
+        auto *const wants_text = reinterpret_cast<troupe_letter_t *>(&answer);
+        answer = wants_text; /* See troupe_inbox_keep_refusals. */
         const troupe_err_t err = function(raw(), target, body.type, body.data(), body.size(),
                                           detail::ms(timeout), &answer);
-        const letter taken(answer, node_);
+        const letter taken(answer != wants_text ? answer : nullptr, node_);
+        /* A later C call may have an uninitialized output at this address. */
+        *static_cast<troupe_letter_t *volatile *>(&answer) = nullptr;
         if (err != TROUPE_OK && taken) {
             detail::fail(err, taken.as<std::string>().c_str());
         }

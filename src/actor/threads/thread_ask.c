@@ -69,11 +69,13 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
     return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;
 }
 
-/* With the mutex held. Without memory, the thread gets only the error. */
+/* With the mutex held. Without memory, the thread gets only the error. Each call opts in, because code that
+ * shares the inbox may free no letter after an error. */
 static void asker_take_refusal(ask_wait_t *asker, trp_dispatcher_t *d, const troupe_reply_t *reply)
 {
     trp_thread_ask_t *ask = asker->ask;
-    if (ask == NULL || !ask->handle->keeps_refusals || ask->replies_len > 0) {
+    if (ask == NULL || !ask->handle->keeps_refusals || ask->replies_len > 0 ||
+        ask->replies[0] != (void *)ask->replies) {
         return;
     }
     const trp_incoming_t in = {
