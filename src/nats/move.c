@@ -109,6 +109,15 @@ static bool move_has_turn(trp_nats_client_t *client, uint64_t now)
 
 /* ---- phases ---------------------------------------------------------------------------------- */
 
+/* A call or an append always ends with a reply, so it may use the rest of the time. If that would hold up newer requests,
+ * and the reply can follow the client to another node, the client moves first. */
+static bool move_waits_for_calls(trp_nats_client_t *client, uint64_t now)
+{
+    return now + MOVE_AWAIT_NS < atomic_load(&client->nats->stop_by_ns) &&
+           trp_nats_targets_owe_reply(client,
+                                      client->is_waiting && trp_nats_has_peers(client->nats));
+}
+
 static bool move_phase_is_over(trp_nats_client_t *client, uint64_t now)
 {
     const uint64_t spent_ns = now - client->phase_since_ns;
@@ -126,7 +135,7 @@ static bool move_phase_is_over(trp_nats_client_t *client, uint64_t now)
     case TRP_NATS_ANSWERING:
         return spent_ns >= MOVE_ANSWER_NS || !is_owing;
     case TRP_NATS_AWAITING: /* A client that waits for a reply is least likely to write while it closes. */
-        return spent_ns >= MOVE_AWAIT_NS ||
+        return (spent_ns >= MOVE_AWAIT_NS && !move_waits_for_calls(client, now)) ||
                ((client->is_waiting || only_answers) && !is_asking && !is_owing);
     default:
         return spent_ns >= TRP_NATS_MOVE_NS + MOVE_AWAIT_NS ||

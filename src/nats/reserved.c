@@ -167,6 +167,28 @@ bool trp_nats_targets_are_busy(const trp_nats_client_t *client)
            trp_nats_jetstream_is_busy(client);
 }
 
+bool trp_nats_targets_are_full(const trp_nats_client_t *client)
+{
+    const reserved_targets_t *targets = client->targets;
+    return targets != NULL && (targets->pending_len - targets->stream_len >= RESERVED_PENDING_MAX ||
+                               targets->pending_size >= RESERVED_PENDING_SIZE_MAX);
+}
+
+bool trp_nats_targets_owe_reply(trp_nats_client_t *client, bool only_private)
+{
+    if (client->targets == NULL) {
+        return false;
+    }
+    TRP_LIST_FOREACH (link, &client->targets->pending) {
+        const reserved_pending_t *pending = TRP_CONTAINER_OF(link, reserved_pending_t, link);
+        if (!pending->is_stream &&
+            (!only_private || trp_nats_reply_is_private(client, pending->reply))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void reserved_cancel_unheard(trp_nats_client_t *client, reserved_pending_t *pending,
                                     const trp_nats_subscription_t *ended)
 {
@@ -561,8 +583,7 @@ static troupe_err_t reserved_run(trp_nats_client_t *client, reserved_request_t *
     if (targets->is_describing || !trp_nats_may_request(client, request->message->reply)) {
         return TROUPE_EAGAIN;
     }
-    if (targets->pending_len - targets->stream_len >= RESERVED_PENDING_MAX ||
-        targets->pending_size >= RESERVED_PENDING_SIZE_MAX) {
+    if (trp_nats_targets_are_full(client)) {
         return reserved_no_room(targets);
     }
     if (!reserved_read_headers(request, is_call ? "Troupe-Key" : "Nats-Msg-Id")) {

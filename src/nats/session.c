@@ -209,6 +209,20 @@ static void session_finish(trp_nats_client_t *client)
     }
 }
 
+/* A close cannot be read behind input that waits for open calls. A write to the closed socket reveals it. */
+static void session_check_alive(trp_nats_client_t *client)
+{
+    const uint64_t now = client->self->dispatcher->now;
+    if (!client->is_waiting || !trp_nats_targets_are_full(client)) {
+        client->ping_ns = 0;
+    } else if (now >= client->ping_ns) {
+        if (client->ping_ns != 0) {
+            trp_nats_send(client, TRP_NATS_TEXT("PING\r\n"));
+        }
+        client->ping_ns = now + SESSION_ENDED_NS;
+    }
+}
+
 static void session_run(trp_nats_client_t *client, trp_view_t frame)
 {
     trp_gateway_session_t *session = client->session;
@@ -224,6 +238,7 @@ static void session_run(trp_nats_client_t *client, trp_view_t frame)
         trp_gateway_session_hold(session, is_held);
     }
     session->is_owing = client->is_waiting;
+    session_check_alive(client);
     if (client->is_waiting || left > 0) {
         trp_nats_watch(client);
     }

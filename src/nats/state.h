@@ -145,6 +145,7 @@ typedef struct trp_nats_client {
     uint64_t parsed_ns; /* When the input last advanced, or began. */
     uint64_t
         cancel_ns; /* When the calls of a client that has ended are cancelled; 0: not yet known. */
+    uint64_t ping_ns; /* When a client whose input waits is pinged next; 0: it does not wait. */
     uint32_t frames_taken;
     uint32_t acks_due;
     uint32_t markers_due;

@@ -189,6 +189,17 @@ bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, tr
     return rule != NULL && !trp_nats_user_is_denied(user, action, subject);
 }
 
+bool trp_nats_user_may_some(const trp_nats_user_t *user, trp_nats_action_t action,
+                            trp_view_t pattern)
+{
+    const trp_nats_rule_t *rule = user->rules[action];
+    while (rule != NULL &&
+           (rule->is_denial || !trp_nats_subjects_overlap(rule->pattern, pattern))) {
+        rule = rule->next;
+    }
+    return rule != NULL && !trp_nats_user_is_denied(user, action, pattern);
+}
+
 bool trp_nats_user_may_join(const trp_nats_user_t *user, trp_view_t queue)
 {
     const trp_nats_rule_t *rule = user->rules[TRP_NATS_JOIN];

@@ -69,6 +69,9 @@ const trp_nats_user_t *trp_nats_users_find_same(const trp_nats_users_t *users,
 
 /* Whether a rule allows all of `subject`, which may be a pattern, and no rule denies all of it. */
 bool trp_nats_user_may(const trp_nats_user_t *user, trp_nats_action_t action, trp_view_t subject);
+/* Whether a rule allows a part of `pattern`, and no rule denies all of it. */
+bool trp_nats_user_may_some(const trp_nats_user_t *user, trp_nats_action_t action,
+                            trp_view_t pattern);
 bool trp_nats_user_is_denied(const trp_nats_user_t *user, trp_nats_action_t action,
                              trp_view_t subject);
 /* If no rule allows a queue group, all are allowed that no rule denies. */

@@ -145,6 +145,36 @@ def test_leases_and_settings_outlive_a_restart(*_):
     equal(tries(worker.next()), ("b", 1))
 
 
+def test_delays_and_stated_settings_outlive_a_restart(*_):
+    """The Go and C libraries refuse a consumer whose settings differ from their own."""
+    stated = {"max_ack_pending": 5000, "ack_wait": 600000 * MS + 1}
+    node = Node(store := f"--store.url={scratch_file()}.db")
+    worker = Worker(node, "delayed").create("late", "soon", **stated)
+    for delay_ms in 600000, 300:
+        worker.settle(worker.next(), f'-NAK {{"delay": {delay_ms * MS}}}')
+    worker.close()
+    node.stop()
+    worker = Worker(Node(store), "delayed")
+    equal((tries(worker.next()), worker.next(no_wait=True).headers), (("soon", 2), EMPTY))
+    assert stated.items() <= worker.create().state()["config"].items()
+    equal(worker.create(max_ack_pending=-1).state()["config"]["max_ack_pending"], 1024)
+
+
+def test_a_connection_pulls_from_many_consumers(_, edge):
+    worker = Worker(edge, "many")
+    names = [(f"many{i % 5}", f"c{i}") for i in range(1025)]
+    worker.send("".join(pub(f"$JS.API.CONSUMER.CREATE.{stream}.{name}", json.dumps({"config": {"durable_name": name}}),
+                            worker.box) for stream, name in names))
+    assert all("config" in worker.read().body for _ in names)
+    for worker.stream, worker.name in names:
+        worker.pull(batch=1)
+    assert "1024 consumers" in worker.read()
+    equal(worker.read().headers, block(status=" 409 Exceeded MaxWaiting"))
+    for i in range(5):
+        Worker(edge, f"many{i}").append("a")
+    equal({worker.read().body for _ in names[1:]}, {"a"})
+
+
 def test_an_abandoned_pull_takes_no_entry(owner, edge):
     other = Worker(owner, "gone").create()
     for leave in lambda worker: worker.flush("UNSUB box\r\n"), Worker.close:
@@ -170,12 +200,12 @@ def test_a_client_harms_only_itself(owner, edge):
     time.sleep(0.3)
     equal(tries(entry := other.next())[1], 1)
     greedy = Worker(edge, "none").create()
-    for _ in range(512):
+    for _ in range(4096):
         greedy.pull(batch=1)
     equal(greedy.next().headers, block(status=" 409 Exceeded MaxWaiting"))
     greedy.send(pub(entry.reply) * 6000 + "".join(pub(f"$JS.API.CONSUMER.INFO.none.{i}", "", greedy.box)
-                                                  for i in range(300)))
-    assert all("not found" in greedy.read().body for _ in range(300))
+                                                  for i in range(1200)))
+    assert all("not found" in greedy.read().body for _ in range(1200))
 
 
 USERS = {"old": "publish >", "ann": "consume shop.orders.ann", "bob": "consume shop.orders.bob\npublish >",
@@ -199,6 +229,11 @@ def test_permissions_are_per_topic_and_consumer(owner, _):
             for call, body in ("INFO", ""), ("CREATE", '{"config":{"durable_name":"ann"}}'):
                 assert "Permissions Violation" in other.request(f"$JS.API.CONSUMER.{call}.shop~orders.ann", body)
                 equal(json.loads(other.read().body)["error"]["code"], 403)
+    for name, topic, may in [("ann", "shop.orders", True), ("ann", "shop", False), ("old", "shop", True),
+                             ("topic", "shop.orders", False), ("one", "shop.orders", True), ("one", "bank", False)]:
+        for call, body in ("CREATE." + topic.replace(".", "~"), {}), ("NAMES", {"subject": f"troupe.append.{topic}"}):
+            answer = Client(node, auth_token=name).request(f"$JS.API.STREAM.{call}", json.dumps(body))
+            equal((name, call, "Permissions Violation" not in answer), (name, call, may))
     equal(admin.state()["num_ack_pending"], 1)
     (spy := Client(node, auth_token="old")).flush("SUB > 1\r\n")
     admin.append("secret")

@@ -45,8 +45,11 @@ static troupe_err_t consumer_describe(trp_durable_topic_t *topic, trp_cursor_t *
                                                             window->options.ack_timeout_ms,
                                                             window->options.tries_max,
                                                             window->options.backoff_ms};
+    const uint64_t stated[] = {window->options.stated_len, window->options.stated_timeout_ns};
     trp_buf_clear(&topic->cell);
-    const troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
+    troupe_err_t err = trp_durable_put_numbers(&topic->cell, numbers, TRP_ARRAY_LEN(numbers));
+    err = err == TROUPE_OK ? trp_durable_put_numbers(&topic->cell, stated, TRP_ARRAY_LEN(stated))
+                           : err;
     const trp_durable_entry_t item = {.seq = begun,
                                       .origin_seq = window->options.start_seq,
                                       .consumer = cursor->gauge.consumer,
@@ -272,9 +275,14 @@ static void consumer_configure(trp_window_t *window, const trp_durable_frame_t *
         options.start_seq = frame->seq;
         options.tries_max = TROUPE_CONSUMER_TRIES_UNLIMITED;
     }
-    options.len = frame->window != 0 ? frame->window : options.len;
-    options.ack_timeout_ms =
-        frame->ack_timeout_ms != 0 ? frame->ack_timeout_ms : options.ack_timeout_ms;
+    if (frame->window != 0) {
+        options.len = frame->window;
+        options.stated_len = frame->len;
+    }
+    if (frame->ack_timeout_ms != 0) {
+        options.ack_timeout_ms = frame->ack_timeout_ms;
+        options.stated_timeout_ns = frame->serial;
+    }
     options.tries_max = frame->tries_max != 0 ? frame->tries_max : options.tries_max;
     if (memcmp(&options, &window->options, sizeof(options)) != 0) {
         window->options = options;

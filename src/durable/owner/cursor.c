@@ -69,11 +69,14 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, const troupe
     }
     if (name.data[0] == TRP_DURABLE_CELL_CONSUMER) {
         trp_cursor_t *cursor = trp_cursor_find(topic, consumer);
-        trp_view_t start = trp_durable_view(row->type);
+        trp_view_t stated = trp_durable_view(row->type);
         if (cursor == NULL) {
             return TROUPE_OK;
         }
-        (void)!trp_view_take_varint(&start, &cursor->window.options.start_seq);
+        trp_window_options_t *options = &cursor->window.options;
+        uint64_t *const numbers[] = {&options->start_seq, &options->stated_len,
+                                     &options->stated_timeout_ns};
+        (void)trp_durable_take_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
         return trp_window_merge(&cursor->window, body);
     }
     trp_cursor_t *cursor = trp_cursor_create(topic, consumer);

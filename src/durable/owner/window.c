@@ -15,7 +15,7 @@ void trp_window_init(trp_window_t *window, uint64_t finished)
 {
     *window = (trp_window_t){.high = finished,
                              .options = {TROUPE_CONSUMER_WINDOW_MAX, TRP_DURABLE_ACK_TIMEOUT_MS,
-                                         TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS, 0}};
+                                         TRP_DURABLE_TRIES, TRP_DURABLE_BACKOFF_MS, 0, 0, 0}};
     trp_buf_init(&window->slots, WINDOW_SLOTS_SIZE_MAX);
 }
 
@@ -230,8 +230,8 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
     const uint64_t node = troupe_self(topic->self).node;
     uint8_t bytes[1 + TROUPE_DURABLE_NAME_SIZE_MAX];
     const trp_view_t cell_name = trp_view_make(bytes, 1 + name.size);
-    uint8_t room[TRP_VARINT_SIZE_MAX];
-    trp_buf_t start = trp_buf_fixed(room, sizeof(room));
+    uint8_t room[3 * TRP_VARINT_SIZE_MAX];
+    trp_buf_t stated = trp_buf_fixed(room, sizeof(room));
     bool is_whole = false;
     if (window != NULL && !window->is_changed) {
         return TROUPE_OK;
@@ -251,12 +251,14 @@ troupe_err_t trp_window_save(trp_durable_topic_t *topic, trp_window_t *window, t
         if (err != TROUPE_OK || is_needless) {
             return err;
         }
-        if (window->options.start_seq != 0) {
-            (void)!trp_buf_append_varint(&start, window->options.start_seq);
+        const uint64_t numbers[] = {window->options.start_seq, window->options.stated_len,
+                                    window->options.stated_timeout_ns};
+        if ((numbers[0] | numbers[1] | numbers[2]) != 0) {
+            (void)!trp_durable_put_numbers(&stated, numbers, TRP_ARRAY_LEN(numbers));
         }
         err = window_encode_second(window, node, !is_whole, &topic->cell);
     }
-    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, trp_buf_view(&start))
+    return err == TROUPE_OK ? trp_durable_log_put_cell(topic, cell_name, trp_buf_view(&stated))
                             : err;
 }
 
@@ -339,13 +341,14 @@ troupe_err_t trp_window_hand_over(trp_durable_topic_t *topic, trp_window_t *wind
     troupe_err_t err = TROUPE_OK;
     trp_buf_clear(&topic->out);
     TRP_WINDOW_FOREACH (slot, window) {
-        if (slot->worker != 0) {
-            const uint64_t numbers[] = {slot->seq,
-                                        slot->worker,
-                                        slot->node,
-                                        slot->serial,
-                                        trp_clock_left_ms(slot->due_ns),
-                                        slot->is_alone};
+        /* A NATS client's delay is stored as a lease without a holder. It may be hours, and runs on while the topic does
+         * not, so its end takes the place of the serial. */
+        const uint64_t left_ms = trp_clock_left_ms(slot->due_ns);
+        if (slot->worker != 0 || (slot->node == 0 && slot->due_ns > troupe_now(topic->self))) {
+            const uint64_t numbers[] = {
+                slot->seq,  slot->worker,
+                slot->node, slot->worker != 0 ? slot->serial : trp_clock_wall_ms() + left_ms,
+                left_ms,    slot->is_alone};
             err = err == TROUPE_OK
                       ? trp_durable_put_numbers(&topic->out, numbers, TRP_ARRAY_LEN(numbers))
                       : err;
@@ -371,6 +374,9 @@ troupe_err_t trp_window_restore_leases(const trp_durable_topic_t *topic, trp_win
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && trp_durable_take_numbers(&leases, numbers, TRP_ARRAY_LEN(numbers)) &&
            held.seq <= topic->entries.last) {
+        if (held.worker == 0) {
+            left_ms = trp_min(left_ms, held.serial - trp_min(held.serial, trp_clock_wall_ms()));
+        }
         err = trp_window_reach(window, held.seq);
         trp_window_slot_t *slot = trp_window_find(window, held.seq);
         if (slot != NULL && (held.node == 0 || trp_journal_is_alive(topic->self, held.node))) {

@@ -42,6 +42,8 @@ typedef struct trp_window_options {
     uint64_t backoff_ms;
     uint64_t
         start_seq; /* From the CONFIGURE that created the consumer. NATS clients compare it with their own. */
+    uint64_t stated_len; /* They also compare these two, which are neither lowered nor rounded. */
+    uint64_t stated_timeout_ns;
 } trp_window_options_t;
 
 typedef struct trp_window {

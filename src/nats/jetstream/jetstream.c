@@ -15,11 +15,12 @@
 #include "base/text.h"
 #include "durable/client.h"
 #include "nats/jetstream/js_reply.h"
+#include "nats/jetstream/js_rights.h"
 
-/* The bounds of one connection. Not all consumers can have pulls, so a request that waits for room always gets it. */
-#define JETSTREAM_CONSUMERS_MAX 128u
-#define JETSTREAM_PULLED_MAX 64u
-#define JETSTREAM_PULLS_MAX 512u
+/* The bounds of one connection. Consumers without pulls have places of their own, so a request that waits for room always gets it. */
+#define JETSTREAM_PULLED_MAX 1024u
+#define JETSTREAM_UNPULLED_MAX 128u
+#define JETSTREAM_PULLS_MAX 4096u
 #define JETSTREAM_QUEUED_MAX 4096u /* Acknowledgements and calls. */
 
 /* A PULL waits this long at the topic, so a crash there is noticed. */
@@ -137,35 +138,6 @@ static troupe_err_t jetstream_take_answer(jetstream_consumer_t *consumer,
                                    ret_answer);
 }
 
-/* ---- permissions ----------------------------------------------------------------------------- */
-
-static bool jetstream_may_consume(const trp_nats_user_t *user, const trp_js_names_t *names)
-{
-    char both[TRP_JS_SUBJECT_SIZE];
-    if (user == NULL) {
-        return true;
-    }
-    trp_text_format(both, sizeof(both), "%s.%s", names->topic, names->consumer);
-    return trp_nats_user_may(user, TRP_NATS_CONSUME, trp_view_from_string(both)) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_CONSUME, trp_view_from_string(names->topic));
-}
-
-/* A denial of the pull's subject, or of the entries' subject, wins over `consume`. */
-static bool jetstream_may_pull(const trp_nats_user_t *user, const trp_js_names_t *names)
-{
-    char pull[TRP_JS_SUBJECT_SIZE];
-    char entries[TRP_JS_SUBJECT_SIZE];
-    if (user == NULL) {
-        return true;
-    }
-    trp_text_format(pull, sizeof(pull), "$JS.API.CONSUMER.MSG.NEXT.%s.%s", names->stream,
-                    names->consumer);
-    trp_text_format(entries, sizeof(entries), TRP_JS_APPEND "%s", names->topic);
-    return jetstream_may_consume(user, names) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, trp_view_from_string(pull)) &&
-           !trp_nats_user_is_denied(user, TRP_NATS_SUBSCRIBE, trp_view_from_string(entries));
-}
-
 /* ---- commands -------------------------------------------------------------------------------- */
 
 static void jetstream_free_command(jetstream_consumer_t *consumer, jetstream_command_t *command)
@@ -254,7 +226,7 @@ static void jetstream_run_commands(jetstream_consumer_t *consumer)
     TRP_LIST_FOREACH_SAFE (link, &consumer->commands) {
         jetstream_command_t *command = COMMAND_OF(link);
         const bool is_revoked = command->frame.op != TRP_DURABLE_SETTLE_MANY &&
-                                !jetstream_may_consume(consumer->client->user, &consumer->names);
+                                !trp_js_may_consume(consumer->client->user, &consumer->names);
         if (is_revoked || now >= command->until_ns) {
             jetstream_end_command(consumer, command, is_revoked ? TROUPE_EPERM : TROUPE_ETIMEOUT,
                                   NULL);
@@ -447,7 +419,7 @@ static troupe_err_t jetstream_on_pulled(troupe_actor_t *self TRP_UNUSED, void *s
     const troupe_err_t err = jetstream_take_answer(consumer, reply, &answer);
     TRP_ASSERT(consumer->is_pulling);
     consumer->is_pulling = false;
-    if (!jetstream_may_pull(consumer->client->user, &consumer->names)) {
+    if (!trp_js_may_pull(consumer->client->user, &consumer->names)) {
         jetstream_end_pulls(consumer, JETSTREAM_FORBIDDEN);
     } else if (err == TROUPE_ENOENT || err == TROUPE_EFULL) {
         jetstream_end_pulls(consumer,
@@ -505,8 +477,14 @@ static bool jetstream_add_pull(jetstream_consumer_t *consumer, const trp_js_requ
     jetstream_t *jetstream = consumer->client->jetstream;
     const uint64_t now = jetstream_now(consumer);
     const bool is_first = trp_list_is_empty(&consumer->pulls);
-    if (jetstream->pulls_len == JETSTREAM_PULLS_MAX ||
-        (is_first && jetstream->pulled_len == JETSTREAM_PULLED_MAX)) {
+    const bool is_one_too_many = is_first && jetstream->pulled_len == JETSTREAM_PULLED_MAX;
+    if (is_one_too_many) { /* Libraries keep the status to themselves, and try again. */
+        char subject[TRP_JS_SUBJECT_SIZE];
+        trp_nats_refuse_with(consumer->client, TRP_NATS_ERROR_PUBLISH,
+                             trp_js_pull_subject(&consumer->names, subject),
+                             ": a connection can pull from 1024 consumers at a time");
+    }
+    if (is_one_too_many || jetstream->pulls_len == JETSTREAM_PULLS_MAX) {
         trp_js_reply_status(consumer->client, reply, JETSTREAM_CROWDED, 0);
         return true;
     }
@@ -544,7 +522,7 @@ static void jetstream_review(troupe_actor_t *self TRP_UNUSED, void *context)
     jetstream_consumer_t *consumer = context;
     trp_nats_client_t *client = consumer->client;
     const uint64_t now = jetstream_now(consumer);
-    if (!jetstream_may_pull(client->user, &consumer->names)) {
+    if (!trp_js_may_pull(client->user, &consumer->names)) {
         jetstream_end_pulls(consumer, JETSTREAM_FORBIDDEN);
     }
     TRP_LIST_FOREACH_SAFE (link, &consumer->pulls) {
@@ -611,6 +589,8 @@ static troupe_err_t jetstream_open(trp_nats_client_t *client, const trp_js_names
         jetstream_consumer_t *known = CONSUMER_OF(link);
         if (strcmp(known->names.consumer, names->consumer) == 0 &&
             strcmp(known->names.topic, names->topic) == 0) {
+            trp_list_remove(link); /* Acknowledgements come in runs, so the next search is short. */
+            trp_list_push_front(&jetstream->consumers, link);
             *ret_consumer = known;
             return TROUPE_OK;
         }
@@ -619,7 +599,7 @@ static troupe_err_t jetstream_open(trp_nats_client_t *client, const trp_js_names
             idle = known;
         }
     }
-    if (jetstream->consumers_len == JETSTREAM_CONSUMERS_MAX) {
+    if (jetstream->consumers_len >= jetstream->pulled_len + JETSTREAM_UNPULLED_MAX) {
         if (idle == NULL) {
             return TROUPE_EAGAIN;
         }
@@ -702,6 +682,8 @@ static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_reques
                                                      ? TRP_DURABLE_CONFIGURE
                                                      : TRP_DURABLE_DESCRIBE,
                                            .seq = request->start_seq,
+                                           .len = request->stated_window,
+                                           .serial = request->stated_timeout_ns,
                                            .window = request->window,
                                            .ack_timeout_ms = request->ack_timeout_ms,
                                            .tries_max = request->tries_max};
@@ -709,16 +691,6 @@ static troupe_err_t jetstream_run(trp_nats_client_t *client, const trp_js_reques
     }
     jetstream_run_commands(consumer);
     return is_taken ? TROUPE_OK : TROUPE_ENOMEM;
-}
-
-static bool jetstream_is_allowed(const trp_nats_user_t *user, const trp_js_request_t *request,
-                                 trp_view_t subject)
-{
-    if (request->call == TRP_JS_NEXT) {
-        return jetstream_may_pull(user, &request->names);
-    }
-    return (user == NULL || !trp_nats_user_is_denied(user, TRP_NATS_PUBLISH, subject)) &&
-           (request->call < TRP_JS_CONSUMER_INFO || jetstream_may_consume(user, &request->names));
 }
 
 /* Refuses a request that is not supported, or else not allowed. A reply to an acknowledgement would confirm it. */
@@ -753,7 +725,7 @@ bool trp_nats_publish_jetstream(trp_nats_client_t *client, const trp_nats_messag
     }
     if (!trp_js_request_parse(message->subject, message->body, &request) ||
         (reply.size == 0 && request.call != TRP_JS_ACK) ||
-        !jetstream_is_allowed(client->user, &request, message->subject)) {
+        !trp_js_is_allowed(client->user, &request, message->subject)) {
         jetstream_refuse(client, message, &request);
         return true;
     }

@@ -142,7 +142,20 @@ static void reply_write_position(trp_json_t *json, const char *key, uint64_t seq
 void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const trp_js_names_t *names,
                            const trp_durable_frame_t *answer)
 {
-    enum { NEXT_SEQ, LAG, HELD, FAILED, WAITING, WINDOW, TIMEOUT_MS, TRIES, NUMBERS_LEN };
+    enum {
+        NEXT_SEQ,
+        LAG,
+        HELD,
+        FAILED,
+        WAITING,
+        WINDOW,
+        TIMEOUT_MS,
+        TRIES,
+        BACKOFF_MS,
+        STATED_WINDOW,
+        STATED_NS,
+        NUMBERS_LEN
+    };
     uint64_t numbers[NUMBERS_LEN];
     trp_view_t items = answer->items;
     trp_durable_entry_t item = {0};
@@ -155,6 +168,12 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
     }
     const uint64_t start_seq = item.origin_seq;
     const uint64_t undelivered = numbers[LAG] - item.seq;
+    /* Libraries refuse a consumer whose settings differ from those that they have stated. A C worker may have changed
+     * the options since. */
+    const bool is_window_stated =
+        trp_min(numbers[STATED_WINDOW], TROUPE_CONSUMER_WINDOW_MAX) == numbers[WINDOW];
+    const bool is_timeout_stated =
+        (numbers[STATED_NS] + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS == numbers[TIMEOUT_MS];
     reply_writer_t writer;
     trp_json_t *json = reply_begin(&writer);
     trp_json_text(json, "stream_name", names->stream);
@@ -170,13 +189,14 @@ void trp_js_reply_consumer(trp_nats_client_t *client, trp_view_t reply, const tr
     }
     trp_json_text(json, "ack_policy", "explicit");
     trp_json_text(json, "replay_policy", "instant");
-    trp_json_u64(json, "ack_wait", numbers[TIMEOUT_MS] * TRP_NS_PER_MS);
+    trp_json_u64(json, "ack_wait",
+                 is_timeout_stated ? numbers[STATED_NS] : numbers[TIMEOUT_MS] * TRP_NS_PER_MS);
     if (numbers[TRIES] == TROUPE_CONSUMER_TRIES_UNLIMITED) {
         trp_json_raw(json, "max_deliver", TRP_NATS_TEXT("-1"));
     } else {
         trp_json_u64(json, "max_deliver", numbers[TRIES]);
     }
-    trp_json_u64(json, "max_ack_pending", numbers[WINDOW]);
+    trp_json_u64(json, "max_ack_pending", numbers[is_window_stated ? STATED_WINDOW : WINDOW]);
     trp_json_u64(json, "num_replicas", 1);
     trp_json_object_end(json);
     reply_write_position(json, "delivered", answer->seq - undelivered);

@@ -277,6 +277,7 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
         uint64_t len = UINT64_MAX;
         const bool is_good = request_is(value, "-1") || request_number(value, INT64_MAX, &len);
         request->window = trp_min(len, TROUPE_CONSUMER_WINDOW_MAX);
+        request->stated_window = len != UINT64_MAX ? len : 0;
         return is_good;
     }
     if (request_is(name, "max_deliver")) {
@@ -285,8 +286,11 @@ static bool request_consumer_setting(request_parser_t *parser, trp_view_t name, 
                request_number(value, TRP_DURABLE_TRIES_MAX, &request->tries_max) ||
                request_refuse(request, "the setting \"", name, "\" must be -1, or from 1 to 254");
     }
-    return request_is(name, "ack_wait") ? request_duration(value, &request->ack_timeout_ms)
-                                        : request_fixed_setting(parser, name, value);
+    if (request_is(name, "ack_wait")) {
+        return request_duration(value, &request->ack_timeout_ms) &&
+               request_number(request_token(&value), REQUEST_NS_MAX, &request->stated_timeout_ns);
+    }
+    return request_fixed_setting(parser, name, value);
 }
 
 static bool request_create_setting(request_parser_t *parser, trp_view_t name, trp_view_t value)
