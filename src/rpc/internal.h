@@ -145,7 +145,9 @@ typedef struct trp_rpc_shard {
     trp_forward_t *forwards; /* All records of endpoint/forward.c. */
     trp_forward_t *forward_free;
     uint64_t forward_number;
-    trp_table_t session_windows;                       /* See client/session_window.h. */
+    trp_table_t session_windows; /* See client/session_window.h. */
+    size_t orphaned_weight;      /* The queues of the windows whose sessions have ended. */
+    bool is_leaving;             /* The node stops or leaves, so those queues are sent at once. */
     TRP_ALIGNED(16) uint8_t arena[TRP_RPC_ARENA_SIZE]; /* The arena for `request`. */
 } trp_rpc_shard_t;
 

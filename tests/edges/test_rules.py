@@ -170,6 +170,16 @@ async def a_new_crl_closes_the_connection(cluster, ann, bob, bystander):
         (cluster.folder / "crl-bob.pem").rename(cluster.folder / "crl.pem")
 
 
+async def a_revocation_drops_the_queued_calls(cluster, ann, bob, bystander):
+    """The notes are a minute of work. The end of Bob's session at the till is not dropped."""
+    bob.send("note", 250_000, count=240)
+    await bob.call("add", 1)
+    (cluster.folder / "crl-bob.pem").rename(cluster.folder / "crl.pem")
+    await bob.reading
+    await until_count(bystander, "sessions", 0, 0)
+    assert (await counts(bystander)).bobs_calls == (await counts(bystander)).bobs_calls < 240
+
+
 async def a_ban_closes_the_connection(cluster, ann, bob, bystander):
     async with revocation(cluster, bob, bystander, CLOSED):
         await (reload_users(cluster, None) if cluster.edge == "nats" else cluster.tool(0, "tell", "/user/admin", "ban"))
@@ -215,6 +225,15 @@ async def a_flood_of_one_way_calls_leaves_room_for_others(cluster, ann, bob, bys
         assert found.bobs_calls < 12_000, found
 
 
+async def the_calls_of_a_departed_client_stay_paced(cluster, ann, bob, bystander):
+    """The notes are a minute of work. They go on, and other calls get in between."""
+    bob.send("note", 50_000, count=1200)
+    await bob.call("add", 1)
+    bob.close()
+    await until_count(bystander, "sessions", 0, 0)
+    await until_count(bystander, "bobs_calls", (await counts(bystander)).bobs_calls + 12, 1199)
+
+
 async def a_busy_servant_holds_up_no_other_call(cluster, ann, bob, bystander):
     """The notes are a minute of work for the desk. The till is another servant."""
     bob.send("note", 250_000, count=240)
@@ -253,6 +272,13 @@ async def the_calls_of_a_departed_client_end(cluster, ann, bob, bystander):
     await until_count(bystander, "open_calls", 3 if cluster.edge in ("endpoint", "nats") else 2)
     bob.close()
     await until_count(bystander, "open_calls", 1, 1)
+
+
+async def a_close_is_noticed_behind_waiting_calls(cluster, ann, bob, bystander):
+    bob.send("wait", LONG_MS - 1, count=2000)
+    await until_count(bystander, "open_calls", 16 if cluster.edge == "hub" else 1024)
+    bob.close()
+    await until_count(bystander, "open_calls", 0, 0)
 
 
 async def cancelled_calls_end(cluster, ann, bob, bystander):
@@ -301,9 +327,20 @@ async def a_stopping_node_answers_each_call_that_ran(cluster, ann, bob, bystande
     await until(f"{served} calls are answered, not {answered}", lambda: answered + late.qsize() == served)
 
 
+async def a_stopping_node_waits_for_a_slow_call(cluster, ann, bob, bystander):
+    await bob.call("work")
+    answer = bob.call("wait", 2000)
+    await until_count(ann, "bobs_calls", 2)
+    await cluster.stop(0)
+    equal(await answer, "done")
+
+
 async def a_stopping_node_passes_on_its_one_way_calls(cluster, ann, bob, bystander):
-    bob.send("note", 25_000, count=240)
-    await bob.call("add", 1)
+    for client in bob, await cluster.connect("bob"):
+        client.send("note", 25_000, count=120)
+        await client.call("add", 1)
+    bob.close()
+    await until_count(ann, "sessions", 1, 1)
     await cluster.stop(0)
     while await ann.call("work") != "done":  # It may time out behind the notes.
         pass
@@ -369,6 +406,7 @@ ONLY_CRL = "an endpoint has no list of users; a CRL bans a client"
 PER_CALL = "it keeps no rights; the service's `permit` is asked for each call"
 OWN_POLICY = "the program sends the output, and chooses `slow_client`"
 NO_CANCEL = "the protocol is the program's, and this one has no cancel"
+ALL_INPUT = "a session handles all input that comes before the close"
 NO_HASHES = "Troupe checks no passwords there"
 NO_CLIENT = "Troupe has no client that makes requests in this protocol"
 
@@ -381,18 +419,22 @@ TABLE = [
     (2, no_reply_reaches_a_denied_subject,               NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),
     (2, a_user_can_be_kept_out_of_groups,                NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),
     (3, a_new_crl_closes_the_connection,                 YES,         YES,         YES,         YES),
+    (3, a_revocation_drops_the_queued_calls,             YES,         YES,         YES,         YES),
     (3, a_ban_closes_the_connection,                     YES,         ONLY_CRL,    YES,         YES),
     (3, a_lost_right_applies_to_the_connection,          PER_CALL,    PER_CALL,    YES,         YES),
     (4, a_slow_reader_falls_behind_alone_and_is_closed,  YES,         YES,         YES,         YES),
     (4, a_busy_client_does_not_hold_up_the_feed,         YES,         YES,         YES,         YES),
     (4, a_flood_of_one_way_calls_leaves_room_for_others, YES,         YES,         YES,         YES),
+    (4, the_calls_of_a_departed_client_stay_paced,       YES,         YES,         YES,         YES),
     (4, a_busy_servant_holds_up_no_other_call,           YES,         YES,         YES,         YES),
     (4, a_burst_of_calls_is_answered,                    YES,         YES,         YES,         YES),
     (4, a_burst_of_large_replies_is_delivered,           OWN_POLICY,  YES,         YES,         YES),
     (5, the_calls_of_a_departed_client_end,              YES,         YES,         YES,         YES),
+    (5, a_close_is_noticed_behind_waiting_calls,         ALL_INPUT,   YES,         YES,         YES),
     (5, cancelled_calls_end,                             NO_CANCEL,   YES,         YES,         YES),
     (5, abandoned_logins_are_dropped,                    NO_HASHES,   NO_HASHES,   NO_HASHES,   YES),
     (6, a_stopping_node_answers_each_call_that_ran,      YES,         YES,         YES,         YES),
+    (6, a_stopping_node_waits_for_a_slow_call,           YES,         YES,         YES,         YES),
     (6, a_stopping_node_passes_on_its_one_way_calls,     YES,         YES,         YES,         YES),
     (6, a_rolling_restart_fails_and_repeats_no_call,     NO_CLIENT,   YES,         YES,         NO_CLIENT),
     (6, workers_move_one_after_another,                  NO_SUBJECTS, NO_SUBJECTS, NO_SUBJECTS, YES),

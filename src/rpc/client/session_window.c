@@ -25,16 +25,19 @@ typedef struct window_key {
     troupe_ref_t servant;
 } window_key_t;
 
-/* Requests are queued only while a probe is out. A probe is an ask of the session, so `self` is alive meanwhile. */
+/* Requests are queued only while a probe is out, or an orphan's alarm is due. A probe is an ask of `self`, which is
+ * therefore alive meanwhile. */
 typedef struct session_window {
     trp_table_entry_t entry;
     window_key_t key;
-    troupe_actor_t *self;
+    troupe_actor_t *self; /* The session, or for an orphan's probes its parent. */
+    uint64_t parent;
     trp_call_window_t calls;
     uint64_t probes_ns[TRP_CALL_WINDOW_PROBES]; /* When they were sent, the oldest first. */
     trp_list_t queue;
     size_t queue_weight;
     bool is_pausing;
+    bool is_orphan;
     bool is_used; /* Since the last expiry. */
     trp_alarm_t expiry;
 } session_window_t;
@@ -91,7 +94,12 @@ static session_window_t *window_create(troupe_actor_t *self, troupe_ref_t servan
 void trp_session_windows_fini(trp_rpc_shard_t *shard)
 {
     TRP_TABLE_FOREACH (entry, &shard->session_windows) {
-        window_destroy(shard, TRP_CONTAINER_OF(entry, session_window_t, entry));
+        session_window_t *window = TRP_CONTAINER_OF(entry, session_window_t, entry);
+        TRP_LIST_FOREACH_SAFE (link, &window->queue) { /* The node ends without a stop. */
+            trp_list_remove(link);
+            trp_free(TRP_CONTAINER_OF(link, window_request_t, link));
+        }
+        window_destroy(shard, window);
     }
     trp_table_fini(&shard->session_windows);
 }
@@ -102,6 +110,7 @@ typedef enum window_release {
     WINDOW_RELEASE_PACED,
     WINDOW_RELEASE_ALL,
     WINDOW_RELEASE_ONE_WAY, /* The session is ending, and its other calls with it. */
+    WINDOW_RELEASE_REVOKED, /* All calls are dropped, but the ends of per-caller sessions are sent. */
 } window_release_t;
 
 static void window_count(session_window_t *window, const trp_letter_spec_t *letter,
@@ -109,14 +118,23 @@ static void window_count(session_window_t *window, const trp_letter_spec_t *lett
 
 static void window_pace_reading(session_window_t *window)
 {
-    if (window->is_pausing != (window->queue_weight >= QUEUE_PAUSE_WEIGHT)) {
+    if (window->is_pausing != (!window->is_orphan && window->queue_weight >= QUEUE_PAUSE_WEIGHT)) {
         window->is_pausing = !window->is_pausing;
         trp_gateway_session_throttle(trp_gateway_session_of(window->self), window->is_pausing);
     }
 }
 
-static troupe_err_t window_enqueue(session_window_t *window, const trp_letter_spec_t *letter,
-                                   trp_call_charge_t *charge)
+static void window_set_weight(trp_dispatcher_t *d, session_window_t *window, size_t weight)
+{
+    if (window->is_orphan) {
+        trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+        shard->orphaned_weight = shard->orphaned_weight + weight - window->queue_weight;
+    }
+    window->queue_weight = weight;
+}
+
+static troupe_err_t window_enqueue(trp_dispatcher_t *d, session_window_t *window,
+                                   const trp_letter_spec_t *letter, trp_call_charge_t *charge)
 {
     if (window->queue_weight >= QUEUE_FULL_WEIGHT) {
         return TROUPE_EFULL;
@@ -129,7 +147,7 @@ static troupe_err_t window_enqueue(session_window_t *window, const trp_letter_sp
         (window_request_t){.letter = *letter, .charge = charge, .queued_ns = trp_clock_now()};
     request->letter.body = memcpy(request->frame, letter->body, letter->size);
     trp_list_push_back(&window->queue, &request->link);
-    window->queue_weight += QUEUE_ENTRY_WEIGHT + letter->size;
+    window_set_weight(d, window, window->queue_weight + QUEUE_ENTRY_WEIGHT + letter->size);
     window_pace_reading(window);
     return TROUPE_OK;
 }
@@ -160,10 +178,14 @@ static void window_release(trp_dispatcher_t *d, session_window_t *window, window
            (how != WINDOW_RELEASE_PACED || trp_call_window_is_open(&window->calls))) {
         window_request_t *request =
             TRP_CONTAINER_OF(trp_list_first(&window->queue), window_request_t, link);
-        const bool is_wanted = how != WINDOW_RELEASE_ONE_WAY || request->charge == NULL;
+        const bool is_wanted = how < WINDOW_RELEASE_ONE_WAY || request->charge == NULL;
         trp_list_remove(&request->link);
-        window->queue_weight -= QUEUE_ENTRY_WEIGHT + request->letter.size;
-        if (is_wanted && window_send_queued(d, request) && how == WINDOW_RELEASE_PACED) {
+        window_set_weight(d, window,
+                          window->queue_weight - QUEUE_ENTRY_WEIGHT - request->letter.size);
+        if (is_wanted && how == WINDOW_RELEASE_REVOKED && request->frame[0] != TRP_REQUEST_CANCEL) {
+            trp_drop_new(d, TRP_MADE, TROUPE_DROP_STOPPED, request->letter.to,
+                         trp_dispatcher_ref(d, request->letter.sender), request->letter.type.id);
+        } else if (is_wanted && window_send_queued(d, request) && how == WINDOW_RELEASE_PACED) {
             window_count(window, &request->letter, request->charge);
         }
         trp_free(request);
@@ -181,11 +203,65 @@ void trp_session_windows_flush(trp_dispatcher_t *d, uint64_t node)
     }
 }
 
+/* ---- orphans --------------------------------------------------------------------------------- */
+
+static void window_release_as_parent(troupe_actor_t *parent, void *context)
+{
+    session_window_t *window = context;
+    window->self = parent;
+    window_release(parent->dispatcher, window, WINDOW_RELEASE_PACED);
+}
+
+/* An orphan sends from its alarm, where flow control does not park the parent, which serves other clients. */
+static void window_on_orphan_due(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    session_window_t *window = TRP_CONTAINER_OF(alarm, session_window_t, expiry);
+    troupe_actor_t *parent = trp_cell_find(d, window->parent);
+    if (parent != NULL && (parent->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, parent, false, window_release_as_parent, window);
+    } else {
+        window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+    }
+    if (window->calls.probes == 0) {
+        window_destroy(trp_rpc_shard_of(d), window);
+    }
+}
+
+/* The session is stopping. The orphans of a dispatcher share one bound, beyond which their calls are not paced. */
+static void window_orphan(const troupe_actor_t *self, session_window_t *window)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    if (!window->is_orphan) {
+        window->is_orphan = true;
+        window->parent = self->parent;
+        window->expiry.fn = window_on_orphan_due;
+        shard->orphaned_weight += window->queue_weight;
+        window_pace_reading(window);
+    }
+    if (shard->orphaned_weight >= QUEUE_FULL_WEIGHT || shard->is_leaving) {
+        window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+    }
+    trp_alarm_set(d, &window->expiry, d->now);
+}
+
+void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload TRP_UNUSED,
+                                       size_t size TRP_UNUSED)
+{
+    trp_rpc_shard_of(d)->is_leaving = true;
+    TRP_TABLE_FOREACH (entry, &trp_rpc_shard_of(d)->session_windows) {
+        session_window_t *window = TRP_CONTAINER_OF(entry, session_window_t, entry);
+        if (window->is_orphan) {
+            window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+        }
+    }
+}
+
 /* ---- probes ---------------------------------------------------------------------------------- */
 
 static bool window_is_draining(const session_window_t *window)
 {
-    return trp_gateway_session_of(window->self)->is_leaving;
+    return !window->is_orphan && trp_gateway_session_of(window->self)->is_leaving;
 }
 
 static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
@@ -196,6 +272,10 @@ static troupe_err_t window_on_probe(troupe_actor_t *self, void *state, const tro
     trp_call_window_on_probe_ended(&window->calls, reply->error == TROUPE_OK, window->probes_ns[0],
                                    trp_clock_now());
     memmove(window->probes_ns, window->probes_ns + 1, sizeof(window->probes_ns) - sizeof(uint64_t));
+    if (window->is_orphan) {
+        trp_alarm_set(self->dispatcher, &window->expiry, self->dispatcher->now);
+        return TROUPE_OK;
+    }
     window_release(self->dispatcher, window,
                    window_is_draining(window) ? WINDOW_RELEASE_ALL : WINDOW_RELEASE_PACED);
     return TROUPE_OK;
@@ -205,7 +285,14 @@ static void window_on_abandon(trp_dispatcher_t *d, void *context)
 {
     session_window_t *window = context;
     window->calls.probes--;
-    window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+    if (!window->is_orphan && trp_gateway_session_of(window->self)->end == TROUPE_SESSION_REVOKED) {
+        window_release(d, window, WINDOW_RELEASE_REVOKED);
+    }
+    if ((window->self->flags & TRP_CELL_STOPPING) != 0 || window->is_orphan) {
+        window_orphan(window->self, window);
+    } else { /* The session restarts. */
+        window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+    }
 }
 
 /* Counts a request that was sent. If it needs a probe that cannot be sent, the next request tries again. */
@@ -234,6 +321,25 @@ static void window_count(session_window_t *window, const trp_letter_spec_t *lett
 
 /* ---- calls ----------------------------------------------------------------------------------- */
 
+/* A session that is stopping can send no probe. Calls that would need one are left to its parent. */
+static TRP_NOINLINE troupe_err_t window_send_last(troupe_actor_t *self, session_window_t *window,
+                                                  const trp_letter_spec_t *letter,
+                                                  trp_call_charge_t *charge)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    if (trp_list_is_empty(&window->queue) && !trp_call_window_needs_probe(&window->calls)) {
+        (void)trp_call_window_on_call(&window->calls, letter->size, d->now);
+        return trp_send(d, letter);
+    }
+    const troupe_err_t err = window_enqueue(d, window, letter, charge);
+    window_orphan(self, window);
+    if (err != TROUPE_OK) { /* Nobody can send the call again. */
+        window_release(d, window, WINDOW_RELEASE_ONE_WAY);
+        return trp_send(d, letter);
+    }
+    return TROUPE_OK;
+}
+
 troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec_t *letter,
                                      trp_call_charge_t *charge)
 {
@@ -245,11 +351,15 @@ troupe_err_t trp_session_window_send(troupe_actor_t *self, const trp_letter_spec
         return trp_send(self->dispatcher, letter);
     }
     if (window == NULL && (window = window_create(self, letter->to)) == NULL) {
-        return TROUPE_ENOMEM;
+        return (self->flags & TRP_CELL_STOPPING) != 0 ? trp_send(self->dispatcher, letter)
+                                                      : TROUPE_ENOMEM;
     }
     window->is_used = true;
+    if (TRP_UNLIKELY((self->flags & TRP_CELL_STOPPING) != 0)) {
+        return window_send_last(self, window, letter, charge);
+    }
     if (!trp_call_window_is_open(&window->calls)) {
-        return window_enqueue(window, letter, charge);
+        return window_enqueue(self->dispatcher, window, letter, charge);
     }
     const troupe_err_t err = trp_send(self->dispatcher, letter);
     if (err == TROUPE_OK) {

@@ -6,8 +6,11 @@
  *
  *     session --> queue --window--> servant
  *
- * The client is not read while a queue is long. A queue is sent at once when the session ends or drains, or when the
- * servant's node stops, so no one-way call is lost in it.
+ * The client is not read while a queue is long. A queue is sent at once when the session drains, or when the servant's
+ * node stops, so no one-way call is lost in it.
+ *
+ * When a session ends, its window becomes an *orphan*. The session's parent sends the remaining one-way calls at the same
+ * pace, or they are dropped if the client was revoked. An endpoint's session leaves its last calls here too.
  *
  * Thread rule: the session's dispatcher. */
 
@@ -33,6 +36,8 @@ void trp_session_window_on_answer(const troupe_actor_t *self, troupe_ref_t serva
                                   trp_call_charge_t charge, size_t size);
 /* Sends all that waits for the servants of a node. */
 void trp_session_windows_flush(trp_dispatcher_t *d, uint64_t node);
+/* A task for a node that stops or leaves. Sends all that ended sessions have left. */
+void trp_session_windows_flush_orphans(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_session_windows_fini(trp_rpc_shard_t *shard);
 
 #endif

@@ -12,8 +12,10 @@
 #include "base/memory.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "net/gateway/session/session.h"
 #include "rpc/cancel.h"
 #include "rpc/client/result.h"
+#include "rpc/client/session_window.h"
 #include "rpc/endpoint/forward_select.h"
 #include "rpc/endpoint/service_list.h"
 #include "rpc/internal.h"
@@ -320,6 +322,14 @@ static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *forward, ui
     return err;
 }
 
+static trp_letter_spec_t forward_oneway_letter(const troupe_actor_t *self, trp_forward_t *forward)
+{
+    const trp_rpc_buffer_t *request = &forward->attempt.request;
+    trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET, 0);
+    return (trp_letter_spec_t){forward->attempt.servant, self->id,
+                               forward->shard->rpc->request_type, request->data, request->size};
+}
+
 /* Sends the kept request. A one-way call that fails is counted as a dead letter. */
 static troupe_err_t forward_send(troupe_actor_t *self, trp_forward_t *forward)
 {
@@ -327,10 +337,7 @@ static troupe_err_t forward_send(troupe_actor_t *self, trp_forward_t *forward)
     if (forward->kind != TRP_FORWARD_ONEWAY) {
         return forward_ask(self, forward, request->data, request->size, forward_on_reply);
     }
-    const trp_letter_spec_t letter = {forward->attempt.servant, self->id,
-                                      forward->shard->rpc->request_type, request->data,
-                                      request->size};
-    trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET, 0);
+    const trp_letter_spec_t letter = forward_oneway_letter(self, forward);
     (void)!trp_send(self->dispatcher, &letter);
     return TROUPE_OK;
 }
@@ -607,13 +614,26 @@ void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls
     trp_list_init(&guest->streams);
 }
 
+/* The one-way call goes to a window that outlives the session, unless its client was revoked. */
+static void forward_leave_behind(troupe_actor_t *self, trp_forward_t *forward)
+{
+    const trp_letter_spec_t letter = forward_oneway_letter(self, forward);
+    const trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session != NULL && session->end == TROUPE_SESSION_REVOKED) {
+        trp_drop_new(self->dispatcher, TRP_MADE, TROUPE_DROP_STOPPED, letter.to, troupe_self(self),
+                     letter.type.id);
+    } else {
+        (void)!trp_session_window_send(self, &letter, NULL);
+    }
+}
+
 /* A client may leave right after its one-way calls. Nobody waits for its other calls any more. */
 static void route_flush(troupe_actor_t *self, trp_guest_route_t *route)
 {
     while (!trp_list_is_empty(&route->waiting)) {
         trp_forward_t *forward = route_pop(self, route);
         if (forward->kind == TRP_FORWARD_ONEWAY) {
-            (void)!forward_send(self, forward);
+            forward_leave_behind(self, forward);
         }
         forward_put(forward);
     }

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/cond.h"
 #include "base/number.h"
+#include "rpc/client/session_window.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/frame.h"
 #include "rpc/rpc.h"
@@ -93,6 +94,9 @@ static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns, const _Atomic bo
 
 void trp_rpc_begin_drain(trp_rpc_t *rpc)
 {
+    for (uint32_t i = 0; i < rpc->runtime->len; i++) {
+        (void)!trp_runtime_post(rpc->runtime, i, trp_session_windows_flush_orphans, NULL, 0);
+    }
     (void)pthread_mutex_lock(&rpc->announce.mutex);
     bool is_needed = rpc->link != NULL && rpc->announce.own_len > 0;
     atomic_store(&rpc->announce.is_draining, is_needed);

@@ -226,7 +226,9 @@ static void only_one_way_calls_outlive_their_client(void)
         scene_flood(&scene, method);
         troupe_proxy_close(&scene.client);
         CHECK_EVENTUALLY(scene_info(&scene).connections == 0, WAIT_MS);
-        CHECK_EQ_U64(scene_release(&scene), method == CALC_NOTE ? FLOOD_LEN : 0);
+        /* The session's window, its last batch, and the window that its parent has. */
+        CHECK(scene_release(&scene) <= (method == CALC_NOTE ? 3 * WINDOW_LEN : 0));
+        CHECK_EVENTUALLY(atomic_load(&served) == (method == CALC_NOTE ? FLOOD_LEN : 0), WAIT_MS);
         scene_end(&scene);
     }
 }
