@@ -3,8 +3,11 @@
 
 /* Tests of endpoints over TLS. */
 
+#include <netinet/in.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <openssl/err.h>
 
@@ -137,9 +140,50 @@ static void one_way_calls_over_tls_all_arrive(void)
     papers_free();
 }
 
+/* Ends the first handshake as a stopping endpoint does, and answers the second with plain text. */
+static void *cut_and_refuse(void *listener)
+{
+    static const char *const answers[] = {"", "This server does not speak TLS."};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(answers); i++) {
+        const int fd = accept(*(const int *)listener, NULL, NULL);
+        CHECK(fd >= 0);
+        if (fd < 0) {
+            break;
+        }
+        CHECK(send(fd, answers[i], strlen(answers[i]), MSG_NOSIGNAL) >= 0);
+        (void)shutdown(fd, SHUT_WR);
+        for (char rest[256]; read(fd, rest, sizeof(rest)) > 0;) {
+        }
+        (void)close(fd);
+    }
+    return NULL;
+}
+
+static void a_call_outlives_a_handshake_that_is_cut(void)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(address);
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    booth_t booth = {0};
+    pthread_t thread;
+    REQUIRE(bind(listener, (struct sockaddr *)&address, size) == 0 && listen(listener, 2) == 0 &&
+            getsockname(listener, (struct sockaddr *)&address, &size) == 0);
+    REQUIRE(pthread_create(&thread, NULL, cut_and_refuse, &listener) == 0);
+    (void)snprintf(booth.url, sizeof(booth.url), "troupe+tls://127.0.0.1:%u",
+                   ntohs(address.sin_port));
+    const troupe_tls_client_options_t tls = {.size = sizeof(tls), .is_unverified = true};
+    troupe_proxy_t *proxy = open_secret(&booth, &tls);
+    CHECK_ERR(booth_add(proxy, 1, 1), TROUPE_EPROTOCOL);
+    troupe_proxy_close(&proxy);
+    (void)shutdown(listener, SHUT_RDWR);
+    CHECK_EQ_I64(pthread_join(thread, NULL), 0);
+    (void)close(listener);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(calls_are_encrypted_and_known_by_certificate),
     CHECK_CASE(a_server_that_is_somebody_else_gets_no_call),
+    CHECK_CASE(a_call_outlives_a_handshake_that_is_cut),
     CHECK_CASE(one_way_calls_over_tls_all_arrive),
 };
 

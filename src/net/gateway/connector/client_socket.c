@@ -77,9 +77,13 @@ static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_CLIENT_SOCKET_
                                               : ERR_reason_error_string(ERR_peek_error());
     trp_text_format(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: %s",
                     reason != NULL ? reason : "the server has gone");
-    return verdict != X509_V_OK ? TROUPE_EAUTH
-           : reason != NULL     ? TROUPE_EPROTOCOL
-                                : TROUPE_EUNREACHABLE;
+    if (verdict != X509_V_OK) {
+        return TROUPE_EAUTH;
+    }
+    /* A server that stops closes its unfinished handshakes, which OpenSSL 3 reports as an error of the protocol. */
+    return reason == NULL || ERR_GET_REASON(ERR_peek_error()) == SSL_R_UNEXPECTED_EOF_WHILE_READING
+               ? TROUPE_EUNREACHABLE
+               : TROUPE_EPROTOCOL;
 }
 
 static troupe_err_t tls_handshake(const trp_client_socket_t *sock, uint64_t deadline_ns,
