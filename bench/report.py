@@ -30,14 +30,17 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/reference/benchmarks.md"
 # The README's rows: the work, the peer, and the figures for actors and for threads.
 HEADLINES = [
-    ("throughput of a realistic mix", "Zenoh", "the mix between actors, over Zenoh", "the mix between threads, over Zenoh"),
-    ("throughput of a realistic mix", "NATS", "the mix between actors, over NATS", "the mix between threads, over NATS"),
+    ("throughput of a realistic mix", "Zenoh",
+     "the mix between actors, over Zenoh", "the mix between threads, over Zenoh"),
+    ("throughput of a realistic mix", "NATS",
+     "the mix between actors, over NATS", "the mix between threads, over NATS"),
     ("throughput of a realistic mix", "ZeroMQ",
      "the mix between actors, over raw ZeroMQ", "the mix between threads, over raw ZeroMQ"),
     ("throughput of a flood", "ZeroMQ",
      "pub/sub one-way across two processes, over raw ZeroMQ", "thread to thread, 32 B, over raw ZeroMQ"),
     ("median one-way latency", "ZeroMQ",
-     "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's", "one-way p50 at 50,000 msg/s, threads, over raw ZeroMQ's"),
+     "one-way p50 at 50,000 msg/s, actors, over raw ZeroMQ's",
+     "one-way p50 at 50,000 msg/s, threads, over raw ZeroMQ's"),
     ("median round trip, with `link.direct`", "ZeroMQ",
      "round trip between actors, p50 over raw ZeroMQ's", "round trip between threads, p50 over raw ZeroMQ's"),
 ]
