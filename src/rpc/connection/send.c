@@ -159,6 +159,8 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
             (frame.data[1] & TRP_REQUEST_ONEWAY) != 0) {
             return TROUPE_ENOENT; /* A one-way call cannot report this later. */
         }
+        connection->oneways =
+            (frame.data[1] & TRP_REQUEST_ONEWAY) != 0 ? connection->oneways + 1 : 0;
         /* The negotiated version. */
         trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET,
                        connection->terms.contract);

@@ -92,6 +92,7 @@ struct trp_rpc_connection {
     uint64_t burst_ns;
     uint32_t burst; /* Calls in the coarse tick `burst_ns`; reset when a thread waits. */
     bool is_flood;
+    uint64_t oneways;                        /* One-way calls since the last call with a reply. */
     char text[TRP_RPC_CONNECTION_TEXT_SIZE]; /* Why there is no connection. */
     /* For the background thread: see background.c. */
     trp_lazy_thread_t lazy_thread;

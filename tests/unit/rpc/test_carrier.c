@@ -243,8 +243,16 @@ static void an_idle_connection_is_closed_and_made_anew(void)
     REQUIRE_OK(troupe_proxy_begin(&later, &slot));
     CHECK_EVENTUALLY(atomic_load(&booth_counts.later) == 1, PATIENCE_MS);
     check_pause(8 * options.idle_ms);
+    /* One-way calls may still wait at the endpoint, and a new connection would overtake them. */
+    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
+    for (int i = 0; i < 10; i++) {
+        CHECK_OK(troupe_proxy_send(&note));
+    }
     booth_answer_later(&booth, 3);
     CHECK_OK(troupe_slot_take(&slot, NULL));
+    check_pause(8 * options.idle_ms);
+    CHECK_OK(troupe_listener_get(booth.node, booth.listener, &info));
+    CHECK_LT_U64(info.ended[TROUPE_SESSION_BY_CLIENT], info.accepted);
     troupe_proxy_close(&proxy);
     booth_close(&booth);
 }
