@@ -183,6 +183,31 @@ static void a_loser_that_outlives_the_winner_runs_no_stale_entity(void)
     scene_end();
 }
 
+static void saved_states_wait_until_their_new_owner_has_a_lease(void)
+{
+    enum { KEYS = 60 };
+    uint64_t counts[KEYS];
+    char keys[KEYS][8];
+    begin_with(3, false, 0);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        (void)snprintf(keys[i], sizeof(keys[i]), "%u", i);
+        counts[i] = scene_do(0, keys[i], "add?").node != uids[2];
+    }
+    set_outage(7);
+    REQUIRE_OK(troupe_sim_crash(scene.sim, 2));
+    troupe_sim_sleep(scene.sim, 8000);
+    REQUIRE_OK(troupe_sim_start(scene.sim, 2));
+    troupe_sim_sleep(scene.sim, 45000);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        scene_tell(2, keys[i], "get");
+    }
+    set_outage(0);
+    for (uint32_t i = 0; i < KEYS; i++) {
+        CHECK_EQ_U64(scene_do(2, keys[i], "get?").count, counts[i]);
+    }
+    scene_end();
+}
+
 static void any_node_founds_once_the_lease_is_free(void)
 {
     begin(3);
@@ -317,6 +342,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_outage_or_a_blackout_downs_nobody),
     CHECK_CASE(a_crash_during_an_outage_is_settled_after_it),
     CHECK_CASE(a_loser_that_outlives_the_winner_runs_no_stale_entity),
+    CHECK_CASE(saved_states_wait_until_their_new_owner_has_a_lease),
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),

@@ -306,14 +306,24 @@ void trp_shard_prefetch(trp_dispatcher_t *d, trp_message_t *const *messages, uin
     }
 }
 
+/* Without a lease, mail waits at its senders, in case another node takes over. So do saved states, and the shard must
+ * go on waiting for them. */
+static TRP_NOINLINE void shard_refuse_mail(trp_local_t *local, trp_shard_t *shard,
+                                           const trp_envelope_view_t *envelope)
+{
+    trp_shard_begin_tenure(local, shard);
+    if (shard->state == TRP_SHARD_RESTORING && (envelope->trailer.flags & TRP_MAIL_STATE) != 0) {
+        shard->until_ns = local->d->now + SHARD_RESTORE_NS;
+    }
+}
+
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
     trp_shard_t *shard =
         shard_of(local->kinds[trp_ticket_kind(ticket)].lane, envelope->trailer.shard);
     if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
-        trp_shard_begin_tenure(
-            local, shard); /* Mail waits at its senders, in case another node takes over. */
+        shard_refuse_mail(local, shard, envelope);
         shard = NULL;
     }
     if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_MARKER) != 0)) {

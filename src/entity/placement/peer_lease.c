@@ -118,8 +118,7 @@ uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)
     return entities->ping_at;
 }
 
-/* A node that may have lost a split gives no pong, or else newcomers would run its entities. */
-static bool peer_lease_may_have_lost(trp_entities_t *entities)
+bool trp_peer_lease_may_have_lost(trp_entities_t *entities)
 {
     const uint64_t confirmed_at = atomic_load(&entities->confirmed_at);
     return confirmed_at < entities->doubted_at && trp_clock_boot() >= confirmed_at + TRP_LEASE_NS;
@@ -128,7 +127,7 @@ static bool peer_lease_may_have_lost(trp_entities_t *entities)
 void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp)
 {
     if (peer->state != 0 && entities->self.state < TROUPE_MEMBER_DOWN &&
-        !peer_lease_may_have_lost(entities)) {
+        !trp_peer_lease_may_have_lost(entities)) {
         peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
         trp_peers_send(entities, peer->uid,
                        &(trp_control_t){.kind = TRP_CONTROL_PONG, .id = stamp});

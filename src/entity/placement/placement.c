@@ -66,7 +66,8 @@ static void placement_update_wanted(trp_entities_t *entities, troupe_kind_t *kin
 
 /* ---- giving up ------------------------------------------------------------------------------- */
 
-/* A shard is kept while nobody could take it: the store is away, or a member cannot grant it. */
+/* A shard is kept while nobody could take it: the store is away, a member cannot grant it, or this node
+ * may have lost a split. */
 static bool placement_may_move(trp_entities_t *entities, const troupe_kind_t *kind)
 {
     if ((kind->mode & TRP_OFFER_DURABLE) != 0) {
@@ -77,7 +78,7 @@ static bool placement_may_move(trp_entities_t *entities, const troupe_kind_t *ki
             return false;
         }
     }
-    return true;
+    return !trp_peer_lease_may_have_lost(entities);
 }
 
 /* Locked. Returns when to look again. */
