@@ -138,6 +138,20 @@ static void loader_fail(troupe_actor_t *self, const loader_page_t *page, troupe_
     }
 }
 
+/* A `start` that fails after a wait takes no mail, so its successors would loop. Only a state that exists nowhere but
+ * in memory is worth that. */
+static void loader_on_started(troupe_actor_t *self, void *context, troupe_err_t error)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    const bool is_ending =
+        entity->has_failed || trp_local_of(self->dispatcher)->aborted != TROUPE_OK;
+    (void)context;
+    if (error != TROUPE_OK && is_ending &&
+        (entity->extra == NULL || entity->extra->saved.size == 0)) {
+        entity->has_started = false;
+    }
+}
+
 static void loader_start(troupe_actor_t *self)
 {
     trp_entity_t *entity = trp_entity_of(self);
@@ -153,6 +167,9 @@ static void loader_start(troupe_actor_t *self)
         trp_fail(self->dispatcher, self, err);
     }
     entity->has_started = err == TROUPE_OK && !self->dispatcher->must_stop;
+    if (trp_handler_goes_on(self)) {
+        trp_handler_on_end(self, loader_on_started, NULL);
+    }
     trp_entity_touch(entity);
     trp_entity_timers_release_guard(entity);
 }
