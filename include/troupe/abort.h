@@ -26,7 +26,8 @@ typedef enum troupe_abort {
     /* An expected error, such as a timeout, has interrupted the handler. A stateful entity is loaded again. Any other
      * actor goes on. */
     TROUPE_ABORT_ERROR,
-    /* The actor fails, as if `receive` had returned the error. */
+    /* The actor fails, as if `receive` had returned the error. If the handler serves a call or a consumer's entry, the
+     * restart does not count towards the supervisor's limit. */
     TROUPE_ABORT_CRASH,
 } troupe_abort_t;
 

@@ -18,6 +18,7 @@
 #include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
+#include "entity/state.h"
 
 #define WORKER_BATCH_LEN 64u
 /* The wait of a FETCH. A crash of the owner can go unnoticed for this long. */
@@ -35,6 +36,8 @@ typedef struct worker {
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
     uint32_t pause_ms;  /* How long the worker may hold entries without a timeout. */
     bool is_ending;
+    bool has_waited; /* The handler of an entry has held the parent. */
+    bool is_retired; /* The node stops. The child takes no entries, and ends with its parent. */
     troupe_inbox_t *inbox; /* Only a thread uses these two fields. */
     uint64_t progress_ns;
     trp_buf_t batch;         /* These three are a child's: the frame that its parent is handling, */
@@ -89,8 +92,8 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     trp_durable_frame_t frame = worker->fetch;
     frame.name = trp_view_from_string(worker->name);
     frame.items = trp_buf_view(&worker->verdicts);
-    frame.len = worker->is_ending ? 0 : frame.len;
-    frame.wait_ms = worker->is_ending ? 0 : trp_min(wait_ms, WORKER_WAIT_MS);
+    frame.len = worker->is_ending || worker->is_retired ? 0 : frame.len;
+    frame.wait_ms = frame.len == 0 ? 0 : trp_min(wait_ms, WORKER_WAIT_MS);
     return frame;
 }
 
@@ -257,13 +260,23 @@ troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_opti
 static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
                                       const troupe_reply_t *reply, void *context);
 
+/* A node that stops would have to cut the last of an endless row of waiting handlers short. */
+static bool worker_must_retire(const worker_t *worker)
+{
+    return worker->has_waited &&
+           atomic_load(&trp_entities_of(worker->client.node)->phase) != TRP_ENTITIES_RUNNING;
+}
+
 static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
 {
+    worker->is_retired = worker_must_retire(worker);
     const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
     if (trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) != TROUPE_OK) {
         return trp_durable_client_pause(self, &worker->client);
     }
-    trp_ask_set_poll(self);
+    if (!worker->is_retired || frame.items.size == 0) { /* A stop waits for the last verdicts. */
+        trp_ask_set_poll(self);
+    }
     return TROUPE_OK;
 }
 
@@ -335,7 +348,9 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
         (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
     }
     trp_durable_frame_t rest;
-    if (handled == TROUPE_EAGAIN && worker_find_rest(worker, &rest)) {
+    worker->has_waited |= handled == TROUPE_EAGAIN;
+    if (handled == TROUPE_EAGAIN && !worker_must_retire(worker) &&
+        worker_find_rest(worker, &rest)) {
         return worker_ask_parent(self, worker, rest);
     }
     trp_buf_fini(&worker->batch);
@@ -363,6 +378,9 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
     if (worker->is_ending) {
         troupe_stop(self);
         return TROUPE_OK;
+    }
+    if (worker_must_retire(worker)) {
+        return worker->is_retired && frame.items.size == 0 ? TROUPE_OK : worker_fetch(self, worker);
     }
     worker->batch_until_ns = trp_clock_now() + trp_clock_from_ms((uint32_t)frame.ack_timeout_ms) /
                                                    TRP_DURABLE_BATCH_PART;
@@ -508,7 +526,9 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
     worker_parent_t parent = {self, fn, context,
                               .delivery = {.fn = worker_call_parent, .context = &parent}};
     (void)trp_handler_take_aborted(self);
+    self->dispatcher->is_serving = true;
     const troupe_err_t err = worker_handle(node, &frame, &parent.delivery, &verdicts);
+    self->dispatcher->is_serving = false;
     if (parent.has_failed) {
         (void)!troupe_reply_error(self, TROUPE_EFAILED);
     } else if (parent.open_seq == 0 ||

@@ -72,6 +72,7 @@ struct trp_dispatcher {
     troupe_actor_t *current; /* The actor whose callback runs, or NULL. */
     trp_message_t *message;  /* The message that it handles; NULL in other callbacks. */
     bool must_stop;          /* It has called troupe_stop. */
+    bool is_serving;         /* Set around a service's method or a consumer's callback. */
     bool has_stateful;       /* Set by the entity module, to turn on the hook `must_defer`. */
 
     /* Private: only for the core and the inline functions of this folder. */

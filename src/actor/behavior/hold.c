@@ -38,6 +38,7 @@ troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
     if (!trp_handler_is_open(self)) {
         extra->handler.since_ns = d->now;
         extra->is_asked = d->message != NULL && trp_id_is_ask(d->message->sender);
+        extra->is_serving = d->is_serving;
     }
     /* The answers that the actor waits for must not be stuck behind user mail. */
     if (self->head != NULL) {
@@ -113,6 +114,11 @@ uint64_t trp_handler_since(const troupe_actor_t *cell)
 
 bool trp_handler_expects(const troupe_actor_t *cell, troupe_err_t error)
 {
+    const trp_dispatcher_t *d = cell->dispatcher;
+    if ((d->is_serving && d->current == cell) ||
+        (trp_handler_is_open(cell) && cell->extra->is_serving)) {
+        return true;
+    }
     return trp_handler_is_open(cell) && cell->extra->is_asked &&
            (error == TROUPE_ETIMEOUT || error == TROUPE_ECANCELED || error == TROUPE_EREFUSED ||
             error == TROUPE_ERAISED || error == TROUPE_EUNREACHABLE || error == TROUPE_EFULL);
@@ -139,11 +145,12 @@ void troupe_abort(troupe_actor_t *self, troupe_abort_t how, troupe_err_t error, 
                              d->runtime->entities.aborted(self, how, error, text);
     const bool is_crash = how == TROUPE_ABORT_CRASH;
     trp_hold_cancel(d, self);
-    trp_handler_end(self, error);
     if (self->extra != NULL) {
         self->extra->aborted = is_replaced || is_crash ? TRP_ABORTED_ACTOR : TRP_ABORTED_REQUEST;
     }
     if (is_crash && !is_replaced) {
         trp_fail(d, self, error);
+    } else {
+        trp_handler_end(self, error);
     }
 }

@@ -20,7 +20,8 @@ static inline bool trp_handler_is_open(const troupe_actor_t *cell)
     return cell->extra != NULL && cell->extra->handler.since_ns != 0;
 }
 
-/* Whether a request's handler fails only because something that it has waited for was late, absent or unwilling. */
+/* Whether others can cause this failure at will: the handler serves a call or an entry, or it serves an ask, and
+ * something that it has waited for was late, absent or unwilling. */
 bool trp_handler_expects(const troupe_actor_t *cell, troupe_err_t error);
 
 #endif

@@ -104,6 +104,7 @@ struct trp_extra {
         put_back; /* The part of `taken` that was no progress, because it is to be taken again. */
     /* behavior/hold.c */
     bool is_asked;   /* The open handler serves an ask or a call. */
+    bool is_serving; /* It serves a call or a consumer's entry. */
     uint8_t aborted; /* trp_aborted_t */
     trp_alarm_t hold;
     trp_open_handler_t handler;
