@@ -64,6 +64,12 @@ TROUPE_API troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret
 /* Returns the deferred call, in any callback of the same servant; NULL if it has ended. */
 TROUPE_API troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due);
 
+/* Runs `fn` at once, in a callback of `self`. Calls that `fn` makes without the option `within` carry `principal`, or
+ * their proxy's if it is NULL, and inherit no deadline. Use it for work that outlives its call. EINVAL, ETHREAD: `fn`
+ * has not run. Since 0.4. */
+TROUPE_API troupe_err_t troupe_call_as(troupe_actor_t *self, const troupe_text_t *principal,
+                                       void (*fn)(void *context), void *context);
+
 typedef enum troupe_due_event {
     /* The call was cancelled or timed out, or the caller is gone. */
     TROUPE_DUE_ENDED = 1,

@@ -96,52 +96,48 @@ troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *re
     return compatible_match(ours, theirs, memory_max, (compatible_reason_t){reason, size});
 }
 
-/* ---- retries --------------------------------------------------------------------------------- */
+/* ---- terms ----------------------------------------------------------------------------------- */
 
 static bool compatible_is_idempotent(const troupe_method_t *method)
 {
     return (method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
 }
 
-static bool compatible_services_may_repeat(const troupe_service_t *caller,
-                                           const troupe_service_t *servant)
+static void compatible_add_terms(const troupe_service_t *caller, const troupe_service_t *servant,
+                                 trp_call_terms_t *terms)
 {
     for (uint32_t i = 0; i < caller->method_len; i++) {
-        for (uint32_t k = 0; k < servant->method_len; k++) {
-            if (caller->methods[i].number == servant->methods[k].number &&
-                compatible_is_idempotent(&caller->methods[i]) &&
-                !compatible_is_idempotent(&servant->methods[k])) {
-                return false;
-            }
+        const troupe_method_t *method = &caller->methods[i];
+        uint32_t k = 0;
+        while (k < servant->method_len && servant->methods[k].number != method->number) {
+            k++;
+        }
+        if (k < servant->method_len) {
+            terms->is_once |=
+                compatible_is_idempotent(method) && !compatible_is_idempotent(&servant->methods[k]);
+        } else if (terms->first_missing == 0 || method->number < terms->first_missing) {
+            terms->first_missing = method->number;
         }
     }
-    return true;
 }
 
-static bool compatible_contracts_may_repeat(const troupe_contract_t *caller,
-                                            const troupe_contract_t *servant)
-{
-    for (uint32_t i = 0; i < caller->service_len; i++) {
-        for (uint32_t k = 0; k < servant->service_len; k++) {
-            if (strcmp(caller->services[i]->name, servant->services[k]->name) == 0 &&
-                !compatible_services_may_repeat(caller->services[i], servant->services[k])) {
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
-bool trp_compatible_may_repeat(trp_view_t caller, trp_view_t servant)
+trp_call_terms_t trp_compatible_terms(trp_view_t caller, trp_view_t servant)
 {
     troupe_contract_t *ours = NULL;
     troupe_contract_t *theirs = NULL;
     troupe_problem_t problem;
-    bool may_repeat =
+    const bool is_loaded =
         trp_contract_load(caller, COMPATIBLE_MEMORY_MAX, &ours, &problem) == TROUPE_OK &&
-        trp_contract_load(servant, COMPATIBLE_MEMORY_MAX, &theirs, &problem) == TROUPE_OK &&
-        compatible_contracts_may_repeat(ours, theirs);
+        trp_contract_load(servant, COMPATIBLE_MEMORY_MAX, &theirs, &problem) == TROUPE_OK;
+    trp_call_terms_t terms = {.is_once = !is_loaded};
+    for (uint32_t i = 0; is_loaded && i < ours->service_len; i++) {
+        for (uint32_t k = 0; k < theirs->service_len; k++) {
+            if (strcmp(ours->services[i]->name, theirs->services[k]->name) == 0) {
+                compatible_add_terms(ours->services[i], theirs->services[k], &terms);
+            }
+        }
+    }
     troupe_contract_destroy(&ours);
     troupe_contract_destroy(&theirs);
-    return may_repeat;
+    return terms;
 }

@@ -23,8 +23,15 @@ troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *re
 /* For a single message. A peer may send one unasked, so time and memory are proportional to the descriptions' size. */
 troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
 
-/* Whether calls that may have started can be retried. False if only the caller declares some method idempotent, or
- * if a description cannot be loaded. */
-bool trp_compatible_may_repeat(trp_view_t caller, trp_view_t servant);
+/* How a caller must treat a servant of another, compatible version. */
+typedef struct trp_call_terms {
+    /* Calls that may have started are not retried: only the caller declares some method idempotent, or a description
+     * cannot be loaded. */
+    bool is_once;
+    uint16_t
+        first_missing; /* The lowest of the caller's methods that the servant lacks; 0: none. */
+} trp_call_terms_t;
+
+trp_call_terms_t trp_compatible_terms(trp_view_t caller, trp_view_t servant);
 
 #endif

@@ -16,6 +16,8 @@ static struct handlers_seen {
     troupe_abort_t how; /* The first try aborts so; 0: it does not. */
     troupe_err_t error; /* Or it returns this. */
     uint32_t done[ENTRIES + 1];
+    troupe_entry_fn take;
+    troupe_proxy_t *proxy;
     uint32_t callers;
     uint32_t calls;
     uint32_t version; /* For the next node that starts. */
@@ -190,6 +192,31 @@ static void timeouts_of_requests_do_not_stop_an_actor(void)
     scene_end();
 }
 
+static troupe_err_t start_slowly(troupe_actor_t *self, void *state TRP_UNUSED)
+{
+    seen.calls++;
+    return wait_for(self, 100, finish_work);
+}
+
+static void a_start_that_fails_after_a_wait_does_not_loop(void)
+{
+    for (troupe_abort_t how = 0; how <= TROUPE_ABORT_CRASH; how++) {
+        prepare(1, true);
+        seen.tries = 1;
+        seen.how = how;
+        seen.error = how == 0 ? TROUPE_EFAILED : TROUPE_OK;
+        scene.kind.start = start_slowly;
+        scene_begin();
+        CHECK_ERR(scene_ask(0, "a", "get?", 10000, &(answer_t){0}), TROUPE_ESTOPPED);
+        troupe_sim_sleep(scene.sim, 5000);
+        CHECK_EQ_U64(seen.calls, 1);
+        seen.tries = 0;
+        CHECK_EQ_U64(scene_do(0, "a", "get?").count, 1);
+        scene_check_balance(0);
+        scene_end();
+    }
+}
+
 /* ---- entries --------------------------------------------------------------------------------- */
 
 static troupe_err_t finish_entry(troupe_actor_t *self, void *state,
@@ -236,7 +263,7 @@ static troupe_err_t consumer_init(troupe_actor_t *self, void *state TRP_UNUSED,
 static troupe_err_t consumer_receive(troupe_actor_t *self, void *state,
                                      const troupe_message_t *message)
 {
-    CHECK(troupe_consumer_receive(self, message, take_entry, &(taker_t){self, state}));
+    CHECK(troupe_consumer_receive(self, message, seen.take, &(taker_t){self, state}));
     return TROUPE_OK;
 }
 
@@ -248,20 +275,31 @@ static troupe_err_t fill_topic(troupe_actor_t *self, void *state TRP_UNUSED)
     return TROUPE_OK;
 }
 
-static void an_entry_stays_open_until_its_handler_ends(void)
+static void spawn_consumer(uint32_t node, troupe_entry_fn take)
 {
     static const troupe_behavior_t behavior = {.size = sizeof(behavior),
                                                .state_size = sizeof(waiter_t),
                                                .init = consumer_init,
                                                .receive = consumer_receive};
+    seen.take = take;
+    REQUIRE_OK(
+        troupe_node_spawn(troupe_sim_node(scene.sim, node), &behavior, NULL, &(troupe_ref_t){0}));
+}
+
+static void begin_with_entries(uint32_t nodes)
+{
+    prepare(nodes, true);
+    scene.kind.start = fill_topic;
+    scene_begin();
+    (void)scene_do(0, "a", "get?");
+}
+
+static void an_entry_stays_open_until_its_handler_ends(void)
+{
     for (troupe_abort_t how = TROUPE_ABORT_ERROR; how <= TROUPE_ABORT_CRASH; how++) {
-        prepare(1, true);
+        begin_with_entries(1);
         seen.how = how;
-        scene.kind.start = fill_topic;
-        scene_begin();
-        (void)scene_do(0, "a", "get?");
-        REQUIRE_OK(
-            troupe_node_spawn(troupe_sim_node(scene.sim, 0), &behavior, NULL, &(troupe_ref_t){0}));
+        spawn_consumer(0, take_entry);
         troupe_sim_sleep(scene.sim, 20000);
         for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
             CHECK_EQ_U64(seen.done[seq], 1);
@@ -269,6 +307,172 @@ static void an_entry_stays_open_until_its_handler_ends(void)
         scene_check_balance(0);
         scene_end();
     }
+}
+
+static troupe_err_t crash(troupe_actor_t *self, void *state TRP_UNUSED,
+                          const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    seen.tries++;
+    troupe_abort(self, TROUPE_ABORT_CRASH, TROUPE_EFAILED, NULL);
+    return TROUPE_OK;
+}
+
+static troupe_err_t take_poison(const troupe_entry_t *entry, void *context)
+{
+    troupe_actor_t *self = ((taker_t *)context)->self;
+    if (entry->failures == 4) {
+        seen.done[entry->seq]++;
+        return TROUPE_OK;
+    }
+    return entry->seq % 2 == 0 ? wait_for(self, 0, crash) : crash(self, NULL, NULL, NULL);
+}
+
+static void entries_that_crash_a_consumer_do_not_stop_it(void)
+{
+    begin_with_entries(1);
+    spawn_consumer(0, take_poison);
+    troupe_sim_sleep(scene.sim, 30000);
+    for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+        CHECK_EQ_U64(seen.done[seq], 1);
+    }
+    scene_end();
+}
+
+static troupe_err_t release(troupe_actor_t *self, void *state TRP_UNUSED,
+                            const troupe_reply_t *reply TRP_UNUSED, void *context TRP_UNUSED)
+{
+    troupe_release(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t take_slowly(const troupe_entry_t *entry, void *context)
+{
+    CHECK_EQ_U64(entry->failures, 0);
+    seen.done[entry->seq]++;
+    return wait_for(((taker_t *)context)->self, 2000, release);
+}
+
+static void a_stopping_consumer_ends_its_entry_and_takes_no_other(void)
+{
+    for (uint32_t node = 0; node < 2; node++) { /* One of them has the topic. */
+        begin_with_entries(2);
+        spawn_consumer(node, take_slowly);
+        while (seen.done[1] == 0) {
+            troupe_sim_sleep(scene.sim, 100);
+        }
+        scene_stop(node);
+        CHECK_EQ_U64(seen.done[2], 0);
+        spawn_consumer(1 - node, take_slowly);
+        troupe_sim_sleep(scene.sim, 20000);
+        for (uint32_t seq = 1; seq <= ENTRIES; seq++) {
+            CHECK_EQ_U64(seen.done[seq], 1);
+        }
+        scene_end();
+    }
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+enum { CALL_CRASH, CALL_CRASH_LATER, CALL_OUTER, CALL_SILENT, CALL_UNDO, CALL_AS_ANN };
+
+static troupe_err_t undo(troupe_actor_t *self, void *state, const troupe_result_t *result,
+                         void *context TRP_UNUSED)
+{
+    const troupe_call_options_t named = {.size = sizeof(named),
+                                         .within = troupe_call_due(self, ((waiter_t *)state)->due)};
+    CHECK_ERR(result->error, seen.calls == 0 ? TROUPE_ETIMEOUT : TROUPE_OK);
+    if (++seen.calls == 3) {
+        troupe_release(self);
+        return TROUPE_OK;
+    }
+    return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO},
+                                seen.calls == 1 ? NULL : &named, undo, NULL);
+}
+
+static troupe_err_t ignore_result(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                                  const troupe_result_t *result TRP_UNUSED,
+                                  void *context TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+static void call_again(void *self)
+{
+    CHECK_OK(load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_UNDO}, NULL,
+                                  ignore_result, NULL));
+}
+
+static troupe_err_t serve_badly(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                const load_number_t *what)
+{
+    CHECK_OK(troupe_call_defer(call, &((waiter_t *)state)->due));
+    const troupe_text_t ann = troupe_text_from("ann");
+    seen.callers += troupe_text_equal(troupe_call_principal(call), ann);
+    switch (what->value) {
+    case CALL_AS_ANN:
+        CHECK_ERR(troupe_call_as(self, &ann, NULL, NULL), TROUPE_EINVAL);
+        CHECK_OK(troupe_call_as(self, &ann, call_again, self));
+        call_again(self);
+        return load_mirror_echo_reply(call, what);
+    case CALL_CRASH:
+        return crash(self, NULL, NULL, NULL);
+    case CALL_CRASH_LATER:
+        return wait_for(self, 0, crash);
+    case CALL_OUTER:
+        CHECK_OK(troupe_hold(self, 0));
+        return load_mirror_echo_ask(self, seen.proxy, &(load_number_t){.value = CALL_SILENT}, NULL,
+                                    undo, NULL);
+    default:
+        return what->value == CALL_SILENT ? TROUPE_OK : load_mirror_echo_reply(call, what);
+    }
+}
+
+static void begin_with_service(troupe_instances_t instances)
+{
+    static const load_mirror_methods_t methods = {.echo = serve_badly};
+    const troupe_serve_options_t options = {.size = sizeof(options), .instances = instances};
+    const troupe_proxy_options_t to = {.size = sizeof(to), .service = &load_mirror_service};
+    const troupe_servant_t servant = load_mirror_servant(&methods, &waiter_behavior);
+    prepare(1, false);
+    scene_begin();
+    REQUIRE_OK(troupe_serve(troupe_sim_node(scene.sim, 0), &servant, &options, &(troupe_ref_t){0}));
+    REQUIRE_OK(troupe_proxy_open(troupe_sim_node(scene.sim, 0), &to, &seen.proxy));
+}
+
+static troupe_err_t call_service(int64_t what)
+{
+    return load_mirror_echo(seen.proxy, &(load_number_t){.value = what}, NULL, NULL);
+}
+
+static void calls_that_crash_a_servant_do_not_stop_it(void)
+{
+    begin_with_service(TROUPE_INSTANCE_SINGLE);
+    for (uint32_t i = 0; i < 30; i++) {
+        CHECK(call_service(i % 2 == 0 ? CALL_CRASH : CALL_CRASH_LATER) != TROUPE_OK);
+    }
+    CHECK_OK(call_service(CALL_UNDO));
+    troupe_proxy_close(&seen.proxy);
+    scene_end();
+}
+
+static void a_named_principal_holds_only_inside_its_function(void)
+{
+    begin_with_service(TROUPE_INSTANCE_SINGLE);
+    CHECK_OK(call_service(CALL_AS_ANN));
+    CHECK_OK(call_service(CALL_UNDO));
+    CHECK_EQ_U64(seen.callers, 1);
+    troupe_proxy_close(&seen.proxy);
+    scene_end();
+}
+
+static void a_handler_can_undo_its_work_after_the_deadline(void)
+{
+    begin_with_service(TROUPE_INSTANCE_CALL);
+    CHECK_ERR(call_service(CALL_OUTER), TROUPE_ETIMEOUT);
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_EQ_U64(seen.calls, 3);
+    troupe_proxy_close(&seen.proxy);
+    scene_end();
 }
 
 /* ---- moves ----------------------------------------------------------------------------------- */
@@ -422,6 +626,12 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publish_can_wait_for_the_commit),
     CHECK_CASE(timeouts_of_requests_do_not_stop_an_actor),
     CHECK_CASE(an_entry_stays_open_until_its_handler_ends),
+    CHECK_CASE(a_start_that_fails_after_a_wait_does_not_loop),
+    CHECK_CASE(entries_that_crash_a_consumer_do_not_stop_it),
+    CHECK_CASE(a_stopping_consumer_ends_its_entry_and_takes_no_other),
+    CHECK_CASE(calls_that_crash_a_servant_do_not_stop_it),
+    CHECK_CASE(a_named_principal_holds_only_inside_its_function),
+    CHECK_CASE(a_handler_can_undo_its_work_after_the_deadline),
     CHECK_CASE(a_move_waits_for_a_handler_and_holds_up_no_other_key),
     CHECK_CASE(a_compatible_version_is_deployed_and_rolled_back_without_a_failed_call),
 };

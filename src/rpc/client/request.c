@@ -32,12 +32,15 @@ static troupe_err_t request_check(const troupe_request_t *request)
     return is_good ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-/* The deadline of an answered call is not inherited. Neither is a stream's, which restarts with each pull. */
+/* The deadline of an answered call is not inherited. Neither is a stream's, which restarts with each pull. A deferred
+ * call has ended at its deadline, even if that notice still waits behind the servant's hold. */
 static void rpc_request_set_within(trp_rpc_request_t *outgoing, const troupe_call_t *call)
 {
     bool is_stream = (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    bool has_expired = call->due != NULL && call->deadline_ns <= trp_clock_now();
     outgoing->is_within = true;
-    outgoing->within_ns = !is_stream && trp_call_is_open(call) ? call->deadline_ns : 0;
+    outgoing->within_ns =
+        !is_stream && !has_expired && trp_call_is_open(call) ? call->deadline_ns : 0;
     outgoing->within = call->caller;
     outgoing->principal = troupe_call_principal(call);
 }
@@ -46,7 +49,8 @@ static void rpc_request_set_within(trp_rpc_request_t *outgoing, const troupe_cal
 static void rpc_request_set_outer(trp_rpc_request_t *outgoing, const trp_rpc_shard_t *shard)
 {
     const trp_outer_call_t *outer = shard->outer;
-    bool is_bound = outer->deadline_ns != 0 && trp_due_is_awaited(shard, outer->caller);
+    bool is_bound =
+        outer->deadline_ns > trp_clock_now() && trp_due_is_awaited(shard, outer->caller);
     outgoing->is_within = true;
     outgoing->within_ns = is_bound ? outer->deadline_ns : 0;
     outgoing->within = outer->caller;
@@ -78,6 +82,30 @@ static troupe_err_t rpc_request_find_within(trp_rpc_request_t *outgoing,
     } else if (is_near && shard->outer != NULL) {
         rpc_request_set_outer(outgoing, shard);
     }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_call_as(troupe_actor_t *self, const troupe_text_t *principal,
+                            void (*fn)(void *context), void *context)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
+    const troupe_text_t name = principal != NULL ? *principal : troupe_text_from("");
+    if (shard == NULL || fn == NULL || name.size > TROUPE_HEADERS_SIZE_MAX ||
+        (name.data == NULL && name.size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    const trp_outer_call_t outer = {
+        .is_set = true, .principal = {(uint8_t *)(uintptr_t)name.data, (uint32_t)name.size, 0}};
+    const trp_outer_call_t *outer_before = shard->outer;
+    const troupe_call_t *serving_before = shard->serving;
+    shard->outer = principal != NULL ? &outer : NULL;
+    shard->serving = NULL;
+    fn(context);
+    shard->outer = outer_before;
+    shard->serving = serving_before;
     return TROUPE_OK;
 }
 
@@ -125,10 +153,10 @@ static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_balancer_o
 }
 
 /* Avoids `failed` if there is another servant. */
-static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t failed,
-                         trp_balancer_choice_t *ret_choice)
+static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, uint16_t method,
+                         troupe_ref_t failed, trp_balancer_choice_t *ret_choice)
 {
-    trp_balancer_options_t options = {.key_hash = key_hash, .failed = failed};
+    trp_balancer_options_t options = {.key_hash = key_hash, .method = method, .failed = failed};
     if (proxy->entry == NULL) {
         char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
         *ret_choice = proxy->fixed;
@@ -147,7 +175,7 @@ static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t 
 troupe_ref_t trp_proxy_session_host(troupe_proxy_t *proxy)
 {
     trp_balancer_choice_t choice;
-    const bool is_found = proxy_choose(proxy, proxy_own_key(proxy), troupe_ref_none(), &choice);
+    const bool is_found = proxy_choose(proxy, proxy_own_key(proxy), 0, troupe_ref_none(), &choice);
     return is_found && choice.instances == TROUPE_INSTANCE_CALLER ? choice.servant
                                                                   : troupe_ref_none();
 }
@@ -170,7 +198,7 @@ static troupe_err_t rpc_request_choose(trp_rpc_request_t *outgoing, const troupe
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     outgoing->key_hash = 0;
     outgoing->turn = proxy->entry != NULL ? trp_balancer_turn(&proxy->entry->choices) : 0;
-    if (!proxy_choose(proxy, 0, troupe_ref_none(), &outgoing->choice)) {
+    if (!proxy_choose(proxy, 0, outgoing->method->number, troupe_ref_none(), &outgoing->choice)) {
         troupe_err_t err = trp_proxy_explain(proxy, text);
         if (err == TROUPE_ENOTREADY) { /* Starts the check, unless it is running. */
             trp_rpc_check_versions(proxy->rpc);
@@ -182,7 +210,7 @@ static troupe_err_t rpc_request_choose(trp_rpc_request_t *outgoing, const troupe
         return outgoing->choice.instances == TROUPE_INSTANCE_KEY ? TROUPE_EINVAL : TROUPE_OK;
     }
     outgoing->key_hash = trp_key_hash(ret_key->data, ret_key->size);
-    return proxy_choose(proxy, outgoing->key_hash, troupe_ref_none(), &outgoing->choice)
+    return proxy_choose(proxy, outgoing->key_hash, 0, troupe_ref_none(), &outgoing->choice)
                ? TROUPE_OK
                : TROUPE_ENOENT;
 }
@@ -232,7 +260,8 @@ bool trp_attempt_retry(trp_attempt_t *attempt, trp_inflight_t *inflight, troupe_
     }
     const trp_retry_t retry = trp_retry_decide(attempt, error);
     const troupe_ref_t failed = retry == TRP_RETRY_ELSEWHERE ? attempt->servant : troupe_ref_none();
-    if (retry == TRP_RETRY_NONE || !proxy_choose(proxy, attempt->key_hash, failed, ret_choice) ||
+    if (retry == TRP_RETRY_NONE ||
+        !proxy_choose(proxy, attempt->key_hash, inflight->method->number, failed, ret_choice) ||
         (retry != TRP_RETRY_SAME_HOST && troupe_ref_equal(ret_choice->servant, attempt->servant)) ||
         !attempt_adapt(attempt, inflight, ret_choice)) {
         return false;

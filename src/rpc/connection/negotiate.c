@@ -105,7 +105,7 @@ troupe_err_t trp_rpc_connection_check(const trp_rpc_connection_t *connection, tr
         return trp_buf_append(connection->description, body.data, body.size);
     }
     trp_view_t ours = trp_view_make(service->description, service->description_size);
-    ret_terms->is_once = answer.detail != service->hash && !trp_compatible_may_repeat(ours, body);
+    ret_terms->is_once = answer.detail != service->hash && trp_compatible_terms(ours, body).is_once;
     return answer.detail == service->hash
                ? TROUPE_OK
                : trp_compatible_service(ours, body, ret_text, TRP_RPC_CONNECTION_TEXT_SIZE);

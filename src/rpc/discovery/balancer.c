@@ -15,6 +15,7 @@ typedef struct balancer_choice_cell {
     _Atomic uint32_t instances;
     const troupe_service_t *_Atomic service;
     _Atomic bool is_once;
+    _Atomic uint16_t first_missing;
 } balancer_choice_cell_t;
 
 struct trp_balancer_choice_row {
@@ -81,6 +82,7 @@ void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choi
     atomic_store_explicit(&cell->instances, choice->instances, memory_order_relaxed);
     atomic_store_explicit(&cell->service, choice->service, memory_order_relaxed);
     atomic_store_explicit(&cell->is_once, choice->is_once, memory_order_relaxed);
+    atomic_store_explicit(&cell->first_missing, choice->first_missing, memory_order_relaxed);
     /* Release: a reader that sees this length also sees an array that is long enough. */
     atomic_store_explicit(&choices->len, len + 1, memory_order_release);
 }
@@ -110,7 +112,14 @@ static trp_balancer_choice_t cell_read(const balancer_choice_cell_t *cell)
     choice.instances = atomic_load_explicit(&cell->instances, memory_order_relaxed);
     choice.service = atomic_load_explicit(&cell->service, memory_order_relaxed);
     choice.is_once = atomic_load_explicit(&cell->is_once, memory_order_relaxed);
+    choice.first_missing = atomic_load_explicit(&cell->first_missing, memory_order_relaxed);
     return choice;
+}
+
+static bool cell_may_lack(const balancer_choice_cell_t *cell, uint16_t method)
+{
+    const uint16_t first = atomic_load_explicit(&cell->first_missing, memory_order_relaxed);
+    return first != 0 && method >= first;
 }
 
 /* Preference after a failure: 2 on another node, 1 on the same node, 0 for the failed servant itself. */
@@ -146,12 +155,15 @@ static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len
 {
     uint32_t best = len > 1 ? options->turn % len : 0; /* A division is slow. */
     uint32_t best_standing = 0;
-    if (troupe_ref_is_none(options->failed)) {
+    if (troupe_ref_is_none(options->failed) && !cell_may_lack(&row->cells[best], options->method)) {
         return best;
     }
     for (uint32_t i = 0; i < len; i++) {
         uint32_t index = (uint32_t)(((uint64_t)options->turn + i) % len);
         uint32_t standing = standing_after(options->failed, cell_read(&row->cells[index]).servant);
+        if (standing > 0 && !cell_may_lack(&row->cells[index], options->method)) {
+            standing += 2; /* Above all that may lack it. */
+        }
         if (standing > best_standing) {
             best_standing = standing;
             best = index;

@@ -29,6 +29,7 @@ typedef struct trp_balancer_choice {
     /* A local servant's tables; otherwise NULL. A caller with the same pointer sends objects. */
     const troupe_service_t *service;
     bool is_once; /* Never retry a call that may have started, even if our version allows it. */
+    uint16_t first_missing; /* The lowest of our methods that its version lacks; 0: none. */
 } trp_balancer_choice_t;
 
 typedef struct trp_balancer_choice_row trp_balancer_choice_row_t;
@@ -67,6 +68,7 @@ static inline uint32_t trp_balancer_turn(const trp_balancer_t *choices)
 typedef struct trp_balancer_options {
     uint64_t key_hash;   /* Nodes that know the same servants choose the same one; 0: no key. */
     uint32_t turn;       /* Without a key: the round-robin counter. */
+    uint16_t method;     /* Without a key: prefer the servants that have this method. */
     uint64_t home;       /* With a key: prefer the servant of this rank. 0: none. */
     troupe_ref_t failed; /* If set, avoid this servant, and preferably its node. */
 } trp_balancer_options_t;

@@ -100,9 +100,10 @@ static void entry_add_all(const trp_service_directory_t *directory, trp_entry_t 
         if (info->is_reachable == is_reachable && strcmp(info->name, entry->name) == 0 &&
             entry_judgement(entry, info->contract) == TRP_JUDGEMENT_GOOD) {
             const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
-            const trp_balancer_choice_t choice = {info->servant, info->contract, info->instances,
-                                                  info->service,
-                                                  verdict != NULL && verdict->is_once};
+            const trp_call_terms_t terms = verdict != NULL ? verdict->terms : (trp_call_terms_t){0};
+            const trp_balancer_choice_t choice = {info->servant,   info->contract,
+                                                  info->instances, info->service,
+                                                  terms.is_once,   terms.first_missing};
             trp_balancer_add(&entry->choices, &choice);
         }
     }
@@ -355,7 +356,7 @@ static bool entry_take_unjudged(trp_service_directory_t *directory, trp_entry_t 
             return false;
         }
         verdict->judgement = TRP_JUDGEMENT_ASKED;
-        *ret_unjudged = (trp_unjudged_t){entry, info->servant, info->contract, false};
+        *ret_unjudged = (trp_unjudged_t){entry, info->servant, info->contract, {0}};
         return true;
     }
     trp_list_remove(&entry->changed_link);
@@ -385,7 +386,7 @@ void trp_service_directory_judge(trp_service_directory_t *directory, const trp_u
     trp_verdict_on_t *verdict = entry_verdict(unjudged->entry, unjudged->contract);
     TRP_ASSERT(verdict != NULL);
     verdict->judgement = judgement;
-    verdict->is_once = unjudged->is_once;
+    verdict->terms = unjudged->terms;
     trp_text_copy(verdict->text, sizeof(verdict->text), text != NULL ? text : "");
     entry_renew(directory, unjudged->entry);
     (void)pthread_cond_broadcast(&directory->changed);
@@ -554,7 +555,7 @@ bool trp_service_directory_find(trp_service_directory_t *directory, const trp_se
     {
         if (left > 0 && directory_rank(info, seek, is_sharded) == best && --left == 0) {
             *ret_choice = (trp_balancer_choice_t){info->servant, info->contract, info->instances,
-                                                  info->service, false};
+                                                  info->service, false,          0};
         }
     }
     (void)pthread_mutex_unlock(&directory->mutex);

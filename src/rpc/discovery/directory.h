@@ -21,6 +21,7 @@
 
 #include "base/list.h"
 #include "base/view.h"
+#include "contract/compatible.h"
 #include "rpc/discovery/balancer.h"
 
 #define TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX 255u
@@ -54,7 +55,7 @@ typedef struct trp_verdict_on {
     struct trp_verdict_on *next;
     uint64_t contract;
     trp_judgement_t judgement;
-    bool is_once; /* As in trp_balancer_choice_t. */
+    trp_call_terms_t terms;
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
 } trp_verdict_on_t;
 
@@ -134,7 +135,7 @@ typedef struct trp_unjudged {
     trp_entry_t *entry;
     troupe_ref_t servant;
     uint64_t contract;
-    bool is_once; /* Part of the verdict: see trp_balancer_choice_t. */
+    trp_call_terms_t terms; /* Part of the verdict. */
 } trp_unjudged_t;
 bool trp_service_directory_take_unjudged(trp_service_directory_t *directory,
                                          trp_unjudged_t *ret_unjudged);

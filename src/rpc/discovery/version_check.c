@@ -115,7 +115,7 @@ static void version_check_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged
         trp_service_directory_judge(&rpc->directory, unjudged, TRP_JUDGEMENT_OPEN, NULL);
     } else if (err == TROUPE_OK) {
         trp_unjudged_t judged = *unjudged;
-        judged.is_once = !trp_compatible_may_repeat(ours, theirs);
+        judged.terms = trp_compatible_terms(ours, theirs);
         trp_service_directory_judge(&rpc->directory, &judged, TRP_JUDGEMENT_GOOD, NULL);
     } else {
         version_check_refuse(rpc, unjudged, reason);

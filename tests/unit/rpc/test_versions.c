@@ -172,6 +172,13 @@ static void a_newer_client_calls_an_older_server(void)
     scene_check_add(&scene, &version_two);
     const troupe_request_t extra = {scene.proxy, &version_two.methods[6], NULL, NULL};
     CHECK_ERR(troupe_proxy_call(&extra, NULL), TROUPE_EMETHOD);
+    /* As soon as one servant has the new method, that servant gets all its calls. */
+    const troupe_servant_t newer = {sizeof(newer), &version_two.service, any_functions, NULL, NULL,
+                                    NULL};
+    REQUIRE_OK(troupe_serve(scene.client, &newer, NULL, &(troupe_ref_t){0}));
+    for (uint32_t i = 0; i < 4; i++) {
+        CHECK_OK(troupe_proxy_call(&extra, NULL));
+    }
     scene_end(&scene);
     CHECK_EQ_U64(scene.refusals[0] + scene.refusals[1], 0);
 }
@@ -185,7 +192,7 @@ static void who_could_not_be_judged_is_judged_later(void)
     scene_check_add(&scene, &version_one);
     trp_service_directory_t *known = &trp_rpc_of(scene.client)->directory;
     REQUIRE_OK(trp_service_directory_open(known, &version_one.service, &entry));
-    const trp_unjudged_t servant = {entry, scene.servant, version_two.service.hash, false};
+    const trp_unjudged_t servant = {entry, scene.servant, version_two.service.hash, {0}};
     trp_service_directory_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
     const calc_pair_t pair = {40, 2};
     const troupe_request_t add = {scene.proxy, &version_one.methods[0], &pair, NULL};
