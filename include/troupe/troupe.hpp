@@ -23,6 +23,7 @@
 #include <troupe/cpp/request.hpp>
 #include <troupe/cpp/task.hpp>
 #include <troupe/cpp/core.hpp>
+#include <troupe/cpp/future.hpp>
 #include <troupe/cpp/scoped.hpp>
 #include <troupe/cpp/proxy.hpp>
 #include <troupe/cpp/handler.hpp>

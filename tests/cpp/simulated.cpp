@@ -7,6 +7,7 @@
 #include <troupe/troupe.hpp>
 
 #include "expect.hpp"
+#include "relay.troupe.hpp"
 
 #include "documents.inc"
 
@@ -213,6 +214,54 @@ void a_handler_keeps_its_request(troupe_sim_t *sim, troupe::node &here, troupe::
     EXPECT(seen.name == "ann/7" && seen.count == 2);
 }
 
+struct Back {
+    using service = relay::back;
+    string *notes;
+    void on(context &self, service::ask call) { on(self, service::tell{call.request}); }
+    void on(context &self, service::tell call)
+    {
+        *notes += call.request.text + ":" + self.principal() + " ";
+    }
+};
+
+struct Front {
+    using service = relay::front;
+    troupe::proxy<relay::back> back;
+    task<> on(context &self, service::tell)
+    {
+        const relay::back::ask inner{{"call"}};
+        co_await self.sleep(1s);
+        back.send(relay::back::tell{{"send"}});
+        co_await self.call(back, inner);
+    }
+    relay::word on(context &self, service::ask call)
+    {
+        self.sleep(500ms).then([this](auto) { back.send(relay::back::tell{{"then"}}); });
+        return {call.request.text + call.request.text};
+    }
+};
+
+void a_servant_survives_bad_calls_and_keeps_each_principal(troupe_sim_t *sim, troupe::node &node,
+                                                           string &notes)
+{
+    const auto as = [](const char *principal) {
+        troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+        options.principal = principal;
+        return options;
+    };
+    node.serve<Back>(&notes);
+    node.serve<Front>(node.connect<relay::back>(as("root")));
+    const auto ann = node.connect<relay::front>(as("ann"));
+    for (int i = 0; i < 12; i++) {
+        EXPECT(error_of([&] { ann.call(relay::front::ask{{"too long"}}); }).starts_with("text"));
+    }
+    ann.call(relay::front::ask{}); // Its callback waits for the end of Bob's handler.
+    node.connect<relay::front>(as("bob")).send(relay::front::tell{});
+    node.connect<relay::front>().send(relay::front::tell{});
+    troupe_sim_sleep(sim, 3000);
+    EXPECT(std::exchange(notes, "") == "send:bob call:bob then:ann send: call: ");
+}
+
 void answers_to_tells_end_and_are_no_drops(troupe_sim_t *sim, troupe::node &here,
                                            troupe::node &there, string &notes)
 {
@@ -403,6 +452,7 @@ int main()
             the_shop_works_across_nodes(sim, here, there);
             a_durable_entity_awaits(here, there);
             a_handler_keeps_its_request(sim, here, there, notes);
+            a_servant_survives_bad_calls_and_keeps_each_principal(sim, here, notes);
             answers_to_tells_end_and_are_no_drops(sim, here, there, notes);
             a_struct_is_not_mistaken_for_another(sim, here, there);
             c_functions_take_and_give_packed_messages(here, there);

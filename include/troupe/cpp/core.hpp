@@ -10,10 +10,7 @@
 
 #include <troupe/cpp/task.hpp>
 
-namespace troupe
-{
-
-namespace detail
+namespace troupe::detail
 {
 
 /* A function object that, unlike std::function, need not be copyable. */
@@ -38,6 +35,7 @@ struct pending {
     std::list<std::shared_ptr<pending>>::iterator place;
     std::coroutine_handle<> waiter;
     std::unique_ptr<job> callback;
+    std::optional<std::string> principal; /* Set if `callback` continues a call. */
     bool is_done = false;
 };
 
@@ -56,6 +54,7 @@ struct actor_core : pinned {
     troupe_call_t *call = nullptr;      /* These two are set in the callback that has got them. */
     const troupe_entry_t *entry = nullptr;
     const call_functions *calls = nullptr;
+    const std::string *acting = nullptr; /* The principal, inside `run_as`. */
     std::vector<json_topic> json_topics;
     uint64_t next_warning_ms = 0;
     troupe_type_t json_entries{};
@@ -190,6 +189,28 @@ struct actor_core : pinned {
         return entry != nullptr && json_entries.id != 0 ? json_entries : own;
     }
 
+    /* The principal that a call made now inherits. */
+    std::optional<std::string> inherited() const
+    {
+        if (call != nullptr) {
+            return to_string(calls->principal(call));
+        }
+        return acting != nullptr ? std::optional(*acting) : std::nullopt;
+    }
+
+    /* Resumed code runs in the C callback of whichever reply came last, which may have another principal, or none. */
+    template <class F> void run_as(const std::string *principal, F function) noexcept
+    {
+        if (calls == nullptr) {
+            return function();
+        }
+        const troupe_text_t name = principal != nullptr ? to_text(*principal) : troupe_text_t{};
+        const auto run = [](void *user) { (*static_cast<F *>(user))(); };
+        acting = principal;
+        ignore(calls->as(self, principal != nullptr ? &name : nullptr, run, &function));
+        acting = nullptr;
+    }
+
     troupe_err_t complete(pending &ask) noexcept
     {
         ask.is_done = true;
@@ -204,16 +225,19 @@ struct actor_core : pinned {
         }
         /* These run after a failure too, because the supervisor may resume the actor. */
         for (; !handler && !postponed.empty(); postponed.pop_front()) {
-            if (const auto thrown = attempt([&] { postponed.front()->callback->run(); })) {
-                abort(failure(thrown));
-            }
+            const pending &next = *postponed.front();
+            run_as(next.principal ? &*next.principal : nullptr, [&] {
+                if (const auto thrown = attempt([&] { next.callback->run(); })) {
+                    abort(failure(thrown));
+                }
+            });
         }
         return TROUPE_OK;
     }
 
     void resume(std::coroutine_handle<> waiter) noexcept
     {
-        waiter.resume();
+        run_as(kept && kept->is_call ? &kept->principal : nullptr, [&] { waiter.resume(); });
         if (const auto thrown = handler->frame_.done() ? end_handler() : nullptr) {
             failure failed(thrown);
             if (is_starting && failed.how == TROUPE_ABORT_ERROR) {
@@ -237,48 +261,6 @@ struct actor_core : pinned {
     }
 };
 
-} // namespace detail
-
-/* The result of an ask, a request, a call, a sleep or an offload. Use it once, by co_await or by `then`; a second
- * use throws EINVAL. If it is destroyed unused, the reply is discarded. */
-template <class R> class [[nodiscard]] future
-{
-public:
-    explicit future(std::shared_ptr<detail::pending_reply<R>> ask) : ask_(std::move(ask)) {}
-    future(future &&) noexcept = default;
-    future &operator=(future &&) noexcept = default;
-
-    /* Calls `callback(result<R>)` in the actor, which handles other messages meanwhile. */
-    template <class F> void then(F callback)
-    {
-        const bool is_done = await_ready();
-        const auto ask = std::move(ask_);
-        if (is_done) {
-            callback(std::move(ask->outcome));
-            return;
-        }
-        ask->callback =
-            detail::make_job([call = std::move(callback), outcome = &ask->outcome]() mutable {
-                call(std::move(*outcome));
-            });
-    }
-
-    bool await_ready() const
-    {
-        check(ask_ ? TROUPE_OK : TROUPE_EINVAL);
-        return ask_->is_done;
-    }
-    void await_suspend(std::coroutine_handle<> waiter)
-    {
-        ask_->core->hold();
-        ask_->waiter = waiter;
-    }
-    R await_resume() { return ask_->outcome.get(); }
-
-private:
-    std::shared_ptr<detail::pending_reply<R>> ask_;
-};
-
-} // namespace troupe
+} // namespace troupe::detail
 
 #endif

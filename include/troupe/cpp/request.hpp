@@ -47,6 +47,7 @@ struct call_functions {
     decltype(&troupe_call_header) header;
     decltype(&troupe_call_principal) principal;
     decltype(&troupe_call_left_ms) left_ms;
+    decltype(&troupe_call_as) as;
 };
 
 inline std::string topic_of(troupe_actor_t *self)

@@ -9,7 +9,7 @@
 
 #include <mutex>
 
-#include <troupe/cpp/core.hpp>
+#include <troupe/cpp/future.hpp>
 
 namespace troupe
 {

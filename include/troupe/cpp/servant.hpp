@@ -11,11 +11,20 @@
 namespace troupe::detail
 {
 
+/* If the answer breaks its contract, `pack` throws an error that names the field. */
+template <class M> void check_answer(troupe_err_t err, const M &answer)
+{
+    if (err == TROUPE_EBODY || err == TROUPE_ETOOBIG) {
+        troupe::pack(answer);
+    }
+    check(err);
+}
+
 /* Here and below, `call` is null if a deferred call has ended. */
 template <class R> void reply_call(troupe_call_t *call, const R &reply)
 {
     if (call != nullptr) {
-        check(troupe_call_reply(call, to_c().view(reply)));
+        check_answer(troupe_call_reply(call, to_c().view(reply)), reply);
     }
 }
 
@@ -35,7 +44,7 @@ void raise_call(troupe_call_t *call, const std::exception_ptr &thrown, list<E, E
         data.emplace(caught.data);
     }
     if (data && call != nullptr) {
-        check(troupe_call_raise(call, message_of<E>::layout, to_c().view(*data)));
+        check_answer(troupe_call_raise(call, message_of<E>::layout, to_c().view(*data)), *data);
     }
 }
 
@@ -87,8 +96,9 @@ template <class A, class M>
 troupe_err_t serve_method(troupe_actor_t *self, void *state, troupe_call_t *call,
                           const void *request) noexcept
 {
-    static constexpr call_functions functions{troupe_call_due, troupe_call_fail, troupe_call_header,
-                                              troupe_call_principal, troupe_call_left_ms};
+    static constexpr call_functions functions{troupe_call_due,     troupe_call_fail,
+                                              troupe_call_header,  troupe_call_principal,
+                                              troupe_call_left_ms, troupe_call_as};
     actor_core &core = instance<A>::at(state).core();
     core.calls = &functions;
     core.call = call;
