@@ -8,6 +8,7 @@
 
 static uint32_t by_majority; /* A bit for each node that still has keep-majority. */
 static bool is_strict;
+static uint32_t new_seeds; /* A bit for each node whose only seed is itself. */
 static uint64_t uids[NODES_MAX];
 
 static void configure(uint32_t index, troupe_node_options_t *options, void *user)
@@ -16,6 +17,10 @@ static void configure(uint32_t index, troupe_node_options_t *options, void *user
     options->split_policy =
         (by_majority >> index & 1) != 0 ? TROUPE_SPLIT_KEEP_MAJORITY : TROUPE_SPLIT_LEASE;
     options->strict_founding = is_strict;
+    if ((new_seeds >> index & 1) != 0) {
+        options->seeds.items = &options->advertise;
+        options->seeds.len = 1;
+    }
 }
 
 static bool is_up(uint32_t index)
@@ -44,6 +49,7 @@ static void begin_with(uint32_t nodes, bool is_durable, uint32_t majority_nodes)
     scene.options.rejoin = true;
     by_majority = majority_nodes;
     is_strict = false;
+    new_seeds = 0;
     scene_begin();
     (void)survivors();
 }
@@ -244,6 +250,26 @@ static void an_operator_founds_where_the_lease_cannot_decide(void)
     }
 }
 
+static void without_a_common_seed_only_a_live_lease_leads_to_its_cluster(void)
+{
+    for (uint32_t has_copy = 0; has_copy < 2; has_copy++) {
+        begin(4);
+        scene_stop(3);
+        troupe_sim_sleep(scene.sim, 3000);
+        new_seeds = 1u << 3;
+        if (has_copy) {
+            REQUIRE_OK(troupe_sim_store_copy(scene.sim, 3, true));
+        }
+        REQUIRE_OK(troupe_sim_start(scene.sim, 3));
+        CHECK_EQ_U64(comes_up(3, 10000), !has_copy);
+        troupe_sim_sleep(scene.sim, 15000);
+        CHECK_EQ_U64(scene_info(0).nodes, 4 - has_copy);
+        CHECK_NULL(strstr(scene.errors, "store.refused"));
+        CHECK_EQ_U64(survivors(), 7);
+        scene_end();
+    }
+}
+
 static void a_node_founds_nothing_on_a_refused_database(void)
 {
     begin(3);
@@ -345,6 +371,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(saved_states_wait_until_their_new_owner_has_a_lease),
     CHECK_CASE(any_node_founds_once_the_lease_is_free),
     CHECK_CASE(an_operator_founds_where_the_lease_cannot_decide),
+    CHECK_CASE(without_a_common_seed_only_a_live_lease_leads_to_its_cluster),
     CHECK_CASE(a_node_founds_nothing_on_a_refused_database),
     CHECK_CASE(a_later_lease_in_another_database_displaces_no_cluster),
     CHECK_CASE(a_damaged_record_is_replaced),

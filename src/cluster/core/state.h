@@ -213,7 +213,9 @@ typedef struct trp_split {
 typedef struct trp_split_lease {
     bool is_answering; /* The last call to the database succeeded. */
     bool is_refused;
-    uint32_t alien_writes; /* Versions in a row that have listed no member. */
+    uint32_t alien_writes;  /* Versions in a row that have listed no member. */
+    uint32_t versions_seen; /* Since the database last began to answer. */
+    uint64_t renewed_by;    /* The cluster that this seeker has seen renew the lease, or 0. */
     uint64_t database;
     uint64_t answering_since;
     uint64_t version; /* The last one that was seen. */

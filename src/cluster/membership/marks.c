@@ -44,7 +44,7 @@ void trp_marks_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wir
     trp_gossip_member_item(core->self, &item);
     trp_items_clear(&core->items);
     (void)trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
-    marks_add(core, trp_marks_own(core));
+    marks_add(core, core->cluster != 0 ? trp_marks_own(core) : core->lease.renewed_by);
     marks_add(core, core->join.peers_mark);
     for (size_t i = 0; i < core->join.contacts_len && core->items.len <= MARKS_MAX; i++) {
         if (trp_contact_is_seed(&core->join.contacts[i])) {

@@ -5,7 +5,8 @@
  *
  * A node that calls or announces itself to anybody but its own seeds shows its marks: its cluster, the cluster that
  * it remembers, and its seeds. The receiver ignores the message unless it shares a mark, or has the sender as a
- * seed. With keep-all, all clusters have one id, so a node's uid stands for its cluster.
+ * seed. With keep-all, all clusters have one id, so a node's uid stands for its cluster. A seeker shows the cluster
+ * that renews the lease in its database.
  *
  * Thread rule: the core's thread. */
 

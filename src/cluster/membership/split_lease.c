@@ -207,6 +207,8 @@ static void lease_seek(trp_cluster_core_t *core, const lease_record_t *record,
         lease->holder = core->self->uid;
         return;
     }
+    /* A copy of the database also names a running cluster, but nobody renews its lease. */
+    lease->renewed_by = lease->versions_seen >= LEASE_ALIEN_WRITES ? record->cluster : 0;
     if (record->cluster != 0 && strcmp(record->address, core->self->identity->address) != 0 &&
         trp_contacts_add(core, record->address, TRP_CONTACT_MET) != TROUPE_OK) {
         core->stats.out_of_memory++;
@@ -402,12 +404,14 @@ static void lease_observe(trp_cluster_core_t *core, const lease_record_t *record
         lease->answering_since = now;
         lease->changed_at = now;
         lease->contested_at = now;
+        lease->versions_seen = 0;
     }
     lease->is_answering = true;
     if (version == lease->version) {
         return;
     }
     lease->version = version;
+    lease->versions_seen++;
     lease->changed_at = now;
     lease->alien_writes += core->phase == TRP_PHASE_MEMBER;
     if (lease_is_on_side(core, record->holder)) {
