@@ -23,9 +23,17 @@
 #define POSTGRES_ARRAY_HEAD_LEN 5
 #define POSTGRES_OUTBOX "4611686018427387905" /* TRP_STORE_OUTBOX_SHARD */
 
+/* A session belongs to its login, not to a role that the login has assumed. So unless that role has more rights over
+ * sessions, the rest of the transaction runs as the login. The server evaluates this once, before it reads any row. */
+#define POSTGRES_AS_LOGIN                                                                          \
+    "(SELECT CASE WHEN pg_has_role('pg_signal_backend', 'USAGE')"                                  \
+    " AND (pg_has_role('pg_read_all_stats', 'USAGE')"                                              \
+    " OR NOT pg_has_role(session_user, 'pg_signal_backend', 'USAGE'))"                             \
+    " THEN true ELSE set_config('role', 'none', true) <> '' END)"
+
 #define POSTGRES_TERMINATE                                                                         \
     "SELECT pg_terminate_backend(pid) AS ended, wait_event FROM pg_stat_activity"                  \
-    " WHERE application_name = $1::text"                                                           \
+    " WHERE " POSTGRES_AS_LOGIN " AND application_name = $1::text"                                 \
     " AND datname = current_database() AND pid <> pg_backend_pid()"
 
 /* A page of `rows`, which are ordered by `order`. $5 is its size_max. Bodies beyond $6 bytes are NULL. */
@@ -639,6 +647,10 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
                  " AND backend_xid IS NOT NULL"
                  " AND EXISTS (SELECT FROM troupe_writers WHERE id = $2 AND turn = $3)",
                  &params);
+    err = trp_pg_sync(&self->pg, NULL, NULL);
+    if (err != TROUPE_OK) {
+        return postgres_finish(self, err);
+    }
     params.len = 0;
     trp_pg_add_number(&params, writer);
     trp_pg_add_number(&params, turn);
@@ -647,6 +659,28 @@ static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_
     err = postgres_sync_turn(&self->pg, writer, &turn_left);
     return postgres_finish(self,
                            err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
+}
+
+/* A swap whose Sync never comes keeps its lock. A session whose state is hidden is spared: it may be waiting for the
+ * standby, and its end would then show a write that the standby lacks. */
+static void postgres_end_stalled_swaps(postgres_store_t *self)
+{
+    trp_pg_params_t params = {0};
+    uint64_t hidden = 0;
+    trp_pg_add_bytes(&params, troupe_text_from("troupe-swap"));
+    trp_pg_query(&self->pg,
+                 POSTGRES_TERMINATE
+                 " AND wait_event = 'ClientRead' AND xact_start < now() - interval '1 s'",
+                 &params);
+    trp_pg_query(&self->pg,
+                 "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1::text"
+                 " AND datname = current_database() AND state IS NULL",
+                 &params);
+    if (trp_pg_sync(&self->pg, postgres_take_number, &hidden) == TROUPE_OK && hidden > 0) {
+        (void)!trp_engine_fail(&self->base, TROUPE_EBUSY,
+                               "a session that this node cannot inspect locks the lease; grant "
+                               "pg_read_all_stats and pg_signal_backend to the nodes' role");
+    }
 }
 
 static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_t *cell,
@@ -670,15 +704,8 @@ static troupe_err_t postgres_swap(troupe_store_t *store, const troupe_store_row_
         trp_pg_query(&self->pg, sql, &params);
         err = trp_pg_sync(&self->pg, postgres_take_number, &len);
     }
-    if (err == TROUPE_EBUSY &&
-        self->pg.conn != NULL) { /* A swap whose Sync never comes keeps its lock. */
-        trp_pg_params_t params = {0};
-        trp_pg_add_bytes(&params, troupe_text_from("troupe-swap"));
-        trp_pg_query(&self->pg,
-                     POSTGRES_TERMINATE
-                     " AND wait_event = 'ClientRead' AND xact_start < now() - interval '1 s'",
-                     &params);
-        (void)!trp_pg_sync(&self->pg, NULL, NULL);
+    if (err == TROUPE_EBUSY && self->pg.conn != NULL) {
+        postgres_end_stalled_swaps(self);
     }
     if (err == TROUPE_OK && len == 0) {
         err = trp_engine_fail(store, TROUPE_EREFUSED, "the cell has changed");

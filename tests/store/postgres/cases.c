@@ -431,6 +431,46 @@ static void a_stalled_writer_keeps_its_shards_until_it_is_ended(void)
     proxy_stop(&proxy);
 }
 
+static PGconn *stall_as_blue(const char *name, const char *statements)
+{
+    char url[URL_SIZE];
+    trp_text_format(url, sizeof(url), "%s?user=blue&password=secret&application_name=%s",
+                    server_url, name);
+    PGconn *conn = PQconnectdb(url);
+    PQclear(PQexec(conn, statements));
+    CHECK_STR(PQerrorMessage(conn), "");
+    return conn;
+}
+
+static void logins_that_assume_a_role_end_stalled_sessions(void)
+{
+    const troupe_store_row_t cell = ROW(PUT, .shard = 5, .seq = 1);
+    drop_tables();
+    sql("CREATE ROLE app; GRANT ALL ON SCHEMA public TO app;"
+        " CREATE ROLE blue LOGIN NOINHERIT PASSWORD 'secret' IN ROLE app;"
+        " CREATE ROLE green LOGIN NOINHERIT PASSWORD 'secret' IN ROLE app;"
+        " ALTER ROLE blue SET ROLE app; ALTER ROLE green SET ROLE app");
+    troupe_store_t *blue = writer_open(create_with("user=blue&password=secret"), 1).store;
+    troupe_store_t *green = writer_open(create_with("user=green&password=secret"), 2).store;
+    PGconn *stalled = stall_as_blue("troupe-0000000000000002",
+                                    "BEGIN; UPDATE troupe_writers SET turn = 9 WHERE id = 2");
+    green->destroy(green);
+    CHECK_OK(blue->end(blue, 2, 1));
+    PQfinish(stalled);
+
+    sql("GRANT pg_signal_backend TO app");
+    green = create_with("user=green&password=secret");
+    CHECK_OK(green->swap(green, &cell, 0));
+    stalled = stall_as_blue("troupe-swap", "BEGIN; UPDATE troupe_cells SET seq = 9");
+    CHECK_ERR(green->swap(green, &cell, 1), TROUPE_EBUSY);
+    CHECK_NOT_NULL(strstr(green->problem, "pg_read_all_stats"));
+    sql("GRANT pg_read_all_stats TO app");
+    CHECK_EVENTUALLY(green->swap(green, &cell, 1) == TROUPE_OK, WAIT_MS);
+    PQfinish(stalled);
+    blue->destroy(blue);
+    green->destroy(green);
+}
+
 static void a_stalled_first_claim_fails_no_other_batch(void)
 {
     proxy_t proxy;
@@ -534,6 +574,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_batch_whose_answer_was_lost_is_stored_once),
     CHECK_CASE(a_writer_ends_its_own_stalled_backend),
     CHECK_CASE(a_stalled_writer_keeps_its_shards_until_it_is_ended),
+    CHECK_CASE(logins_that_assume_a_role_end_stalled_sessions),
     CHECK_CASE(a_stalled_first_claim_fails_no_other_batch),
     CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
     CHECK_CASE(opens_that_wait_for_the_standby_hold_one_session),
