@@ -4,6 +4,7 @@
 /* Durable topics on whole nodes in virtual time. */
 
 #include "simulator/topic.h"
+#include "store/rows.h"
 
 #define SEEDS 24u
 
@@ -471,6 +472,43 @@ static void a_verdict_from_before_a_restore_skips_no_new_entry(void)
     troupe_sim_destroy(&sim);
 }
 
+static void count_cell(void *len, size_t index TRP_UNUSED, const troupe_store_row_t *row TRP_UNUSED)
+{
+    ++*(uint64_t *)len;
+}
+
+static uint64_t count_paced_trims(void)
+{
+    const troupe_store_query_t query = {
+        TROUPE_STORE_DUE, {.shard = TRP_STORE_TRIMS_SHARD, .time_ms = 1}, 10, 1};
+    troupe_store_t *store = troupe_sim_store(sim);
+    uint64_t len = 0;
+    REQUIRE_OK(store->read(store, &query, 1, count_cell, &len));
+    return len;
+}
+
+static void a_purge_of_large_entries_is_paced(void)
+{
+    static const char body[64000];
+    troupe_node_t *node = begin(22);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    const uint32_t owner = find_owner();
+    REQUIRE_OK(troupe_producer_open(troupe_sim_node(sim, owner), TOPIC, 0, &producer));
+    for (uint32_t i = 0; i < 400; i++) {
+        REQUIRE_OK(
+            troupe_producer_send(producer, TROUPE_TYPE_BYTES, body, sizeof(body), PATIENCE_MS));
+    }
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+    CHECK_OK(troupe_sim_store_delay(sim, owner, 50));
+    CHECK_OK(troupe_durable_purge(node, TOPIC, TROUPE_DURABLE_END, PATIENCE_MS));
+    CHECK_EQ_U64(count_paced_trims(), 1);
+    troupe_sim_sleep(sim, 3000);
+    CHECK_EQ_U64(count_paced_trims(), 0);
+    troupe_sim_destroy(&sim);
+}
+
 static void a_full_store_is_read_and_trimmed_while_a_producer_waits(void)
 {
     troupe_node_t *node = begin(18);
@@ -730,6 +768,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(a_verdict_from_before_a_restore_skips_no_new_entry),
+    CHECK_CASE(a_purge_of_large_entries_is_paced),
     CHECK_CASE(a_full_store_is_read_and_trimmed_while_a_producer_waits),
     CHECK_CASE(a_publish_that_finds_no_room_ends_no_worker),
     CHECK_CASE(retries_on_a_full_store_take_no_entry_from_its_worker),

@@ -51,6 +51,7 @@ typedef struct trp_writer_status {
     _Atomic bool is_full;       /* Entities must wait until the queue is shorter. */
     /* The database has lost commits, or belongs to another cluster. A resume clears this. */
     _Atomic bool has_failed;
+    _Atomic bool has_trims;     /* The last batch has left steps of a long trim to do. */
     _Atomic bool has_gone_back; /* The database has once lost heartbeats of this node. */
     _Atomic uint64_t
         released; /* Set by the node: no entity of an earlier generation than this runs. */

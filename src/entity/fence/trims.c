@@ -3,16 +3,20 @@
 
 #include "entity/fence/trims.h"
 
+#include <troupe/durable.h>
+
 #include "base/number.h"
 #include "entity/fence/rows.h"
 #include "entity/fence/takeover.h"
+#include "entity/shards.h"
 #include "store/rows.h"
 
 #define TRIMS_LONG_LEN 32768u /* Retention removes no more rows at a time. */
 #define TRIMS_STEP_LEN 2048u
 #define TRIMS_SLOW_STEP_LEN 256u                  /* Rows, of which each may have 2 MiB. */
 #define TRIMS_STEP_SIZE ((size_t)8 * 1024 * 1024) /* Judged by the step's first row. */
-#define TRIMS_PROBES_LEN 64u                      /* In one call of the store. */
+#define TRIMS_LONG_SIZE (2 * TRIMS_STEP_SIZE)
+#define TRIMS_PROBES_LEN 32u /* In one call of the store. */
 #define TRIMS_ADOPT_LEN 256u
 #define TRIMS_ADOPT_NS (10 * TRP_NS_PER_S)
 #define TRIMS_NAME_SIZE (2 * sizeof(uint64_t))
@@ -38,51 +42,75 @@ static void trims_queue_cell(trp_writer_t *writer, const troupe_store_row_t *cel
     (void)!trp_rows_add(&writer->trims, &trim);
 }
 
-/* A log has no gaps. So a trim is long if the row exists that lies TRIMS_LONG_LEN before its end. */
-typedef struct trims_probes {
-    trp_writer_t *writer;
-    troupe_store_row_t *trims[TRIMS_PROBES_LEN];
-    troupe_store_query_t queries[TRIMS_PROBES_LEN];
-} trims_probes_t;
+/* A log has no gaps, so the number of its first row gives a trim's length. Each trim has two queries: for the first row
+ * within TRIMS_LONG_LEN of its end, and for its last row. The larger of the two stands for all rows. */
+typedef struct trims_probe {
+    troupe_store_row_t *trim;
+    uint64_t len; /* Rows after the first. */
+    size_t row_size;
+} trims_probe_t;
 
-static void trims_on_probe(void *context, size_t index, const troupe_store_row_t *row)
+static void trims_on_probe(void *probes, size_t index, const troupe_store_row_t *row)
 {
-    trims_probes_t *probes = context;
-    trp_buf_t *names = &probes->writer->trim_names;
-    if (row->seq == probes->queries[index].from.seq) {
-        *probes->trims[index] = trims_cell(probes->writer, probes->trims[index], TROUPE_STORE_PUT,
-                                           names->data + names->size);
-        names->size += TRIMS_NAME_SIZE;
+    trims_probe_t *probe = (trims_probe_t *)probes + index / 2;
+    if (row->seq <= probe->trim->seq) {
+        probe->len = trp_max(probe->len, probe->trim->seq - row->seq);
+        probe->row_size = trp_max(probe->row_size, row->body.size);
     }
+}
+
+static troupe_err_t trims_probe(trp_writer_t *writer, trims_probe_t *probes, size_t len)
+{
+    troupe_store_query_t queries[2 * TRIMS_PROBES_LEN];
+    trp_buf_t *names = &writer->trim_names;
+    for (size_t i = 0; i < 2 * len; i++) {
+        const troupe_store_row_t *trim = probes[i / 2].trim;
+        const uint64_t back = i % 2 == 0 ? trp_min(trim->seq, TRIMS_LONG_LEN) : 0;
+        queries[i] = (troupe_store_query_t){
+            TROUPE_STORE_LOG,
+            {.shard = trim->shard, .key = trim->key, .seq = trim->seq - back},
+            1,
+            1};
+    }
+    /* A bad page must not stop the commits. */
+    if (writer->store->read(writer->store, queries, 2 * len, trims_on_probe, probes) ==
+        TROUPE_EUNREACHABLE) {
+        return TROUPE_EUNREACHABLE;
+    }
+    for (const trims_probe_t *probe = probes; probe < probes + len; probe++) {
+        if (probe->len >= TRIMS_LONG_LEN || probe->len * probe->row_size > TRIMS_LONG_SIZE) {
+            *probe->trim =
+                trims_cell(writer, probe->trim, TROUPE_STORE_PUT, names->data + names->size);
+            names->size += TRIMS_NAME_SIZE;
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* An entity may compact with every request, so its short log is not worth a read. */
+static bool trims_needs_probe(const troupe_store_row_t *row)
+{
+    return row->op == TROUPE_STORE_TRIM &&
+           (row->seq > TRIMS_LONG_LEN ||
+            row->shard - trp_shard_first_id(TROUPE_DURABLE_KIND, strlen(TROUPE_DURABLE_KIND)) <
+                TROUPE_KIND_SHARDS);
 }
 
 troupe_err_t trp_trims_replace_long(trp_writer_t *writer)
 {
     troupe_store_row_t *rows = (void *)writer->batch.rows.data;
     const size_t rows_len = writer->batch.rows.size / sizeof(*rows);
-    trims_probes_t probes;
-    probes.writer = writer;
+    trims_probe_t probes[TRIMS_PROBES_LEN];
     trp_buf_clear(&writer->trim_names);
     troupe_err_t err = trp_buf_reserve(&writer->trim_names, rows_len * TRIMS_NAME_SIZE);
     for (size_t i = 0; i < rows_len && err == TROUPE_OK;) {
         size_t len = 0;
         for (; i < rows_len && len < TRIMS_PROBES_LEN; i++) {
-            if (rows[i].op == TROUPE_STORE_TRIM && rows[i].seq > TRIMS_LONG_LEN) {
-                probes.trims[len] = &rows[i];
-                probes.queries[len++] =
-                    (troupe_store_query_t){TROUPE_STORE_LOG,
-                                           {.shard = rows[i].shard,
-                                            .key = rows[i].key,
-                                            .seq = rows[i].seq - TRIMS_LONG_LEN},
-                                           1,
-                                           1};
+            if (trims_needs_probe(&rows[i])) {
+                probes[len++] = (trims_probe_t){.trim = &rows[i]};
             }
         }
-        /* A bad page must not stop the commits. */
-        if (len > 0 && writer->store->read(writer->store, probes.queries, len, trims_on_probe,
-                                           &probes) == TROUPE_EUNREACHABLE) {
-            err = TROUPE_EUNREACHABLE;
-        }
+        err = len > 0 ? trims_probe(writer, probes, len) : TROUPE_OK;
     }
     return err;
 }
@@ -214,4 +242,5 @@ void trp_trims_landed(trp_writer_t *writer)
     for (size_t i = batch->len; i < batch->rows.size / sizeof(*rows); i++) {
         (void)!trp_rows_add(&writer->trims, &rows[i]);
     }
+    atomic_store(&writer->options.status->has_trims, writer->trims_at < writer->trims.size);
 }

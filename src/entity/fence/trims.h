@@ -3,8 +3,8 @@
 
 /* Trims that are too long for one batch. A trim removes only rows that nobody reads again, so it may be late.
  *
- * The writer replaces a trim of many rows with a cell, and removes the rows in steps, one with each batch. The last
- * step deletes the cell. If the writer ends before that, another one finds the cell.
+ * The writer replaces a trim of many rows or bytes with a cell, and removes the rows in steps, one with each batch. The
+ * last step deletes the cell. If the writer ends before that, another one finds the cell.
  *
  *     key: the log's     name: shard 8 | seq 8     version: the writer
  *

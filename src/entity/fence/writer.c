@@ -213,6 +213,9 @@ void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
     }
     (void)pthread_join(writer->thread, NULL);
     writer->has_thread = false;
+    TRP_LOG(atomic_load(&writer->options.status->has_trims) ? writer->options.runtime->log : NULL,
+            TROUPE_LOG_ENTITY, TROUPE_LOG_WARN, "store.trim_unfinished", "text=%s",
+            "deleted rows keep their space until a node of release 0.4 or later removes them");
     /* Releases a SQLite file for the node's next incarnation. */
     writer->store->destroy(writer->store);
     writer->store = NULL;

@@ -439,13 +439,27 @@ static troupe_err_t entity_await_shards(trp_node_t *node, uint64_t deadline_ns)
     return err;
 }
 
+static uint64_t entity_flush_deadline(uint64_t deadline_ns)
+{
+    return trp_clock_now() +
+           trp_clock_from_ms(trp_min(trp_clock_left_ms(deadline_ns) / 2, ENTITY_FLUSH_MS));
+}
+
+/* The next node on this database may be of release 0.3, which does not continue long trims. */
+static void entity_await_trims(trp_node_t *node, uint64_t deadline_ns)
+{
+    const uint64_t until_ns = entity_flush_deadline(deadline_ns);
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && atomic_load(&node->modules.entities->store.has_trims)) {
+        err = trp_node_rest(node, until_ns);
+    }
+}
+
 /* The next node on this database may be of release 0.2, which does not read the outbox. */
 static void entity_flush_outbox(trp_node_t *node, uint64_t deadline_ns)
 {
     trp_entities_t *entities = node->modules.entities;
-    const uint64_t until_ns =
-        trp_clock_now() +
-        trp_clock_from_ms(trp_min(trp_clock_left_ms(deadline_ns) / 2, ENTITY_FLUSH_MS));
+    const uint64_t until_ns = entity_flush_deadline(deadline_ns);
     troupe_err_t err = TROUPE_OK;
     do {
         err = trp_entities_flush_outbox(entities, (uint32_t)trp_clock_left_ms(until_ns));
@@ -464,7 +478,9 @@ static troupe_err_t entity_hand_over(trp_node_t *node, uint64_t deadline_ns)
         entity_flush_outbox(node, deadline_ns);
     }
     trp_entities_withdraw(node->modules.entities);
-    return entity_await_shards(node, deadline_ns);
+    const troupe_err_t err = entity_await_shards(node, deadline_ns);
+    entity_await_trims(node, deadline_ns);
+    return err;
 }
 
 static troupe_err_t entity_close_store(trp_node_t *node, uint64_t deadline_ns)
