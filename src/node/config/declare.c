@@ -28,6 +28,28 @@ static bool declare_is_key(const char *key)
            key[0] != '.' && key[size - 1] != '.' && strstr(key, "..") == NULL;
 }
 
+/* In the name of a variable, a dot becomes an underscore. */
+static bool declare_share_variable(const char *a, const char *b)
+{
+    while (*a != '\0' && (*a == '.' ? '_' : *a) == (*b == '.' ? '_' : *b)) {
+        a++;
+        b++;
+    }
+    return *a == *b;
+}
+
+static bool declare_is_variable_taken(const troupe_config_t *config, const char *key)
+{
+    bool is_taken = false;
+    for (const trp_config_setting_t *own = config->settings; own != NULL; own = own->next) {
+        is_taken = is_taken || declare_share_variable(key, own->declared.key);
+    }
+    for (size_t i = 0; i < trp_option_len(); i++) {
+        is_taken = is_taken || declare_share_variable(key, trp_option_at(i)->about.key);
+    }
+    return is_taken;
+}
+
 /* Returns what is wrong with the setting, or NULL. */
 static const char *declare_validate(const troupe_config_t *config, const troupe_setting_t *setting)
 {
@@ -37,6 +59,9 @@ static const char *declare_validate(const troupe_config_t *config, const troupe_
     if (trp_config_find(config, setting->key) != NULL ||
         trp_config_is_section(config, setting->key)) {
         return "the key is taken";
+    }
+    if (declare_is_variable_taken(config, setting->key)) {
+        return "another key has the same environment variable";
     }
     if (setting->value == NULL || (size_t)setting->kind >= TRP_ARRAY_LEN(declare_kinds)) {
         return "a setting needs a kind and a variable";

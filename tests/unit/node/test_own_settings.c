@@ -99,6 +99,8 @@ static void a_wrong_declaration_is_refused(void)
         {.key = "shop.web", .value = &shop.web},
         {.key = "shop.bank", .value = &shop.web},
         {.key = "node.name", .value = &shop.web},
+        {.key = "shop.bank_token", .value = &shop.web},
+        {.key = "node.program.version", .value = &shop.web},
         {.key = "shop.new"},
         {.key = "shop.new",
          .kind = TROUPE_SETTING_NUMBER,
